@@ -1,5 +1,9 @@
-/** What the report may import from. The command line and the report page may import from the same folders. */
-const BELOW_REPORT = ["evaluation", "scenarios", "runs", "checkers", "topologies", "engine", "sim", "host"];
+/** The folders that make a run. */
+const SIMULATED = ["evaluation", "scenarios", "runs", "checkers", "topologies", "engine", "sim", "host"];
+/** The folders that run in a browser too. */
+const PORTABLE = ["report", "explain", "messages", ...SIMULATED];
+/** The folders that need Node, lowest first. Each may import from the earlier ones, and from all portable folders. */
+const ON_NODE = ["terminal", "files", "programs", "loading", "cases", "hunt", "library", "cli"];
 
 /**
  * The layers of the code. A folder may import from itself and from the folders listed for it, which all come earlier in this
@@ -16,17 +20,18 @@ export const LAYERS = {
   runs: ["checkers", "topologies", "engine", "sim", "host"],
   scenarios: ["runs", "checkers", "topologies", "engine", "sim", "host"],
   evaluation: ["scenarios", "runs", "checkers", "topologies", "engine", "sim", "host"],
-  report: BELOW_REPORT,
-  "report-ui": ["report", ...BELOW_REPORT],
-  library: ["report", ...BELOW_REPORT],
-  cli: ["library", "report", ...BELOW_REPORT],
+  messages: SIMULATED,
+  explain: ["messages", ...SIMULATED],
+  report: ["explain", "messages", ...SIMULATED],
+  "report-ui": PORTABLE,
+  ...Object.fromEntries(ON_NODE.map((folder, index) => [folder, [...ON_NODE.slice(0, index), ...PORTABLE]])),
 };
 
 /** Parts of layers that may import less than their layer, so that a program which uses only them loads no design. */
 const PARTS = {
   "runs/crash/states": ["checkers", "engine", "sim", "host"],
   "runs/crash/engine": ["runs/crash/states", "checkers", "engine", "sim", "host"],
-  "library/crash": ["runs/crash/states", "checkers", "engine", "sim", "host"],
+  "programs/crash": ["runs/crash/states", "checkers", "engine", "sim", "host"],
   "library/engine": ["runs/crash", "engine", "sim", "host"],
   "library/abstract-level": ["library/engine", "engine"],
 };
@@ -47,7 +52,7 @@ const DESIGN_DEFINITIONS = [
 
 /** Folders whose code runs on one platform only, and the folders that may import from them. */
 const PLATFORMS = [
-  { path: "host/nodejs", importers: ["host/nodejs", "library", "cli", "test", "bench", "tooling"] },
+  { path: "host/nodejs", importers: ["host/nodejs", ...ON_NODE, "test", "bench", "tooling"] },
   { path: "host/browser", importers: ["host/browser", "report-ui", "test", "bench"] },
 ];
 
@@ -84,7 +89,7 @@ const walls = Object.entries({ ...LAYERS, ...PARTS }).map(([folder, below]) => (
       // Checkers know nothing of hosts, but texts, a binary search and the check of keys are not worth a second copy.
       "^host/(partition-point|check-keys|similar-names|text/.*)\\.ts$",
       // Saved files name the package's version.
-      ...(folder === "library" ? ["^package\\.json$"] : []),
+      ...(folder === "files" ? ["^package\\.json$"] : []),
     ],
     dependencyTypes: ["local"],
   },
@@ -141,7 +146,7 @@ export default {
       comment: "these folders run in a browser too, so Node's modules are for host/nodejs only",
       severity: "error",
       from: {
-        path: "^(host|engine|sim|topologies|checkers|runs|scenarios|evaluation|report)/",
+        path: anyOf(PORTABLE),
         pathNot: "^host/nodejs/",
       },
       to: { dependencyTypes: ["core"] },
@@ -150,7 +155,7 @@ export default {
       name: "no-formats-in-runs",
       comment: "formats of histories are left out of a build's hash, so no run may depend on them",
       severity: "error",
-      from: { pathNot: "^(checkers/(formats/|index\\.ts$)|(report|report-ui|library|cli|test|bench)/)" },
+      from: { path: anyOf(SIMULATED), pathNot: "^checkers/(formats/|index\\.ts$)" },
       to: { path: "^checkers/(formats/|index\\.ts$)" },
     },
     {
@@ -168,7 +173,7 @@ export default {
         path: anyOf(Object.keys(LAYERS)),
         // The adapter for abstract-level is of use only to programs that have installed that package.
         // The same goes for rolldown, which only programs in ES modules or TypeScript need.
-        pathNot: "^(cli/faultline\\.js$|library/abstract-level/|library/node/loader/toolkit\\.ts$)",
+        pathNot: "^(cli/faultline\\.js$|library/abstract-level/|programs/node/loader/toolkit\\.ts$)",
       },
       to: {
         dependencyTypes: ["npm-dev", "npm-no-pkg", "npm-unknown", "npm-optional", "npm-peer"],
@@ -187,7 +192,7 @@ export default {
     // Examples import the package by its name, as users do.
     doNotFollow: { path: "node_modules|^examples/" },
     // These are programs under test, some of which import each other in a cycle on purpose, and templates.
-    exclude: { path: "^(test/library/node/differential|cli/project/templates)/" },
+    exclude: { path: "^(test/programs/node/differential|cli/project/templates)/" },
     skipAnalysisNotInRules: true,
     tsPreCompilationDeps: true,
     enhancedResolveOptions: { exportsFields: ["exports"], conditionNames: ["import", "node", "default"] },

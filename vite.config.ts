@@ -24,9 +24,9 @@ export default defineConfig({
     rolldownOptions: {
       input: Object.fromEntries([
         ...entries.map((name): [string, string] => [name, join(root, "cli", `${name}.ts`)]),
-        ["wasi-thread", join(root, "library/wasi/thread/main.ts")],
+        ["wasi-thread", join(root, "programs/wasi/thread/main.ts")],
         // The module hooks load this by its path.
-        ["typescript", join(root, "library/files/typescript.ts")],
+        ["typescript", join(root, "loading/typescript.ts")],
         ...Object.entries(SHARED_MODULES).map(([name, source]): [string, string] => [name, join(root, source)]),
       ]),
       // Keep all files in one folder, because chunks locate the worker relative to themselves.

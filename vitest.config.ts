@@ -14,7 +14,7 @@ export default defineConfig({
     // Tests run commands in their own process. The threads and processes that a command starts need the bundle.
     alias: [
       {
-        find: /^[./]+(library\/)?(files\/)?worker-program\.ts$/,
+        find: /^[./]+(files\/)?worker-program\.ts$/,
         replacement: join(import.meta.dirname, "test/cli/support/worker-program.ts"),
       },
       // The examples import the package by its name.

@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { briefCrashJobs } from "../cli/crash/crash-jobs.ts";
 import { runCrashJob } from "../cli/crash/run-crash-job.ts";
-import { writeOutput } from "../library/files/output-file.ts";
+import { writeOutput } from "../files/output-file.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import { drawPlan } from "../runs/draw-plan.ts";
 import { runPlanOn } from "../runs/run.ts";

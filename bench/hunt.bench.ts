@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { Repository } from "../cli/project/repository.ts";
 import { checkOut } from "../cli/replay/check-out.ts";
-import { ExitCode } from "../cli/terminal/exit-code.ts";
-import { UsageError, wordsOf, type Sentence } from "../library/terminal/usage-error.ts";
+import { ExitCode } from "../cli/shell/exit-code.ts";
+import { UsageError, wordsOf, type Sentence } from "../terminal/usage-error.ts";
 import { plantedBugs, plantedDesignBugs } from "../scenarios/bugs/catalogue.ts";
 import { geometricMean } from "./measure.ts";
 

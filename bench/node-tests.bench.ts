@@ -7,7 +7,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { simulate } from "../library/node/index.ts";
+import { simulate } from "../programs/node/index.ts";
 import { print } from "./measure.ts";
 
 const RESULTS = ["passes", "is skipped", "is refused", "differs", "hangs or ends the test"] as const;

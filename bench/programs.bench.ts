@@ -6,7 +6,7 @@ import { strictEqual } from "node:assert";
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { simulate, type Sim } from "../library/node/index.ts";
+import { simulate, type Sim } from "../programs/node/index.ts";
 import { print, processorSeconds } from "./measure.ts";
 
 const WANTED = 20;

@@ -1,5 +1,5 @@
 /** The program of the process that judges histories for `faultline check`, one at a time. */
-import type { CheckRequest, FromChecker } from "../library/terminal/check-messages.ts";
+import type { CheckRequest, FromChecker } from "../terminal/check-messages.ts";
 import { judgeFile } from "./check/judge-file.ts";
 
 /** The minimum number of operations between two progress messages. */

@@ -1,15 +1,15 @@
 import { COLUMN_IDS } from "../report/comparison/columns.ts";
-import { scenarioSummary, topologySummary } from "../report/messages/catalogue.ts";
-import { languages, type Language } from "../report/messages/render.ts";
-import { suiteSummary } from "../report/messages/suites.ts";
+import { scenarioSummary, topologySummary } from "../messages/catalogue.ts";
+import { languages, type Language } from "../messages/render.ts";
+import { suiteSummary } from "../messages/suites.ts";
 import { FINDING_KINDS } from "../runs/scenario.ts";
 import { scenarios, topologies } from "../scenarios/catalogue.ts";
 import { suites } from "../scenarios/suites.ts";
-import type { Command, CommandTable } from "./terminal/command.ts";
+import type { Command, CommandTable } from "./shell/command.ts";
 import { descriptionOf, summaryOf } from "./print-help.ts";
 import { REPORTER_NAMES } from "./reporters/reporter-set.ts";
-import { allOptions, GENERAL_OPTIONS, type Option, type Syntax } from "../library/terminal/syntax.ts";
-import type { Terminal } from "../library/terminal/terminal.ts";
+import { allOptions, GENERAL_OPTIONS, type Option, type Syntax } from "../terminal/syntax.ts";
+import type { Terminal } from "../terminal/terminal.ts";
 
 /** A word that may come next, and what it means. */
 export interface Candidate {

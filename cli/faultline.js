@@ -52,7 +52,7 @@ async function refreshBundle() {
   const built = statSync(bundle, { throwIfNoEntry: false });
   const { BUNDLED_FOLDERS, BUNDLE_SETTINGS } = await import("../tooling/source-folders.js");
   // Import this only in a checkout, because the published package does not contain changed-since.js.
-  const { changedSince } = await import("../library/files/changed-since.js");
+  const { changedSince } = await import("../files/changed-since.js");
   const parts = [...BUNDLED_FOLDERS, ...BUNDLE_SETTINGS];
   if (built !== undefined && !parts.some((part) => changedSince(join(root, part), built.mtimeMs))) return;
   process.stderr.write("faultline: bundling the sources\n");

@@ -1,7 +1,7 @@
-import { ExitCode } from "./terminal/exit-code.ts";
-import { languageOf } from "./terminal/language.ts";
+import { ExitCode } from "./shell/exit-code.ts";
+import { languageOf } from "./shell/language.ts";
 import { runCommand } from "./run-command.ts";
-import { labelled, terminal } from "../library/terminal/terminal.ts";
+import { labelled, terminal } from "../terminal/terminal.ts";
 
 /** Milliseconds that a command has to end after SIGTERM. Kubernetes kills a pod after 30 seconds by default. */
 const TIME_TO_STOP = 10_000;

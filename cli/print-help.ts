@@ -1,7 +1,7 @@
-import type { MessageId } from "../report/messages/english.ts";
-import { oneOf } from "../library/terminal/arguments.ts";
-import type { Command, CommandTable } from "./terminal/command.ts";
-import { printRows, printRow, nameWidth } from "./terminal/rows.ts";
+import type { MessageId } from "../messages/english.ts";
+import { oneOf } from "../terminal/arguments.ts";
+import type { Command, CommandTable } from "./shell/command.ts";
+import { printRows, printRow, nameWidth } from "./shell/rows.ts";
 import {
   allOptions,
   GENERAL_OPTIONS,
@@ -10,8 +10,8 @@ import {
   type Note,
   type Option,
   type Syntax,
-} from "../library/terminal/syntax.ts";
-import { wrap, printWrapped, type Terminal } from "../library/terminal/terminal.ts";
+} from "../terminal/syntax.ts";
+import { wrap, printWrapped, type Terminal } from "../terminal/terminal.ts";
 
 /** The maximum width of the left column. Longer commands and options get a line of their own. */
 const WIDEST_WORDS = 30;

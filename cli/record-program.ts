@@ -4,14 +4,14 @@
  */
 
 import { NodeDrain } from "../host/nodejs/drain.ts";
-import { memoryAt } from "../report/twin/memory.ts";
-import { recordRun } from "../report/twin/twin-run.ts";
+import { memoryAt } from "../explain/twin/memory.ts";
+import { recordRun } from "../explain/twin/twin-run.ts";
 import { PlanError } from "../runs/cluster.ts";
 import { checkMachineNames } from "../runs/machine-names.ts";
 import { topologyOf } from "../scenarios/run-plan.ts";
-import { loadTopology } from "../library/files/load-topology.ts";
+import { loadTopology } from "../loading/load-topology.ts";
 import type { FromRecorder, ToRecorder } from "./replay/twin/record.ts";
-import { UsageError, wordsOf } from "../library/terminal/usage-error.ts";
+import { UsageError, wordsOf } from "../terminal/usage-error.ts";
 import { missingOperations } from "../runs/supported-operations.ts";
 
 /** The number of events between two heartbeats. */

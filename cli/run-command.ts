@@ -1,13 +1,13 @@
 import { warnings } from "../host/warnings.ts";
-import { oneOf, parseArguments } from "../library/terminal/arguments.ts";
-import { build, version } from "../library/files/build.ts";
+import { oneOf, parseArguments } from "../terminal/arguments.ts";
+import { build, version } from "../files/build.ts";
 import { commands } from "./commands/all.ts";
-import type { CommandContext } from "./terminal/command.ts";
-import { ExitCode } from "./terminal/exit-code.ts";
+import type { CommandContext } from "./shell/command.ts";
+import { ExitCode } from "./shell/exit-code.ts";
 import { printHelp } from "./print-help.ts";
-import { takeLanguage } from "./terminal/language.ts";
-import { CLEAR_LINE, labelled, withLanguage, printWrapped } from "../library/terminal/terminal.ts";
-import { MessageError, UsageError, wordsOf } from "../library/terminal/usage-error.ts";
+import { takeLanguage } from "./shell/language.ts";
+import { CLEAR_LINE, labelled, withLanguage, printWrapped } from "../terminal/terminal.ts";
+import { MessageError, UsageError, wordsOf } from "../terminal/usage-error.ts";
 
 const HELP_WORDS: ReadonlySet<string> = new Set(["help", "--help", "-h"]);
 const VERSION_WORDS: ReadonlySet<string> = new Set(["version", "--version", "-v"]);

@@ -1,9 +1,9 @@
 import { render } from "preact";
-import { checkedMessage } from "../report/messages/english.ts";
-import { render as renderMessage } from "../report/messages/render.ts";
-import type { PackedRun } from "../report/recording/saved-run.ts";
+import { checkedMessage } from "../messages/english.ts";
+import { render as renderMessage } from "../messages/render.ts";
+import type { PackedRun } from "../explain/recording/saved-run.ts";
 import { readSuiteReport, ReportFormatError } from "../report/suite-report.ts";
-import type { RecordedRun } from "../report/timeline/recorded-run.ts";
+import type { RecordedRun } from "../explain/timeline/recorded-run.ts";
 import { parsePlan, PlanShapeError } from "../runs/plan-schema.ts";
 import { EngineRoom } from "./engine-room/engine-room.ts";
 import { RecordedRunScreen } from "./run/recorded-run-screen.tsx";

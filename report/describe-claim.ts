@@ -9,9 +9,9 @@ import type { FindingKind } from "../runs/scenario.ts";
 import { hasFlipped } from "./judge-suite.ts";
 import { quoting } from "./document/quoted-figures.ts";
 import { besideSetting } from "./document/shipped-figures.ts";
-import { roundFigure, roundValue } from "./format-figure.ts";
-import { checkedMessage, isMessageId } from "./messages/english.ts";
-import { render, say, wordFor, type Language } from "./messages/render.ts";
+import { roundFigure, roundValue } from "../messages/format-figure.ts";
+import { checkedMessage, isMessageId } from "../messages/english.ts";
+import { render, say, wordFor, type Language } from "../messages/render.ts";
 
 /** The mark before an observation, by what it says about its claim. */
 export const OUTCOME_MARKS = { supports: "✔", contradicts: "✘", open: "?" } as const;

@@ -6,9 +6,9 @@ import { worstFinding } from "../runs/tally.ts";
 import { total } from "../runs/tested.ts";
 import type { JudgedClaim } from "../scenarios/claims/judge-claim.ts";
 import { expectedText, openText, verdictWord } from "./describe-claim.ts";
-import { dataRows } from "./describe-data.ts";
-import { counted, subjectOf } from "./describe-problem.ts";
-import { render, say, wordFor, type Language } from "./messages/render.ts";
+import { dataRows } from "../explain/describe-data.ts";
+import { counted, subjectOf } from "../explain/describe-problem.ts";
+import { render, say, wordFor, type Language } from "../messages/render.ts";
 import type { SuiteReport, SuiteReportEntry } from "./suite-report.ts";
 
 /** Returns "holds" or, for example, "violates SD-2". */

@@ -2,10 +2,10 @@
 
 import type { Agreement } from "../runs/agreement.ts";
 import { worstFinding } from "../runs/tally.ts";
-import { dataLabel } from "./describe-data.ts";
+import { dataLabel } from "../explain/describe-data.ts";
 import { entryName, worstSeed } from "./describe-entry.ts";
 import { harmOf, hasUnjudgedRuns, summarize, type Severity } from "./hazard-table.ts";
-import type { MessageId } from "./messages/english.ts";
+import type { MessageId } from "../messages/english.ts";
 import type { SuiteReportEntry } from "./suite-report.ts";
 
 export interface EntryResult {

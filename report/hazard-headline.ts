@@ -1,11 +1,11 @@
 /** Derives the page's headline, and its answer to the evaluated document's question, from the table of hazards. */
 
 import { figureIn } from "./designs/design-rows.ts";
-import { familyOf } from "./designs/family.ts";
-import { fullName } from "./designs/names.ts";
+import { familyOf } from "../topologies/family.ts";
+import { fullName } from "../messages/design-names.ts";
 import { worstCell, worstFirst, type HazardRow, type HazardTable } from "./hazard-table.ts";
 import { describeDamage, groupName, rowFigure, rowName } from "./hazard-text.ts";
-import { say, type Language } from "./messages/render.ts";
+import { say, type Language } from "../messages/render.ts";
 
 /** Returns the outcome of a row that matters most, in the table or in another scenario. */
 export function worstOutcome(row: HazardRow): HazardRow["elsewhere"] {

@@ -10,8 +10,8 @@ import {
   type HazardTable,
   type Severity,
 } from "./hazard-table.ts";
-import type { MessageId } from "./messages/english.ts";
-import { say, type Language } from "./messages/render.ts";
+import type { MessageId } from "../messages/english.ts";
+import { say, type Language } from "../messages/render.ts";
 
 /** A mark says how bad the harm is. */
 export const SEVERITY_MARKS: Readonly<Record<Severity, string>> = {

@@ -1,7 +1,7 @@
 import type { Message } from "../host/text/message.ts";
 import type { PromiseCount } from "../runs/tested.ts";
 import { topologyNamed } from "../scenarios/catalogue.ts";
-import type { MessageId } from "./messages/english.ts";
+import type { MessageId } from "../messages/english.ts";
 import type { SuiteReportEntry } from "./suite-report.ts";
 
 type Promised = Pick<PromiseCount, "property" | "of" | "between">;

@@ -3,8 +3,8 @@ import { changedSource } from "./changed-source.ts";
 import { EntryRecord, withoutSamples } from "./entry-record.ts";
 import { judgeClaims } from "./judge-claims.ts";
 import { judgeSuite } from "./judge-suite.ts";
-import type { MessageId } from "./messages/english.ts";
-import { MessageError } from "./messages/message-error.ts";
+import type { MessageId } from "../messages/english.ts";
+import { MessageError } from "../messages/message-error.ts";
 import { judgeMarks } from "./suite-marks.ts";
 import type { SuiteReport } from "./suite-report.ts";
 

@@ -1,8 +1,8 @@
 import type { Scenario } from "../runs/scenario.ts";
 import { scenarios } from "../scenarios/catalogue.ts";
-import { familyOf } from "./designs/family.ts";
-import { scenarioSummary } from "./messages/catalogue.ts";
-import type { Language } from "./messages/render.ts";
+import { familyOf } from "../topologies/family.ts";
+import { scenarioSummary } from "../messages/catalogue.ts";
+import type { Language } from "../messages/render.ts";
 
 /** The groups in display order. Their titles are the messages `scenario-group-ID`. */
 const GROUPS = ["own", "several", "single", "shared-disk", "wal-stream", "raft", "sharded", "other"] as const;

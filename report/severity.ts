@@ -2,9 +2,9 @@
 
 import type { CountedData } from "../runs/data-tally.ts";
 import { mainHarm } from "../runs/judge/data-outcome.ts";
-import { nameHarm } from "./describe-data.ts";
+import { nameHarm } from "../explain/describe-data.ts";
 import { withSeverity, type Severity } from "./hazard-table.ts";
-import type { Story } from "./story/story.ts";
+import type { Story } from "../explain/story/story.ts";
 
 export function severityOfHarm(harm: Parameters<typeof nameHarm>[0]): Severity {
   return withSeverity(nameHarm(harm)).severity;

@@ -1,6 +1,6 @@
 import * as v from "valibot";
-import { checkedMessage } from "./messages/english.ts";
-import { MessageError } from "./messages/message-error.ts";
+import { checkedMessage } from "../messages/english.ts";
+import { MessageError } from "../messages/message-error.ts";
 import { measurementsSchema } from "../evaluation/saved/measurements.ts";
 import type { ExpectationProblem } from "../runs/agreement.ts";
 import { COLUMN_IDS } from "./comparison/columns.ts";

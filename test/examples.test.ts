@@ -3,14 +3,14 @@ import { kafka } from "../examples/kafka/kafka.ts";
 import quorum, { quorumStore } from "../examples/quorum/quorum.ts";
 import { slateDb } from "../examples/slatedb/slatedb.ts";
 import { assertHolds } from "../library/test/index.ts";
-import { render } from "../report/messages/render.ts";
-import { Film } from "../report/picture/film.ts";
-import type { Story } from "../report/story/story.ts";
+import { render } from "../messages/render.ts";
+import { Film } from "../explain/picture/film.ts";
+import type { Story } from "../explain/story/story.ts";
 import { ownTopologies } from "../scenarios/own-topologies.ts";
 import failover from "../cli/project/templates/designs/failover.ts";
 import { completeTopology, type Design } from "../topologies/design.ts";
 import { liesOfStory } from "./report-ui/story/story-lies.ts";
-import { outcomeOf, recorded } from "./report/support/recorded.ts";
+import { outcomeOf, recorded } from "./explain/support/recorded.ts";
 
 const [SEEDS, SLOW] = [10, { tags: ["slow"] }];
 

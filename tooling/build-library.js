@@ -12,21 +12,21 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 /** The sources of the modules that programs import as "faultline/NAME". package.json must export each of them too. */
 const ENTRIES = {
   checkers: "checkers/index.ts",
-  messages: "report/messages/index.ts",
+  messages: "messages/index.ts",
   scenarios: "scenarios/index.ts",
   topologies: "topologies/index.ts",
   "abstract-level": "library/abstract-level/faultline-level.ts",
   engine: "library/engine/index.ts",
-  node: "library/node/index.ts",
+  node: "programs/node/index.ts",
   test: "library/test/index.ts",
-  wasi: "library/wasi/index.ts",
+  wasi: "programs/wasi/index.ts",
 };
 
 /**
  * The sources of modules that need Node, and that a program can also require(). Both forms share one copy, since it replaces
  * functions of Node.
  */
-const REQUIRED_ENTRIES = { crash: "library/crash/index.ts" };
+const REQUIRED_ENTRIES = { crash: "programs/crash/index.ts" };
 
 /** @type {Readonly<Record<string, string>>} */
 export const MODULE_SOURCES = { ...ENTRIES, ...REQUIRED_ENTRIES };
@@ -58,7 +58,7 @@ const SHARE_MODULES = {
 export async function buildLibrary() {
   await replaceFolder(join(root, "dist/lib"), async (folder) => {
     await bundle(folder, ENTRIES, "es");
-    await bundle(folder, { ...REQUIRED_ENTRIES, node: "library/node/required.ts" }, "cjs");
+    await bundle(folder, { ...REQUIRED_ENTRIES, node: "programs/node/required.ts" }, "cjs");
     for (const name of readdirSync(folder).filter((each) => /\.c?js$/.test(each))) {
       writeFileSync(join(folder, name), withStatementLines(readFileSync(join(folder, name), "utf8")));
     }

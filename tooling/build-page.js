@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { packForPage } from "../library/files/pack-for-page.js";
+import { packForPage } from "../files/pack-for-page.js";
 import { computeBuildHash } from "./build-hash.js";
 import { replaceFolder } from "./replace-folder.js";
 

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { createServer } from "vite";
-import { packForPage } from "../library/files/pack-for-page.js";
+import { packForPage } from "../files/pack-for-page.js";
 import { computeBuildHash } from "./build-hash.js";
 import { bundle, JSX, readLessons } from "./build-page.js";
 

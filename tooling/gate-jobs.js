@@ -9,7 +9,9 @@
  */
 
 /** The unit tests of code that uses Node's own modules. They run under the oldest supported version. */
-const PLATFORM_TESTS = ["test/host/", "test/library/", "test/cli/", "test/tooling/"];
+const PLATFORM_TESTS = ["host", "terminal", "files", "programs", "loading", "cases", "library", "cli", "tooling"].map(
+  (folder) => `test/${folder}/`,
+);
 
 /** These few files take most of the time of all unit tests, so their slow tests are left to the second tier. */
 const LONG_TESTS = [
@@ -19,11 +21,11 @@ const LONG_TESTS = [
   "test/report-ui/lesson/sentences.test.ts",
   "test/report-ui/picture/picture.test.ts",
   "test/report-ui/story/story-pictures.test.ts",
-  "test/report/story/every-story.test.ts",
-  "test/report/story/planted-bugs.test.ts",
-  "test/report/story/planted-shard-bugs.test.ts",
-  "test/report/story/tell.test.ts",
-  "test/report/twin/modes.test.ts",
+  "test/explain/story/every-story.test.ts",
+  "test/explain/story/planted-bugs.test.ts",
+  "test/explain/story/planted-shard-bugs.test.ts",
+  "test/explain/story/tell.test.ts",
+  "test/explain/twin/modes.test.ts",
   "test/runs/crash/engine/bugs.test.ts",
   "test/scenarios/aims/aims.test.ts",
   "test/scenarios/hazards/sharp.test.ts",

@@ -3,8 +3,8 @@
  * the built-in designs and the judges, which would otherwise be installed twice.
  */
 export const SHARED_MODULES = {
-  english: "report/messages/english.ts",
-  chinese: "report/messages/chinese.ts",
+  english: "messages/english.ts",
+  chinese: "messages/chinese.ts",
   runner: "library/test/runner.ts",
-  wasi: "library/wasi/wasi-design.ts",
+  wasi: "programs/wasi/wasi-design.ts",
 };

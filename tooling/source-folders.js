@@ -19,7 +19,20 @@ export const NOT_SIMULATED = [
 ];
 
 /** The folders that the command line is bundled from. */
-export const BUNDLED_FOLDERS = [...SIMULATED_FOLDERS, "report", "library", "cli"];
+export const BUNDLED_FOLDERS = [
+  ...SIMULATED_FOLDERS,
+  "messages",
+  "explain",
+  "report",
+  "terminal",
+  "files",
+  "programs",
+  "loading",
+  "cases",
+  "hunt",
+  "library",
+  "cli",
+];
 
 /** Other files that the bundle depends on. The third is npm's record of the installed packages. */
 export const BUNDLE_SETTINGS = [

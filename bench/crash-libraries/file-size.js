@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
 const module = pathToFileURL(join(import.meta.dirname, "../../dist/lib/crash.js")).href;
-const { crashTest } = /** @type {typeof import("../../library/crash/index.ts")} */ (await import(module));
+const { crashTest } = /** @type {typeof import("../../programs/crash/index.ts")} */ (await import(module));
 const { safeProgram } = await import("./libraries.js");
 
 const fileSystem = process.argv.includes("posix") ? "posix" : "ext4";

@@ -14,7 +14,7 @@ import { join } from "node:path";
  */
 const load = (name) => import(name);
 
-/** @typedef {import("../../library/crash/index.ts").CrashTestOptions<number>} Options */
+/** @typedef {import("../../programs/crash/index.ts").CrashTestOptions<number>} Options */
 /**
  * `before` says what `setup` leaves in the folder.
  *

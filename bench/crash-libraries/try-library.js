@@ -6,13 +6,13 @@ import { pathToFileURL } from "node:url";
 
 const [, , name = "", module = ""] = process.argv;
 // Load this first: libraries copy functions of Node when they are loaded.
-const { crashTest, CrashTestError } = /** @type {typeof import("../../library/crash/index.ts")} */ (
+const { crashTest, CrashTestError } = /** @type {typeof import("../../programs/crash/index.ts")} */ (
   await import(pathToFileURL(module).href)
 );
 const { libraries } = await import("./libraries.js");
 const programs = [(await libraries[name]?.()) ?? []].flat();
 
-/** @type {Readonly<Record<string, Partial<import("../../library/crash/index.ts").CrashTestOptions<number>>>>} */
+/** @type {Readonly<Record<string, Partial<import("../../programs/crash/index.ts").CrashTestOptions<number>>>>} */
 const questions = {
   whole: { promise: "whole", faults: false },
   durable: { promise: "durable", faults: false },

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { writeOutput } from "../../library/files/output-file.ts";
+import { writeOutput } from "../../files/output-file.ts";
 import { assignsEqual, isConstant, mutatedFiles, reasonToSkip, type SyntaxPath } from "./mutated-code.ts";
 import { Numbering, onOneLine, type Mutant } from "./mutant.ts";
 

@@ -1,7 +1,7 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { writeOutput } from "../../library/files/output-file.ts";
+import { writeOutput } from "../../files/output-file.ts";
 import { FIRST_MUTANT } from "./switches.ts";
 import { OWN_FAULT, type Baseline, type Effort, type FromJudge, type JudgedMutant, type ToJudge } from "./messages.ts";
 

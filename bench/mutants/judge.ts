@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { writeOutput } from "../../library/files/output-file.ts";
+import { writeOutput } from "../../files/output-file.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { Sweep } from "../../scenarios/sweep/sweep.ts";

@@ -11,7 +11,7 @@ import { activationsOf } from "../../runs/faults/fault-report.ts";
 import { MetricsTally } from "../../runs/metrics/metrics-tally.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
-import { render } from "../../report/messages/render.ts";
+import { render } from "../../messages/render.ts";
 import type { Expectation } from "../../runs/scenario.ts";
 import { modesOf, type SuiteMode } from "../../runs/suite.ts";
 import { isUnexpected, Tally } from "../../runs/tally.ts";

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { writeOutput } from "../../library/files/output-file.ts";
+import { writeOutput } from "../../files/output-file.ts";
 import type { JudgedMutant } from "./messages.ts";
 
 /** The parameters that must match for a run to resume from saved results. */

@@ -1,6 +1,6 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import type { CheckRequest, FromChecker, HistoryJudgement, Unusable } from "../../library/terminal/check-messages.ts";
+import type { CheckRequest, FromChecker, HistoryJudgement, Unusable } from "../../terminal/check-messages.ts";
 
 /** The outcome of checking a history. */
 export type CheckOutcome =

@@ -20,10 +20,10 @@ import type {
   HistoryJudgement,
   Witness,
   WitnessOperation,
-} from "../../library/terminal/check-messages.ts";
-import { checkedMessage } from "../../report/messages/english.ts";
+} from "../../terminal/check-messages.ts";
+import { checkedMessage } from "../../messages/english.ts";
 import { readHistoryFile } from "./read-history-file.ts";
-import { UsageError } from "../../library/terminal/usage-error.ts";
+import { UsageError } from "../../terminal/usage-error.ts";
 
 /** The maximum number of violations to report. All of them are counted. */
 const MAX_VIOLATIONS = 100;

@@ -1,9 +1,9 @@
-import { render, type Language } from "../../report/messages/render.ts";
+import { render, type Language } from "../../messages/render.ts";
 import type { Message } from "../../host/text/message.ts";
-import type { CheckRequest } from "../../library/terminal/check-messages.ts";
+import type { CheckRequest } from "../../terminal/check-messages.ts";
 import type { CheckOutcome } from "./check-process.ts";
-import { sentencesOf } from "../../library/terminal/judgement-sentences.ts";
-import { wordsOf } from "../../library/terminal/usage-error.ts";
+import { sentencesOf } from "../../terminal/judgement-sentences.ts";
+import { wordsOf } from "../../terminal/usage-error.ts";
 
 /** The version of the output format, which docs/json.md describes. */
 const SCHEMA = "faultline-check/1";

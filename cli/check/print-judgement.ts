@@ -1,18 +1,11 @@
 import { describeOperation } from "../../checkers/linearizability/explain.ts";
 import type { Message } from "../../host/text/message.ts";
-import { formatCount } from "../../report/format.ts";
-import type { HistoryJudgement, Witness, WitnessedHarm } from "../../library/terminal/check-messages.ts";
-import type { MessageId } from "../../report/messages/english.ts";
+import { formatCount } from "../../messages/format.ts";
+import type { HistoryJudgement, Witness, WitnessedHarm } from "../../terminal/check-messages.ts";
+import type { MessageId } from "../../messages/english.ts";
 import type { CheckOutcome } from "./check-process.ts";
-import { sentencesOf } from "../../library/terminal/judgement-sentences.ts";
-import {
-  CLEAR_LINE,
-  displayWidth,
-  fit,
-  withoutCommand,
-  printWrapped,
-  type Terminal,
-} from "../../library/terminal/terminal.ts";
+import { sentencesOf } from "../../terminal/judgement-sentences.ts";
+import { CLEAR_LINE, displayWidth, fit, withoutCommand, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 
 /** The maximum number of violations to print. `--json` lists more. */
 const VIOLATIONS_SHOWN = 3;

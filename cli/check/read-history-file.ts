@@ -3,11 +3,11 @@ import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { HistoryReader, type ParsedHistory, type ReadOptions } from "../../checkers/formats/history-reader.ts";
 import { OperationTable } from "../../checkers/formats/operation-table.ts";
-import { isGzip, MAX_GZIP_LAYERS, SIGNATURE_BYTES, unreadableFormat } from "../../library/files/file-signature.ts";
-import { readError } from "../../library/files/read-text-file.ts";
-import { MEBIBYTE, requireSize } from "../../library/files/user-file.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
-import { UserTextDecoder } from "../../library/files/user-text-decoder.ts";
+import { isGzip, MAX_GZIP_LAYERS, SIGNATURE_BYTES, unreadableFormat } from "../../files/file-signature.ts";
+import { readError } from "../../files/read-text-file.ts";
+import { MEBIBYTE, requireSize } from "../../files/user-file.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
+import { UserTextDecoder } from "../../files/user-text-decoder.ts";
 
 const PIECE_BYTES = 65_536;
 

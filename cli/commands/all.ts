@@ -1,4 +1,4 @@
-import type { CommandTable } from "../terminal/command.ts";
+import type { CommandTable } from "../shell/command.ts";
 
 /** All commands. Each module is loaded on demand, so that a command does not pay for the imports of the others. */
 export const commands: CommandTable = new Map([

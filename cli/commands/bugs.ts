@@ -1,17 +1,17 @@
 import { excludedBugs, excludedDesignBugs, plantedBugs, plantedDesignBugs } from "../../scenarios/bugs/catalogue.ts";
 import type { PlantedBug, PlantedDesignBug } from "../../scenarios/bugs/planted-bug.ts";
-import { bugTitle, exclusionReason } from "../../report/messages/bugs.ts";
-import { numberOfWorkers, oneOf } from "../../library/terminal/arguments.ts";
+import { bugTitle, exclusionReason } from "../../messages/bugs.ts";
+import { numberOfWorkers, oneOf } from "../../terminal/arguments.ts";
 import type { CrashJob, CrashJobResult } from "../crash/crash-messages.ts";
 import { CrashPool } from "../crash/crash-pool.ts";
-import { ExitCode } from "../terminal/exit-code.ts";
-import { counted, findingTitle } from "../../report/describe-problem.ts";
-import { displayWidth, highlighted, wrap, printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
-import { crashWorkerProgram } from "../../library/files/worker-program.ts";
-import { defineCommand, type CommandContext } from "../terminal/command.ts";
-import { WORKERS_OPTION } from "../../library/terminal/syntax.ts";
+import { ExitCode } from "../shell/exit-code.ts";
+import { counted, findingTitle } from "../../explain/describe-problem.ts";
+import { displayWidth, highlighted, wrap, printWrapped, type Terminal } from "../../terminal/terminal.ts";
+import { crashWorkerProgram } from "../../files/worker-program.ts";
+import { defineCommand, type CommandContext } from "../shell/command.ts";
+import { WORKERS_OPTION } from "../../terminal/syntax.ts";
 import { circumstances, problemText, replayCommand, unsyncedLines, writeIndented } from "../crash/crash-failure.ts";
-import { printHeading } from "../terminal/rows.ts";
+import { printHeading } from "../shell/rows.ts";
 
 export const bugs = defineCommand({
   name: "bugs",

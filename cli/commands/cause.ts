@@ -1,8 +1,8 @@
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { describeCause, percentOf } from "../../report/describe-cause.ts";
-import { formatMoment } from "../../report/format.ts";
-import { faultName } from "../../report/messages/render.ts";
-import { timeline } from "../../report/timeline/timeline.ts";
+import { describeCause, percentOf } from "../../explain/describe-cause.ts";
+import { formatMoment } from "../../messages/format.ts";
+import { faultName } from "../../messages/render.ts";
+import { timeline } from "../../explain/timeline/timeline.ts";
 import {
   failingRun,
   failsAlike,
@@ -17,25 +17,25 @@ import type { FaultReport } from "../../runs/faults/fault-report.ts";
 import { disksOf, lanesOf } from "../../runs/machine-names.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { Finding } from "../../runs/scenario.ts";
-import { decisiveStep } from "../../report/story/story.ts";
-import { storyOfRun } from "../../report/story/story-of-run.ts";
-import { printStory } from "../../library/terminal/print-story.ts";
+import { decisiveStep } from "../../explain/story/story.ts";
+import { storyOfRun } from "../../explain/story/story-of-run.ts";
+import { printStory } from "../../terminal/print-story.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import { RetainedTrace, type TraceRecord } from "../../sim/trace.ts";
-import { numberOfWorkers, wholeNumber } from "../../library/terminal/arguments.ts";
-import { ExitCode } from "../terminal/exit-code.ts";
+import { numberOfWorkers, wholeNumber } from "../../terminal/arguments.ts";
+import { ExitCode } from "../shell/exit-code.ts";
 import { databases } from "../workers/prepared-databases.ts";
 import { printTimeline } from "../reporters/print-timeline.ts";
-import { Progress } from "../terminal/progress.ts";
-import { wrap, printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
-import { TRACE_RUN_FORM } from "../../library/files/trace-options.ts";
-import { wordsOf } from "../../library/terminal/usage-error.ts";
+import { Progress } from "../shell/progress.ts";
+import { wrap, printWrapped, type Terminal } from "../../terminal/terminal.ts";
+import { TRACE_RUN_FORM } from "../../loading/trace-options.ts";
+import { wordsOf } from "../../terminal/usage-error.ts";
 import { WorkerPool } from "../workers/worker-pool.ts";
-import { workerProgram } from "../../library/files/worker-program.ts";
-import { defineCommand, type CommandContext } from "../terminal/command.ts";
-import { SEED_OPTIONS, WORKERS_OPTION } from "../../library/terminal/syntax.ts";
+import { workerProgram } from "../../files/worker-program.ts";
+import { defineCommand, type CommandContext } from "../shell/command.ts";
+import { SEED_OPTIONS, WORKERS_OPTION } from "../../terminal/syntax.ts";
 import { subjectOf, violationOf } from "../replay/subject.ts";
-import { printHeading } from "../terminal/rows.ts";
+import { printHeading } from "../shell/rows.ts";
 
 const DEFAULT_FUTURES = 20;
 const MAX_FUTURES = 10_000;

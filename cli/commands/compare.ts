@@ -8,7 +8,7 @@ import { MAIN_DESIGNS, STANDARD_NAMES } from "../../evaluation/standard-systems.
 import { DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
 import { SEEDS, seriesOf } from "../../evaluation/wanted-runs.ts";
 import { designRows, type DesignRow } from "../../report/designs/design-rows.ts";
-import { isOwnDesign } from "../../report/designs/family.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import { compareSystem } from "../compare/compare-system.ts";
 import { measureInto, type MeasuringRequest } from "../compare/measure-designs.ts";
@@ -21,13 +21,13 @@ import {
   readMeasurements,
 } from "../compare/saved-measurements.ts";
 import { readSystemFile, writeTemplate } from "../compare/system-file.ts";
-import { REPORT_FOLDER } from "../files/saved-report.ts";
-import { numberOfWorkers, oneOf, wholeNumber } from "../../library/terminal/arguments.ts";
-import { defineCommand, type CommandContext } from "../terminal/command.ts";
-import { ExitCode } from "../terminal/exit-code.ts";
-import { DESIGN_ARGUMENT, WORKERS_OPTION } from "../../library/terminal/syntax.ts";
-import { printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
-import { text, UsageError, wordsOf } from "../../library/terminal/usage-error.ts";
+import { REPORT_FOLDER } from "../inputs/saved-report.ts";
+import { numberOfWorkers, oneOf, wholeNumber } from "../../terminal/arguments.ts";
+import { defineCommand, type CommandContext } from "../shell/command.ts";
+import { ExitCode } from "../shell/exit-code.ts";
+import { DESIGN_ARGUMENT, WORKERS_OPTION } from "../../terminal/syntax.ts";
+import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
+import { text, UsageError, wordsOf } from "../../terminal/usage-error.ts";
 
 const DEFAULT_PATH = join(REPORT_FOLDER, MEASUREMENTS_JSON);
 

@@ -1,8 +1,8 @@
-import { oneOf } from "../../library/terminal/arguments.ts";
+import { oneOf } from "../../terminal/arguments.ts";
 import { complete } from "../complete.ts";
-import { ExitCode } from "../terminal/exit-code.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
-import { defineCommand } from "../terminal/command.ts";
+import { ExitCode } from "../shell/exit-code.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
+import { defineCommand } from "../shell/command.ts";
 
 /** The word that the scripts use to ask for candidates. */
 const ASK = "words";

@@ -10,20 +10,20 @@ import type { CrashWorkload } from "../../runs/crash/engine/workload.ts";
 import { plantedBugs } from "../../scenarios/bugs/catalogue.ts";
 import { COSTS } from "../../runs/crash/engine/costs.ts";
 import { NamedStream } from "../../sim/random.ts";
-import { givenOptions, numberOfWorkers, oneOf, wholeNumber } from "../../library/terminal/arguments.ts";
+import { givenOptions, numberOfWorkers, oneOf, wholeNumber } from "../../terminal/arguments.ts";
 import { CRASH_MODELS, crashJobs, DEFAULT_BOUND, type CrashScope } from "../crash/crash-jobs.ts";
 import type { CrashJob, CrashJobResult } from "../crash/crash-messages.ts";
 import { CrashPool } from "../crash/crash-pool.ts";
 import { CrashTally } from "../crash/crash-tally.ts";
-import { ExitCode } from "../terminal/exit-code.ts";
-import { counted } from "../../report/describe-problem.ts";
+import { ExitCode } from "../shell/exit-code.ts";
+import { counted } from "../../explain/describe-problem.ts";
 import { jobName, loadExploration, saveExploration } from "../crash/saved-exploration.ts";
-import { labelled, printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
-import { crashWorkerProgram } from "../../library/files/worker-program.ts";
-import { isScenarioFile } from "../../library/files/scenario-word.ts";
-import { MAX_SEED } from "../files/choose.ts";
-import { defineCommand, type CommandContext } from "../terminal/command.ts";
+import { labelled, printWrapped, type Terminal } from "../../terminal/terminal.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
+import { crashWorkerProgram } from "../../files/worker-program.ts";
+import { isScenarioFile } from "../../loading/scenario-word.ts";
+import { MAX_SEED } from "../inputs/choose.ts";
+import { defineCommand, type CommandContext } from "../shell/command.ts";
 import { crashLibraries, LIBRARY_FORM } from "../crash/crash-library.ts";
 import {
   DEFAULT_SEED,
@@ -33,7 +33,7 @@ import {
   replayCommand,
   writeIndented,
 } from "../crash/crash-failure.ts";
-import { printHeading } from "../terminal/rows.ts";
+import { printHeading } from "../shell/rows.ts";
 
 const LONG_BOUND = 150;
 const LONG_STATES = 1_000_000;

@@ -1,5 +1,5 @@
 import { verdictWord } from "../../report/describe-claim.ts";
-import { fileReplay, seedReplay } from "../../report/replay-command.ts";
+import { fileReplay, seedReplay } from "../../explain/replay-command.ts";
 import {
   CHANGES,
   compareReports,
@@ -8,14 +8,14 @@ import {
   type ReportDifference,
 } from "../../report/report-difference.ts";
 import { scenarioWord, type SuiteReport } from "../../report/suite-report.ts";
-import { build } from "../../library/files/build.ts";
-import { ExitCode } from "../terminal/exit-code.ts";
-import { counted, findingTitle, problemText } from "../../report/describe-problem.ts";
+import { build } from "../../files/build.ts";
+import { ExitCode } from "../shell/exit-code.ts";
+import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
 import { entryName } from "../../report/describe-entry.ts";
-import { readSavedReport } from "../files/saved-report.ts";
-import { wrap, printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
-import { defineCommand } from "../terminal/command.ts";
+import { readSavedReport } from "../inputs/saved-report.ts";
+import { wrap, printWrapped, type Terminal } from "../../terminal/terminal.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
+import { defineCommand } from "../shell/command.ts";
 
 /** The version of the output of --json, which docs/json.md describes. */
 const SCHEMA = "faultline-diff/1";

@@ -9,19 +9,20 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, isAbsolute, join, relative, sep } from "node:path";
-import { OutputError } from "../../library/files/output-file.ts";
+import { OutputError } from "../../files/output-file.ts";
 import { adaptToGo, GO_TEMPLATE } from "../project/go-template.ts";
-import { foldersUp, PNPM } from "../project/package-managers.ts";
+import { foldersUp } from "../../files/folders-up.ts";
+import { PNPM } from "../project/package-managers.ts";
 import { projectOf, type Project } from "../project/project-of.ts";
-import { oneOf } from "../../library/terminal/arguments.ts";
-import { defineCommand } from "../terminal/command.ts";
-import { ExitCode } from "../terminal/exit-code.ts";
-import { printRows } from "../terminal/rows.ts";
-import { wrap, type Terminal } from "../../library/terminal/terminal.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
-import { stripTypes } from "../../library/files/typescript.ts";
-import type { MessageId } from "../../report/messages/english.ts";
-import { shellWord } from "../../report/replay-command.ts";
+import { oneOf } from "../../terminal/arguments.ts";
+import { defineCommand } from "../shell/command.ts";
+import { ExitCode } from "../shell/exit-code.ts";
+import { printRows } from "../shell/rows.ts";
+import { wrap, type Terminal } from "../../terminal/terminal.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
+import { stripTypes } from "../../loading/typescript.ts";
+import type { MessageId } from "../../messages/english.ts";
+import { shellWord } from "../../explain/replay-command.ts";
 
 /** Both this file and the bundle lie two folders below the package's root. */
 const TEMPLATES = new URL("../../cli/project/templates/", import.meta.url);

@@ -1,19 +1,19 @@
-import { scenarioSummary, topologySummary } from "../../report/messages/catalogue.ts";
-import type { MessageId } from "../../report/messages/english.ts";
-import type { Language } from "../../report/messages/render.ts";
-import { suiteSummary } from "../../report/messages/suites.ts";
+import { scenarioSummary, topologySummary } from "../../messages/catalogue.ts";
+import type { MessageId } from "../../messages/english.ts";
+import type { Language } from "../../messages/render.ts";
+import { suiteSummary } from "../../messages/suites.ts";
 import type { Expectation } from "../../runs/scenario.ts";
 import { modesOf, type Suite } from "../../runs/suite.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { suites } from "../../scenarios/suites.ts";
-import { didYouMean } from "../../library/terminal/arguments.ts";
-import { ExitCode } from "../terminal/exit-code.ts";
-import { counted } from "../../report/describe-problem.ts";
+import { didYouMean } from "../../terminal/arguments.ts";
+import { ExitCode } from "../shell/exit-code.ts";
+import { counted } from "../../explain/describe-problem.ts";
 import { expectationText } from "../../report/describe-entry.ts";
-import { printRows, type Row } from "../terminal/rows.ts";
-import { printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
-import { defineCommand } from "../terminal/command.ts";
+import { printRows, type Row } from "../shell/rows.ts";
+import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
+import { defineCommand } from "../shell/command.ts";
 
 /** The version of the output of --json, which docs/json.md describes. */
 const SCHEMA = "faultline-list/1";

@@ -1,16 +1,16 @@
 import { mergeReports, MergeError, type NamedReport } from "../../report/merge-reports.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { readBlob } from "../run/blob.ts";
-import { exitCodeOf } from "../terminal/exit-code.ts";
+import { exitCodeOf } from "../shell/exit-code.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
-import { counted } from "../../report/describe-problem.ts";
+import { counted } from "../../explain/describe-problem.ts";
 import { casesAndModes } from "../reporters/wording.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
-import { defineCommand } from "../terminal/command.ts";
-import { REPORTER_OPTIONS } from "../../library/terminal/syntax.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
+import { defineCommand } from "../shell/command.ts";
+import { REPORTER_OPTIONS } from "../../terminal/syntax.ts";
 import { extrasFor } from "../run/report-extras.ts";
 import { conclude } from "../run/run-and-report.ts";
-import { changedSince } from "../run/sources.ts";
+import { changedSince } from "../../loading/sources.ts";
 
 export const merge = defineCommand({
   name: "merge",

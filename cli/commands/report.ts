@@ -1,11 +1,11 @@
 import { join } from "node:path";
-import { ExitCode } from "../terminal/exit-code.ts";
-import { openCommand } from "../terminal/open-command.ts";
-import { writeOutput } from "../../library/files/output-file.ts";
-import { reportPage } from "../../library/files/report-page.ts";
-import { readSavedReport, REPORT_FOLDER, REPORT_HTML, REPORT_PATH } from "../files/saved-report.ts";
+import { ExitCode } from "../shell/exit-code.ts";
+import { openCommand } from "../shell/open-command.ts";
+import { writeOutput } from "../../files/output-file.ts";
+import { reportPage } from "../../files/report-page.ts";
+import { readSavedReport, REPORT_FOLDER, REPORT_HTML, REPORT_PATH } from "../inputs/saved-report.ts";
 import { ownParts } from "../run/report-extras.ts";
-import { defineCommand } from "../terminal/command.ts";
+import { defineCommand } from "../shell/command.ts";
 
 export const report = defineCommand({
   name: "report",

@@ -1,10 +1,10 @@
 import { setFlagsFromString } from "node:v8";
-import { isDataFile } from "../../library/files/scenario-word.ts";
-import { TRACE_OPTIONS } from "../../library/files/trace-options.ts";
+import { isDataFile } from "../../loading/scenario-word.ts";
+import { TRACE_OPTIONS } from "../../loading/trace-options.ts";
 import { SeedThread } from "../workers/worker-pool.ts";
-import { workerProgram } from "../../library/files/worker-program.ts";
-import { defineCommand } from "../terminal/command.ts";
-import { REPORTER_OPTIONS, WORKERS_OPTION, type Arguments } from "../../library/terminal/syntax.ts";
+import { workerProgram } from "../../files/worker-program.ts";
+import { defineCommand } from "../shell/command.ts";
+import { REPORTER_OPTIONS, WORKERS_OPTION, type Arguments } from "../../terminal/syntax.ts";
 
 const FORMS = [
   { usage: "SCENARIO...", help: "help-run" },

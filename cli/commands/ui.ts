@@ -1,13 +1,13 @@
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import { changedSource } from "../../report/changed-source.ts";
-import { wholeNumber } from "../../library/terminal/arguments.ts";
-import { ExitCode } from "../terminal/exit-code.ts";
+import { wholeNumber } from "../../terminal/arguments.ts";
+import { ExitCode } from "../shell/exit-code.ts";
 import { ownParts } from "../run/report-extras.ts";
-import { reportPage } from "../../library/files/report-page.ts";
-import { readSavedReport, REPORT_PATH } from "../files/saved-report.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
-import { defineCommand } from "../terminal/command.ts";
+import { reportPage } from "../../files/report-page.ts";
+import { readSavedReport, REPORT_PATH } from "../inputs/saved-report.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
+import { defineCommand } from "../shell/command.ts";
 
 /** Listen on the loopback interface only, because a report may contain confidential details. */
 const ADDRESS = "127.0.0.1";

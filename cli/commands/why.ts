@@ -3,20 +3,20 @@ import { comparisonsOf, type Cell, type ComparedMode, type ModeComparison } from
 import { describeFormula } from "../../report/comparison/describe-formula.ts";
 import { formatCell } from "../../report/comparison/format-cell.ts";
 import { zeroFailureUpperBound } from "../../report/comparison/unseen.ts";
-import type { MessageId } from "../../report/messages/english.ts";
-import { seedReplay } from "../../report/replay-command.ts";
+import type { MessageId } from "../../messages/english.ts";
+import { seedReplay } from "../../explain/replay-command.ts";
 import { scenarioWord } from "../../report/suite-report.ts";
-import { didYouMean, oneOf } from "../../library/terminal/arguments.ts";
-import { ExitCode } from "../terminal/exit-code.ts";
-import { counted, findingTitle, problemText } from "../../report/describe-problem.ts";
+import { didYouMean, oneOf } from "../../terminal/arguments.ts";
+import { ExitCode } from "../shell/exit-code.ts";
+import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
 import { dataTexts } from "../../report/describe-entry.ts";
-import { topologyFound } from "../files/found-again.ts";
-import { readSavedReport, REPORT_PATH } from "../files/saved-report.ts";
-import { printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
-import { DESIGN_ARGUMENT } from "../../library/terminal/syntax.ts";
-import { defineCommand } from "../terminal/command.ts";
-import { printRow, nameWidth } from "../terminal/rows.ts";
+import { topologyFound } from "../../loading/found-again.ts";
+import { readSavedReport, REPORT_PATH } from "../inputs/saved-report.ts";
+import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
+import { DESIGN_ARGUMENT } from "../../terminal/syntax.ts";
+import { defineCommand } from "../shell/command.ts";
+import { printRow, nameWidth } from "../shell/rows.ts";
 
 type MetricName = ColumnId | "consistency";
 

@@ -13,11 +13,11 @@ import {
   seedsBehind,
   warningsOf,
 } from "../../report/choice/recommendation.ts";
-import { familyOf, isOwnDesign } from "../../report/designs/family.ts";
+import { familyOf, isOwnDesign } from "../../topologies/family.ts";
 import { methodOf, systemText } from "../../report/designs/notes.ts";
 import { hasRow } from "../../report/hazard-table.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";
-import { printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
+import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
 
 /** What a page about a choice needs to know. */
 export interface Answer {

@@ -1,8 +1,8 @@
 import { FIGURE_IDS, type FigureId } from "../../evaluation/figures/definitions.ts";
 import { compareFigures } from "../../evaluation/figures/figures.ts";
 import { figureIn, bestIn, tablesOf, type DesignRow } from "../../report/designs/design-rows.ts";
-import { roundValue } from "../../report/format-figure.ts";
-import { displayWidth, fit, printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
+import { roundValue } from "../../messages/format-figure.ts";
+import { displayWidth, fit, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { FACT_GROUPS, factText } from "../../report/designs/design-facts.ts";
 import { cellText } from "../../report/designs/figure-text.ts";

@@ -1,5 +1,5 @@
-import { paintOfSeverity } from "../../library/terminal/print-data.ts";
-import { DATA_MARKS } from "../../report/describe-data.ts";
+import { paintOfSeverity } from "../../terminal/print-data.ts";
+import { DATA_MARKS } from "../../explain/describe-data.ts";
 import { figureIn } from "../../report/designs/design-rows.ts";
 import { settingText } from "../../report/designs/figure-text.ts";
 import {
@@ -24,7 +24,7 @@ import {
   rowName,
   SEVERITY_MARKS,
 } from "../../report/hazard-text.ts";
-import { displayWidth, fit, wrap, type Terminal } from "../../library/terminal/terminal.ts";
+import { displayWidth, fit, wrap, type Terminal } from "../../terminal/terminal.ts";
 
 interface Column {
   /** The two lines of the column's heading. */

@@ -3,10 +3,10 @@ import * as v from "valibot";
 import { noMeasurements, parseMeasurements, type Measurements } from "../../evaluation/saved/measurements.ts";
 import type { Size } from "../../evaluation/scale.ts";
 import { isSameTrial, type System } from "../../evaluation/system.ts";
-import { writeOutput } from "../../library/files/output-file.ts";
-import { fileError, readTextFile } from "../../library/files/read-text-file.ts";
-import type { Terminal } from "../../library/terminal/terminal.ts";
-import { text } from "../../library/terminal/usage-error.ts";
+import { writeOutput } from "../../files/output-file.ts";
+import { fileError, readTextFile } from "../../files/read-text-file.ts";
+import type { Terminal } from "../../terminal/terminal.ts";
+import { text } from "../../terminal/usage-error.ts";
 
 /** The file in the report folder in which `faultline compare --measure` saves its results. */
 export const MEASUREMENTS_JSON = "measurements.json";

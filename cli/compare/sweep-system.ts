@@ -10,12 +10,12 @@ import {
 import { noMeasurements, type Measurements } from "../../evaluation/saved/measurements.ts";
 import type { System } from "../../evaluation/system.ts";
 import { reasonText } from "../../report/choice/reason.ts";
-import { designOf } from "../../report/designs/family.ts";
+import { designOf } from "../../topologies/family.ts";
 import { knownSettings } from "../../evaluation/choice/design-settings.ts";
 import type { ClusterSettings, Topology } from "../../topologies/topology.ts";
-import { didYouMean } from "../../library/terminal/arguments.ts";
-import { fit, printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
+import { didYouMean } from "../../terminal/arguments.ts";
+import { fit, printWrapped, type Terminal } from "../../terminal/terminal.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
 
 /** The number of values at which a sweep begins. */
 const POINTS = 5;

@@ -3,12 +3,12 @@ import JSON5 from "json5";
 import { readSystem, type ReadSystem } from "../../evaluation/choice/read-system.ts";
 import { isStandardSystem, STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
 import { systemTemplate } from "../../report/choice/system-template.ts";
-import { didYouMean } from "../../library/terminal/arguments.ts";
-import { writeOutput } from "../../library/files/output-file.ts";
-import { fileError, readTextFile } from "../../library/files/read-text-file.ts";
+import { didYouMean } from "../../terminal/arguments.ts";
+import { writeOutput } from "../../files/output-file.ts";
+import { fileError, readTextFile } from "../../files/read-text-file.ts";
 import { withSources } from "./system-sources.ts";
-import type { Terminal } from "../../library/terminal/terminal.ts";
-import { text, UsageError, type Sentence } from "../../library/terminal/usage-error.ts";
+import type { Terminal } from "../../terminal/terminal.ts";
+import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
 
 const HINT = text("system-file-template");
 

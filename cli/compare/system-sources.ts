@@ -5,8 +5,8 @@ import { valueText } from "../../evaluation/choice/system-fields.ts";
 import { diskOfFio } from "../../evaluation/hardware/fio-disk.ts";
 import { roundTripOfPing } from "../../evaluation/hardware/ping.ts";
 import { OperationTraceError, readOperationTrace } from "../../scenarios/traces/operation-trace.ts";
-import { fileError, readTextFile } from "../../library/files/read-text-file.ts";
-import { text, UsageError, type Sentence } from "../../library/terminal/usage-error.ts";
+import { fileError, readTextFile } from "../../files/read-text-file.ts";
+import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
 
 /** More operations of a trace would not fit into memory. */
 const MAX_TRACED = 2_000_000;

@@ -2,7 +2,7 @@ import { outcomeText } from "../../runs/crash/states/describe-outcome.ts";
 import type { CrashFailure, CrashSite } from "../../runs/crash/engine/explore.ts";
 import type { EngineProblem } from "../../runs/crash/engine/problem.ts";
 import { outcomeTexts } from "../../runs/crash/states/outcome-texts.ts";
-import { printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
+import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
 
 export const DEFAULT_SEED = 1;
 

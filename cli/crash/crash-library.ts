@@ -1,17 +1,17 @@
-import type { CrashTestOptions } from "../../library/crash/index.ts";
+import type { CrashTestOptions } from "../../programs/crash/index.ts";
 import { similarNames } from "../../host/similar-names.ts";
-import type { Timeline } from "../../library/crash/timeline.ts";
-import { oneOf, wholeNumber } from "../../library/terminal/arguments.ts";
-import { build } from "../../library/files/build.ts";
-import { ExitCode } from "../terminal/exit-code.ts";
-import { importModule } from "../../library/files/import-module.ts";
-import { writeOutput } from "../../library/files/output-file.ts";
+import type { Timeline } from "../../programs/crash/timeline.ts";
+import { oneOf, wholeNumber } from "../../terminal/arguments.ts";
+import { build } from "../../files/build.ts";
+import { ExitCode } from "../shell/exit-code.ts";
+import { importModule } from "../../loading/import-module.ts";
+import { writeOutput } from "../../files/output-file.ts";
 import { crashPage, type TestedFile } from "../reporters/crash-page.ts";
 import { junitDocument, type JunitResult, type TestCase } from "../reporters/junit-document.ts";
-import { CLEAR_LINE, printable } from "../../library/terminal/terminal.ts";
-import { text, UsageError, wordsOf } from "../../library/terminal/usage-error.ts";
-import type { CommandContext } from "../terminal/command.ts";
-import type { Arguments } from "../../library/terminal/syntax.ts";
+import { CLEAR_LINE, printable } from "../../terminal/terminal.ts";
+import { text, UsageError, wordsOf } from "../../terminal/usage-error.ts";
+import type { CommandContext } from "../shell/command.ts";
+import type { Arguments } from "../../terminal/syntax.ts";
 
 /** The form of `faultline crash` that tests users' libraries. */
 export const LIBRARY_FORM = {
@@ -109,9 +109,9 @@ async function crashLibrary(
   { out, err, interrupted }: CommandContext,
 ): Promise<Result> {
   // Loaded first, because it replaces functions that the library may copy when it is loaded.
-  const { runTest } = await import("../../library/crash/crash-test.ts");
+  const { runTest } = await import("../../programs/crash/crash-test.ts");
   const { CrashTestError, messageIn, OptionError, timelineOf } =
-    await import("../../library/crash/crash-test-error.ts");
+    await import("../../programs/crash/crash-test-error.ts");
   const options = await load(path);
   const begun = performance.now();
   let outcome: JunitResult | undefined;
@@ -165,7 +165,7 @@ async function load(path: string): Promise<CrashTestOptions<unknown>> {
   }
   const { default: whole, ...named } = exported;
   // Beside a default export, a file may export helpers by name, but an option among them must not be ignored.
-  const { OPTION_NAMES } = await import("../../library/crash/options.ts");
+  const { OPTION_NAMES } = await import("../../programs/crash/options.ts");
   // Also pass on exports that look like a misspelt option, so that the test rejects them. A function or object with a
   // merely similar name, such as setupStore, is assumed to be a helper.
   const isOption = ([name, value]: [string, unknown]): boolean =>

@@ -1,11 +1,11 @@
 import { CALL_FAULTS, type FaultName } from "../../runs/crash/engine/call-faults.ts";
 import type { FaultCounts } from "../../runs/crash/engine/explore-errors.ts";
 import type { CrashFailure } from "../../runs/crash/engine/explore.ts";
-import { formatCount } from "../../report/format.ts";
+import { formatCount } from "../../messages/format.ts";
 import { writeIndented } from "./crash-failure.ts";
 import type { CrashJobResult } from "./crash-messages.ts";
-import { displayWidth, fit, type Terminal } from "../../library/terminal/terminal.ts";
-import { ProgressLine } from "../terminal/progress.ts";
+import { displayWidth, fit, type Terminal } from "../../terminal/terminal.ts";
+import { ProgressLine } from "../shell/progress.ts";
 
 const INDENT = 4;
 const NAME_WIDTH = 16;

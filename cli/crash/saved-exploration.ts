@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
-import { build } from "../../library/files/build.ts";
+import { build } from "../../files/build.ts";
 import type { CrashJob } from "./crash-messages.ts";
 import type { SavedTally } from "./crash-tally.ts";
-import { fileError, readTextFile } from "../../library/files/read-text-file.ts";
-import { text } from "../../library/terminal/usage-error.ts";
-import { writeOutput } from "../../library/files/output-file.ts";
+import { fileError, readTextFile } from "../../files/read-text-file.ts";
+import { text } from "../../terminal/usage-error.ts";
+import { writeOutput } from "../../files/output-file.ts";
 
 /** The finished jobs of a crash exploration and their results. */
 export interface SavedExploration {

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { text, type Sentence } from "../../library/terminal/usage-error.ts";
+import { text, type Sentence } from "../../terminal/usage-error.ts";
 import { Repository } from "./repository.ts";
 
 /** The commit of a repository or of one of its submodules. */

@@ -1,6 +1,6 @@
 import { spawnSync, type SpawnSyncOptions } from "node:child_process";
 import { devNull } from "node:os";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
 
 /**
  * Git exports these to hooks, aliases and `git bisect run`. Any Git that inherits them acts on the user's index and

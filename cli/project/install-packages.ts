@@ -3,9 +3,10 @@ import { once } from "node:events";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
 import { environmentWithoutRepository } from "./git.ts";
-import { foldersUp, managerOf, NPM, PNPM } from "./package-managers.ts";
+import { foldersUp } from "../../files/folders-up.ts";
+import { managerOf, NPM, PNPM } from "./package-managers.ts";
 
 /** The lines of a manager's output that are shown when it fails. */
 const MAX_LINES = 12;

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 
 export interface PackageManager {
   readonly name: string;
@@ -67,9 +67,4 @@ export function manifestOf(folder: string): Readonly<Record<string, unknown>> {
   } catch {
     return {};
   }
-}
-
-/** Returns a folder and those above it, the nearest first, as far as `top` or the root. Both paths are absolute. */
-export function foldersUp(folder: string, top?: string): string[] {
-  return folder === top || folder === dirname(folder) ? [folder] : [folder, ...foldersUp(dirname(folder), top)];
 }

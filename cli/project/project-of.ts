@@ -1,7 +1,8 @@
 import { existsSync, realpathSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { unlessGitFails } from "./git.ts";
-import { foldersUp, managerOf, NPM, type PackageManager } from "./package-managers.ts";
+import { foldersUp } from "../../files/folders-up.ts";
+import { managerOf, NPM, type PackageManager } from "./package-managers.ts";
 import { Repository } from "./repository.ts";
 
 /** The package and repository that contain a folder. The folder need not exist yet. */

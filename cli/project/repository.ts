@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { isAbsolute, relative, resolve, sep } from "node:path";
-import { text, type Sentence } from "../../library/terminal/usage-error.ts";
+import { text, type Sentence } from "../../terminal/usage-error.ts";
 import { git, unlessGitFails, type GitOptions } from "./git.ts";
 
 /** The timeout of `git status` in milliseconds. It is slow in a large repository, and a report's commit is optional. */

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { comparedBy } from "../../evaluation/saved/shipped.ts";
 import { buildHazardTable, type CellRun } from "../../report/hazard-table.ts";
 import type { Harm } from "../../runs/judge/data-outcome.ts";
-import { topologyFound } from "../files/found-again.ts";
-import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../files/saved-report.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
+import { topologyFound } from "../../loading/found-again.ts";
+import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../inputs/saved-report.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
 
 /** Whether a word has the form of a cell's address, such as "D5". */
 export function isCellAddress(word: string): boolean {

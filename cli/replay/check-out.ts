@@ -4,9 +4,10 @@ import { join } from "node:path";
 import { CommitFiles } from "../project/commit-files.ts";
 import { git } from "../project/git.ts";
 import { installPackages } from "../project/install-packages.ts";
-import { foldersUp, LOCK_FILES, manifestOf } from "../project/package-managers.ts";
+import { foldersUp } from "../../files/folders-up.ts";
+import { LOCK_FILES, manifestOf } from "../project/package-managers.ts";
 import type { Repository } from "../project/repository.ts";
-import { text, UsageError, type Sentence } from "../../library/terminal/usage-error.ts";
+import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
 import { cachePath, fillCache } from "./cache.ts";
 
 /** A commit in the cache, with the packages of the project in the current folder. */

@@ -1,9 +1,9 @@
 import { SECOND } from "../../host/time.ts";
-import { describeFault } from "../../report/describe-fault.ts";
+import { describeFault } from "../../explain/describe-fault.ts";
 import { fullLoad, LOAD_CLIENTS, type Load } from "../../runs/load/load.ts";
 import type { Plan, PlannedOperation } from "../../runs/plan.ts";
-import { counted } from "../../report/describe-problem.ts";
-import type { Terminal } from "../../library/terminal/terminal.ts";
+import { counted } from "../../explain/describe-problem.ts";
+import type { Terminal } from "../../terminal/terminal.ts";
 
 /** The message under which each kind of operation is counted. */
 const OPERATIONS = {

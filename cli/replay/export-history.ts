@@ -1,11 +1,11 @@
 import { SIMULATED_MODEL } from "../../checkers/catalogue.ts";
 import { isChange, leftBy } from "../../checkers/registers.ts";
-import { shellWord } from "../../report/replay-command.ts";
+import { shellWord } from "../../explain/replay-command.ts";
 import { historyOf, type RecordedOperation } from "../../runs/operation-log.ts";
 import { PROBE_KEY } from "../../runs/verifier.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import { writeOutput } from "../../library/files/output-file.ts";
-import type { Terminal } from "../../library/terminal/terminal.ts";
+import { writeOutput } from "../../files/output-file.ts";
+import type { Terminal } from "../../terminal/terminal.ts";
 
 /** Returns the operations of a run as JSON Lines that `faultline check` reads. */
 export function historyText(operations: readonly RecordedOperation[]): string {

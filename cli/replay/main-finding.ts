@@ -1,8 +1,8 @@
-import { findingNamed } from "../../report/story/topic.ts";
+import { findingNamed } from "../../explain/story/topic.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { selectFinding, type Finding } from "../../runs/scenario.ts";
 import type { Subject } from "./replay-plan.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
 
 /**
  * Returns the finding to explain: one of the requested kind, else the one that a link names or a saved case shows, else

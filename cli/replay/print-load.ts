@@ -1,9 +1,9 @@
 import { SECOND } from "../../host/time.ts";
-import { formatCount } from "../../report/format.ts";
-import { formatFigure } from "../../report/format-figure.ts";
+import { formatCount } from "../../messages/format.ts";
+import { formatFigure } from "../../messages/format-figure.ts";
 import { Distribution } from "../../runs/metrics/distribution.ts";
 import type { RunMetrics } from "../../runs/metrics/measure-run.ts";
-import type { Terminal } from "../../library/terminal/terminal.ts";
+import type { Terminal } from "../../terminal/terminal.ts";
 
 /**
  * Prints how a design coped with a measuring load. Prints nothing for a run without one.

@@ -1,16 +1,16 @@
 import type { Message } from "../../host/text/message.ts";
-import { dataResult } from "../../report/data-result.ts";
-import { gapMessage } from "../../report/describe-tested.ts";
-import { render, type Language } from "../../report/messages/render.ts";
-import { lifelinesAt } from "../../report/story/copies/lifelines.ts";
-import type { Story } from "../../report/story/story.ts";
-import type { Timeline } from "../../report/timeline/timeline.ts";
+import { dataResult } from "../../explain/data-result.ts";
+import { gapMessage } from "../../explain/describe-tested.ts";
+import { render, type Language } from "../../messages/render.ts";
+import { storyJson } from "../../explain/story/story-json.ts";
+import type { Story } from "../../explain/story/story.ts";
+import type { Timeline } from "../../explain/timeline/timeline.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
 import { conclusionOf } from "../../runs/gaps.ts";
 import { UNJUDGED } from "../../runs/judge/data-outcome.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
-import { build } from "../../library/files/build.ts";
+import { build } from "../../files/build.ts";
 
 /** The version of the output of `faultline replay --json`, which docs/json.md describes. */
 const SCHEMA = "faultline-replay/1";
@@ -71,60 +71,6 @@ export function eventsJson(
   language: Language,
 ): object[] {
   return rows.map(({ time, host, message, violation }) => ({ time, host, violation, text: render(message, language) }));
-}
-
-export function storyJson(story: Story, language: Language): object {
-  const {
-    finding = null,
-    claim = null,
-    harm = null,
-    safe,
-    title,
-    steps,
-    why,
-    explained,
-    remedy,
-    machines,
-    keys,
-  } = story;
-  return {
-    finding,
-    claim,
-    harm,
-    safe,
-    title: render(title, language),
-    steps: steps.map(({ time, hosts, wrong, protects = false, message, record, event, evidence = [record] }) => ({
-      time,
-      hosts,
-      wrong,
-      protects,
-      // This field is kept for compatibility with programs written for earlier releases.
-      label: null,
-      text: render(message, language),
-      evidence,
-      lifelines: lifelinesAt(story, { event: event ?? 0 }),
-    })),
-    facts: (story.facts ?? []).map((fact) => render(fact, language)),
-    copies: story.copies ?? null,
-    why: render(why, language),
-    explained,
-    evidence: story.evidence,
-    omitted: story.omitted,
-    faults: story.faults ?? null,
-    ext4: story.ext4 ?? null,
-    remedy:
-      remedy === undefined
-        ? null
-        : {
-            text: render(remedy.message, language),
-            topology: remedy.topology,
-            holds: remedy.holds,
-            cures: remedy.cures,
-            result: render(remedy.result, language),
-          },
-    machines,
-    keys,
-  };
 }
 
 /** Formats a run that could not be judged. */

@@ -1,5 +1,5 @@
-import type { MessageId } from "../../report/messages/english.ts";
-import { CLEAR_LINE, type Terminal } from "../../library/terminal/terminal.ts";
+import type { MessageId } from "../../messages/english.ts";
+import { CLEAR_LINE, type Terminal } from "../../terminal/terminal.ts";
 
 /** Milliseconds between two updates. Shorter runs show nothing. */
 const REDRAW_EVERY = 100;

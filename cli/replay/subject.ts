@@ -1,21 +1,21 @@
-import { MomentCodeError, parseMomentCode, type MomentCode } from "../../report/timeline/moment-code.ts";
-import { unpackPlan } from "../../report/plan-code.ts";
+import { MomentCodeError, parseMomentCode, type MomentCode } from "../../explain/timeline/moment-code.ts";
+import { unpackPlan } from "../../explain/plan-code.ts";
 import type { Plan } from "../../runs/plan.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
 import { topologyOf } from "../../scenarios/run-plan.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { SWEEP } from "../../scenarios/sweep/sweep.ts";
-import { wholeNumber } from "../../library/terminal/arguments.ts";
-import { build } from "../../library/files/build.ts";
+import { wholeNumber } from "../../terminal/arguments.ts";
+import { build } from "../../files/build.ts";
 import { cellRun, isCellAddress } from "./cell-run.ts";
 import { mainFinding } from "./main-finding.ts";
-import { isCaseFile, planSubject, readSubject } from "../files/read-case.ts";
-import { labelled } from "../../library/terminal/terminal.ts";
-import { chooseAny, MAX_SEED } from "../files/choose.ts";
-import type { CommandContext } from "../terminal/command.ts";
+import { isCaseFile, planSubject, readSubject } from "../inputs/read-case.ts";
+import { labelled } from "../../terminal/terminal.ts";
+import { chooseAny, MAX_SEED } from "../inputs/choose.ts";
+import type { CommandContext } from "../shell/command.ts";
 import type { Subject } from "./replay-plan.ts";
 
 /**

@@ -1,7 +1,7 @@
-import type { Piece } from "../../library/crash/crash-test-error.ts";
-import type { FileState, Timeline } from "../../library/crash/timeline.ts";
-import { printable, type Terminal } from "../../library/terminal/terminal.ts";
-import { wordsOf } from "../../library/terminal/usage-error.ts";
+import type { Piece } from "../../programs/crash/crash-test-error.ts";
+import type { FileState, Timeline } from "../../programs/crash/timeline.ts";
+import { printable, type Terminal } from "../../terminal/terminal.ts";
+import { wordsOf } from "../../terminal/usage-error.ts";
 import { escapeXml } from "./junit-document.ts";
 
 /** The result of one file of a workload. */

@@ -1,8 +1,8 @@
-import { DATA_MARKS, stateOf } from "../../report/describe-data.ts";
+import { DATA_MARKS, stateOf } from "../../explain/describe-data.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
 import { ListReporter } from "./list.ts";
-import { paintOf } from "../../library/terminal/print-data.ts";
+import { paintOf } from "../../terminal/print-data.ts";
 
 /** Prints a mark for each finished seed, then the summary of {@link ListReporter}. */
 export class DotReporter extends ListReporter {

@@ -1,17 +1,17 @@
 import { appendFileSync } from "node:fs";
 import { claimStatement, describeObservation } from "../../report/describe-claim.ts";
-import { DATA_MARKS } from "../../report/describe-data.ts";
-import { testedText } from "../../report/describe-tested.ts";
+import { DATA_MARKS } from "../../explain/describe-data.ts";
+import { testedText } from "../../explain/describe-tested.ts";
 import { claimAgreement } from "../../report/judge-suite.ts";
-import { formatMomentCode } from "../../report/timeline/moment-code.ts";
+import { formatMomentCode } from "../../explain/timeline/moment-code.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
 import { standingOf, type JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
-import { OutputError } from "../../library/files/output-file.ts";
-import type { Terminal } from "../../library/terminal/terminal.ts";
+import { OutputError } from "../../files/output-file.ts";
+import type { Terminal } from "../../terminal/terminal.ts";
 import { againstCommand } from "./against-command.ts";
-import { storyLines } from "../../library/terminal/print-story.ts";
+import { storyLines } from "../../terminal/print-story.ts";
 import type { ExplainedSeed, Reporter, ReportExtras } from "./reporter.ts";
-import { counted, findingTitle, problemText } from "../../report/describe-problem.ts";
+import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
 import {
   agreementText,
   claimText,

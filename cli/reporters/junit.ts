@@ -1,14 +1,14 @@
 import { claimStatement, describeObservation } from "../../report/describe-claim.ts";
-import { testedText } from "../../report/describe-tested.ts";
+import { testedText } from "../../explain/describe-tested.ts";
 import { claimAgreement } from "../../report/judge-suite.ts";
-import { english } from "../../report/messages/english.ts";
+import { english } from "../../messages/english.ts";
 import type { SuiteReport, SuiteReportEntry, UnexpectedRun } from "../../report/suite-report.ts";
 import { standingOf, type JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
-import type { Terminal } from "../../library/terminal/terminal.ts";
+import type { Terminal } from "../../terminal/terminal.ts";
 import { againstCommand } from "./against-command.ts";
 import { junitDocument, type JunitResult, type TestCase } from "./junit-document.ts";
 import type { Reporter } from "./reporter.ts";
-import { counted, findingTitle, problemText } from "../../report/describe-problem.ts";
+import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
 import {
   claimText,
   dataTexts,

@@ -1,20 +1,20 @@
 import { zeroFailureUpperBound } from "../../report/comparison/unseen.ts";
-import { DATA_MARKS, dataLabel, stateOf } from "../../report/describe-data.ts";
+import { DATA_MARKS, dataLabel, stateOf } from "../../explain/describe-data.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
 import { isGap } from "../../runs/gaps.ts";
 import { isForeseen } from "../../runs/scenario.ts";
 import { problemText as crashProblemText, writeIndented } from "../crash/crash-failure.ts";
 import { againstCommand } from "./against-command.ts";
 import { printClaims } from "./print-claims.ts";
-import { paintOf, printDataOfEntry, printDataOfSuite } from "../../library/terminal/print-data.ts";
+import { paintOf, printDataOfEntry, printDataOfSuite } from "../../terminal/print-data.ts";
 import { printLastEvents } from "./print-last-events.ts";
 import { printTables } from "./print-tables.ts";
-import { countRow, printTested, withSeed } from "../../library/terminal/print-tested.ts";
-import { formatRate } from "../terminal/progress.ts";
-import { displayWidth, wrap, printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
+import { countRow, printTested, withSeed } from "../../terminal/print-tested.ts";
+import { formatRate } from "../shell/progress.ts";
+import { displayWidth, wrap, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
 import type { Reporter, RunTitle } from "./reporter.ts";
-import { counted, findingTitle, problemText } from "../../report/describe-problem.ts";
+import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
 import {
   agreementText,
   crashTexts,

@@ -16,9 +16,9 @@ import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Claim } from "../../scenarios/claims/claim.ts";
 import { recordedClaim } from "../../scenarios/claims/expected-outcomes.ts";
 import { STANDINGS, standingOf, type JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
-import { build } from "../../library/files/build.ts";
-import { wrap, printWrapped, type Terminal } from "../../library/terminal/terminal.ts";
-import { printRows, type Row } from "../terminal/rows.ts";
+import { build } from "../../files/build.ts";
+import { wrap, printWrapped, type Terminal } from "../../terminal/terminal.ts";
+import { printRows, type Row } from "../shell/rows.ts";
 
 /** The column at which the text under a claim's id begins. */
 const INDENT = 10;

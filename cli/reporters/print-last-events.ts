@@ -1,6 +1,6 @@
-import { formatMoment } from "../../report/format.ts";
+import { formatMoment } from "../../messages/format.ts";
 import type { RecentEvent } from "../../sim/recent-events.ts";
-import type { Terminal } from "../../library/terminal/terminal.ts";
+import type { Terminal } from "../../terminal/terminal.ts";
 
 /** Prints the last events of a failed run, one per line. */
 export function printLastEvents(terminal: Terminal, events: readonly RecentEvent[]): void {

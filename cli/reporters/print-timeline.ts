@@ -1,8 +1,8 @@
-import { folded } from "../../report/timeline/fold.ts";
-import { signOf } from "../../report/timeline/glyph.ts";
-import type { Timeline, TimelineRow } from "../../report/timeline/timeline.ts";
-import { formatMoment } from "../../report/format.ts";
-import { displayWidth, fit, wrap, type Terminal } from "../../library/terminal/terminal.ts";
+import { folded } from "../../explain/timeline/fold.ts";
+import { signOf } from "../../explain/timeline/glyph.ts";
+import type { Timeline, TimelineRow } from "../../explain/timeline/timeline.ts";
+import { formatMoment } from "../../messages/format.ts";
+import { displayWidth, fit, wrap, type Terminal } from "../../terminal/terminal.ts";
 
 const GAP = 2;
 const WIDEST_LANE = 30;

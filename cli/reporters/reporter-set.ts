@@ -1,15 +1,15 @@
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { oneOf } from "../../library/terminal/arguments.ts";
-import { checkOutput, OutputError, writeOutput } from "../../library/files/output-file.ts";
-import { textTerminal, type Terminal } from "../../library/terminal/terminal.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
+import { oneOf } from "../../terminal/arguments.ts";
+import { checkOutput, OutputError, writeOutput } from "../../files/output-file.ts";
+import { textTerminal, type Terminal } from "../../terminal/terminal.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
 import { DotReporter } from "./dot.ts";
 import { GitHubReporter } from "./github.ts";
 import { JUnitReporter } from "./junit.ts";
 import { ListReporter } from "./list.ts";
 import type { Reporter, ReportExtras, RunTitle } from "./reporter.ts";
-import { reportPage } from "../../library/files/report-page.ts";
+import { reportPage } from "../../files/report-page.ts";
 
 type MakeReporter = (out: Terminal) => Reporter;
 

@@ -1,6 +1,6 @@
-import type { Story } from "../../report/story/story.ts";
+import type { Story } from "../../explain/story/story.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
-import type { OwnParts } from "../../library/files/report-page.ts";
+import type { OwnParts } from "../../files/report-page.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
 
 /** Describes a run in its first line: "compaction-race · single · 200 seeds · 2 workers". */

@@ -1,14 +1,14 @@
 import { problemText as crashProblemText } from "../crash/crash-failure.ts";
-import { stateOf } from "../../report/describe-data.ts";
+import { stateOf } from "../../explain/describe-data.ts";
 import { worstSeed } from "../../report/describe-entry.ts";
-import { counted } from "../../report/describe-problem.ts";
-import { say, type Language } from "../../report/messages/render.ts";
+import { counted } from "../../explain/describe-problem.ts";
+import { say, type Language } from "../../messages/render.ts";
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import type { DataState } from "../../runs/judge/data-outcome.ts";
 import { worstFinding } from "../../runs/tally.ts";
-import { build } from "../../library/files/build.ts";
-import { replayCommand } from "../files/choose.ts";
-import type { Terminal } from "../../library/terminal/terminal.ts";
+import { build } from "../../files/build.ts";
+import { replayCommand } from "../inputs/choose.ts";
+import type { Terminal } from "../../terminal/terminal.ts";
 
 /**
  * Returns the state whose mark an entry gets: that of its data, unless the entry needs attention for another reason.

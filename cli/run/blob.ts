@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import * as v from "valibot";
 import type { NamedReport } from "../../report/merge-reports.ts";
 import { readSuiteReport, ReportFormatError, type SuiteReport } from "../../report/suite-report.ts";
-import { writeOutput } from "../../library/files/output-file.ts";
-import { fileError, readTextFile } from "../../library/files/read-text-file.ts";
-import { text, type Text, type UsageError } from "../../library/terminal/usage-error.ts";
+import { writeOutput } from "../../files/output-file.ts";
+import { fileError, readTextFile } from "../../files/read-text-file.ts";
+import { text, type Text, type UsageError } from "../../terminal/usage-error.ts";
 
 const BLOB_FORMAT = "faultline-blob";
 

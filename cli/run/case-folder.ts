@@ -6,12 +6,12 @@ import { drawPlan } from "../../runs/draw-plan.ts";
 import type { SuiteCase } from "../../runs/suite.ts";
 import { isForeseen, type Expectation } from "../../runs/scenario.ts";
 import { keptCases } from "../../scenarios/kept-cases.ts";
-import { caseFileName, writeCase } from "../../library/files/case-file.ts";
-import { isSameTopology } from "../../library/files/find-topology.ts";
-import { readTextFile } from "../../library/files/read-text-file.ts";
-import { looksLikePlan } from "../../library/files/scenario-word.ts";
-import { readDesignOfCase, readSubject, type FileSubject } from "../files/read-case.ts";
-import { text, UsageError, type Sentence } from "../../library/terminal/usage-error.ts";
+import { caseFileName, writeCase } from "../../cases/case-file.ts";
+import { isSameTopology } from "../../loading/find-topology.ts";
+import { readTextFile } from "../../files/read-text-file.ts";
+import { looksLikePlan } from "../../loading/scenario-word.ts";
+import { readDesignOfCase, readSubject, type FileSubject } from "../inputs/read-case.ts";
+import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
 import type { RequestedMode } from "./suite-runner.ts";
 
 type Modes = readonly RequestedMode[];

@@ -1,8 +1,8 @@
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { completeScenario, type ScenarioFile } from "../../scenarios/complete-scenario.ts";
-import { importModule } from "../../library/files/import-module.ts";
-import { MessageError, text } from "../../library/terminal/usage-error.ts";
+import { importModule } from "../../loading/import-module.ts";
+import { MessageError, text } from "../../terminal/usage-error.ts";
 
 /** A user's scenario draws different plans from the same seed, so its runs could not be replayed. Exit code 255. */
 export class NondeterminismError extends MessageError {

@@ -2,7 +2,7 @@ import type { EngineExploration } from "../../report/suite-report.ts";
 import { replayCommand } from "../crash/crash-failure.ts";
 import type { CrashJob, CrashJobResult } from "../crash/crash-messages.ts";
 import { CrashPool } from "../crash/crash-pool.ts";
-import { crashWorkerProgram } from "../../library/files/worker-program.ts";
+import { crashWorkerProgram } from "../../files/worker-program.ts";
 
 /** More would only repeat the same bug. */
 const MAX_FAILURES = 3;

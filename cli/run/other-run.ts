@@ -2,7 +2,7 @@ import { changedSource, type Sources } from "../../report/changed-source.ts";
 import type { EntrySubject } from "../../report/entry-record.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Shard } from "../../runs/suite.ts";
-import { text, type Text } from "../../library/terminal/usage-error.ts";
+import { text, type Text } from "../../terminal/usage-error.ts";
 
 /** Thrown if a saved run had other options or ran other modes. `sentence` names the difference. */
 export class OtherRunError extends Error {

@@ -1,20 +1,20 @@
 import { availableParallelism } from "node:os";
-import { familyOf } from "../../report/designs/family.ts";
-import type { MessageId } from "../../report/messages/english.ts";
+import { familyOf } from "../../topologies/family.ts";
+import type { MessageId } from "../../messages/english.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import type { Shard, Suite } from "../../runs/suite.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { Sweep } from "../../scenarios/sweep/sweep.ts";
-import { whyUntried, type UntriedReason } from "../../scenarios/hunt-schedule.ts";
+import { whyUntried, type UntriedReason } from "../../hunt/schedule.ts";
 import { surveyWatched } from "../workers/watched-survey.ts";
-import { chooseAll, type Choice } from "../files/choose.ts";
-import { findTopology } from "../../library/files/find-topology.ts";
-import { scenarioReference } from "../../library/files/load-scenario.ts";
-import type { OwnEntry } from "../files/load-suite.ts";
-import { loadTopology } from "../../library/files/load-topology.ts";
-import { isScenarioFile } from "../../library/files/scenario-word.ts";
-import { text, UsageError, type Sentence } from "../../library/terminal/usage-error.ts";
-import { sourcesOf } from "./sources.ts";
+import { chooseAll, type Choice } from "../inputs/choose.ts";
+import { findTopology } from "../../loading/find-topology.ts";
+import { scenarioReference } from "../../loading/load-scenario.ts";
+import type { OwnEntry } from "../inputs/load-suite.ts";
+import { loadTopology } from "../../loading/load-topology.ts";
+import { isScenarioFile } from "../../loading/scenario-word.ts";
+import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
+import { sourcesOf } from "../../loading/sources.ts";
 import type { RequestedMode, SuiteRequest } from "./suite-runner.ts";
 
 /** The seeds of a scenario on a topology, unless the user or a suite says otherwise. */

@@ -1,16 +1,16 @@
-import type { Story } from "../../report/story/story.ts";
+import type { Story } from "../../explain/story/story.ts";
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
-import { ownPlans } from "../files/own-plans.ts";
-import { recordUserDesignRuns } from "../files/own-runs.ts";
-import type { OwnParts } from "../../library/files/report-page.ts";
-import { readSubject } from "../files/read-case.ts";
+import { ownPlans } from "../reporters/own-plans.ts";
+import { recordUserDesignRuns } from "../reporters/own-runs.ts";
+import type { OwnParts } from "../../files/report-page.ts";
+import { readSubject } from "../inputs/read-case.ts";
 import type { ExplainedSeed, ReportExtras } from "../reporters/reporter.ts";
 import type { ReporterSet } from "../reporters/reporter-set.ts";
-import { textTerminal } from "../../library/terminal/terminal.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
-import { chooseAny } from "../files/choose.ts";
-import type { CommandContext } from "../terminal/command.ts";
+import { textTerminal } from "../../terminal/terminal.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
+import { chooseAny } from "../inputs/choose.ts";
+import type { CommandContext } from "../shell/command.ts";
 import { replayPlan, type Subject } from "../replay/replay-plan.ts";
 
 /** The maximum number of violations to explain. Each needs up to four more runs. */

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { openMessage } from "../../report/describe-claim.ts";
 import { hasSameTests } from "../../report/document/document-claims.ts";
-import type { IdAfter } from "../../report/messages/english.ts";
-import { say, type Language } from "../../report/messages/render.ts";
+import type { IdAfter } from "../../messages/english.ts";
+import { say, type Language } from "../../messages/render.ts";
 import { isCompared, type Claim } from "../../scenarios/claims/claim.ts";
 import {
   observationName,
@@ -10,9 +10,9 @@ import {
   type RecordedObservation,
 } from "../../scenarios/claims/expected-outcomes.ts";
 import type { JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
-import { writeOutput } from "../../library/files/output-file.ts";
-import { readTextFile } from "../../library/files/read-text-file.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
+import { writeOutput } from "../../files/output-file.ts";
+import { readTextFile } from "../../files/read-text-file.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
 
 /** Records the result of each observation. Only a checkout of the project has this file. */
 export const OUTCOMES_FILE = "scenarios/claims/outcomes.json";

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import * as v from "valibot";
 import { readSuiteReport, ReportFormatError, type SuiteReport } from "../../report/suite-report.ts";
-import { build } from "../../library/files/build.ts";
-import { OutputError, writeOutput } from "../../library/files/output-file.ts";
-import { fileError, readTextFile } from "../../library/files/read-text-file.ts";
-import { text, type Text, type UsageError } from "../../library/terminal/usage-error.ts";
+import { build } from "../../files/build.ts";
+import { OutputError, writeOutput } from "../../files/output-file.ts";
+import { fileError, readTextFile } from "../../files/read-text-file.ts";
+import { text, type Text, type UsageError } from "../../terminal/usage-error.ts";
 
 const FORMAT = "faultline-run-1";
 /** Milliseconds between two saves. */

@@ -1,5 +1,5 @@
 import type { Shard } from "../../runs/suite.ts";
-import { text, UsageError } from "../../library/terminal/usage-error.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
 
 const MAX_SHARDS = 10_000;
 

@@ -1,7 +1,7 @@
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { findTopology } from "../../library/files/find-topology.ts";
-import { workerProgram } from "../../library/files/worker-program.ts";
-import { isOwnDesign } from "../../report/designs/family.ts";
+import { findTopology } from "../../loading/find-topology.ts";
+import { workerProgram } from "../../files/worker-program.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { surveyDesign, type DesignSurvey } from "../../scenarios/design-survey.ts";

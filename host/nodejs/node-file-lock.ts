@@ -8,7 +8,7 @@ import { translateError } from "./node-error.ts";
 /**
  * Programs that lock the file they inherit as descriptor 3, then exit: with 0 if they locked it, with 1 if another
  * process holds the lock. The first is part of every Linux system, the second of macOS. In a node of `faultline/node`,
- * library/node/patches/flock.ts simulates the first.
+ * programs/node/patches/flock.ts simulates the first.
  */
 const LOCK_COMMANDS: readonly (readonly [command: string, ...parameters: string[]])[] = [
   ["flock", "-n", "-x", "3"],

@@ -1,10 +1,10 @@
-import type { HuntResult } from "../../report/hunt/hunt-result.ts";
-import { toHuntRun } from "../../report/hunt/search.ts";
-import { printHunt, resultOfHunt } from "../hunt/describe-hunt.ts";
-import { huntDesign } from "../hunt/hunt-design.ts";
-import { textTerminal } from "../terminal/terminal.ts";
-import { DEFAULT_CASES, DEFAULT_TRIES, runQuickly, UNKNOWN_FILE, type FailureOptions } from "./failure.ts";
-import { designNamed, wordFor } from "./subjects.ts";
+import type { HuntResult } from "../../hunt/hunt-result.ts";
+import { toHuntRun } from "../../hunt/search.ts";
+import { printHunt, resultOfHunt } from "../../hunt/describe-hunt.ts";
+import { huntDesign } from "../../hunt/hunt-design.ts";
+import { textTerminal } from "../../terminal/terminal.ts";
+import { DEFAULT_CASES, DEFAULT_TRIES, runQuickly, UNKNOWN_FILE, type FailureOptions } from "../../cases/failure.ts";
+import { designNamed, wordFor } from "../../loading/subjects.ts";
 
 /** Hunts on the test's own thread. @returns the result if nothing was found, and otherwise the text of the failure */
 export async function huntOnThisThread(

@@ -2,10 +2,10 @@
 import * as fc from "fast-check";
 import { checkKeys, type KnownKeys } from "../../host/check-keys.ts";
 import { requireAwait } from "../../host/nodejs/require-await.ts";
-import { dataResult, type DataResult } from "../../report/data-result.ts";
-import { gapMessage } from "../../report/describe-tested.ts";
-import type { HuntResult } from "../../report/hunt/hunt-result.ts";
-import { render } from "../../report/messages/render.ts";
+import { dataResult, type DataResult } from "../../explain/data-result.ts";
+import { gapMessage } from "../../explain/describe-tested.ts";
+import type { HuntResult } from "../../hunt/hunt-result.ts";
+import { render } from "../../messages/render.ts";
 import { ENOUGH_PLANNED, judgeCounts } from "../../runs/agreement.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
@@ -21,9 +21,9 @@ import { Tally } from "../../runs/tally.ts";
 import type { ScenarioFile } from "../../scenarios/complete-scenario.ts";
 import type { Design } from "../../topologies/design.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import { planProblemText } from "../files/plan-problem.ts";
-import { problemText } from "../../report/describe-problem.ts";
-import type { FailureOptions } from "./failure.ts";
+import { planProblemText } from "../../loading/plan-problem.ts";
+import { problemText } from "../../explain/describe-problem.ts";
+import type { FailureOptions } from "../../cases/failure.ts";
 import { KnownPlans, originOf, type PlanOrigin } from "./known-plans.ts";
 import {
   checkOperations,
@@ -42,14 +42,14 @@ import {
   wordsOf,
 } from "./runner.ts";
 
-export type { DataResult, HarmResult } from "../../report/data-result.ts";
+export type { DataResult, HarmResult } from "../../explain/data-result.ts";
 export type { FaultActivation } from "../../runs/faults/fault-report.ts";
 export { DATA_STATES, HARMS, UNTESTED_REASONS } from "../../runs/judge/data-outcome.ts";
 export type { DataState, Harm, UntestedReason } from "../../runs/judge/data-outcome.ts";
 export type { RecordedOperation } from "../../runs/operation-log.ts";
 export type { Verdict } from "../../runs/run.ts";
-export type { FailureOptions } from "./failure.ts";
-export type { HuntResult } from "../../report/hunt/hunt-result.ts";
+export type { FailureOptions } from "../../cases/failure.ts";
+export type { HuntResult } from "../../hunt/hunt-result.ts";
 export type { Design, FindingKind, Plan, ScenarioFile };
 
 /** A scenario of Faultline by its name, or your own as an object or by the path of its file. */

@@ -3,9 +3,9 @@
  * designs, and the class of the errors that it throws. See tooling/shared-modules.js.
  */
 export { fitScenario } from "../../scenarios/repeated-failovers/scenario.ts";
-export { checkOperations, checkPlans } from "../files/check-fit.ts";
-export { isScenarioModule } from "../files/scenario-word.ts";
-export { UsageError, wordsOf } from "../terminal/usage-error.ts";
-export { describeBriefly, describeFailure, runQuickly } from "./failure.ts";
+export { checkOperations, checkPlans } from "../../loading/check-fit.ts";
+export { isScenarioModule } from "../../loading/scenario-word.ts";
+export { UsageError, wordsOf } from "../../terminal/usage-error.ts";
+export { describeBriefly, describeFailure, runQuickly } from "../../cases/failure.ts";
 export { huntOnThisThread } from "./hunt.ts";
-export { designNamed, registered, scenarioAtOnce, scenarioOf } from "./subjects.ts";
+export { designNamed, registered, scenarioAtOnce, scenarioOf } from "../../loading/subjects.ts";

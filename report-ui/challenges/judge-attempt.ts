@@ -1,7 +1,7 @@
 import type { Drain } from "../../host/drain.ts";
-import { checkedMessage } from "../../report/messages/english.ts";
-import { storyOfRun, toldRunOf } from "../../report/story/story-of-run.ts";
-import { tellProtection } from "../../report/story/tell.ts";
+import { checkedMessage } from "../../messages/english.ts";
+import { storyOfRun, toldRunOf } from "../../explain/story/story-of-run.ts";
+import { tellProtection } from "../../explain/story/tell.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 import type { Attempt, Ruling } from "./attempt.ts";

@@ -1,7 +1,7 @@
 /** Sentences about an attempt, each of which is read off the records of its run. */
 
 import type { Message } from "../../host/text/message.ts";
-import { checkedMessage, type IdAfter } from "../../report/messages/english.ts";
+import { checkedMessage, type IdAfter } from "../../messages/english.ts";
 import { excusesHarm } from "../../runs/faults/excuse.ts";
 import type { FoundHarm } from "../../runs/judge/data-outcome.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";

@@ -1,6 +1,6 @@
 import { useMemo } from "preact/hooks";
 import { headlineOf, ownStandingText } from "../../report/choice/verdicts.ts";
-import { fullName } from "../../report/designs/names.ts";
+import { fullName } from "../../messages/design-names.ts";
 import { firstStepText, hazardHeadline, worstOutcome } from "../../report/hazard-headline.ts";
 import { buildHazardTable, worstCell, type HazardRow } from "../../report/hazard-table.ts";
 import { describeDamage, hazardName, hazardSummary } from "../../report/hazard-text.ts";

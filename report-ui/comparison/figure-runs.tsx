@@ -1,11 +1,11 @@
 import { useEffect, useRef } from "preact/hooks";
 import { DEFINITIONS, type FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { isOwnDesign } from "../../report/designs/family.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
 import { playablePlan, runsBehind } from "../../report/designs/figure-runs.ts";
-import { fullName } from "../../report/designs/names.ts";
-import { roundValue } from "../../report/format-figure.ts";
-import { isMessageId } from "../../report/messages/english.ts";
+import { fullName } from "../../messages/design-names.ts";
+import { roundValue } from "../../messages/format-figure.ts";
+import { isMessageId } from "../../messages/english.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import type { SystemName } from "../decision/question.ts";
 import { CopyButton } from "../shell/copy-button.tsx";

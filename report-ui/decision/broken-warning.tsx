@@ -1,5 +1,5 @@
 import { consistencyOf } from "../../report/comparison/compare.ts";
-import { fullName } from "../../report/designs/names.ts";
+import { fullName } from "../../messages/design-names.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { usePage } from "../shell/page.ts";
 import { formatRoute } from "../shell/route.ts";

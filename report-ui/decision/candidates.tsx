@@ -3,8 +3,8 @@ import { NEEDS, type Candidate, type Need, type NeedJudgement } from "../../eval
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { achievedText, reasonText } from "../../report/choice/reason.ts";
 import { playablePlan } from "../../report/designs/figure-runs.ts";
-import { fullName } from "../../report/designs/names.ts";
-import { roundValue } from "../../report/format-figure.ts";
+import { fullName } from "../../messages/design-names.ts";
+import { roundValue } from "../../messages/format-figure.ts";
 import { planAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 

@@ -1,4 +1,4 @@
-import { fullName } from "../../report/designs/names.ts";
+import { fullName } from "../../messages/design-names.ts";
 import { hasRow } from "../../report/hazard-table.ts";
 import { hazardName } from "../../report/hazard-text.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";

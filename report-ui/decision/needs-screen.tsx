@@ -9,7 +9,7 @@ import {
   warningsOf,
 } from "../../report/choice/recommendation.ts";
 import { headlineOf, ownStandingText } from "../../report/choice/verdicts.ts";
-import { fullName } from "../../report/designs/names.ts";
+import { fullName } from "../../messages/design-names.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { capitalise } from "../shell/data-words.tsx";
 import { usePage } from "../shell/page.ts";

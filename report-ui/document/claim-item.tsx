@@ -10,7 +10,7 @@ import {
   measureTitle,
   OUTCOME_MARKS,
 } from "../../report/describe-claim.ts";
-import { fullName } from "../../report/designs/names.ts";
+import { fullName } from "../../messages/design-names.ts";
 import { proofOf, sentencesOf } from "../../report/document/claim-lead.ts";
 import { outcomeOf, type DocumentClaim } from "../../report/document/document-claims.ts";
 import { hasTable } from "../../scenarios/claims/compared.ts";

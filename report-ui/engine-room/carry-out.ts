@@ -1,6 +1,6 @@
 import type { Drain } from "../../host/drain.ts";
-import { recordRun, type Surroundings } from "../../report/recording/record-run.ts";
-import type { RunOutcome } from "../../report/recording/run-outcome.ts";
+import { recordRun, type Surroundings } from "../../explain/recording/record-run.ts";
+import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { parsePlan } from "../../runs/plan-schema.ts";

@@ -1,6 +1,6 @@
 import type { Plan } from "../../runs/plan.ts";
 import type { Attempt, Ruling } from "../challenges/attempt.ts";
-import type { RunOutcome, RunPhase } from "../../report/recording/run-outcome.ts";
+import type { RunOutcome, RunPhase } from "../../explain/recording/run-outcome.ts";
 import type { RunSubject, ShrinkProgress, Stretch, StretchRequest, ToEngineRoom } from "./messages.ts";
 
 /** Why a request has no result. */

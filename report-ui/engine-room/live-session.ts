@@ -1,8 +1,8 @@
 import type { Drain } from "../../host/drain.ts";
 import type { Duration } from "../../host/time.ts";
-import { InsidesRecorder } from "../../report/picture/insides-recorder.ts";
-import { NewsReader } from "../../report/picture/run-news.ts";
-import type { Machines } from "../../report/timeline/lanes.ts";
+import { InsidesRecorder } from "../../explain/picture/insides-recorder.ts";
+import { NewsReader } from "../../explain/picture/run-news.ts";
+import type { Machines } from "../../explain/timeline/lanes.ts";
 import { GrowingRun } from "../../runs/growing-run.ts";
 import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
 import type { Plan } from "../../runs/plan.ts";
@@ -10,7 +10,7 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import { nextAppTurn, planOfSession } from "../playground/session-plan.ts";
 import { isBusy, MAX_UNTIL, topologyOf, type Session } from "../playground/session.ts";
 import type { Stretch, StretchRequest } from "./messages.ts";
-import { StateRecorder } from "../../report/recording/state-recorder.ts";
+import { StateRecorder } from "../../explain/recording/state-recorder.ts";
 
 interface Kept {
   /** The session, with only the actions that have been added to the run. */

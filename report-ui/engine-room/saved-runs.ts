@@ -1,5 +1,5 @@
-import { isOwnDesign } from "../../report/designs/family.ts";
-import { outcomeAbout, parseSavedRun, type PackedRun } from "../../report/recording/saved-run.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
+import { outcomeAbout, parseSavedRun, type PackedRun } from "../../explain/recording/saved-run.ts";
 import { unpackText } from "../shell/embedded.ts";
 import { codeOf } from "../shell/plan-address.ts";
 import type { Engine } from "./engine.ts";

@@ -3,7 +3,7 @@ import { MessagePortDrain } from "../../host/browser/message-port-drain.ts";
 import { judgeAttempt } from "../challenges/judge-attempt.ts";
 import { carryOut, planOf } from "./carry-out.ts";
 import { LiveSession } from "./live-session.ts";
-import type { RunPhase } from "../../report/recording/run-outcome.ts";
+import type { RunPhase } from "../../explain/recording/run-outcome.ts";
 import type { FromEngineRoom, ShrinkProgress, WorkerRequest } from "./messages.ts";
 import { shrinkRun } from "./shrink-run.ts";
 

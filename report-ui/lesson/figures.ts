@@ -1,6 +1,6 @@
-import { formatRoughly } from "../../report/format.ts";
+import { formatRoughly } from "../../messages/format.ts";
 import { Distribution } from "../../runs/metrics/distribution.ts";
-import type { Recording } from "../../report/recording/run-outcome.ts";
+import type { Recording } from "../../explain/recording/run-outcome.ts";
 
 /** The measured system from which lessons take all figures that compare designs. */
 export const SYSTEM = "one-rack";

@@ -1,5 +1,5 @@
 import type { Engine } from "../engine-room/engine.ts";
-import type { Recording, RunOutcome } from "../../report/recording/run-outcome.ts";
+import type { Recording, RunOutcome } from "../../explain/recording/run-outcome.ts";
 import type { ToEngineRoom } from "../engine-room/messages.ts";
 import type { Lesson, LessonMoment } from "./lesson.ts";
 import { tell, type Story } from "./story.ts";

@@ -1,4 +1,4 @@
-import { familyOf } from "../../report/designs/family.ts";
+import { familyOf } from "../../topologies/family.ts";
 import { usePage } from "../shell/page.ts";
 import { MINUTES, minutesOf, planClasses } from "./class-plan.ts";
 import { LessonDeck } from "./lesson-deck.tsx";

@@ -3,7 +3,7 @@ import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import { SHIPPED } from "../../evaluation/saved/shipped.ts";
 import { designRows, figureIn, rowsFor } from "../../report/designs/design-rows.ts";
 import { cellText } from "../../report/designs/figure-text.ts";
-import { isMessageId } from "../../report/messages/english.ts";
+import { isMessageId } from "../../messages/english.ts";
 import { usePage } from "../shell/page.ts";
 import { formatRoute } from "../shell/route.ts";
 import { DesignWords } from "../shell/topology-name.tsx";

@@ -1,6 +1,6 @@
 import { sort } from "d3";
-import type { Language } from "../../report/messages/render.ts";
-import { Film } from "../../report/picture/film.ts";
+import type { Language } from "../../messages/render.ts";
+import { Film } from "../../explain/picture/film.ts";
 import { clientsByMachine } from "../../runs/plan.ts";
 import type { Mark, Target } from "../picture/marks.ts";
 import type { Part } from "../picture/shapes.ts";

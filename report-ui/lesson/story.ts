@@ -1,9 +1,9 @@
 import { SHIPPED } from "../../evaluation/saved/shipped.ts";
-import { roundValue } from "../../report/format-figure.ts";
-import { say, type Language } from "../../report/messages/render.ts";
-import { decisiveStep } from "../../report/story/story.ts";
+import { roundValue } from "../../messages/format-figure.ts";
+import { say, type Language } from "../../messages/render.ts";
+import { decisiveStep } from "../../explain/story/story.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { Recording } from "../../report/recording/run-outcome.ts";
+import type { Recording } from "../../explain/recording/run-outcome.ts";
 import { figuresOf, figureText, SYSTEM, type Figure, type Figures } from "./figures.ts";
 import type { LessonMoment, LessonText } from "./lesson.ts";
 

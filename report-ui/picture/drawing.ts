@@ -1,4 +1,4 @@
-import type { Scene } from "../../report/picture/scene.ts";
+import type { Scene } from "../../explain/picture/scene.ts";
 import type { Part } from "./shapes.ts";
 import type { Words } from "./words.ts";
 

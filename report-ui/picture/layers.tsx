@@ -1,6 +1,6 @@
 import { easeCubicInOut } from "d3";
 import type { CSSProperties, SVGAttributes } from "preact";
-import type { MessageScene, Scene } from "../../report/picture/scene.ts";
+import type { MessageScene, Scene } from "../../explain/picture/scene.ts";
 import { besideOf, gapsBelow, locateTarget, type Mark } from "./marks.ts";
 import type { Network, Outline } from "./network.ts";
 import { ringsOf } from "./rings.ts";

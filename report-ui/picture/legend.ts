@@ -1,5 +1,5 @@
-import type { MessageId } from "../../report/messages/english.ts";
-import type { Scene } from "../../report/picture/scene.ts";
+import type { MessageId } from "../../messages/english.ts";
+import type { Scene } from "../../explain/picture/scene.ts";
 import type { Network } from "./network.ts";
 import { ringsOf } from "./rings.ts";
 import type { Stage } from "./stage.ts";

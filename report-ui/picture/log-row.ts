@@ -1,4 +1,4 @@
-import type { CellScene, StoreScene } from "../../report/picture/scene.ts";
+import type { CellScene, StoreScene } from "../../explain/picture/scene.ts";
 import type { Drawing } from "./drawing.ts";
 import { fitted, SMALL, widthOf, type Box, type Shape, type Unplaced } from "./shapes.ts";
 import { hasEpochs } from "./words.ts";

@@ -1,5 +1,5 @@
 import { greatest, min, range } from "d3";
-import type { Scene, SideScene } from "../../report/picture/scene.ts";
+import type { Scene, SideScene } from "../../explain/picture/scene.ts";
 import { angleOn, pointOn, routeOf, type Point, type Route } from "./routes.ts";
 import type { Box, Card } from "./shapes.ts";
 import type { Stage } from "./stage.ts";

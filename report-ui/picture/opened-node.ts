@@ -1,5 +1,5 @@
-import { isRunning } from "../../report/picture/run-index.ts";
-import type { CellScene, NodeScene, TableScene, ValueScene } from "../../report/picture/scene.ts";
+import { isRunning } from "../../explain/picture/run-index.ts";
+import type { CellScene, NodeScene, TableScene, ValueScene } from "../../explain/picture/scene.ts";
 import type { Drawing } from "./drawing.ts";
 import { badgesOf, cellChip } from "./log-row.ts";
 import { HEAD, headOf, lookOf, tableTitle, valueChip } from "./node-card.ts";

@@ -1,5 +1,5 @@
 import { scaleBand } from "d3";
-import type { ClientScene, DiskScene, FileScene } from "../../report/picture/scene.ts";
+import type { ClientScene, DiskScene, FileScene } from "../../explain/picture/scene.ts";
 import type { Drawing } from "./drawing.ts";
 import { groupLook } from "./node-card.ts";
 import { fitted, label, PAD, rowOf, SMALL, widthOf, type Content, type Shape } from "./shapes.ts";

@@ -1,9 +1,9 @@
 import type { ReadonlySignal } from "@preact/signals";
 import { useMemo, useRef } from "preact/hooks";
-import { familyOf } from "../../report/designs/family.ts";
-import type { Language } from "../../report/messages/render.ts";
-import type { Film } from "../../report/picture/film.ts";
-import type { MessageScene } from "../../report/picture/scene.ts";
+import { familyOf } from "../../topologies/family.ts";
+import type { Language } from "../../messages/render.ts";
+import type { Film } from "../../explain/picture/film.ts";
+import type { MessageScene } from "../../explain/picture/scene.ts";
 import { useSize } from "../shell/use-size.ts";
 import {
   CardView,
@@ -29,7 +29,7 @@ export interface PictureProps {
   /** The run, and the machines and keys in focus: `new Film(recording, { machines, keys })`. */
   readonly film: Film;
   /**
-   * The index of a trace record; see report/picture/history.ts. Pass a signal so that playback re-renders only the
+   * The index of a trace record; see explain/picture/history.ts. Pass a signal so that playback re-renders only the
    * picture.
    */
   readonly moment: number | ReadonlySignal<number>;

@@ -1,5 +1,5 @@
 import { signal, type Signal } from "@preact/signals";
-import type { Film } from "../../report/picture/film.ts";
+import type { Film } from "../../explain/picture/film.ts";
 
 /** How many milliseconds one beat, which is one visible change in the run, takes at normal speed. */
 const BEAT = 260;

@@ -1,4 +1,4 @@
-import type { Scene } from "../../report/picture/scene.ts";
+import type { Scene } from "../../explain/picture/scene.ts";
 import type { Box } from "./shapes.ts";
 import type { Stage } from "./stage.ts";
 

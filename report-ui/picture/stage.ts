@@ -1,5 +1,5 @@
 import { max, sum } from "d3";
-import type { NodeScene } from "../../report/picture/scene.ts";
+import type { NodeScene } from "../../explain/picture/scene.ts";
 import type { Drawing } from "./drawing.ts";
 import { nodeCard } from "./node-card.ts";
 import { openedNode } from "./opened-node.ts";

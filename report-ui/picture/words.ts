@@ -1,8 +1,8 @@
 import type { Message } from "../../host/text/message.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
-import { isMessageId, type MessageId } from "../../report/messages/english.ts";
-import { faultName, render, type Language } from "../../report/messages/render.ts";
-import type { Pair } from "../../report/picture/insides.ts";
+import { isMessageId, type MessageId } from "../../messages/english.ts";
+import { faultName, render, type Language } from "../../messages/render.ts";
+import type { Pair } from "../../explain/picture/insides.ts";
 import type {
   CellScene,
   CopyScene,
@@ -15,10 +15,10 @@ import type {
   TableScene,
   TimerScene,
   ValueScene,
-} from "../../report/picture/scene.ts";
-import { resultOf } from "../../report/picture/write-index.ts";
-import type { PlainName } from "../../report/story/story.ts";
-import { messageName } from "../../report/timeline/message-name.ts";
+} from "../../explain/picture/scene.ts";
+import { resultOf } from "../../explain/picture/write-index.ts";
+import type { PlainName } from "../../explain/story/story.ts";
+import { messageName } from "../../explain/timeline/message-name.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 
 const EPOCH_ROLES: ReadonlySet<string> = new Set(["primary", "replica", "none"]);

@@ -1,5 +1,5 @@
 import { useSignal, type Signal } from "@preact/signals";
-import { isMessageId } from "../../report/messages/english.ts";
+import { isMessageId } from "../../messages/english.ts";
 import type { PictureProps } from "../picture/picture.tsx";
 import { usePage, type Page } from "../shell/page.ts";
 import type { LiveRun } from "./live-run.ts";

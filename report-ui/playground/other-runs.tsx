@@ -1,9 +1,9 @@
 import { useComputed, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import { familyOf } from "../../report/designs/family.ts";
-import { designName, modeName } from "../../report/designs/names.ts";
-import { scenarioSummary, topologySummary } from "../../report/messages/catalogue.ts";
-import { isMessageId } from "../../report/messages/english.ts";
+import { familyOf } from "../../topologies/family.ts";
+import { designName, modeName } from "../../messages/design-names.ts";
+import { scenarioSummary, topologySummary } from "../../messages/catalogue.ts";
+import { isMessageId } from "../../messages/english.ts";
 import { grouped, scenarioGroupOf } from "../../report/scenario-groups.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { keptCases } from "../../scenarios/kept-cases.ts";

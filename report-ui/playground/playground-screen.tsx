@@ -1,11 +1,11 @@
 import { useSignal, type Signal } from "@preact/signals";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { SECOND } from "../../host/time.ts";
-import { familyOf, ownDesignsOf } from "../../report/designs/family.ts";
-import { modeName } from "../../report/designs/names.ts";
-import type { MessageScene } from "../../report/picture/scene.ts";
-import type { RunOutcome } from "../../report/recording/run-outcome.ts";
-import { fileReplay } from "../../report/replay-command.ts";
+import { familyOf, ownDesignsOf } from "../../topologies/family.ts";
+import { modeName } from "../../messages/design-names.ts";
+import type { MessageScene } from "../../explain/picture/scene.ts";
+import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
+import { fileReplay } from "../../explain/replay-command.ts";
 import { isEvent, eventField } from "../../runs/events.ts";
 import { Challenges } from "../challenges/challenges.tsx";
 import { ExerciseNote } from "../lesson/exercise-note.tsx";

@@ -1,6 +1,6 @@
 import { CASE_SCHEMA, type Case } from "../../runs/case.ts";
 import type { Plan } from "../../runs/plan.ts";
-import type { RunOutcome } from "../../report/recording/run-outcome.ts";
+import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
 
 /** The name and content of a file to download. */
 export interface SavedFile {

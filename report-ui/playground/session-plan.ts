@@ -1,5 +1,5 @@
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import { familyOf } from "../../report/designs/family.ts";
+import { familyOf } from "../../topologies/family.ts";
 import type { FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
 import { PLAN_SCHEMA, type ClientPlan, type ClientStep, type Plan } from "../../runs/plan.ts";
 import { machines } from "../../scenarios/machines.ts";

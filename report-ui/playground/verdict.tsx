@@ -1,12 +1,12 @@
 import { useMemo } from "preact/hooks";
 import type { Duration } from "../../host/time.ts";
-import { describeData, describeHarm } from "../../report/describe-data.ts";
-import type { MessageId } from "../../report/messages/english.ts";
-import { faultName } from "../../report/messages/render.ts";
+import { describeData, describeHarm } from "../../explain/describe-data.ts";
+import type { MessageId } from "../../messages/english.ts";
+import { faultName } from "../../messages/render.ts";
 import { countedData } from "../../runs/data-tally.ts";
 import { harmOf } from "../../runs/judge/harms.ts";
 import type { Plan } from "../../runs/plan.ts";
-import type { RunOutcome } from "../../report/recording/run-outcome.ts";
+import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
 import { severityOfData } from "../../report/severity.ts";
 import { capitalise, DataSign } from "../shell/data-words.tsx";
 import { planAddress } from "../shell/links.ts";

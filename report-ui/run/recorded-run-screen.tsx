@@ -1,10 +1,10 @@
 import type { ReadonlySignal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import { checkedMessage } from "../../report/messages/english.ts";
-import type { Language } from "../../report/messages/render.ts";
-import { causalGraph } from "../../report/timeline/causality.ts";
-import { AS_TRACED } from "../../report/timeline/record-message.ts";
-import type { RecordedRun } from "../../report/timeline/recorded-run.ts";
+import { checkedMessage } from "../../messages/english.ts";
+import type { Language } from "../../messages/render.ts";
+import { causalGraph } from "../../explain/timeline/causality.ts";
+import { AS_TRACED } from "../../explain/timeline/record-message.ts";
+import type { RecordedRun } from "../../explain/timeline/recorded-run.ts";
 import { RunView } from "../timeline/run-view.ts";
 import { Timeline } from "../timeline/timeline.tsx";
 import "./run.css";

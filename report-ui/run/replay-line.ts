@@ -1,5 +1,5 @@
-import type { Language } from "../../report/messages/render.ts";
-import { fileReplay, seedReplay, shellWord } from "../../report/replay-command.ts";
+import type { Language } from "../../messages/render.ts";
+import { fileReplay, seedReplay, shellWord } from "../../explain/replay-command.ts";
 import { scenarioWord, type SuiteReport } from "../../report/suite-report.ts";
 import { formatRoute } from "../shell/route.ts";
 import { nameOf, type OpenedRun } from "./run-session.ts";

@@ -1,13 +1,13 @@
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
-import { describeFault } from "../../report/describe-fault.ts";
-import { formatCount, formatMoment, formatTime } from "../../report/format.ts";
-import type { RunOutcome } from "../../report/recording/run-outcome.ts";
-import { isOwnDesign } from "../../report/designs/family.ts";
-import { glyphLabel } from "../../report/timeline/glyph-label.ts";
-import type { MessageId } from "../../report/messages/english.ts";
-import { perfettoTrace } from "../../report/timeline/perfetto.ts";
+import { describeFault } from "../../explain/describe-fault.ts";
+import { formatCount, formatMoment, formatTime } from "../../messages/format.ts";
+import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
+import { glyphLabel } from "../../explain/timeline/glyph-label.ts";
+import type { MessageId } from "../../messages/english.ts";
+import { perfettoTrace } from "../../explain/timeline/perfetto.ts";
 import type { FaultFate, FaultReport } from "../../runs/faults/fault-report.ts";
 import { planSize } from "../../runs/shrink/items.ts";
 import type { ShrinkProgress } from "../engine-room/messages.ts";
@@ -17,7 +17,7 @@ import { replayLine } from "./replay-line.ts";
 import { fileStem, savedFile } from "../playground/saved-file.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { download } from "../shell/download.ts";
-import type { RunScreen } from "../../report/timeline/moment-code.ts";
+import type { RunScreen } from "../../explain/timeline/moment-code.ts";
 import { nameOf, type OpenedRun } from "./run-session.ts";
 
 /** Shows the result of a run, whether that matches the known result, and links to share it. */

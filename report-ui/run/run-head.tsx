@@ -1,10 +1,10 @@
 import { useMemo } from "preact/hooks";
 import { claimStatement } from "../../report/describe-claim.ts";
-import { familyOf } from "../../report/designs/family.ts";
-import { fullName } from "../../report/designs/names.ts";
+import { familyOf } from "../../topologies/family.ts";
+import { fullName } from "../../messages/design-names.ts";
 import { claimsShownBy } from "../../report/document/claim-lead.ts";
 import { documentClaims } from "../../report/document/document-claims.ts";
-import { RUN_SCREENS, type RunScreen } from "../../report/timeline/moment-code.ts";
+import { RUN_SCREENS, type RunScreen } from "../../explain/timeline/moment-code.ts";
 import { planSize } from "../../runs/shrink/items.ts";
 import { severityOfStory } from "../../report/severity.ts";
 import { capitalise, DataSentence, DataSign } from "../shell/data-words.tsx";

@@ -1,8 +1,8 @@
 import { effect } from "@preact/signals";
 import { useEffect } from "preact/hooks";
-import { isOwnDesign } from "../../report/designs/family.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
 import { AskAnotherRun } from "../shell/ask-another-run.tsx";
-import type { MomentCode, RunScreen } from "../../report/timeline/moment-code.ts";
+import type { MomentCode, RunScreen } from "../../explain/timeline/moment-code.ts";
 import { usePage } from "../shell/page.ts";
 import { StoryScreen } from "../story/story-screen.tsx";
 import { Timeline } from "../timeline/timeline.tsx";

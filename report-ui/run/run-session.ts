@@ -1,7 +1,7 @@
 import { batch, computed, signal, type ReadonlySignal } from "@preact/signals";
-import type { Language } from "../../report/messages/render.ts";
+import type { Language } from "../../messages/render.ts";
 import type { Engine, EngineAnswer } from "../engine-room/engine.ts";
-import type { RunOutcome, RunPhase } from "../../report/recording/run-outcome.ts";
+import type { RunOutcome, RunPhase } from "../../explain/recording/run-outcome.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
 import { runSourceOf } from "../timeline/run-source.ts";
 import { RunView } from "../timeline/run-view.ts";

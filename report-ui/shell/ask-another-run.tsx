@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { MomentCodeError, parseMomentCode } from "../../report/timeline/moment-code.ts";
+import { MomentCodeError, parseMomentCode } from "../../explain/timeline/moment-code.ts";
 import { usePage } from "./page.ts";
 import { formatRoute, parseRoute, type Route } from "./route.ts";
 

@@ -1,4 +1,4 @@
-import { describeData } from "../../report/describe-data.ts";
+import { describeData } from "../../explain/describe-data.ts";
 import type { Severity } from "../../report/hazard-table.ts";
 import { SEVERITY_MARKS } from "../../report/hazard-text.ts";
 import { severityOfData } from "../../report/severity.ts";

@@ -1,4 +1,4 @@
-/** Reads data embedded in the page: text in hidden elements, packed by library/files/pack-for-page.js. */
+/** Reads data embedded in the page: text in hidden elements, packed by files/pack-for-page.js. */
 
 /** The embedded data is missing or damaged. */
 export class EmbeddedDataError extends Error {

@@ -1,4 +1,4 @@
-import { languages, type Language } from "../../report/messages/render.ts";
+import { languages, type Language } from "../../messages/render.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { comparison } from "../../scenarios/comparison-suite.ts";
 import { usePage } from "./page.ts";

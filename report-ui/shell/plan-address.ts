@@ -1,5 +1,5 @@
-import { MomentCodeError } from "../../report/timeline/moment-code.ts";
-import { packPlan, unpackPlan } from "../../report/plan-code.ts";
+import { MomentCodeError } from "../../explain/timeline/moment-code.ts";
+import { packPlan, unpackPlan } from "../../explain/plan-code.ts";
 import type { Plan } from "../../runs/plan.ts";
 
 /** A run with a plan of its own, as an address contains it. */

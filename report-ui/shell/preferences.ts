@@ -1,5 +1,5 @@
 import { effect, signal, type Signal } from "@preact/signals";
-import { languages, type Language } from "../../report/messages/render.ts";
+import { languages, type Language } from "../../messages/render.ts";
 
 export const THEMES = ["system", "light", "dark"] as const;
 

@@ -5,7 +5,7 @@ import {
   runScreenNamed,
   type MomentCode,
   type RunScreen,
-} from "../../report/timeline/moment-code.ts";
+} from "../../explain/timeline/moment-code.ts";
 import { formatPlanAddress, parsePlanAddress, type PlanAddress } from "./plan-address.ts";
 
 /** The screens about the whole report. */

@@ -1,5 +1,5 @@
-import { familyOf } from "../../report/designs/family.ts";
-import { fullName } from "../../report/designs/names.ts";
+import { familyOf } from "../../topologies/family.ts";
+import { fullName } from "../../messages/design-names.ts";
 import { usePage } from "./page.ts";
 
 /** Names a topology in the reader's words, or by its id if there are none for it. */

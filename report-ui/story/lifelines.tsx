@@ -1,5 +1,5 @@
-import { explainMarks, lifelinesAt, markLifeline, nameLifelines } from "../../report/story/copies/lifelines.ts";
-import type { Story, StoryStep } from "../../report/story/story.ts";
+import { explainMarks, lifelinesAt, markLifeline, nameLifelines } from "../../explain/story/copies/lifelines.ts";
+import type { Story, StoryStep } from "../../explain/story/story.ts";
 import { usePage } from "../shell/page.ts";
 
 /** Names the lifelines of a story, and explains their marks. */

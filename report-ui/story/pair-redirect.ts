@@ -1,6 +1,6 @@
 import { useEffect } from "preact/hooks";
-import { unpackPlan } from "../../report/plan-code.ts";
-import { MomentCodeError } from "../../report/timeline/moment-code.ts";
+import { unpackPlan } from "../../explain/plan-code.ts";
+import { MomentCodeError } from "../../explain/timeline/moment-code.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
 import { usePage } from "../shell/page.ts";
 

@@ -1,9 +1,9 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { isOwnDesign } from "../../report/designs/family.ts";
-import { designName, modeName } from "../../report/designs/names.ts";
-import { StoryFilm } from "../../report/picture/story-film.ts";
-import { focusIn } from "../../report/picture/story-focus.ts";
-import type { RunOutcome } from "../../report/recording/run-outcome.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
+import { designName, modeName } from "../../messages/design-names.ts";
+import { StoryFilm } from "../../explain/picture/story-film.ts";
+import { focusIn } from "../../explain/picture/story-focus.ts";
+import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
 import type { EngineAnswer } from "../engine-room/engine.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
 import { Picture } from "../picture/picture.tsx";

@@ -1,10 +1,10 @@
-import { plainMessage } from "../../report/describe-story.ts";
-import { isMessageId } from "../../report/messages/english.ts";
-import { render, type Language } from "../../report/messages/render.ts";
-import type { NodeScene } from "../../report/picture/scene.ts";
-import { tablesIn, type StoryFilm } from "../../report/picture/story-film.ts";
-import { endOf, isWrite, resultOf } from "../../report/picture/write-index.ts";
-import { decisiveStep, type PlainName, type StoryStep } from "../../report/story/story.ts";
+import { plainMessage } from "../../explain/describe-story.ts";
+import { isMessageId } from "../../messages/english.ts";
+import { render, type Language } from "../../messages/render.ts";
+import type { NodeScene } from "../../explain/picture/scene.ts";
+import { tablesIn, type StoryFilm } from "../../explain/picture/story-film.ts";
+import { endOf, isWrite, resultOf } from "../../explain/picture/write-index.ts";
+import { decisiveStep, type PlainName, type StoryStep } from "../../explain/story/story.ts";
 import type { Mark } from "../picture/marks.ts";
 import { Words } from "../picture/words.ts";
 

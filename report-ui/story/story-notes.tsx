@@ -1,9 +1,9 @@
-import { notesOf, plainMessage } from "../../report/describe-story.ts";
-import { testedLines } from "../../report/describe-tested.ts";
-import type { Story } from "../../report/story/story.ts";
+import { notesOf, plainMessage } from "../../explain/describe-story.ts";
+import { testedLines } from "../../explain/describe-tested.ts";
+import type { Story } from "../../explain/story/story.ts";
 import { isEvent } from "../../runs/events.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
-import type { RunOutcome } from "../../report/recording/run-outcome.ts";
+import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { claimAddress } from "../shell/links.ts";

@@ -1,4 +1,4 @@
-import type { GlyphKind } from "../../report/timeline/glyph.ts";
+import type { GlyphKind } from "../../explain/timeline/glyph.ts";
 
 /** The shape of a mark without a duration. Each kind has its own, so that it can be recognised without colour. */
 export type GlyphShape =

@@ -1,4 +1,4 @@
-import type { Lane } from "../../report/timeline/lanes.ts";
+import type { Lane } from "../../explain/timeline/lanes.ts";
 import type { RunView } from "./run-view.ts";
 
 /** Handles a key press in the timeline, which may move the selection or the window. */

@@ -1,4 +1,4 @@
-import type { Lane, LaneKind } from "../../report/timeline/lanes.ts";
+import type { Lane, LaneKind } from "../../explain/timeline/lanes.ts";
 
 /** The position of a lane on the canvas, in CSS pixels from the top. */
 export interface LaneBox {

@@ -1,4 +1,4 @@
-import type { GlyphKind } from "../../report/timeline/glyph.ts";
+import type { GlyphKind } from "../../explain/timeline/glyph.ts";
 import { useEffect, useRef } from "preact/hooks";
 import { drawGlyph, shapeOf } from "./glyph.ts";
 import { paletteOf } from "./palette.ts";

@@ -1,5 +1,5 @@
-import { signOf, Weight } from "../../report/timeline/glyph.ts";
-import { isRoutineMessage } from "../../report/timeline/message-name.ts";
+import { signOf, Weight } from "../../explain/timeline/glyph.ts";
+import { isRoutineMessage } from "../../explain/timeline/message-name.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { Flag } from "./timeline-model.ts";
 

@@ -1,7 +1,7 @@
 import { brushX, select, type BrushBehavior, type D3BrushEvent } from "d3";
 import { effect } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import { Weight } from "../../report/timeline/glyph.ts";
+import { Weight } from "../../explain/timeline/glyph.ts";
 import { paletteOf } from "./palette.ts";
 import { lengthOf, panned, type Range } from "./range.ts";
 import type { RunView } from "./run-view.ts";

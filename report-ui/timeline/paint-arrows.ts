@@ -1,5 +1,5 @@
-import { countUpTo } from "../../report/picture/history.ts";
-import { Fate } from "../../report/timeline/arrows.ts";
+import { countUpTo } from "../../explain/picture/history.ts";
+import { Fate } from "../../explain/timeline/arrows.ts";
 import type { LaneBox, Layout } from "./layout.ts";
 import type { DrawnArrow } from "./paint-names.ts";
 import type { Painter } from "./paint-marks.ts";

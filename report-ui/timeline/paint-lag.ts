@@ -1,5 +1,5 @@
-import { lagAt, type Lag } from "../../report/timeline/lag.ts";
-import { formatRoughly } from "../../report/format.ts";
+import { lagAt, type Lag } from "../../explain/timeline/lag.ts";
+import { formatRoughly } from "../../messages/format.ts";
 import { boxAt, type LaneBox, type Layout } from "./layout.ts";
 import type { Painter } from "./paint-marks.ts";
 import type { TimelineModel } from "./timeline-model.ts";

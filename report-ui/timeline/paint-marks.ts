@@ -1,4 +1,4 @@
-import { GLYPH_KINDS, Weight, type GlyphKind } from "../../report/timeline/glyph.ts";
+import { GLYPH_KINDS, Weight, type GlyphKind } from "../../explain/timeline/glyph.ts";
 import { drawGlyph, shapeOf } from "./glyph.ts";
 import { rowTop, type LaneBox } from "./layout.ts";
 import type { Palette } from "./palette.ts";

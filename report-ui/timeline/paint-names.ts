@@ -1,4 +1,4 @@
-import type { NamedMessage } from "../../report/timeline/message-name.ts";
+import type { NamedMessage } from "../../explain/timeline/message-name.ts";
 import type { Painter } from "./paint-marks.ts";
 import { Flag } from "./timeline-model.ts";
 

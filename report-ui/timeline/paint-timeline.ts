@@ -1,6 +1,6 @@
-import { glyphLabel } from "../../report/timeline/glyph-label.ts";
-import type { Language } from "../../report/messages/render.ts";
-import { messageName } from "../../report/timeline/message-name.ts";
+import { glyphLabel } from "../../explain/timeline/glyph-label.ts";
+import type { Language } from "../../messages/render.ts";
+import { messageName } from "../../explain/timeline/message-name.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Layout } from "./layout.ts";
 import { paintArrows, paintDensity } from "./paint-arrows.ts";

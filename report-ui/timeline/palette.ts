@@ -1,4 +1,4 @@
-import type { GlyphKind } from "../../report/timeline/glyph.ts";
+import type { GlyphKind } from "../../explain/timeline/glyph.ts";
 
 /** The colours of the canvas. They come from the style sheet, so that both follow the theme. */
 export interface Palette {

@@ -1,6 +1,6 @@
 import { effect } from "@preact/signals";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { formatMoment } from "../../report/format.ts";
+import { formatMoment } from "../../messages/format.ts";
 import { recordAt } from "./hit.ts";
 import { onKey } from "./keys.ts";
 import type { LaneBox, Layout } from "./layout.ts";

@@ -1,9 +1,9 @@
 import type { Message } from "../../host/text/message.ts";
 import type { Severity } from "../../report/hazard-table.ts";
 import { severityOfStory } from "../../report/severity.ts";
-import { decisiveStep } from "../../report/story/story.ts";
+import { decisiveStep } from "../../explain/story/story.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { Recording, RunSummary } from "../../report/recording/run-outcome.ts";
+import type { Recording, RunSummary } from "../../explain/recording/run-outcome.ts";
 import type { Shown } from "./timeline-model.ts";
 
 /** A run with everything that its screens show. */

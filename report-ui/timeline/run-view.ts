@@ -1,10 +1,10 @@
 import { batch, computed, effect, signal, untracked, type ReadonlySignal, type Signal } from "@preact/signals";
 import type { Message } from "../../host/text/message.ts";
-import { Weight } from "../../report/timeline/glyph.ts";
-import type { LaneKind } from "../../report/timeline/lanes.ts";
-import { messageOf } from "../../report/timeline/record-message.ts";
-import type { MessageId } from "../../report/messages/english.ts";
-import { render, type Language } from "../../report/messages/render.ts";
+import { Weight } from "../../explain/timeline/glyph.ts";
+import type { LaneKind } from "../../explain/timeline/lanes.ts";
+import { messageOf } from "../../explain/timeline/record-message.ts";
+import type { MessageId } from "../../messages/english.ts";
+import { render, type Language } from "../../messages/render.ts";
 import { isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { matcherOf, type Matcher } from "./search/match.ts";
@@ -104,7 +104,7 @@ export class RunView {
     return [story?.record, ...(story?.context ?? [])].flatMap((record) => record?.host ?? []);
   }
 
-  /** The cursor with its fraction; see report/picture/history.ts. */
+  /** The cursor with its fraction; see explain/picture/history.ts. */
   get moment(): number {
     return this.cursor.value + this.beyond.value;
   }

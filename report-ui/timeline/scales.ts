@@ -1,4 +1,4 @@
-import { countUpTo } from "../../report/picture/history.ts";
+import { countUpTo } from "../../explain/picture/history.ts";
 import type { Range } from "./range.ts";
 
 /** "time" is true time in nanoseconds. "rank" is the order of records, with equal space for each. */

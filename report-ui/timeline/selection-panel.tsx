@@ -1,6 +1,6 @@
-import { formatMoment } from "../../report/format.ts";
-import { wordFor } from "../../report/messages/render.ts";
-import { withoutAbout } from "../../report/timeline/message-name.ts";
+import { formatMoment } from "../../messages/format.ts";
+import { wordFor } from "../../messages/render.ts";
+import { withoutAbout } from "../../explain/timeline/message-name.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { causesOf, effectsOf } from "./neighbours.ts";
 import { Flag } from "./timeline-model.ts";

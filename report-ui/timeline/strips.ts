@@ -1,6 +1,6 @@
-import { GLYPH_CODE } from "../../report/timeline/glyph.ts";
-import type { Lane } from "../../report/timeline/lanes.ts";
-import type { Arrows } from "../../report/timeline/arrows.ts";
+import { GLYPH_CODE } from "../../explain/timeline/glyph.ts";
+import type { Lane } from "../../explain/timeline/lanes.ts";
+import type { Arrows } from "../../explain/timeline/arrows.ts";
 import { MarkTree } from "./mark-tree.ts";
 import type { ScaleKind } from "./scales.ts";
 

@@ -1,5 +1,5 @@
 import { ticks as niceTicks, tickStep } from "d3";
-import { formatCount } from "../../report/format.ts";
+import { formatCount } from "../../messages/format.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { lengthOf, type Range } from "./range.ts";
 import type { ScaleKind } from "./scales.ts";

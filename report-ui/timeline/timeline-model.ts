@@ -1,9 +1,9 @@
-import { buildArrows, type Arrows } from "../../report/timeline/arrows.ts";
-import { causalFuture, causalPast, type CausalGraph } from "../../report/timeline/causality.ts";
-import { buildLanes, type Lanes, type Machines } from "../../report/timeline/lanes.ts";
-import { greatestLag, lagsOf, type Lag } from "../../report/timeline/lag.ts";
-import { isHandshake } from "../../report/timeline/message-name.ts";
-import type { StateChange } from "../../report/timeline/state-change.ts";
+import { buildArrows, type Arrows } from "../../explain/timeline/arrows.ts";
+import { causalFuture, causalPast, type CausalGraph } from "../../explain/timeline/causality.ts";
+import { buildLanes, type Lanes, type Machines } from "../../explain/timeline/lanes.ts";
+import { greatestLag, lagsOf, type Lag } from "../../explain/timeline/lag.ts";
+import { isHandshake } from "../../explain/timeline/message-name.ts";
+import type { StateChange } from "../../explain/timeline/state-change.ts";
 import type { Duration } from "../../host/time.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { MarkTree } from "./mark-tree.ts";

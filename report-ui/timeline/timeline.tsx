@@ -1,5 +1,5 @@
 import { useMemo } from "preact/hooks";
-import type { LaneKind } from "../../report/timeline/lanes.ts";
+import type { LaneKind } from "../../explain/timeline/lanes.ts";
 import { Legend } from "./legend.tsx";
 import { Overview } from "./overview.tsx";
 import { Plot } from "./plot.tsx";

@@ -1,8 +1,8 @@
 import { useSignal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import { formatMoment } from "../../report/format.ts";
-import { render } from "../../report/messages/render.ts";
-import { keyHistory } from "../../report/timeline/key-history.ts";
+import { formatMoment } from "../../messages/format.ts";
+import { render } from "../../messages/render.ts";
+import { keyHistory } from "../../explain/timeline/key-history.ts";
 import { isEvent, eventField } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { RunView } from "./run-view.ts";

@@ -1,11 +1,11 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { claimText, markProblems, outOfTimeTexts } from "../../report/describe-entry.ts";
-import { counted } from "../../report/describe-problem.ts";
-import { ownDesignsOf } from "../../report/designs/family.ts";
+import { counted } from "../../explain/describe-problem.ts";
+import { ownDesignsOf } from "../../topologies/family.ts";
 import type { EntryResult } from "../../report/entry-result.ts";
 import { claimAgreement } from "../../report/judge-suite.ts";
-import { say, type Language } from "../../report/messages/render.ts";
-import { shellWord } from "../../report/replay-command.ts";
+import { say, type Language } from "../../messages/render.ts";
+import { shellWord } from "../../explain/replay-command.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { Tally } from "../../runs/tally.ts";
 import { total } from "../../runs/tested.ts";

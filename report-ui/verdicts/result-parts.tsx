@@ -1,5 +1,5 @@
-import { testedLines, type TestedCounts } from "../../report/describe-tested.ts";
-import { formatCount } from "../../report/format.ts";
+import { testedLines, type TestedCounts } from "../../explain/describe-tested.ts";
+import { formatCount } from "../../messages/format.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { usePage } from "../shell/page.ts";
 

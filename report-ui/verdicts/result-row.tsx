@@ -1,10 +1,10 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { agreementText, crashTexts, dataTexts, entryName, untestedTexts } from "../../report/describe-entry.ts";
-import { counted, findingTitle, problemText } from "../../report/describe-problem.ts";
+import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
 import type { EntryResult } from "../../report/entry-result.ts";
 import { SEVERITY_MARKS } from "../../report/hazard-text.ts";
-import { scenarioSummary } from "../../report/messages/catalogue.ts";
-import { say, type Language } from "../../report/messages/render.ts";
+import { scenarioSummary } from "../../messages/catalogue.ts";
+import { say, type Language } from "../../messages/render.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { replayLine } from "../run/replay-line.ts";

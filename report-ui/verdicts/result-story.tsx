@@ -1,5 +1,5 @@
 import { useEffect, useMemo } from "preact/hooks";
-import { isOwnDesign } from "../../report/designs/family.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
 import type { EntryResult } from "../../report/entry-result.ts";
 import { keptCases } from "../../scenarios/kept-cases.ts";
 import { RunWarnings } from "../run/run-bar.tsx";

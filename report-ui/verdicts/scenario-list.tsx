@@ -1,5 +1,5 @@
 import { useSignal } from "@preact/signals";
-import { scenarioSummary } from "../../report/messages/catalogue.ts";
+import { scenarioSummary } from "../../messages/catalogue.ts";
 import { findScenarios, grouped, scenarioGroupOf, type ScenarioGroup } from "../../report/scenario-groups.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { usePage } from "../shell/page.ts";

@@ -1,6 +1,6 @@
 import { useMemo } from "preact/hooks";
-import { familyOf } from "../../report/designs/family.ts";
-import { isMessageId } from "../../report/messages/english.ts";
+import { familyOf } from "../../topologies/family.ts";
+import { isMessageId } from "../../messages/english.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { keptCases } from "../../scenarios/kept-cases.ts";
 import { keptRun } from "../shell/known-runs.ts";

@@ -9,8 +9,8 @@ import {
 import type { Obstacle } from "../../evaluation/choice/obstacles.ts";
 import { parseVariation } from "../../evaluation/costs.ts";
 import { settingText } from "../designs/figure-text.ts";
-import { roundValue } from "../format-figure.ts";
-import { say, type Language } from "../messages/render.ts";
+import { roundValue } from "../../messages/format-figure.ts";
+import { say, type Language } from "../../messages/render.ts";
 
 /** Says which need a design misses or may miss, and by how much. */
 export function reasonText(judgement: NeedJudgement | Obstacle, language: Language): string {

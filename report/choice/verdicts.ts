@@ -4,9 +4,9 @@ import { isClearlyBetter, type Choice } from "../../evaluation/choice/choose.ts"
 import { effortStepOf } from "../../evaluation/choice/guarantees.ts";
 import { doubtsOf, judgementOf, missedBy, type Candidate } from "../../evaluation/choice/judge-needs.ts";
 import { settingText } from "../designs/figure-text.ts";
-import { roundValue } from "../format-figure.ts";
-import { designName, fullName } from "../designs/names.ts";
-import { say, type Language } from "../messages/render.ts";
+import { roundValue } from "../../messages/format-figure.ts";
+import { designName, fullName } from "../../messages/design-names.ts";
+import { say, type Language } from "../../messages/render.ts";
 import type { OwnDesign } from "./own-designs.ts";
 import { reasonText } from "./reason.ts";
 import { dependenceOf, gainsOf } from "./recommendation.ts";

@@ -1,7 +1,7 @@
 import type { Message } from "../../host/text/message.ts";
 import { worstFinding } from "../../runs/tally.ts";
 import { judgedConsistency } from "../judged-consistency.ts";
-import { checkedMessage } from "../messages/english.ts";
+import { checkedMessage } from "../../messages/english.ts";
 import type { SuiteReport, SuiteReportEntry } from "../suite-report.ts";
 import { COLUMNS, evaluate, type Column, type MetricSource } from "./columns.ts";
 import { spreadOf, type Spread } from "./spread.ts";

@@ -1,5 +1,5 @@
 import type { Message } from "../../host/text/message.ts";
-import type { MessageId } from "../messages/english.ts";
+import type { MessageId } from "../../messages/english.ts";
 import type { Formula } from "./columns.ts";
 
 /** Says how a figure is calculated from metrics. */

@@ -1,5 +1,5 @@
 import { MILLISECOND } from "../../host/time.ts";
-import { formatCount, formatRoughly } from "../format.ts";
+import { formatCount, formatRoughly } from "../../messages/format.ts";
 import { KIBIBYTE, type ColumnId } from "./columns.ts";
 
 /** Columns that always use milliseconds, so that their values are easy to compare. */

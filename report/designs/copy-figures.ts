@@ -1,7 +1,7 @@
 import type { FigureId, Unit } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { MILLISECOND } from "../../host/time.ts";
-import { say, type Language } from "../messages/render.ts";
+import { say, type Language } from "../../messages/render.ts";
 import { FACT_GROUPS, factText } from "./design-facts.ts";
 import { figureIn, tablesOf, type DesignRow } from "./design-rows.ts";
 import { cellText, type FigureText } from "./figure-text.ts";

@@ -6,8 +6,8 @@ import { rebuildOf } from "../../evaluation/figures/rebuild.ts";
 import type { System } from "../../evaluation/system.ts";
 import { failoverTimeoutOf } from "../../evaluation/timeouts.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import { roundFigure, roundValue } from "../format-figure.ts";
-import { render, type Language } from "../messages/render.ts";
+import { roundFigure, roundValue } from "../../messages/format-figure.ts";
+import { render, type Language } from "../../messages/render.ts";
 import type { FigureText } from "./figure-text.ts";
 
 /** The columns that precede the measured figures of each group. Their titles are the messages `measured-ID`. */

@@ -6,7 +6,7 @@ import { seedsOf, type Measurements } from "../../evaluation/saved/measurements.
 import { FAILURE_KINDS } from "../../evaluation/system.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import { isOwnDesign } from "./family.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
 
 /** The runs of one experiment, each with what it contributes to a figure. */
 export interface ExperimentRuns {

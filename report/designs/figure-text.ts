@@ -1,10 +1,10 @@
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Figure } from "../../evaluation/figures/figures.ts";
-import { roundValue } from "../format-figure.ts";
-import type { MessageId } from "../messages/english.ts";
-import { say, type Language } from "../messages/render.ts";
+import { roundValue } from "../../messages/format-figure.ts";
+import type { MessageId } from "../../messages/english.ts";
+import { say, type Language } from "../../messages/render.ts";
 import type { DesignRow } from "./design-rows.ts";
-import { isOwnDesign } from "./family.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
 
 /** A formatted figure: its value, and a second line with its uncertainty. */
 export interface FigureText {

@@ -4,10 +4,10 @@ import { scaleOf } from "../../evaluation/scale.ts";
 import type { System } from "../../evaluation/system.ts";
 import { machinesOf, MAX_SIMULATED_MACHINES } from "../../evaluation/deployment.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import { say, type Language } from "../messages/render.ts";
+import { say, type Language } from "../../messages/render.ts";
 import type { DesignRow } from "./design-rows.ts";
-import { isOwnDesign } from "./family.ts";
-import { roundValue } from "../format-figure.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
+import { roundValue } from "../../messages/format-figure.ts";
 
 /** Marks the best design of a column, and those that cannot be told apart from it. */
 export const BEST = "*";

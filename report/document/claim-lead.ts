@@ -2,7 +2,7 @@
 
 import type { JudgedObservation } from "../../scenarios/claims/judge-claim.ts";
 import { claimSentences, evidenceShows, type ClaimSentence } from "../describe-claim.ts";
-import type { Language } from "../messages/render.ts";
+import type { Language } from "../../messages/render.ts";
 import { outcomeOf, type DocumentClaim } from "./document-claims.ts";
 
 export function isAmiss({ verdict }: DocumentClaim): boolean {

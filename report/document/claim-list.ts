@@ -12,7 +12,7 @@ import {
   OUTCOME_MARKS,
   verdictWord,
 } from "../describe-claim.ts";
-import { say, type Language } from "../messages/render.ts";
+import { say, type Language } from "../../messages/render.ts";
 
 /**
  * Writes the reference page of all claims in Markdown: an index by verdict, and then each claim with its evidence, in

@@ -3,9 +3,9 @@ import { MECHANISMS, type DesignFamily, type Mechanism } from "../../scenarios/b
 import type { RecordedClaims } from "../../scenarios/claims/expected-outcomes.ts";
 import { ledger } from "../../scenarios/claims/ledger.ts";
 import { savedJudgement } from "../judge-claims.ts";
-import { bugTitle } from "../messages/bugs.ts";
-import { isMessageId } from "../messages/english.ts";
-import { languages, say, type Language } from "../messages/render.ts";
+import { bugTitle } from "../../messages/bugs.ts";
+import { isMessageId } from "../../messages/english.ts";
+import { languages, say, type Language } from "../../messages/render.ts";
 import { claimList } from "./claim-list.ts";
 import { quoting } from "./quoted-figures.ts";
 

@@ -1,11 +1,11 @@
 import { MECHANISMS, type DesignFamily, type Mechanism } from "../../scenarios/bugs/mechanisms.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import type { SystemName } from "../../scenarios/claims/compared.ts";
-import { designOf } from "../designs/family.ts";
+import { designOf } from "../../topologies/family.ts";
 import { promiseText } from "../designs/design-facts.ts";
-import { roundValue } from "../format-figure.ts";
-import type { MessageId } from "../messages/english.ts";
-import { say, type Language } from "../messages/render.ts";
+import { roundValue } from "../../messages/format-figure.ts";
+import type { MessageId } from "../../messages/english.ts";
+import { say, type Language } from "../../messages/render.ts";
 import { shippedFigure } from "./shipped-figures.ts";
 
 /** The short names by which messages refer to designs and systems. */

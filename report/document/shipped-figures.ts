@@ -18,8 +18,8 @@ import { flipsOf, type VariedFigures } from "../../scenarios/claims/cost-depende
 import type { JudgedObservation } from "../../scenarios/claims/judge-claim.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { figureText } from "../designs/figure-text.ts";
-import { roundFigure, roundValue } from "../format-figure.ts";
-import { say, type Language } from "../messages/render.ts";
+import { roundFigure, roundValue } from "../../messages/format-figure.ts";
+import { say, type Language } from "../../messages/render.ts";
 
 const SYSTEMS: Readonly<Record<SystemName, Measurements>> = { ...SHIPPED, ...MANY_READS };
 

@@ -15,7 +15,7 @@ import { inEachLanguage } from "./languages.js";
  * @property {string} address
  */
 
-/** As in report/story/story.ts. */
+/** As in explain/story/story.ts. */
 const MAX_STEPS = 15;
 
 /** Uses a page like a reader, and counts the clicks. */

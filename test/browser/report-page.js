@@ -33,7 +33,7 @@ const folder = mkdtempSync(join(tmpdir(), "faultline-report-"));
 
 /** The page's texts, from the same message tables that the page uses. */
 const { render } = /** @type {{ render: (message: object, language: string) => string }} */ (
-  await import(pathToFileURL(await bundleForNode(join(root, "report/messages/render.ts"), folder)).href)
+  await import(pathToFileURL(await bundleForNode(join(root, "messages/render.ts"), folder)).href)
 );
 
 /**

@@ -8,7 +8,7 @@ import {
   parseHistory,
   type HistoryModel,
 } from "../../checkers/index.ts";
-import { render } from "../../report/messages/render.ts";
+import { render } from "../../messages/render.ts";
 
 const model = (name: string): HistoryModel => models.get(name) as HistoryModel;
 

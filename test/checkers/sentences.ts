@@ -1,8 +1,8 @@
 import { expect } from "vitest";
 import type { Message } from "../../host/text/message.ts";
 import type { CheckResult } from "../../checkers/verdict.ts";
-import { isMessageId } from "../../report/messages/english.ts";
-import { languages, render } from "../../report/messages/render.ts";
+import { isMessageId } from "../../messages/english.ts";
+import { languages, render } from "../../messages/render.ts";
 
 /** Returns the message of each violation, before translation. */
 export function messagesOf(result: CheckResult): Message[] {

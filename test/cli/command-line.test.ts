@@ -1,10 +1,10 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { commands } from "../../cli/commands/all.ts";
 import { parseMeasurements } from "../../evaluation/saved/measurements.ts";
-import { displayWidth } from "../../library/terminal/terminal.ts";
+import { displayWidth } from "../../terminal/terminal.ts";
 import { readSuiteReport } from "../../report/suite-report.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { firstRun, plansOf } from "../report/story/told.ts";
+import { firstRun, plansOf } from "../explain/story/told.ts";
 import { answer, bundled, faultline } from "./support/faultline.ts";
 
 beforeAll(bundled);

@@ -11,14 +11,14 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test, vi, type TestContext } from "vitest";
 import * as checkers from "../../checkers/index.ts";
 import { commands } from "../../cli/commands/all.ts";
-import * as crash from "../../library/crash/index.ts";
-import * as node from "../../library/node/index.ts";
+import * as crash from "../../programs/crash/index.ts";
+import * as node from "../../programs/node/index.ts";
 import * as testing from "../../library/test/index.ts";
 import manifest from "../../package.json" with { type: "json" };
 import * as scenarios from "../../scenarios/index.ts";
 import design from "../cli/fixtures/volatile-design.mjs";
 import { answer, bundled, faultline } from "../cli/support/faultline.ts";
-import { REGISTER, script } from "./node/support/programs.ts";
+import { REGISTER, script } from "../programs/node/support/programs.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-slips-"));
 const at = (name: string): string => join(folder, name);

@@ -1,8 +1,8 @@
 /** Compares the file system of `crashTest` with the real one under this version of Node. Throws at the first difference. */
 import { deepStrictEqual } from "node:assert";
 import fc from "fast-check";
-import { onBothDisks, sameAsNode } from "../library/crash/support/compare-with-node.ts";
-import { probes } from "../library/crash/support/probes.ts";
+import { onBothDisks, sameAsNode } from "../programs/crash/support/compare-with-node.ts";
+import { probes } from "../programs/crash/support/probes.ts";
 
 const [, , sequences = "300", seed = "1"] = process.argv;
 

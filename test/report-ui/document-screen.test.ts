@@ -5,8 +5,8 @@ import { DocumentScreen } from "../../report-ui/document/document-screen.tsx";
 import { claimAddress } from "../../report-ui/shell/links.ts";
 import { claimsShownBy } from "../../report/document/claim-lead.ts";
 import { documentClaims } from "../../report/document/document-claims.ts";
-import { english } from "../../report/messages/english.ts";
-import { parseMomentCode } from "../../report/timeline/moment-code.ts";
+import { english } from "../../messages/english.ts";
+import { parseMomentCode } from "../../explain/timeline/moment-code.ts";
 import { draw } from "./support/drawn.ts";
 
 const open = (address: string) => draw(h(DocumentScreen, { report: undefined }), address);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { comparedBy } from "../../evaluation/saved/shipped.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { nameHarm } from "../../report/describe-data.ts";
+import { nameHarm } from "../../explain/describe-data.ts";
 import {
   buildHazardTable,
   RECORDED_ENTRIES,
@@ -10,7 +10,7 @@ import {
   type HazardEntry,
 } from "../../report/hazard-table.ts";
 import { cellRuns, cellWords, groupName, legendOf, rowName } from "../../report/hazard-text.ts";
-import { languages } from "../../report/messages/render.ts";
+import { languages } from "../../messages/render.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { modesOf } from "../../runs/suite.ts";

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { markProblems } from "../../report/describe-entry.ts";
 import { ENGINE_MARKS } from "../../engine/marks.ts";
 import { mergeReports } from "../../report/merge-reports.ts";
-import marksEnglish from "../../report/messages/en/marks.json" with { type: "json" };
+import marksEnglish from "../../messages/en/marks.json" with { type: "json" };
 import { judgeMarks, needsOf } from "../../report/suite-marks.ts";
 import { readSuiteReport, type SuiteReport } from "../../report/suite-report.ts";
 import { MARKS, marksReached, type MarkNeeds } from "../../runs/marks.ts";

@@ -4,7 +4,7 @@ import type { Plan } from "../../runs/plan.ts";
 import { earlyAnswers } from "../../scenarios/raft/early-answers.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
-import { firstRun } from "../report/story/told.ts";
+import { firstRun } from "../explain/story/told.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import type { ReplicaReport, Topology } from "../../topologies/topology.ts";
 import { positionOf } from "../../topologies/position.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { openDatabase } from "../../engine/open.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import { render } from "../../report/messages/render.ts";
+import { render } from "../../messages/render.ts";
 import type { PlannedFault } from "../../runs/faults/fault.ts";
 import type { ClientPlan, Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
@@ -11,7 +11,7 @@ import { OperationExecutor } from "../../topologies/operation-executor.ts";
 import { isReadOnly } from "../../topologies/operation.ts";
 import { nodeNames } from "../../topologies/replication/local-disks.ts";
 import { OperationError, type Topology } from "../../topologies/topology.ts";
-import { told } from "../report/story/told.ts";
+import { told } from "../explain/story/told.ts";
 import { clientDoing, planOf, runOn, write } from "./support/scripted.ts";
 
 /** The first node passes each change on after `lag`, and repeats it until it is confirmed, or else only sends it once. */

@@ -6,7 +6,7 @@ import { runPlan } from "../../scenarios/run-plan.ts";
 import { lateRenewals } from "../../scenarios/wal-stream/late-renewals.ts";
 import { restartedPrimary } from "../../scenarios/wal-stream/restarted-primary.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import { firstRun, type Run } from "../report/story/told.ts";
+import { firstRun, type Run } from "../explain/story/told.ts";
 
 /** A seed that once found a bug must keep its plan, whatever share of plans is lean or has a schedule. */
 const plain = (name: string) => plainScenarios.find((scenario) => scenario.name === name);

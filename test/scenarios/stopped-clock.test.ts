@@ -5,7 +5,7 @@ import { runPlanOn } from "../../runs/run.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
 import { withLeases } from "../../topologies/fault-model.ts";
-import { planOf, told, withOwnTimeout } from "../report/story/told.ts";
+import { planOf, told, withOwnTimeout } from "../explain/story/told.ts";
 import { findSeed } from "../support/find-seed.ts";
 
 const run = (plan: Plan) => runPlan(plan, { drain: new NodeDrain(), unmeasured: true });

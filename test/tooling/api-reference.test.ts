@@ -14,7 +14,21 @@ test("the API reference is current; if not, run `npm run renew`", { tags: ["slow
 
 /** The names that the sources declare at the top of a file, whether they export them or not. */
 function declaredNames(): Set<string> {
-  const folders = ["checkers", "engine", "host", "library/test", "report", "runs", "scenarios", "sim", "topologies"];
+  const folders = [
+    "checkers",
+    "engine",
+    "host",
+    "library/test",
+    "messages",
+    "explain",
+    "report",
+    "cases",
+    "hunt",
+    "runs",
+    "scenarios",
+    "sim",
+    "topologies",
+  ];
   const sources = folders.flatMap((folder) =>
     readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
       .filter((file) => file.endsWith(".ts") && !file.endsWith(".d.ts"))

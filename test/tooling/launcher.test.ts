@@ -21,8 +21,8 @@ const BUNDLING = "faultline: bundling the sources\n";
 /** Further entry points of the bundle. */
 const ENTRIES = [
   ...Object.values(SHARED_MODULES),
-  "library/files/typescript.ts",
-  "library/wasi/thread/main.ts",
+  "loading/typescript.ts",
+  "programs/wasi/thread/main.ts",
   ...["worker", "crash-worker", "check-program", "record-program"].map((name) => `cli/${name}.ts`),
 ];
 
@@ -50,12 +50,13 @@ function settle(): void {
     "engine/engine.ts",
     "engine/part.ts",
     "library",
-    "library/files",
+    "files",
     "library/test",
-    "library/wasi",
-    "library/wasi/thread",
-    "report",
-    "report/messages",
+    "programs/wasi",
+    "programs/wasi/thread",
+    "loading",
+    "programs",
+    "messages",
     ...ENTRIES,
   ]) {
     utimesSync(join(root, path), past, past);
@@ -84,7 +85,7 @@ describe("the launcher", () => {
 
   beforeAll(() => {
     root = started;
-    const launcher = ["cli/faultline.js", "library/files/changed-since.js"];
+    const launcher = ["cli/faultline.js", "files/changed-since.js"];
     for (const path of ["tooling", "vite.config.ts", "package.json", "package-lock.json", ...launcher]) {
       cpSync(join(repository, path), join(root, path), { recursive: true, preserveTimestamps: true });
     }
@@ -191,7 +192,7 @@ describe("the launcher", () => {
   });
 
   it("needs neither packages nor a lock file if it was installed with its bundle", () => {
-    const sources = ["engine", "cli/main.ts", "library/files/changed-since.js"];
+    const sources = ["engine", "cli/main.ts", "files/changed-since.js"];
     for (const path of ["tooling", "vite.config.ts", "package-lock.json", "node_modules", ...sources]) {
       rmSync(join(root, path), { recursive: true });
     }

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { LAYERS } from "../../.dependency-cruiser.js";
-import { changedSince } from "../../library/files/changed-since.js";
+import { changedSince } from "../../files/changed-since.js";
 import { buildLibrary } from "../../tooling/build-library.js";
 
 const ROOT = join(import.meta.dirname, "../..");

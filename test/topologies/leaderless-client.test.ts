@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { testedText } from "../../report/describe-tested.ts";
+import { testedText } from "../../explain/describe-tested.ts";
 import type { PlannedFault } from "../../runs/faults/fault.ts";
 import { completeTopology, failed, MILLISECOND, SECOND, uncertain } from "../../topologies/index.ts";
 import type { ClientReply, Design } from "../../topologies/index.ts";

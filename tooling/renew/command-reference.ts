@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import { commands } from "../../cli/commands/all.ts";
 import { descriptionOf, summaryOf } from "../../cli/print-help.ts";
-import type { Command } from "../../cli/terminal/command.ts";
+import type { Command } from "../../cli/shell/command.ts";
 import {
   allOptions,
   GENERAL_OPTIONS,
@@ -10,8 +10,8 @@ import {
   type Form,
   type Note,
   type Option,
-} from "../../library/terminal/syntax.ts";
-import { textTerminal } from "../../library/terminal/terminal.ts";
+} from "../../terminal/syntax.ts";
+import { textTerminal } from "../../terminal/terminal.ts";
 
 const MAX_EXAMPLES = 4;
 

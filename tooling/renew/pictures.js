@@ -134,7 +134,7 @@ export const pictures = {
 
   async renew() {
     await buildPage();
-    const style = digestOfFiles({ files: ["report-ui", "report/picture"] });
+    const style = digestOfFiles({ files: ["report-ui", "explain/picture"] });
     return visitScreens(async ({ path, shoot }, page, text) => {
       const known = readState().pictures[path];
       if (known?.text === text && known.style === style && known.file === digestOfFiles({ files: [path] }))

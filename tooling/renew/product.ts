@@ -1,14 +1,14 @@
 /** The parts of the product that `npm run renew` uses. They are TypeScript, so they are bundled first. */
 import { printOverview } from "../../cli/compare/print-overview.ts";
-import { REPORT_FOLDER } from "../../cli/files/saved-report.ts";
-import { textTerminal } from "../../library/terminal/terminal.ts";
+import { REPORT_FOLDER } from "../../cli/inputs/saved-report.ts";
+import { textTerminal } from "../../terminal/terminal.ts";
 import { comparedBy } from "../../evaluation/saved/shipped.ts";
-import metricsEnglish from "../../report/messages/en/metrics.json" with { type: "json" };
-import type { Language } from "../../report/messages/render.ts";
+import metricsEnglish from "../../messages/en/metrics.json" with { type: "json" };
+import type { Language } from "../../messages/render.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { metricNames, ratios } from "../../runs/metrics/catalogue.ts";
 
-export { build } from "../../library/files/build.ts";
+export { build } from "../../files/build.ts";
 export { readMeasurements } from "../../cli/compare/saved-measurements.ts";
 export { packedText, unpack } from "../../evaluation/saved/packed.ts";
 export { GENERATED_PAGES } from "../../report/document/pages.ts";

@@ -1,7 +1,7 @@
-import { describeFault } from "../../../report/describe-fault.ts";
-import { render, type Language } from "../../../report/messages/render.ts";
-import type { Contrast } from "../../../report/twin/contrast.ts";
-import { textOfLine, type Line } from "../../../report/twin/describe-acts.ts";
+import { describeFault } from "../../../explain/describe-fault.ts";
+import { render, type Language } from "../../../messages/render.ts";
+import type { Contrast } from "../../../explain/twin/contrast.ts";
+import { textOfLine, type Line } from "../../../explain/twin/describe-acts.ts";
 import { hunksOf } from "./changed-lines.ts";
 import type { Against } from "./run-twin.ts";
 

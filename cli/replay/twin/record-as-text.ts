@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as v from "valibot";
-import { AS_TRACED } from "../../../report/timeline/record-message.ts";
-import { SENTENCE, type Act } from "../../../report/twin/acts.ts";
-import { wordingOf } from "../../../report/twin/align.ts";
+import { AS_TRACED } from "../../../explain/timeline/record-message.ts";
+import { SENTENCE, type Act } from "../../../explain/twin/acts.ts";
+import { wordingOf } from "../../../explain/twin/align.ts";
 import type { Plan } from "../../../runs/plan.ts";
-import { ExitCode } from "../../terminal/exit-code.ts";
+import { ExitCode } from "../../shell/exit-code.ts";
 import type { Recorded } from "./record.ts";
 
 const moment = { host: v.string(), time: v.number(), text: v.string() };

@@ -3,7 +3,7 @@ import type { HistoryValue } from "../../../checkers/history.ts";
 import { checkLinearizable } from "../../../checkers/linearizability/check-linearizable.ts";
 import type { LinearizabilityModel } from "../../../checkers/linearizability/model.ts";
 import type { Message } from "../../../host/text/message.ts";
-import { languages, render } from "../../../report/messages/render.ts";
+import { languages, render } from "../../../messages/render.ts";
 import { done, history, type Line } from "./histories.ts";
 
 /** Returns the message of the only violation, after checking that it fits its template in every language. */

@@ -6,7 +6,7 @@ import {
   type ConsistencyModel,
 } from "../../../checkers/transactions/consistency-model.ts";
 import { checkListAppend } from "../../../checkers/transactions/list-append.ts";
-import { render } from "../../../report/messages/render.ts";
+import { render } from "../../../messages/render.ts";
 import { operation } from "../random-history.ts";
 import { messagesOf, sentencesOf } from "../sentences.ts";
 

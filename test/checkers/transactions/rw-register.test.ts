@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { HistoryValue, Operation } from "../../../checkers/history.ts";
 import type { ConsistencyModel } from "../../../checkers/transactions/consistency-model.ts";
 import { checkRwRegister, type RwRegisterOptions } from "../../../checkers/transactions/rw-register.ts";
-import { render } from "../../../report/messages/render.ts";
+import { render } from "../../../messages/render.ts";
 import { operation } from "../random-history.ts";
 import { sentencesOf } from "../sentences.ts";
 

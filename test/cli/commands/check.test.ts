@@ -6,11 +6,11 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { models } from "../../../checkers/catalogue.ts";
 import { judgeFile } from "../../../cli/check/judge-file.ts";
-import { displayWidth } from "../../../library/terminal/terminal.ts";
-import { wordsOf } from "../../../library/terminal/usage-error.ts";
-import { chinese } from "../../../report/messages/chinese.ts";
-import { english } from "../../../report/messages/english.ts";
-import { render } from "../../../report/messages/render.ts";
+import { displayWidth } from "../../../terminal/terminal.ts";
+import { wordsOf } from "../../../terminal/usage-error.ts";
+import { chinese } from "../../../messages/chinese.ts";
+import { english } from "../../../messages/english.ts";
+import { render } from "../../../messages/render.ts";
 import { answer, bundled, faultline } from "../support/faultline.ts";
 
 /** The path of the fixtures, as a user would type it. */

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
-import { displayWidth } from "../../../library/terminal/terminal.ts";
+import { displayWidth } from "../../../terminal/terminal.ts";
 import { ledger } from "../../../scenarios/claims/ledger.ts";
 import { answer, bundled } from "../support/faultline.ts";
 

@@ -2,7 +2,7 @@ import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileS
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { displayWidth } from "../../../library/terminal/terminal.ts";
+import { displayWidth } from "../../../terminal/terminal.ts";
 import { parseMeasurements } from "../../../evaluation/saved/measurements.ts";
 import { DEFAULT_SYSTEM } from "../../../evaluation/system.ts";
 import { measured } from "../../evaluation/support/measured.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { runCommand } from "../../../cli/run-command.ts";
-import { textTerminal } from "../../../library/terminal/terminal.ts";
+import { textTerminal } from "../../../terminal/terminal.ts";
 import { useSteppingClock } from "../../support/stepping-clock.ts";
 import { answer, bundled, faultline } from "../support/faultline.ts";
 

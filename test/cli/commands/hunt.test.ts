@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { runCommand } from "../../../cli/run-command.ts";
-import { textTerminal } from "../../../library/terminal/terminal.ts";
+import { textTerminal } from "../../../terminal/terminal.ts";
 import { hunt } from "../../../library/test/index.ts";
 import { answer, bundled } from "../support/faultline.ts";
 

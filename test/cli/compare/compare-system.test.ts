@@ -3,15 +3,15 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { build } from "../../../library/files/build.ts";
+import { build } from "../../../files/build.ts";
 import { compareSystem } from "../../../cli/compare/compare-system.ts";
 import type { measureInto } from "../../../cli/compare/measure-designs.ts";
 import { readSystemFile } from "../../../cli/compare/system-file.ts";
-import { textTerminal } from "../../../library/terminal/terminal.ts";
+import { textTerminal } from "../../../terminal/terminal.ts";
 import { SYSTEM_FIELDS, valueOfField, withValue } from "../../../evaluation/choice/system-fields.ts";
 import { DEFAULT_SYSTEM, isSameTrial } from "../../../evaluation/system.ts";
 import { MILLISECOND, MINUTE } from "../../../host/time.ts";
-import type { Language } from "../../../report/messages/render.ts";
+import type { Language } from "../../../messages/render.ts";
 import { measured, named } from "../../evaluation/support/measured.ts";
 import { answer } from "../support/faultline.ts";
 

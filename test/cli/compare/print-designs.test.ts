@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { printPairs } from "../../../cli/compare/print-designs.ts";
-import { textTerminal } from "../../../library/terminal/terminal.ts";
+import { textTerminal } from "../../../terminal/terminal.ts";
 import { designRows } from "../../../report/designs/design-rows.ts";
 import { measured } from "../../evaluation/support/measured.ts";
 

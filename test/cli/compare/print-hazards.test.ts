@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { printHazards } from "../../../cli/compare/print-hazards.ts";
-import { displayWidth, textTerminal } from "../../../library/terminal/terminal.ts";
+import { displayWidth, textTerminal } from "../../../terminal/terminal.ts";
 import { comparedBy } from "../../../evaluation/saved/shipped.ts";
 import { buildHazardTable, RECORDED_ENTRIES } from "../../../report/hazard-table.ts";
-import { languages, type Language } from "../../../report/messages/render.ts";
+import { languages, type Language } from "../../../messages/render.ts";
 import { withoutColours } from "../support/faultline.ts";
 
 const table = buildHazardTable({ entries: structuredClone(RECORDED_ENTRIES) }, comparedBy({}));

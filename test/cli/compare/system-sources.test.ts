@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { withSources } from "../../../cli/compare/system-sources.ts";
-import { wordsOf } from "../../../library/terminal/usage-error.ts";
+import { wordsOf } from "../../../terminal/usage-error.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-sources-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,7 +1,7 @@
 import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { runCommand } from "../../../cli/run-command.ts";
 import { showProgress } from "../../../cli/replay/run-progress.ts";
-import { CLEAR_LINE, textTerminal } from "../../../library/terminal/terminal.ts";
+import { CLEAR_LINE, textTerminal } from "../../../terminal/terminal.ts";
 import { bundled } from "../support/faultline.ts";
 
 beforeAll(bundled);

@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { OutputError } from "../../../library/files/output-file.ts";
+import { OutputError } from "../../../files/output-file.ts";
 import { GitHubReporter } from "../../../cli/reporters/github.ts";
-import { textTerminal } from "../../../library/terminal/terminal.ts";
+import { textTerminal } from "../../../terminal/terminal.ts";
 import { failing, holding, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
 
 const broken = reportOf([

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { validateXML } from "xmllint-wasm";
 import { JUnitReporter } from "../../../cli/reporters/junit.ts";
 import { escapeXml } from "../../../cli/reporters/junit-document.ts";
-import { textTerminal } from "../../../library/terminal/terminal.ts";
+import { textTerminal } from "../../../terminal/terminal.ts";
 import type { SuiteReport } from "../../../report/suite-report.ts";
 import { failing, holding, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { DotReporter } from "../../../cli/reporters/dot.ts";
 import { ListReporter } from "../../../cli/reporters/list.ts";
-import { textTerminal } from "../../../library/terminal/terminal.ts";
+import { textTerminal } from "../../../terminal/terminal.ts";
 import type { SeedResult } from "../../../cli/workers/worker-messages.ts";
 import { mergeReports } from "../../../report/merge-reports.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";

@@ -4,7 +4,7 @@ import { GitHubReporter } from "../../../cli/reporters/github.ts";
 import { JUnitReporter } from "../../../cli/reporters/junit.ts";
 import { ListReporter } from "../../../cli/reporters/list.ts";
 import { exploreEngine } from "../../../cli/run/explore-engine.ts";
-import { textTerminal, type Terminal } from "../../../library/terminal/terminal.ts";
+import { textTerminal, type Terminal } from "../../../terminal/terminal.ts";
 import { mergeReports } from "../../../report/merge-reports.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
 import { holding, reportOf, single } from "../../report/support/suite-reports.ts";

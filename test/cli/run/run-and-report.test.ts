@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { english } from "../../../report/messages/english.ts";
+import { english } from "../../../messages/english.ts";
 import { deterministicPart, readSuiteReport, type SuiteReport } from "../../../report/suite-report.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { modesOf, type Suite } from "../../../runs/suite.ts";

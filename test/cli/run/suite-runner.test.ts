@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { OtherRunError } from "../../../cli/run/other-run.ts";
 import { RunFile } from "../../../cli/run/saved-run.ts";
 import { seedsToRun, SuiteRun, type SuiteRequest } from "../../../cli/run/suite-runner.ts";
-import { wordsOf } from "../../../library/terminal/usage-error.ts";
+import { wordsOf } from "../../../terminal/usage-error.ts";
 import type { SeedResult } from "../../../cli/workers/worker-messages.ts";
 import type { SuiteReport } from "../../../report/suite-report.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";

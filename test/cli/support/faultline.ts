@@ -2,8 +2,8 @@ import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { judgeFile } from "../../../cli/check/judge-file.ts";
 import { runCommand } from "../../../cli/run-command.ts";
-import { textTerminal } from "../../../library/terminal/terminal.ts";
-import { english } from "../../../report/messages/english.ts";
+import { textTerminal } from "../../../terminal/terminal.ts";
+import { english } from "../../../messages/english.ts";
 
 const LAUNCHER = join(import.meta.dirname, "../../../cli/faultline.js");
 

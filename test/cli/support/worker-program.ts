@@ -1,4 +1,4 @@
-/** Replaces library/files/worker-program.ts in tests: the programs are in the bundle, and not beside the sources. */
+/** Replaces files/worker-program.ts in tests: the programs are in the bundle, and not beside the sources. */
 const bundled = (name: string): URL => new URL(`../../../dist/cli/${name}.js`, import.meta.url);
 
 export const workerProgram = bundled("worker");

@@ -6,7 +6,7 @@ import { judgeAttempt } from "../../../report-ui/challenges/judge-attempt.ts";
 import type { SolutionStep } from "../../../report-ui/challenges/prospects.ts";
 import { startOf } from "../../../report-ui/playground/session-plan.ts";
 import { newSession, type Act, type Session } from "../../../report-ui/playground/session.ts";
-import { render } from "../../../report/messages/render.ts";
+import { render } from "../../../messages/render.ts";
 
 /** Returns the session of a reader who takes steps at an even pace. */
 export function played(design: string, steps: readonly SolutionStep[], pause: Duration = SECOND): Session {

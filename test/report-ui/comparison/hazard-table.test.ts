@@ -6,7 +6,7 @@ import { HazardTable } from "../../../report-ui/comparison/hazard-table.tsx";
 import { parseRoute } from "../../../report-ui/shell/route.ts";
 import { firstStepText } from "../../../report/hazard-headline.ts";
 import { buildHazardTable } from "../../../report/hazard-table.ts";
-import { english } from "../../../report/messages/english.ts";
+import { english } from "../../../messages/english.ts";
 import type { SuiteReport } from "../../../report/suite-report.ts";
 import { HAZARDS } from "../../../scenarios/hazards/all.ts";
 import { holding, reportOf, single } from "../../report/support/suite-reports.ts";

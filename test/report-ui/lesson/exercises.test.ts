@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../../host/time.ts";
-import { Film } from "../../../report/picture/film.ts";
+import { Film } from "../../../explain/picture/film.ts";
 import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
 import { parseLessons } from "../../../report-ui/lesson/lesson.ts";
 import { sessionOf } from "../../../report-ui/playground/session-address.ts";

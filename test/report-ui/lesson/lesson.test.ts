@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { languages } from "../../../report/messages/render.ts";
+import { languages } from "../../../messages/render.ts";
 import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
 import type { Engine } from "../../../report-ui/engine-room/engine.ts";
 import { figuresOf } from "../../../report-ui/lesson/figures.ts";

@@ -1,5 +1,5 @@
-import type { Pair } from "../../../report/picture/insides.ts";
-import type { CellScene, NodeScene, StoreScene } from "../../../report/picture/scene.ts";
+import type { Pair } from "../../../explain/picture/insides.ts";
+import type { CellScene, NodeScene, StoreScene } from "../../../explain/picture/scene.ts";
 import type { Slide } from "../../../report-ui/lesson/slides.ts";
 import { fill } from "../../../report-ui/lesson/story.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";

@@ -5,7 +5,7 @@ import type { Network } from "../../../report-ui/picture/network.ts";
 import type { Box, Card, Shape } from "../../../report-ui/picture/shapes.ts";
 import type { Stage } from "../../../report-ui/picture/stage.ts";
 import type { Words } from "../../../report-ui/picture/words.ts";
-import type { Scene } from "../../../report/picture/scene.ts";
+import type { Scene } from "../../../explain/picture/scene.ts";
 import type { TrueMember, TrueState } from "./true-state.ts";
 
 export interface Frame {

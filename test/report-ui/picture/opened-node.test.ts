@@ -5,8 +5,8 @@ import { stageOf } from "../../../report-ui/picture/stage.ts";
 import { Words } from "../../../report-ui/picture/words.ts";
 import { planOfSession } from "../../../report-ui/playground/session-plan.ts";
 import type { Act } from "../../../report-ui/playground/session.ts";
-import { Film } from "../../../report/picture/film.ts";
-import type { Scene } from "../../../report/picture/scene.ts";
+import { Film } from "../../../explain/picture/film.ts";
+import type { Scene } from "../../../explain/picture/scene.ts";
 import { watch } from "./true-state.ts";
 
 async function scenesOf(acts: readonly Act[], seed = 1): Promise<Scene[]> {

@@ -14,8 +14,8 @@ import {
   type Deed,
   type Session,
 } from "../../../report-ui/playground/session.ts";
-import { Film } from "../../../report/picture/film.ts";
-import { addNews, emptyRun } from "../../../report/picture/run-news.ts";
+import { Film } from "../../../explain/picture/film.ts";
+import { addNews, emptyRun } from "../../../explain/picture/run-news.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import { plansToTry } from "../../support/thorough.ts";
 import {

@@ -2,9 +2,9 @@ import { describe, expect, test } from "vitest";
 import type { Box } from "../../../report-ui/picture/shapes.ts";
 import { stageOf, type Stage } from "../../../report-ui/picture/stage.ts";
 import { Words } from "../../../report-ui/picture/words.ts";
-import { Film } from "../../../report/picture/film.ts";
-import type { Scene } from "../../../report/picture/scene.ts";
-import { recorded } from "../../report/support/recorded.ts";
+import { Film } from "../../../explain/picture/film.ts";
+import type { Scene } from "../../../explain/picture/scene.ts";
+import { recorded } from "../../explain/support/recorded.ts";
 
 const words = new Words("en");
 

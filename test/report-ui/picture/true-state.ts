@@ -1,9 +1,9 @@
 /** Runs a plan, and notes after its steps what the simulator and the nodes themselves say. Nothing here reads the recording. */
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { StateRecorder } from "../../../report/recording/state-recorder.ts";
-import { InsidesRecorder } from "../../../report/picture/insides-recorder.ts";
-import type { RecordedRun } from "../../../report/picture/run-index.ts";
-import { NewsReader, type RunNews } from "../../../report/picture/run-news.ts";
+import { StateRecorder } from "../../../explain/recording/state-recorder.ts";
+import { InsidesRecorder } from "../../../explain/picture/insides-recorder.ts";
+import type { RecordedRun } from "../../../explain/picture/run-index.ts";
+import { NewsReader, type RunNews } from "../../../explain/picture/run-news.ts";
 import { clientsOf, disksOf, lanesOf } from "../../../runs/machine-names.ts";
 import type { RecordedOperation } from "../../../runs/operation-log.ts";
 import type { Plan } from "../../../runs/plan.ts";

@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
 import { describe, expect, test } from "vitest";
 import type { Engine, EngineAnswer, ShrinkAnswer } from "../../../report-ui/engine-room/engine.ts";
-import type { RunOutcome } from "../../../report/recording/run-outcome.ts";
+import type { RunOutcome } from "../../../explain/recording/run-outcome.ts";
 import type { ToEngineRoom } from "../../../report-ui/engine-room/messages.ts";
 import { RunSession, type OpenedRun } from "../../../report-ui/run/run-session.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";

@@ -1,11 +1,11 @@
 import { signal } from "@preact/signals";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Engine, LiveEngine } from "../../../report-ui/engine-room/engine.ts";
-import type { RunOutcome } from "../../../report/recording/run-outcome.ts";
+import type { RunOutcome } from "../../../explain/recording/run-outcome.ts";
 import { Page } from "../../../report-ui/shell/page.ts";
-import { causalGraph } from "../../../report/timeline/causality.ts";
-import type { Language } from "../../../report/messages/render.ts";
-import { traceOf } from "../../report/support/trace-of.ts";
+import { causalGraph } from "../../../explain/timeline/causality.ts";
+import type { Language } from "../../../messages/render.ts";
+import { traceOf } from "../../explain/support/trace-of.ts";
 
 /** Three records at each time. */
 const RECORDS = traceOf(Array.from({ length: 30 }, () => ["n1", "node-ready", {}] as const)).map((record) => ({

@@ -4,10 +4,10 @@ import { networkOf, type Link } from "../../../report-ui/picture/network.ts";
 import type { Card } from "../../../report-ui/picture/shapes.ts";
 import { stageOf } from "../../../report-ui/picture/stage.ts";
 import { marksOf, openingStep, wordsOf } from "../../../report-ui/story/story-marks.ts";
-import { StoryFilm } from "../../../report/picture/story-film.ts";
-import { focusOf } from "../../../report/picture/story-focus.ts";
-import type { Recording } from "../../../report/recording/run-outcome.ts";
-import type { Story } from "../../../report/story/story.ts";
+import { StoryFilm } from "../../../explain/picture/story-film.ts";
+import { focusOf } from "../../../explain/picture/story-focus.ts";
+import type { Recording } from "../../../explain/recording/run-outcome.ts";
+import type { Story } from "../../../explain/story/story.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 
 type Lies = Generator<string>;

@@ -4,7 +4,7 @@ import { vi } from "vitest";
 import type { Engine } from "../../../report-ui/engine-room/engine.ts";
 import { Fold } from "../../../report-ui/shell/fold.tsx";
 import { Page, PageContext } from "../../../report-ui/shell/page.ts";
-import type { Language } from "../../../report/messages/render.ts";
+import type { Language } from "../../../messages/render.ts";
 
 /** As much of an element as Preact needs to draw a screen once. The browser test covers layout and clicks. */
 export class Drawn {

@@ -4,8 +4,8 @@ import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
 import { causesOf } from "../../../report-ui/timeline/neighbours.ts";
 import { runSourceOf } from "../../../report-ui/timeline/run-source.ts";
 import { TimelineModel } from "../../../report-ui/timeline/timeline-model.ts";
-import { render } from "../../../report/messages/render.ts";
-import { messageOf } from "../../../report/timeline/record-message.ts";
+import { render } from "../../../messages/render.ts";
+import { messageOf } from "../../../explain/timeline/record-message.ts";
 import { findSeed } from "../../support/find-seed.ts";
 
 /** Returns the listed causes of each event of a kind in a run, as sentences. */

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { matcherOf } from "../../../report-ui/timeline/search/match.ts";
 import { parseQuery, type Status } from "../../../report-ui/timeline/search/query.ts";
-import { traceOf } from "../../report/support/trace-of.ts";
+import { traceOf } from "../../explain/support/trace-of.ts";
 
 const RECORDS = traceOf([
   ["n1", "flush-finished", { file: 7 }],

@@ -1,13 +1,13 @@
 import { signal } from "@preact/signals";
 import { describe, expect, test } from "vitest";
-import { causalGraph } from "../../../report/timeline/causality.ts";
-import type { Language } from "../../../report/messages/render.ts";
+import { causalGraph } from "../../../explain/timeline/causality.ts";
+import type { Language } from "../../../messages/render.ts";
 import { lengthOf } from "../../../report-ui/timeline/range.ts";
 import { runSourceOf } from "../../../report-ui/timeline/run-source.ts";
 import { RunView } from "../../../report-ui/timeline/run-view.ts";
 import { Flag } from "../../../report-ui/timeline/timeline-model.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
-import { traceOf, type Told } from "../../report/support/trace-of.ts";
+import { traceOf, type Told } from "../../explain/support/trace-of.ts";
 
 const events = Array.from({ length: 400 }, (_none, index): Told =>
   index % 10 === 3 ? ["n1", "flush-finished", { file: index }] : ["n2", "node-ready", {}],

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { causalGraph } from "../../../report/timeline/causality.ts";
-import { buildLanes } from "../../../report/timeline/lanes.ts";
+import { causalGraph } from "../../../explain/timeline/causality.ts";
+import { buildLanes } from "../../../explain/timeline/lanes.ts";
 import { boxAt, layOut } from "../../../report-ui/timeline/layout.ts";
 import { Flag, TimelineModel } from "../../../report-ui/timeline/timeline-model.ts";
-import { traceOf } from "../../report/support/trace-of.ts";
+import { traceOf } from "../../explain/support/trace-of.ts";
 
 const MESSAGE = { from: "c1", to: "n1", number: 1 };
 const OPERATION = { process: 0, op: "write", key: "k" };

@@ -7,8 +7,8 @@ import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { MAIN_DESIGNS } from "../../../evaluation/standard-systems.ts";
 import { MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
 import { headlineOf, ownStandingText } from "../../../report/choice/verdicts.ts";
-import { familyOf } from "../../../report/designs/family.ts";
-import { languages } from "../../../report/messages/render.ts";
+import { familyOf } from "../../../topologies/family.ts";
+import { languages } from "../../../messages/render.ts";
 import { changed, needing, withValues } from "../support/changed-measurements.ts";
 
 const choose = (measurements: Measurements) => chooseDesign(MAIN_DESIGNS, measurements);

@@ -3,7 +3,7 @@ import { COLUMNS, evaluate } from "../../../report/comparison/columns.ts";
 import { comparisonsOf } from "../../../report/comparison/compare.ts";
 import { describeFormula } from "../../../report/comparison/describe-formula.ts";
 import { formatCell } from "../../../report/comparison/format-cell.ts";
-import { render } from "../../../report/messages/render.ts";
+import { render } from "../../../messages/render.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import { metricOf } from "../../../runs/metrics/catalogue.ts";
 import { Distribution } from "../../../runs/metrics/distribution.ts";

@@ -4,7 +4,7 @@ import { parseMeasurements } from "../../../evaluation/saved/measurements.ts";
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
 import { bestIn, designRows, type DesignRow } from "../../../report/designs/design-rows.ts";
 import { cellText } from "../../../report/designs/figure-text.ts";
-import { roundValue } from "../../../report/format-figure.ts";
+import { roundValue } from "../../../messages/format-figure.ts";
 import { notesOf } from "../../../report/designs/notes.ts";
 import { measured } from "../../evaluation/support/measured.ts";
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { claimSentences } from "../../../report/describe-claim.ts";
 import { claimList } from "../../../report/document/claim-list.ts";
-import { roundFigure } from "../../../report/format-figure.ts";
+import { roundFigure } from "../../../messages/format-figure.ts";
 import { savedJudgement } from "../../../report/judge-claims.ts";
-import { chinese } from "../../../report/messages/chinese.ts";
-import { english } from "../../../report/messages/english.ts";
-import { languages, render } from "../../../report/messages/render.ts";
+import { chinese } from "../../../messages/chinese.ts";
+import { english } from "../../../messages/english.ts";
+import { languages, render } from "../../../messages/render.ts";
 import { isCompared } from "../../../scenarios/claims/claim.ts";
 import { ledger } from "../../../scenarios/claims/ledger.ts";
 import { documentSections } from "../../../scenarios/claims/sections.ts";

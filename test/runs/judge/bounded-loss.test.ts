@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { Mutex, openDatabase, WriteBatch } from "../../../engine/index.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
-import { render } from "../../../report/messages/render.ts";
+import { render } from "../../../messages/render.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import type { Plan, PlannedOperation } from "../../../runs/plan.ts";
 import type { RunReport } from "../../../runs/run.ts";
@@ -13,7 +13,7 @@ import { findKeys, readOperation } from "../../../topologies/read-operation.ts";
 import { failed } from "../../../topologies/refusal.ts";
 import { onLocalDisks } from "../../../topologies/replication/local-disks.ts";
 import type { Topology } from "../../../topologies/topology.ts";
-import { planOf as drawn, told } from "../../report/story/told.ts";
+import { planOf as drawn, told } from "../../explain/story/told.ts";
 import { clientDoing, planOf, read, runOn, write } from "../support/scripted.ts";
 
 const BOUND = 300 * MILLISECOND;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { english } from "../../../report/messages/english.ts";
-import { languages, render } from "../../../report/messages/render.ts";
+import { english } from "../../../messages/english.ts";
+import { languages, render } from "../../../messages/render.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import { withNamedClients } from "../../../runs/judge/client-names.ts";
 import { findingAt } from "../../../runs/judge/findings.ts";

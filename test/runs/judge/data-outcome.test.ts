@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
-import { dataRows } from "../../../report/describe-data.ts";
+import { dataRows } from "../../../explain/describe-data.ts";
 import { DataTally } from "../../../runs/data-tally.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import { mainHarm } from "../../../runs/judge/data-outcome.ts";

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import { SECOND } from "../../../host/time.ts";
-import { render } from "../../../report/messages/render.ts";
+import { render } from "../../../messages/render.ts";
 import type { FoundHarm } from "../../../runs/judge/data-outcome.ts";
 import type { Evidence } from "../../../runs/judge/evidence.ts";
 import { judge } from "../../../runs/judge/judge.ts";

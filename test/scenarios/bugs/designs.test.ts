@@ -19,7 +19,7 @@ const walStreamBugs = bugs.filter(({ id }) => id.startsWith("PB-"));
 const raftBugs = bugs.filter(({ id }) => id.startsWith("RF-"));
 const shardBugs = bugs.filter(({ id }) => id.startsWith("SR-"));
 
-/** Bugs that one of the first seeds reveals. The slow tests of test/report/story/ hunt all of them. */
+/** Bugs that one of the first seeds reveals. The slow tests of test/explain/story/ hunt all of them. */
 const QUICK: ReadonlySet<string> = new Set([
   ...["SS-3", "SS-6"],
   ...["PB-1", "PB-3", "PB-4", "PB-6", "PB-7", "PB-9"],

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { measureTitle, claimStatement } from "../../../report/describe-claim.ts";
-import { english, isMessageId } from "../../../report/messages/english.ts";
+import { english, isMessageId } from "../../../messages/english.ts";
 import { scenarios, topologies } from "../../../scenarios/catalogue.ts";
 import { baselineOf, isCompared, OUTCOMES } from "../../../scenarios/claims/claim.ts";
 import { observationName, type RecordedClaims } from "../../../scenarios/claims/expected-outcomes.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ledger } from "../../../scenarios/claims/ledger.ts";
 import { documentSections } from "../../../scenarios/claims/sections.ts";
-import { render } from "../../../report/messages/render.ts";
+import { render } from "../../../messages/render.ts";
 
 test("every claim belongs to one section of the document, and every section has a title in both languages", () => {
   const placed = documentSections.flatMap(({ claims }) => claims);

@@ -1,5 +1,5 @@
 import { runPlan } from "../../../scenarios/run-plan.ts";
-import { firstRun, plansOf } from "../../report/story/told.ts";
+import { firstRun, plansOf } from "../../explain/story/told.ts";
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";

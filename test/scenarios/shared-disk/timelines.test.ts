@@ -1,5 +1,5 @@
 // @module-tag slow
-import type { Story } from "../../../report/story/story.ts";
+import type { Story } from "../../../explain/story/story.ts";
 import { runPlan } from "../../../scenarios/run-plan.ts";
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
@@ -7,7 +7,7 @@ import { scenarios } from "../../../scenarios/catalogue.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import type { FindingKind, Scenario } from "../../../runs/scenario.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
-import { told } from "../../report/story/told.ts";
+import { told } from "../../explain/story/told.ts";
 
 const AS_WRITTEN = "shared-disk:as-written";
 const MAX_SEEDS = 30;

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, test } from "vitest";
 import { commands } from "../../../cli/commands/all.ts";
-import { allOptions } from "../../../library/terminal/syntax.ts";
+import { allOptions } from "../../../terminal/syntax.ts";
 import { commandReference } from "../../../tooling/renew/command-reference.ts";
 import { readPage } from "../../support/manual.js";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { renewSeeds } from "../../../tooling/renew/seeds.ts";
-import { firstRun, plansOf } from "../../report/story/told.ts";
+import { firstRun, plansOf } from "../../explain/story/told.ts";
 
 const pageWith = (seed: number): string =>
   `npx faultline replay compaction-race --design shared-disk:as-written --seed ${seed}  # table-vanished; exits with 1\n`;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { languages, render } from "../../../report/messages/render.ts";
+import { languages, render } from "../../../messages/render.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { planted as plantedInRaft } from "../../../scenarios/bugs/raft-plant.ts";
 import { planted as plantedInShards } from "../../../scenarios/bugs/shard-plant.ts";
@@ -12,7 +12,7 @@ import type { NodeStatus } from "../../../topologies/wal-stream/control-protocol
 import { WalStreamNode } from "../../../topologies/wal-stream/node.ts";
 import { defaultWalStreamParts, type WalStreamParts } from "../../../topologies/wal-stream/parts.ts";
 import { walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
-import { planOf, withOwnTimeout } from "../../report/story/told.ts";
+import { planOf, withOwnTimeout } from "../../explain/story/told.ts";
 
 const { Quorum, Replicator } = defaultRaftParts.core;
 const { Acknowledgements, LogAppender } = defaultWalStreamParts;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
-import { languages, render } from "../../../report/messages/render.ts";
+import { languages, render } from "../../../messages/render.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import type { ClientPlan, Plan } from "../../../runs/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
@@ -18,7 +18,7 @@ import { CAREFUL } from "../../../topologies/shared-disk/switches.ts";
 import type { Topology } from "../../../topologies/topology.ts";
 import { defaultSupervisorParts, type SupervisorParts } from "../../../topologies/wal-stream/supervised/parts.ts";
 import { supervised } from "../../../topologies/wal-stream/supervised/supervised.ts";
-import { planOf } from "../../report/story/told.ts";
+import { planOf } from "../../explain/story/told.ts";
 
 const { Quorum, ReadRounds, Voter } = defaultRaftParts.core;
 const { DeletionPolicy, EpochClaims, EpochFence } = defaultSharedDiskParts;

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { stripTypes } from "../../../../library/files/typescript.ts";
+import { stripTypes } from "../../../../loading/typescript.ts";
 import { scratchRepository } from "../../support/scratch-repository.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");

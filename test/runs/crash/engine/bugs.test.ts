@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { printFailure } from "../../../../cli/crash/crash-failure.ts";
-import { textTerminal } from "../../../../library/terminal/terminal.ts";
+import { textTerminal } from "../../../../terminal/terminal.ts";
 import { defaultEngineParts } from "../../../../engine/index.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { excludedBugs, plantedBugs } from "../../../../scenarios/bugs/catalogue.ts";

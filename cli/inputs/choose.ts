@@ -1,0 +1,117 @@
+import { existsSync } from "node:fs";
+import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { CAREFUL_MODES } from "../../scenarios/sweep/suite.ts";
+import { Sweep, SWEEP } from "../../scenarios/sweep/sweep.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
+import type { Expectation, Scenario } from "../../runs/scenario.ts";
+import { someScenarios } from "../../terminal/arguments.ts";
+import { seedReplay } from "../../explain/replay-command.ts";
+import { build } from "../../files/build.ts";
+import { checkDeterminism } from "../run/check-determinism.ts";
+import { fitWatched } from "../workers/watched-survey.ts";
+import { checkOperations, checkPlans } from "../../loading/check-fit.ts";
+import { findTopology, isSameTopology } from "../../loading/find-topology.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
+import { loadTopology } from "../../loading/load-topology.ts";
+import { loadScenario } from "../../loading/load-scenario.ts";
+import { isDataFile, isScenarioModule } from "../../loading/scenario-word.ts";
+import { TRACE_OPTIONS, withTraceOptions } from "../../loading/trace-options.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
+
+/** The largest seed: short enough to read out, and exactly representable as a number. */
+export const MAX_SEED = 999_999_999_999;
+
+export interface Choice {
+  readonly scenario: Scenario;
+  /** The scenario as the user typed it: a name or the path of a file. */
+  readonly word: string;
+  readonly topology: string;
+  readonly expectation: Expectation;
+}
+
+type Values = Readonly<Record<string, string | boolean | undefined>>;
+
+/**
+ * Finds the scenario and the topology that a command names. The topology defaults to the one that the scenario tests.
+ *
+ * @throws UsageError and NondeterminismError like {@link chooseAll}
+ */
+export async function chooseAny(
+  command: string,
+  nameOrPath: string | undefined,
+  topology: string | undefined,
+  traceOptions: Values = {},
+): Promise<Choice> {
+  const [first] = await chooseAll(command, nameOrPath, topology === undefined ? [] : [topology], traceOptions);
+  return { ...first, scenario: await fitWatched(first.scenario, first.topology) };
+}
+
+/**
+ * Finds the scenario and the topologies that a command names. The topologies default to those that the scenario lists.
+ * The scenario may be a user's own file.
+ *
+ * @param traceOptions the command's options, of which those in {@link TRACE_OPTIONS} count
+ * @throws UsageError that lists the known names, or says what is wrong with the file
+ * @throws NondeterminismError for a module whose plans depend on more than the seed
+ */
+export async function chooseAll(
+  command: string,
+  nameOrPath: string | undefined,
+  given: readonly string[],
+  traceOptions: Values = {},
+): Promise<[Choice, ...Choice[]]> {
+  const plain = named(command, nameOrPath);
+  const word = withTraceOptions(plain, traceOptions);
+  if (word !== plain && !isDataFile(plain)) {
+    const option = Object.keys(TRACE_OPTIONS).find((name) => traceOptions[name] !== undefined) ?? "";
+    throw new UsageError(text("error-trace-option", { option, word: plain }));
+  }
+  for (const topology of given) await loadTopology(topology);
+  if (word === SWEEP)
+    return chooseSweeps(given.length > 0 ? given : command === "run" ? CAREFUL_MODES : CAREFUL_MODES.slice(0, 1));
+  const scenario = await loadScenario(word);
+  if (isScenarioModule(word)) await checkDeterminism(word, scenario);
+  const [first = "", ...others] = given.length === 0 ? scenario.expectations.keys() : given;
+  const chosen = [first, ...others];
+  if (isScenarioModule(word)) {
+    // A design that is not asked for need not be on this machine.
+    const listed = [...scenario.expectations.keys()].filter((each) => !isOwnDesign(each) || existsSync(each));
+    const designs = [...new Set([...chosen, ...listed])];
+    for (const topology of designs) await loadTopology(topology);
+    checkPlans(word, scenario, designs.map(findTopology));
+  }
+  return [chooseTopology(scenario, word, first), ...others.map((each) => chooseTopology(scenario, word, each))];
+}
+
+/** Unlike other scenarios, the sweep is made anew for each design. */
+async function chooseSweeps(topologies: readonly string[]): Promise<[Choice, ...Choice[]]> {
+  const choices: Choice[] = [];
+  // Validate all names first, because each survey is slow.
+  const sweeps = topologies.map((topology) => [topology, new Sweep(findTopology(topology))] as const);
+  for (const [topology, sweep] of sweeps) {
+    choices.push(chooseTopology(await sweep.survey({ drain: new NodeDrain() }), SWEEP, topology));
+  }
+  return choices as [Choice, ...Choice[]];
+}
+
+function named(command: string, name: string | undefined): string {
+  if (name !== undefined) return name;
+  throw new UsageError(
+    text("error-which-scenario", { command }),
+    text("error-valid-scenarios", { names: someScenarios(scenarios.keys()) }),
+  );
+}
+
+function chooseTopology(scenario: Scenario, word: string, topology: string): Choice {
+  checkOperations(word, scenario, findTopology(topology));
+  // Without an expectation of the scenario, a design is expected to keep its promises.
+  const expectation = [...scenario.expectations].find(([each]) => isSameTopology(each, topology))?.[1] ?? {
+    kind: "holds",
+  };
+  return { scenario, word, topology, expectation };
+}
+
+/** Returns the command that replays a seed. @param word the scenario's name, or the path of its file */
+export function replayCommand(word: string, topology: string, seed: number): string {
+  return seedReplay(word, topology, seed, build);
+}

@@ -1,0 +1,79 @@
+/** The marks and words for what happened to the data, in one run (`DataOutcome`) or in many (`DataSummary`). */
+
+import type { CountedData, DataSummary } from "../runs/data-tally.ts";
+import { DATA_STATES, mainHarm, type DataState, type Harm, type JudgedHarm } from "../runs/judge/data-outcome.ts";
+import type { MessageId } from "../messages/english.ts";
+import { say, type Language } from "../messages/render.ts";
+
+/** Only `safe` has a tick, and only it may be green. */
+export const DATA_MARKS: Readonly<Record<DataState, string>> = { safe: "✔", allowed: "~", broken: "✘", untested: "?" };
+
+/** Returns the state to show. Older reports did not record a state, and count as untested. */
+export function stateOf(data: CountedData | undefined): DataState {
+  return data?.state ?? "untested";
+}
+
+/** Returns the name that a harm has in message ids. */
+export function nameHarm({ harm, all }: JudgedHarm): Harm | "lost-all" {
+  return all ? "lost-all" : harm;
+}
+
+/** Returns the id of two or three words for a cell, such as "safe" or "loses writes". */
+export function dataLabel(data: CountedData | undefined): MessageId {
+  if (data === undefined) return "data-unknown";
+  const main = mainHarm(data);
+  if (main !== undefined) return `harm-${nameHarm(main)}`;
+  return data.state === "safe" ? "data-safe" : data.state === "broken" ? "data-broken" : "data-untested";
+}
+
+/**
+ * Says the same as {@link dataLabel} with its reason, such as "3 acknowledged writes were lost, which this mode
+ * allows".
+ */
+export function describeData(data: CountedData | undefined, language: Language): string {
+  if (data === undefined) return say(language, "data-is-unknown");
+  const main = mainHarm(data);
+  if (main !== undefined) return describeHarm(main, language);
+  if (data.state === "safe" || data.state === "broken") return say(language, `data-is-${data.state}`);
+  return say(language, `data-is-${data.reason ?? "undecided"}`);
+}
+
+/** Names a harm, and says whether the mode allows it. For a single run, the text includes the count. */
+export function describeHarm(found: JudgedHarm & { readonly count?: number }, language: Language): string {
+  const { allowed, count } = found;
+  const harm = nameHarm(found);
+  const id: MessageId = count === undefined ? `harm-${harm}` : `harm-${harm}-${count === 1 ? "one" : "many"}`;
+  const params = { harm: say(language, id, { count: count ?? 0 }) };
+  if (found.beyondModel) return say(language, "data-harm-beyond", params);
+  // No default promise forbids failed reads, so the text tells the design's author which promise would.
+  if (allowed && harm === "failed-reads") return say(language, "data-harm-unpromised", params);
+  // The count includes the instances that a promise allows, such as stale reads within a bound.
+  const forbidden = (count ?? 1) > 1 ? "data-harm-forbidden-some" : "data-harm-forbidden";
+  return say(language, allowed ? "data-harm-allowed" : forbidden, params);
+}
+
+/** The runs of an entry that had the same data outcome. */
+export interface DataRow {
+  readonly state: DataState;
+  readonly runs: number;
+  readonly text: string;
+  /** The smallest seed, if there is harm to look at. */
+  readonly seed?: number;
+}
+
+/**
+ * Lists the harms of many runs, and then the runs that were untested or safe. A run with two harms counts in two rows.
+ *
+ * @param seeds the number of all runs
+ */
+export function dataRows(data: DataSummary | undefined, seeds: number, language: Language): DataRow[] {
+  if (data === undefined)
+    return seeds === 0 ? [] : [{ state: "untested", runs: seeds, text: describeData(data, language) }];
+  const harmed = data.harms.map(({ runs, smallestSeed: seed, ...harm }): DataRow => {
+    return { state: harm.allowed ? "allowed" : "broken", runs, text: describeHarm(harm, language), seed };
+  });
+  const others = data.states
+    .filter(({ state }) => state !== "allowed" && (state !== "broken" || data.harm === undefined))
+    .map((row) => ({ state: row.state, runs: row.runs, text: describeData({ ...row, harms: [] }, language) }));
+  return [...harmed, ...others].sort((a, b) => DATA_STATES.indexOf(a.state) - DATA_STATES.indexOf(b.state));
+}

@@ -1,0 +1,32 @@
+import type { PlannedFault } from "../runs/faults/fault.ts";
+import type { Step, Trigger } from "../runs/faults/trigger.ts";
+import { faultName, say, type Language } from "../messages/render.ts";
+
+/** Names a planned fault, with the messages that it holds and the step that it waits for. */
+export function describeFault({ fault, trigger }: PlannedFault, language: Language): string {
+  const name =
+    fault.kind === "held-messages"
+      ? say(language, `planned-held-${fault.only ?? "all"}`, { kind: fault.message })
+      : faultName(fault.kind, language);
+  return trigger === undefined
+    ? name
+    : say(language, "planned-after", { name, when: describeTrigger(trigger, language) });
+}
+
+function describeTrigger({ step, nth, delay = 0 }: Trigger, language: Language): string {
+  const once = describeStep(step, language);
+  const counted = nth === 1 ? once : say(language, "planned-times", { step: once, nth });
+  return say(language, delay === 0 ? "planned-at-once" : "planned-delayed", { step: counted, delay });
+}
+
+function describeStep(step: Step, language: Language): string {
+  if ("message" in step) return say(language, `planned-step-${step.edge}`, { kind: step.message });
+  if ("call" in step) {
+    const { call, edge, file } = step;
+    return say(language, `planned-step-${edge}`, {
+      call: file === undefined ? call : say(language, "planned-call-on", { call, file }),
+    });
+  }
+  const fields = Object.entries(step.with ?? {}).map(([field, value]) => `${field}=${String(value)}`);
+  return say(language, "planned-step-event", { event: [step.event, ...fields].join(" ") });
+}

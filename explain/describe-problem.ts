@@ -1,0 +1,65 @@
+import type { Message } from "../host/text/message.ts";
+import type { ExpectationProblem } from "../runs/agreement.ts";
+import { gapMessage } from "./describe-tested.ts";
+import { render, say, wordFor, type Language } from "../messages/render.ts";
+
+type Noun =
+  | ("seed" | "run" | "mode" | "entry" | "case" | "worker" | "shard" | "client" | "class" | "finding")
+  | ("try" | "workload" | "bug" | "seed-tried" | "state-tried");
+
+/** Returns the title of a finding, such as "read failed: SSTable vanished (SD-2)". */
+export function findingTitle(kind: string, claim: string | undefined, language: Language = "en"): string {
+  const title = wordFor("title", kind, language);
+  if (claim === undefined) return title;
+  return language === "zh-CN" ? `${title}（${claim}）` : `${title} (${claim})`;
+}
+
+/** Returns the claim that a violation belongs to, or its title if it has none. */
+export function subjectOf(
+  { claim, finding }: { readonly claim?: string | undefined; readonly finding: string },
+  language: Language,
+): string {
+  return claim ?? (language === "en" ? finding : findingTitle(finding, undefined, language));
+}
+
+/** Explains in one line why an expectation was missed or is undecided. */
+export function problemText(problem: ExpectationProblem, language: Language = "en"): string {
+  const { kind, ...rest } = problem;
+  switch (problem.kind) {
+    case "failed-runs":
+    case "unknown-verdicts":
+      return say(language, `problem-${problem.kind}`, {
+        runs: counted("run", problem.runs, language),
+      });
+    case "unforeseen-finding": {
+      const { finding, claim, seeds, smallestSeed: smallest } = problem;
+      const title = findingTitle(finding, claim, language);
+      return say(language, "problem-unforeseen-finding", {
+        title,
+        seeds: counted("seed", seeds, language),
+        smallest,
+      });
+    }
+    case "not-found":
+      return say(language, "problem-not-found", { what: subjectOf(problem, language), seeds: problem.withinSeeds });
+    case "too-many-excused": {
+      const { excused, seeds } = problem;
+      return say(language, "problem-too-many-excused", { excused, runs: counted("run", seeds, language) });
+    }
+    case "nothing-succeeded":
+    case "nothing-judged":
+    case "never-verified":
+    case "never-stored":
+    case "fault-never-fired":
+      return render(gapMessage(problem), language);
+    case "situation-missing":
+    case "too-few-seeds":
+    case "one-shard-only":
+      return say(language, `problem-${problem.kind}`, rest as Message["params"]);
+  }
+}
+
+/** Formats a count with its noun: "1 seed", "2 seeds". */
+export function counted(noun: Noun, count: number, language: Language): string {
+  return say(language, count === 1 ? `count-${noun}-one` : `count-${noun}`, { count });
+}

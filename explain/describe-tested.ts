@@ -1,0 +1,179 @@
+/** Puts into words what runs tested. The terminal, JUnit, GitHub's summary and a replay print the same lines. */
+
+import type { Message } from "../host/text/message.ts";
+import { missesByClass, type Gap } from "../runs/gaps.ts";
+import type { Counts } from "../runs/tally.ts";
+import { total, type Tested } from "../runs/tested.ts";
+import type { MessageId } from "../messages/english.ts";
+import { faultName, render, type Language } from "../messages/render.ts";
+
+/** One line of evidence: "ops", 412, "succeeded, of 450". */
+export interface TestedLine {
+  readonly title: string;
+  readonly count: number;
+  readonly text: string;
+}
+
+export type TestedCounts = Pick<Counts, "seeds" | "faults" | "tested">;
+
+/** The number of error codes to name. */
+const ERRORS_SHOWN = 3;
+
+/** Says why runs tested nothing. */
+export function gapMessage(gap: Gap): Message {
+  const { kind: _, ...params } = gap;
+  const message = (id: MessageId): Message => ({ id, params });
+  switch (gap.kind) {
+    case "nothing-succeeded":
+      if (gap.attempted > 0) return message(`gap-${gap.of}`);
+      return message(gap.skipped > 0 ? "gap-undeclared" : "gap-no-operations");
+    case "nothing-judged":
+      return message(gap.promises === 0 ? "gap-no-promises" : "gap-nothing-judged");
+    case "never-verified":
+      return message("gap-never-verified");
+    case "never-stored":
+      return message("gap-never-stored");
+    case "fault-never-fired":
+      return message(gap.reason === undefined ? "problem-fault-never-fired" : `gap-fault-${gap.reason}`);
+  }
+}
+
+/**
+ * Lists the promises that were judged, the operations that succeeded and the faults that struck. Older reports know
+ * only the faults.
+ */
+export function testedLines(counts: TestedCounts, language: Language): TestedLine[] {
+  const words = wordsIn(language);
+  const { seeds, faults, tested } = counts;
+  if (tested === undefined) return faults.length === 0 ? [] : [faultsLine(counts, words)];
+  return [
+    promisesLine(tested, seeds, words),
+    operationsLine(tested, words),
+    faultsLine(counts, words),
+    ...messagesLines(tested, words),
+    ...actionsLines(tested, words),
+  ];
+}
+
+/** Returns {@link testedLines} as plain text. */
+export function testedText(counts: TestedCounts, language: Language): string[] {
+  return testedLines(counts, language).map(({ title, count, text }) => `${title} ${count} ${text}`);
+}
+
+interface Words {
+  readonly language: Language;
+  readonly say: (id: MessageId, params?: Message["params"]) => string;
+  readonly list: (names: readonly string[]) => string;
+  /** Joins the parts of a line. */
+  readonly clauses: (parts: readonly string[]) => string;
+}
+
+function wordsIn(language: Language): Words {
+  const [comma, semicolon] = language === "zh-CN" ? ["、", "；"] : [", ", "; "];
+  return {
+    language,
+    say: (id, params = {}) => render({ id, params }, language),
+    list: (names) => [...new Set(names)].join(comma),
+    clauses: (parts) => parts.join(semicolon),
+  };
+}
+
+function promisesLine({ promises, invariants }: Tested, seeds: number, words: Words): TestedLine {
+  const { say, list, clauses } = words;
+  const judged = new Map<string, number>();
+  for (const { property, status, runs } of promises) {
+    if (status === "judged") judged.set(property, Math.max(runs, judged.get(property) ?? 0));
+  }
+  const names = [...judged].map(([name, runs]) => (runs < seeds ? say("tested-in-some", { name, runs, seeds }) : name));
+  const others = promises.flatMap(({ property, status }) =>
+    status === "judged" || judged.has(property) ? [] : [[property, say(`tested-status-${status}`)] as const],
+  );
+  const text = clauses([
+    names.length === 0 ? say("tested-judged-none") : say("tested-judged", { names: list(names) }),
+    ...(invariants === 0 ? [] : [say("tested-invariants", { count: invariants })]),
+    ...(others.length === 0 ? [] : [say("tested-not-judged", { names: withReasons(others, words) })]),
+  ]);
+  return { title: say("tested-title-promises"), count: judged.size, text };
+}
+
+function operationsLine({ operations, errors, writtenAt }: Tested, { say, list, clauses }: Words): TestedLine {
+  const working = new Set(operations.flatMap(({ op, succeeded }) => (succeeded > 0 ? [op] : [])));
+  const never = operations.flatMap(({ op, attempted }) => (attempted > 0 && !working.has(op) ? [op] : []));
+  const skipped = operations.filter((each) => each.skipped > 0);
+  const codes = [...errors]
+    .sort((a, b) => b.count - a.count)
+    .slice(0, ERRORS_SHOWN)
+    .map(({ code, count }) => `${count}\u00a0×\u00a0${code}`);
+  if (errors.length > ERRORS_SHOWN) codes.push("…");
+  const left = { count: total(skipped, (each) => each.skipped), names: list(skipped.map(({ op }) => op)) };
+  const text = clauses([
+    say("tested-succeeded", { attempted: total(operations, ({ attempted }) => attempted) }),
+    ...(never.length === 0 ? [] : [say("tested-never-succeeded", { names: list(never) })]),
+    ...(codes.length === 0 ? [] : [say("tested-errors", { codes: list(codes) })]),
+    ...(skipped.length === 0 ? [] : [say("tested-skipped", left)]),
+    ...(writtenAt?.length === 1 ? [say("tested-one-writer", { node: list(writtenAt) })] : []),
+  ]);
+  return { title: say("tested-title-operations"), count: total(operations, ({ succeeded }) => succeeded), text };
+}
+
+function faultsLine({ faults, tested }: TestedCounts, words: Words): TestedLine {
+  const { say, list, language } = words;
+  const name = (fault: { readonly class: string }): string => faultName(fault.class, language);
+  const struck = faults.filter(({ fired }) => fired > 0);
+  const hasStruck = (miss: { readonly class: string }): boolean => struck.some((fault) => fault.class === miss.class);
+  const never =
+    tested === undefined
+      ? faults.filter(({ fired }) => fired === 0).map((fault) => [name(fault), ""] as const)
+      : [
+          ...missesByClass(tested.missedFaults.filter((miss) => !hasStruck(miss))),
+          // Report a fault that needs a role or an action which the design lacks, even if other faults of its class
+          // fired.
+          ...tested.missedFaults.filter((miss) => hasStruck(miss) && miss.lacks !== ""),
+        ].map((miss) => [name(miss), say(`tested-miss-${miss.reason}`, { lacks: miss.lacks })] as const);
+  const line = { title: say("run-title-faults"), count: total(struck, ({ fired }) => fired) };
+  const count = struck.length + never.length;
+  if (count === 0) return { ...line, text: say("tested-no-faults") };
+  const names = withReasons(never, words);
+  if (struck.length === 0) {
+    const classes = say(count === 1 ? "count-class-one" : "count-class", { count });
+    const id = never.length === 0 ? "run-faults-struck" : "run-faults-never";
+    return { ...line, text: say(id, { classes, some: struck.length, names }) };
+  }
+  const id = never.length === 0 ? "tested-struck" : "tested-struck-some";
+  return { ...line, text: say(id, { struck: list(struck.map(name)), names }) };
+}
+
+function messagesLines({ messages }: Tested, { say, list }: Words): TestedLine[] {
+  if (messages === undefined) return [];
+  const line = (id: "held" | "not-held", rows: typeof messages): TestedLine => ({
+    title: say(`tested-title-${id}`),
+    count: rows.length,
+    // Non-breaking spaces keep the name of each kind of message on one line.
+    text: say(`tested-${id}`, {
+      all: messages.length,
+      names: list(rows.map(({ kind }) => kind.replaceAll(" ", "\u00a0"))),
+    }),
+  });
+  const [held, others] = [messages.filter((row) => row.held > 0), messages.filter((row) => row.held === 0)];
+  return [
+    ...(held.length === 0 ? [] : [line("held", held)]),
+    ...(others.length === 0 ? [] : [line("not-held", others)]),
+  ];
+}
+
+/** Without this line, a sweep would look complete although a cluster refused some of its design's actions. */
+function actionsLines({ actions = [] }: Tested, { say, list }: Words): TestedLine[] {
+  const names = actions.flatMap(({ name, count }) => (count === 0 ? [name] : []));
+  if (names.length === 0) return [];
+  const text = say("tested-not-swept", { all: actions.length, names: list(names) });
+  return [{ title: say("tested-title-not-swept"), count: names.length, text }];
+}
+
+/** Lists names, those with the same reason together: "a, b (one reason), c (another)". */
+function withReasons(named: readonly (readonly [name: string, reason: string])[], { say, list }: Words): string {
+  const groups = [...new Set(named.map(([, reason]) => reason))].map((reason) => {
+    const names = list(named.flatMap(([name, own]) => (own === reason ? [name] : [])));
+    return reason === "" ? names : say("tested-because", { names, reason });
+  });
+  return list(groups);
+}

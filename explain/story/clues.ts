@@ -1,0 +1,170 @@
+import type { Message } from "../../host/text/message.ts";
+import { traceOfAnswer, traceOfCall } from "../../runs/judge/operation-trace.ts";
+import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { CopyRecord } from "../copies/copy-record.ts";
+import type { IdAfter } from "../../messages/english.ts";
+import { statesTheSame } from "../../messages/shown-values.ts";
+import { isRoutineMessage } from "../timeline/message-name.ts";
+import { messageOf } from "../timeline/record-message.ts";
+import { isDown, type StoryRecord } from "./events.ts";
+import { recordsIn, type ToldRun } from "./told-run.ts";
+
+/**
+ * The priority of a clue. If a story has more clues than it has room for, it drops those with the lowest weight. Even
+ * essential clues may not all fit, so `FIRST` ranks a clue ahead of them.
+ */
+export const Weight = { BACKGROUND: 1, HELPFUL: 2, IMPORTANT: 3, ESSENTIAL: 4, FIRST: 5 } as const;
+
+/** A clue is a trace record that may become a step of the story. */
+export interface Clue {
+  readonly record: StoryRecord;
+  readonly weight: number;
+  /** Overrides the record's machine, for a step that has no trace record of its own. */
+  readonly host?: string;
+  /** Overrides the record's time, for a step that has no trace record of its own. */
+  readonly time?: number;
+  /** The text of the step. By default, the step describes the record's event. */
+  readonly message?: Message | undefined;
+  /**
+   * When the step happened. It is set for steps built from the record of copies, which skip the proofs in evidence/.
+   */
+  readonly observed?: Pick<StoryRecord, "event" | "time">;
+  /** Whether this is the step in which the finding becomes visible. */
+  readonly wrong?: boolean;
+  /** Whether this is the step in which the design protects the data. */
+  readonly protects?: boolean;
+}
+
+/** The result of tracing a finding back through the run: the candidate steps and, if known, the cause. */
+export interface Trail {
+  readonly clues: readonly Clue[];
+  /** The cause; undefined if the run does not show it. */
+  readonly why: Message | undefined;
+  /** The symptom, which is printed if no cause is known. By default, it is the checker's message. */
+  readonly seen?: Message | undefined;
+  readonly keys?: readonly string[];
+  /** The record of copies from which `why` and `facts` were derived. */
+  readonly copies?: CopyRecord;
+  readonly facts?: readonly Message[];
+  /** The id of the claim that the story concerns, if it differs from the finding's claim. */
+  readonly claim?: string | undefined;
+}
+
+export type Parts = Readonly<Record<string, Message>>;
+
+/**
+ * Creates a sentence of a story. Unless it comes from the record of copies, it needs a proof in evidence/.
+ *
+ * @param params a parameter whose name ends in "Record" is the index of a trace record that supports the sentence
+ * @param parts the messages that the sentence's template includes
+ */
+export function storyMessage(id: IdAfter<"story-">, params: Message["params"] = {}, parts: Parts = {}): Message {
+  const nested = Object.entries(parts).flatMap(([name, part]) => [
+    [name, part.id] as const,
+    ...Object.entries(part.params).map(([field, value]) => [`${name}.${field}`, value] as const),
+  ]);
+  return { id: `story-${id}`, params: { ...params, ...Object.fromEntries(nested) } };
+}
+
+/** Joins messages into one message that lists them. */
+export function listOf([first = storyMessage("none"), ...rest]: readonly Message[]): Message {
+  return rest.length === 0 ? first : storyMessage("list", {}, { first, rest: listOf(rest) });
+}
+
+/** Returns a clue for a record, or none if there is no record. */
+export function clueAt(record: StoryRecord | undefined, weight: number, message?: Message): Clue[] {
+  return record === undefined ? [] : [{ record, weight, message }];
+}
+
+/** Returns the message that describes a record's event, prefixed with the names of `hosts`. */
+export function eventAt(
+  { host: own, data, index: eventRecord }: StoryRecord,
+  hosts: readonly string[] = [own],
+): Message {
+  const [host, event] = [hosts.join(", "), messageOf(data)];
+  const { group } = data;
+  // The text of a shard event already names the group.
+  if (group === undefined || data.kind.startsWith("shard-"))
+    return storyMessage("event", { host, eventRecord }, { event });
+  return storyMessage("event-in-group", { host, eventRecord, group: String(group) }, { event });
+}
+
+/** Whether two records would be told in the same words. */
+export function readsTheSame(one: StoryRecord, other: StoryRecord): boolean {
+  return statesTheSame(eventAt(one), eventAt(other));
+}
+
+/** Finds the record in which the client learned an operation's outcome, or else the record of the invocation. */
+export function endOf(run: ToldRun, operation: RecordedOperation): StoryRecord | undefined {
+  const { invoked, returned } = operation;
+  const records = recordsIn(run, invoked, returned?.time ?? invoked);
+  return (
+    traceOfAnswer({ ...operation, completed: returned?.time ?? Infinity }, records) ?? traceOfCall(operation, records)
+  );
+}
+
+/**
+ * Finds a dropped or delayed message, or a failed connection, from the host of `first` to the node `to`. The trace does
+ * not say which values a message carried, so the step says that it may not concern the write.
+ */
+export function lostMessage(run: ToldRun, first: StoryRecord, to: string, until: number): Clue[] {
+  const lost = recordsIn(run, first.time, until).filter((record) => {
+    const { kind, from, to: receiver, peer } = record.data;
+    if (kind === "connection-refused" || kind === "connection-reset") return record.host === first.host && peer === to;
+    const isStopped = kind === "message-dropped" || kind === "message-held";
+    const group = record.data.aboutGroup;
+    const isOfOthers = group !== undefined && ![group, undefined].includes(first.data.group);
+    return isStopped && from === first.host && receiver === to && !isRoutineMessage(record) && !isOfOthers;
+  });
+  // Prefer the first message with log entries, because it is the most likely to have carried the write.
+  const shown = lost.find((record) => (record.data.aboutEntries ?? 0) > 0) ?? lost[0];
+  return clueAt(shown, Weight.IMPORTANT, shown && storyMessage("maybe-unrelated", {}, { event: eventAt(shown) }));
+}
+
+/**
+ * Returns the faults that were active on any of `hosts` between two times, the latest first. A fault that hit several
+ * hosts at once yields one clue.
+ */
+export function faultClues(run: ToldRun, hosts: readonly string[], from: number, to: number, weight: number): Clue[] {
+  const ends = endsOfFaults(recordsIn(run, 0, to));
+  const struck = [...ends.keys()];
+  const clues = new Map<number, Clue>();
+  for (const record of struck) {
+    if (!hosts.includes(record.host) || (ends.get(record) ?? Infinity) < from) continue;
+    // Of the records with the same time, the last one is kept. A host's own event, such as "loses power", thus replaces
+    // the less specific "fault-began" that is traced just before it.
+    const { kind, fault } = record.data;
+    const alike = struck.filter(({ time, data }) => time === record.time && data.kind === kind && data.fault === fault);
+    const message = eventAt(record, [...new Set(alike.map((each) => each.host))]);
+    clues.set(record.time, { record, weight, message });
+  }
+  return [...clues.values()].reverse();
+}
+
+/**
+ * Maps the first record of each fault to the time at which the fault ended, or to Infinity. Overlapping faults of the
+ * same kind on one host are merged, because a reader sees them as one fault.
+ */
+function endsOfFaults(records: readonly StoryRecord[]): Map<StoryRecord, number> {
+  const ends = new Map<StoryRecord, number>();
+  const active = new Map<string, { readonly first: StoryRecord; count: number }>();
+  const down = new Map<string, StoryRecord[]>();
+  for (const record of records) {
+    const { host, time, data } = record;
+    if (isDown(record)) {
+      ends.set(record, Infinity);
+      down.set(host, [...(down.get(host) ?? []), record]);
+    } else if (data.kind === "host-started") {
+      for (const each of down.get(host) ?? []) ends.set(each, time);
+      down.delete(host);
+    } else if ((data.kind === "fault-began" || data.kind === "fault-ended") && data.fault !== "operator") {
+      const name = `${host} ${data.fault}`;
+      const fault = active.get(name) ?? { first: record, count: 0 };
+      fault.count += data.kind === "fault-began" ? 1 : -1;
+      if (fault.count >= 0) ends.set(fault.first, fault.count === 0 ? time : Infinity);
+      if (fault.count > 0) active.set(name, fault);
+      else active.delete(name);
+    }
+  }
+  return ends;
+}

@@ -1,0 +1,84 @@
+import type { TraceValue } from "../../../host/trace.ts";
+import { printable } from "../../../messages/printable.ts";
+import { nameMessageOf } from "../../timeline/message-name.ts";
+import type { FieldChange, StatePath } from "../field-history.ts";
+import { describeAbsence, shortPath, textOf } from "../state-steps.ts";
+import { messageBehind } from "../told-run.ts";
+import { joins } from "./events.ts";
+import type { Evidence, Proofs } from "./evidence.ts";
+
+/** Proves sentences about the states of nodes, by the values that `inspect()` gave between two steps. */
+export const STATE_PROOFS: Proofs = {
+  "story-with-states": (t) => t.some(t.sources.reported),
+  "story-is-down": absent,
+  "story-reports-nothing": absent,
+  "story-has-failed": (t) => t.that(now(t, "fields.failed") === true),
+  "story-has-no-role": (t) => t.that(now(t, "role") === "none"),
+  "story-role": role,
+  "story-role-in-term": (t) => {
+    role(t);
+    t.that(now(t, "fields.term") === t.number("number") && now(t, "core.lastIndex") === t.number("last"));
+  },
+  "story-role-in-epoch": (t) => {
+    role(t);
+    t.that(now(t, "fields.epoch") === t.number("number"));
+  },
+  "story-role-taken": roleThen,
+  "story-role-shared": roleThen,
+  "story-role-back": (t) => {
+    roleThen(t);
+    t.that(t.find({ host: t.text("host"), kind: "host-started" }, 0, t.indexAt(t.at.time)).event > t.number("since"));
+  },
+  "story-state": (t) => t.that(t.text("state").includes(`role=${textOf(now(t, "role"))}`)),
+
+  "story-changes": joins,
+  "story-restarts": (t) =>
+    t.that(t.all({ host: t.text("replica.host"), kind: "host-started" }, 0, t.at.index).length > 1),
+  "story-after-message": (t) => {
+    const step = { host: t.text("host"), event: t.number("kernelEvent"), time: t.number("stepTime") };
+    const arrival = t.cite(messageBehind(t.sources, step), { from: t.text("from") });
+    t.reads("name", nameMessageOf(arrival.data));
+  },
+  "story-field-set": (t) => changed(t, ({ after }) => textOf(after) === t.text("after")),
+  "story-field-changed": (t) => changed(t, ({ after }) => textOf(after) === t.text("after")),
+  "story-field-grew": (t) => changed(t, ({ after }) => String(after).endsWith(t.text("added"))),
+
+  "story-why-state": (t) => t.that(t.number("replica.stepTime") === t.number("stateTime")),
+  "story-why-written": (t) => {
+    const [host, event] = [t.text("replica.host"), t.number("replica.kernelEvent")];
+    const own = t.sources.fields.filter((each) => each.host === host && each.event >= event);
+    const { path } = t.some(own.find((each) => printable(shortPath(each.path)) === t.text("field")));
+    t.that(!own.some((each) => each.path === path && each.event > event && each.time <= t.number("stateTime")));
+  },
+  "story-why-event": (t) => t.that(t.named("event.eventRecord").event === t.at.event),
+  "story-why-restart": (t) => {
+    const ready = t.find({ host: t.text("host"), kind: "node-ready" }, 0, t.indexAt(t.at.time));
+    t.that(ready.incarnation > 1 && ready.time === t.at.time);
+  },
+};
+
+/** Returns a field of the sentence's host at the time of its step. */
+function now(t: Evidence, path: StatePath): TraceValue {
+  const [host, time] = [t.text("host"), t.number("stateTime")];
+  return t.sources.fields.findLast((each) => each.host === host && each.path === path && each.time <= time)?.after;
+}
+
+function absent(t: Evidence): void {
+  const { id } = describeAbsence(t.sources, t.text("host"), t.number("stateTime"));
+  t.that(now(t, "role") === undefined && id === t.message.id);
+}
+
+function roleThen(t: Evidence): void {
+  t.that(t.field(t.text("host"), "role", t.number("kernelEvent")) === t.text("role"));
+}
+
+function role(t: Evidence): void {
+  t.that((now(t, "core.role") ?? now(t, "role")) === t.text("role"));
+}
+
+/** Requires that a field changed in the kernel event of the sentence. */
+function changed(t: Evidence, isAsTold: (change: FieldChange) => boolean): void {
+  const [host, event] = [t.text("host"), t.number("kernelEvent")];
+  const own = t.sources.fields.filter((each) => each.host === host && each.event === event);
+  t.that(own.some((change) => printable(shortPath(change.path)) === t.text("field") && isAsTold(change)));
+}

@@ -1,0 +1,27 @@
+import type { Message } from "../../../host/text/message.ts";
+import type { IdAfter } from "../../../messages/english.ts";
+import type { Trail } from "../clues.ts";
+import { isDown, type StoryRecord } from "../events.ts";
+import type { Lineage } from "../lineage.ts";
+import type { QualifiedKey } from "../observations.ts";
+import type { ToldRun } from "../told-run.ts";
+
+/** A moment at which data was at risk, and what the design did about it. One of its clues has `protects`. */
+export interface Protection extends Trail {
+  /** The names of the titles that may fit, the most exact first. */
+  readonly titles: readonly IdAfter<"story-title-">[];
+  readonly why: Message;
+}
+
+/** A safe run, and the lineages of its keys, which all searches share. */
+export interface SafeRun extends ToldRun {
+  lineageOf(place: QualifiedKey): Lineage;
+}
+
+/** Following a key reads the whole trace, and a run under load has thousands. A search tries this many operations. */
+export const MAX_TRIED = 60;
+
+/** Whether a record shows that its machine went down, or that a partition struck it. */
+export function isOutage(record: StoryRecord): boolean {
+  return isDown(record) || (record.data.kind === "fault-began" && record.data.fault === "partition");
+}

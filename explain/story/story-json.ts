@@ -1,0 +1,58 @@
+import { render, type Language } from "../../messages/render.ts";
+import { lifelinesAt } from "./copies/lifelines.ts";
+import type { Story } from "./story.ts";
+
+/** Formats a story for programs, as docs/json.md describes. */
+export function storyJson(story: Story, language: Language): object {
+  const {
+    finding = null,
+    claim = null,
+    harm = null,
+    safe,
+    title,
+    steps,
+    why,
+    explained,
+    remedy,
+    machines,
+    keys,
+  } = story;
+  return {
+    finding,
+    claim,
+    harm,
+    safe,
+    title: render(title, language),
+    steps: steps.map(({ time, hosts, wrong, protects = false, message, record, event, evidence = [record] }) => ({
+      time,
+      hosts,
+      wrong,
+      protects,
+      // This field is kept for compatibility with programs written for earlier releases.
+      label: null,
+      text: render(message, language),
+      evidence,
+      lifelines: lifelinesAt(story, { event: event ?? 0 }),
+    })),
+    facts: (story.facts ?? []).map((fact) => render(fact, language)),
+    copies: story.copies ?? null,
+    why: render(why, language),
+    explained,
+    evidence: story.evidence,
+    omitted: story.omitted,
+    faults: story.faults ?? null,
+    ext4: story.ext4 ?? null,
+    remedy:
+      remedy === undefined
+        ? null
+        : {
+            text: render(remedy.message, language),
+            topology: remedy.topology,
+            holds: remedy.holds,
+            cures: remedy.cures,
+            result: render(remedy.result, language),
+          },
+    machines,
+    keys,
+  };
+}

@@ -1,0 +1,139 @@
+import { storedDescriber } from "../../runs/describe-stored.ts";
+import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
+import type { Plan } from "../../runs/plan.ts";
+import { runPlanOn, type RunReport } from "../../runs/run.ts";
+import type { Finding } from "../../runs/scenario.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
+import type { RetainedTrace } from "../../sim/trace.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { CopyRecorder } from "../copies/copy-recorder.ts";
+import { plainNamesOf } from "../describe-story.ts";
+import { familyOf } from "../../topologies/family.ts";
+import { InsidesRecorder } from "../picture/insides-recorder.ts";
+import type { StoryTrace } from "./events.ts";
+import { FieldHistory } from "./field-history.ts";
+import { findingsAlike, recurrenceIn } from "./needed-faults.ts";
+import type { Story } from "./story.ts";
+import { tellFinding, tellIllustration, tellProtection } from "./tell.ts";
+import type { ToldRun } from "./told-run.ts";
+import { breaksPromise, harmShownBy, withEvidence } from "./topic.ts";
+import { tryExt4 } from "./try-ext4.ts";
+import { causesIn, tryRemedy, type Runner } from "./try-remedy.ts";
+
+/** A run whose whole trace was kept. */
+export interface TracedRun {
+  readonly topology: Topology;
+  readonly plan: Plan;
+  readonly report: RunReport;
+  readonly trace: RetainedTrace;
+  /** If the story is about a crash, the place that threw the error. */
+  readonly thrownAt?: string | undefined;
+}
+
+interface StoryRunner extends Runner {
+  /** Called for each event of the further runs. */
+  readonly onEvent?: () => void;
+  /** Limits the search for the faults that matter. It counts events, so that a story is the same on every machine. */
+  readonly searchEvents?: number;
+}
+
+const SEARCH_EVENTS = 200_000;
+
+/**
+ * Tells the story of a run. This runs the plan again: for the states of nodes, without faults, and with the remedy.
+ *
+ * @param chosen one of the run's findings, or the evidence of one of its harms. By default, the story is about what the
+ * scenario illustrates, else about the worst harm, else about how the data was protected.
+ * @returns undefined if the run shows none of these
+ */
+export async function storyOfRun(
+  traced: TracedRun,
+  chosen: Finding | undefined,
+  runner: StoryRunner,
+): Promise<Story | undefined> {
+  const run = toldRunOf(traced, runner);
+  const story = await tell(run, traced, chosen, runner);
+  return story && { ...story, names: plainNamesOf(story, run) };
+}
+
+async function tell(run: ToldRun, { plan, report, trace }: TracedRun, chosen: Finding | undefined, runner: Runner) {
+  const shown = chosen === undefined ? scenarios.get(plan.scenario)?.illustrate?.(trace) : undefined;
+  if (shown !== undefined) return tellIllustration(run, shown);
+  const finding = chosen ?? report.data.harms[0]?.evidence.finding;
+  if (finding === undefined) return report.data.state === "safe" ? tellProtection(run) : undefined;
+  const harm = harmShownBy(report, finding);
+  const proven = withEvidence(finding, harm);
+  const story = await tellFinding(run, proven, harm, breaksPromise(report, finding));
+  const read = report.operations[proven.operation ?? -1];
+  const trouble = { finding: story.finding, harm: harm?.harm, causes: causesIn(story) };
+  const ext4 = await tryExt4(run, plan, story, proven);
+  return { ...story, ext4, remedy: await tryRemedy(plan, trouble, read, runner) };
+}
+
+export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
+  let left = runner.searchEvents ?? SEARCH_EVENTS;
+  const { topology, plan, report, trace } = traced;
+  const disks = disksOf(topology, plan);
+  const runAgain = async (changed: Plan): Promise<RunReport | undefined> => {
+    if (left < report.events) return undefined;
+    const maxEvents = left;
+    const again = await runPlanOn(topology, changed, { ...runner, unmeasured: true, maxEvents });
+    left -= again.events;
+    return again.events >= maxEvents ? undefined : again;
+  };
+  return {
+    trace: trace as StoryTrace,
+    thrownAt: traced.thrownAt,
+    isCompiled: topology.wasiProgram !== undefined,
+    operations: report.operations,
+    machines: {
+      nodes: lanesOf(topology, plan).filter((name) => !disks.includes(name)),
+      disks,
+      clients: clientsOf(plan),
+    },
+    faults: report.faults,
+    fieldsUntil: (event, only) => fieldsUntil(traced, Math.min(event, report.events), runner, only),
+    async recordCopies(write, last) {
+      const again = new InsidesRecorder([], familyOf(plan.topology) === "other" ? storedDescriber(plan) : undefined);
+      const copies = new CopyRecorder(again, write);
+      let event = 0;
+      await runPlanOn(topology, plan, {
+        ...runner,
+        trace: again,
+        answersOnly: true,
+        maxEvents: last + 1,
+        onEvent: (count) => void (event = count),
+        onStep: (inspect, now) => {
+          runner.onEvent?.();
+          again.sample(inspect, now);
+          copies.sample(event, now);
+        },
+      });
+      return { changes: copies.changes, insides: again.insides, hasGap: copies.hasGap };
+    },
+    async recursWith(kept, finding) {
+      const again = await runAgain({ ...plan, faults: kept.map(({ planned }) => planned) });
+      return again && recurrenceIn(again, report, finding);
+    },
+    async hasAlike(other, finding) {
+      const again = await runAgain(other);
+      return again === undefined || again.verdict === "failed" ? undefined : findingsAlike(again, finding).length > 0;
+    },
+  };
+}
+
+async function fieldsUntil({ topology, plan }: TracedRun, last: number, runner: StoryRunner, only?: "roles") {
+  const history = new FieldHistory(only);
+  let event = 0;
+  await runPlanOn(topology, plan, {
+    ...runner,
+    answersOnly: true,
+    maxEvents: last + 1,
+    onEvent: (count) => void (event = count),
+    onStep: (inspect, time, ran) => {
+      runner.onEvent?.();
+      if (event <= last) history.sample(event, time, ran, inspect());
+    },
+  });
+  return history.changes;
+}

@@ -1,0 +1,115 @@
+import type { Message } from "../../host/text/message.ts";
+import type { JudgedHarm } from "../../runs/judge/data-outcome.ts";
+import type { Plan } from "../../runs/plan.ts";
+import type { FindingKind } from "../../runs/scenario.ts";
+import type { CopyRecord } from "../copies/copy-record.ts";
+import { formatTime } from "../../messages/format.ts";
+
+/** The most steps that a story shows. A longer story is hard to follow. */
+export const MAX_STEPS = 12;
+/** Lifelines need one line to name their nodes instead of one for each machine, which leaves room for more steps. */
+export const MAX_LIFELINE_STEPS = 15;
+
+/** What people read instead of a name of the run. */
+export interface PlainName {
+  readonly of: "client" | "key" | "value";
+  readonly real: string;
+  readonly plain: string;
+}
+
+/** One thing that happened in a story. */
+export interface StoryStep {
+  /** The index of the trace record that shows it, or of a record next to it if the step has left none. */
+  readonly record: number;
+  /** True time, in nanoseconds. */
+  readonly time: number;
+  /** The step of the simulator, at which the lifelines are read. */
+  readonly event?: number;
+  /** The machines that the step names; the first is the one on which it happened. */
+  readonly hosts: readonly string[];
+  readonly message: Message;
+  /** Whether this is the step in which the finding or the harm shows, also if the mode allows that harm. */
+  readonly wrong: boolean;
+  /** Present in the step of a safe run in which the design protects the data. */
+  readonly protects?: true;
+  /** The indexes of the records that prove it; by default, its own. */
+  readonly evidence?: readonly number[];
+}
+
+/** What prevents the harm or the finding of a story, and what came of trying it on the same plan. */
+export interface Remedy {
+  readonly message: Message;
+  /** The mode with the repair. */
+  readonly topology: string;
+  /** The plan with the repair, if that changes what clients do. */
+  readonly plan?: Plan;
+  /** A remedy is offered only if the same plan keeps that mode's promises, and no longer has the harm. */
+  readonly holds: true;
+  readonly cures: true;
+  /** States the outcome of the trial. It may also name a mode that holds only because it promises less. */
+  readonly result: Message;
+}
+
+/** What came of repeating on ext4 a plan in which files lost something on the strict POSIX disk. */
+export interface Ext4Trial {
+  readonly runs: number;
+  /** Whether one of these runs had a finding of the same kind. */
+  readonly recurs: boolean;
+  /** Whether a step of the story has a loss that ext4 rules out. */
+  readonly posixOnlyLoss: boolean;
+}
+
+/** What happened to the data of a run, or why it broke a promise. It is plain data, which the terminal, JSON, annotations and the page all show. */
+export interface Story {
+  /** Undefined if the story is about no broken promise. */
+  readonly finding: FindingKind | undefined;
+  /** The harm to data that it shows. One that the mode allows comes without a finding. */
+  readonly harm: JudgedHarm | undefined;
+  /** Whether it shows how a safe run protected its data. Without this, `finding` or `harm`, it shows its scenario. */
+  readonly safe: boolean;
+  /** The evaluated document's claim that it concerns. */
+  readonly claim: string | undefined;
+  readonly title: Message;
+  /** In order of time; at most {@link MAX_STEPS}, or {@link MAX_LIFELINE_STEPS} with `copies`. */
+  readonly steps: readonly StoryStep[];
+  /** One sentence: the cause, what protected the data, or what was seen if the run does not show the cause. */
+  readonly why: Message;
+  /** Whether `why` names a cause. It does not if anything was left out. */
+  readonly explained: boolean;
+  /** The indexes of the records that prove `why` and the title. */
+  readonly evidence: readonly number[];
+  /** The ids of the sentences that were left out, because the run does not show all that they state. */
+  readonly omitted: readonly string[];
+  readonly remedy: Remedy | undefined;
+  /** Every machine that the story names, and a shared disk, in the order of a timeline's lanes. */
+  readonly machines: readonly string[];
+  /** The keys that it is about. */
+  readonly keys: readonly string[];
+  readonly faults?: {
+    /** How many faults the finding needs. Without a complete search, it may need fewer. */
+    readonly needed: number;
+    readonly shown: number;
+    readonly complete: boolean;
+    /** Whether the plan without any fault has a finding of this kind at another operation or node. */
+    readonly alikeWithout: boolean;
+    /** Present if faults struck before the finding, although it needs none. The steps may show their effects. */
+    readonly needless?: true;
+  };
+  /** For a lost write or a stale read: the copies of the write, if they are all known. */
+  readonly copies?: CopyRecord | undefined;
+  /** What stands between the steps and `why`: the count of the copies, or why there is none. */
+  readonly facts?: readonly Message[] | undefined;
+  readonly ext4?: Ext4Trial | undefined;
+  readonly names?: readonly PlainName[];
+}
+
+/** Returns the step in which the harm shows or the data is protected, or else the last one. */
+export function decisiveStep(story: Pick<Story, "steps"> | undefined): StoryStep | undefined {
+  return story?.steps.find(({ wrong, protects }) => wrong || protects) ?? story?.steps.at(-1);
+}
+
+/** Formats a time by its distance from the decisive step, where three digits tell the steps apart best: "−38.5 ms". */
+export function timeInStory(steps: readonly StoryStep[], time: number): string {
+  const since = time - (decisiveStep({ steps })?.time ?? 0);
+  return `${since < 0 ? "−" : since > 0 ? "+" : ""}${formatTime(Math.abs(since))}`;
+}

@@ -1,0 +1,340 @@
+import type { Message } from "../../host/text/message.ts";
+import { judgedHarmOf, type JudgedHarm } from "../../runs/judge/data-outcome.ts";
+import type { Finding, FindingKind, Shown } from "../../runs/scenario.ts";
+import { isMessageId, type IdAfter } from "../../messages/english.ts";
+import { shownValues, statesTheSame } from "../../messages/shown-values.ts";
+import { cluesBehind } from "./behind-steps.ts";
+import { eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
+import { is, type StoryRecord } from "./events.ts";
+import type { Sources } from "./evidence/evidence.ts";
+import { PROOFS, prove } from "./evidence/prove.ts";
+import type { FieldChange } from "./field-history.ts";
+import { followContents } from "./follow-contents.ts";
+import { followFiles, trailOf } from "./follow-files.ts";
+import { followOutage, withOnlyDisk } from "./follow-outage.ts";
+import { quorumClues } from "./follow-quorums.ts";
+import { roleClues } from "./follow-roles.ts";
+import { followStall } from "./follow-stall.ts";
+import { followCrash, followState } from "./follow-state.ts";
+import { storeClues } from "./follow-stores.ts";
+import { followValue } from "./follow-value.ts";
+import { lostFileClues } from "./lost-files.ts";
+import { neededFaults } from "./needed-faults.ts";
+import { followProgramEnd, programClues } from "./program-steps.ts";
+import { followProtection } from "./protection/follow-protection.ts";
+import { decisiveStep, MAX_LIFELINE_STEPS, MAX_STEPS, type Story, type StoryStep } from "./story.ts";
+import { recordsIn, type ToldRun } from "./told-run.ts";
+
+/** The most steps that come from the finding's own trail. The rest are kept for faults, roles and decisions. */
+const MAX_FOLLOWED = 7;
+
+const STALLS: ReadonlySet<FindingKind> = new Set([
+  "no-recovery",
+  "no-progress",
+  "no-convergence",
+  "unserved-when-calm",
+  "answer-overdue",
+]);
+
+/** Whether a finding is told as a stall. If a read has shown that nodes did not converge, its value is followed. */
+function isStall({ kind, operation }: Finding): boolean {
+  return STALLS.has(kind) && (kind !== "no-convergence" || operation === undefined);
+}
+
+/** Findings about an operation whose value is not the problem. */
+const OF_STATE: ReadonlySet<FindingKind> = new Set([
+  "answered-by-former-primary",
+  "table-vanished",
+  "table-missing",
+  "table-stale",
+  "read-refused",
+]);
+
+const TOO_OLD: ReadonlySet<FindingKind> = new Set(["nonlinearizable", "session-broken", "stale-read"]);
+
+/** The causes that have their own title, which is more exact than the title of the finding. */
+const TITLED = [
+  "twice",
+  "refused-but-stored",
+  "torn",
+  "changed-meanwhile",
+  "threw",
+  "threw-at",
+  "ended",
+  "no-start",
+] as const;
+
+/**
+ * Tells the story of a finding.
+ *
+ * @param isBroken false if it is only the evidence of a harm that the mode allows
+ */
+export async function tellFinding(
+  run: ToldRun,
+  finding: Finding,
+  judged: JudgedHarm | undefined,
+  isBroken: boolean,
+): Promise<Story> {
+  let [fields, known]: [readonly FieldChange[], number] = [[], -1];
+  const fieldsUntil = async (event: number): Promise<readonly FieldChange[]> => {
+    if (event > known) [fields, known] = [await run.fieldsUntil(event), event];
+    return fields.filter((change) => change.event <= event);
+  };
+  const found = await follow({ ...run, fieldsUntil }, finding);
+  const trail = judged?.all === true ? withOnlyDisk(run, finding, found) : withStoppedClock(run, finding, found);
+  // If one machine's outage stops the writes, what else befell the others is beside the point.
+  const least = judged?.harm === "offline" ? Weight.ESSENTIAL : Weight.BACKGROUND;
+  // The record of copies has the stores and the roles, which other stories look up in the trace and in a further run.
+  const isCounted = trail.copies !== undefined;
+  const followed = rankClues(trail.clues.filter(({ weight }) => weight >= least)).slice(
+    0,
+    isCounted ? undefined : MAX_FOLLOWED,
+  );
+  const at = followed[0]?.record;
+  const event = at?.event ?? 0;
+  const write = run.operations[Number((trail.seen ?? trail.why)?.params["operation"] ?? finding.related?.[0])];
+  const stores = isCounted ? [] : storeClues(run, write, at);
+  const {
+    faults,
+    strikes,
+    clues: struck,
+    isOfOmittedFault,
+  } = await neededFaults(run, finding, [...followed, ...stores]);
+  const own = followed.filter(
+    (clue) =>
+      clue.wrong === true ||
+      clue.observed !== undefined ||
+      !(isOfOmittedFault(clue) || struck.some(({ record }) => record === clue.record)),
+  );
+  if (event > known && !isCounted)
+    fields = [...fields, ...(await run.fieldsUntil(event, "roles")).filter((each) => each.event > known)];
+  const roles = isCounted ? [] : roleClues(run, fields, [...(faults.complete ? struck : []), ...own, ...stores]);
+  // A story with too many steps drops the last clues, so those that show two primaries at once come early.
+  const steps = [...own, ...roles.filter(({ message }) => message?.id === "story-role-shared"), ...stores, ...roles];
+  // Look for no wrong decision behind a stall, whose marked step is only the end of the wait, or behind an allowed harm
+  // whose cause is known.
+  const behind =
+    isStall(finding) || (!isBroken && trail.why !== undefined)
+      ? []
+      : cluesBehind(run, finding, { ...trail, clues: steps.filter(isTraced) });
+  // Beside a proven cause of another kind, such as a replica that lagged, the losses of files would only mislead.
+  const mayConcernFiles =
+    trail.why === undefined ||
+    finding.kind === "node-crashed" ||
+    (trail.copies?.changes.some(({ lostBy }) => lostBy === "restart") ??
+      own.some(({ record }) => is(record, "database-opened")));
+  const losses = mayConcernFiles ? lostFileClues(run, strikes, at, write) : [];
+  const ofProgram = run.isCompiled && at !== undefined ? programClues(run, at, write, losses) : [];
+  const quorums = quorumClues(run, own.filter(isTraced));
+  const sources = { ...run, fields, reported: finding.message };
+  const story = compose(
+    sources,
+    {
+      ...trail,
+      clues: [...struck, ...own, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...quorums, ...behind],
+    },
+    isCounted ? MAX_LIFELINE_STEPS : MAX_STEPS,
+  );
+  return {
+    ...story,
+    faults,
+    finding: isBroken ? finding.kind : undefined,
+    harm: judged && judgedHarmOf(judged),
+    claim: (story.explained ? trail.claim : undefined) ?? finding.claim,
+    ...chooseTitle(sources, story, titlesOf(finding, story, judged), finding.message.params),
+  };
+}
+
+/** Whether a clue's record is from its own step. If a copy changes untraced, its clue has an unrelated record. */
+function isTraced({ record, observed = record }: Clue): boolean {
+  return observed.event === record.event;
+}
+
+/** Returns the titles that may fit, the most exact first. */
+function titlesOf(
+  { kind }: Finding,
+  { why, explained }: Body,
+  judged: JudgedHarm | undefined,
+): IdAfter<"story-title-">[] {
+  const cause = TITLED.find((id) => why.id === `story-why-${id}`);
+  if (cause !== undefined) return [cause === "threw-at" ? "threw" : cause];
+  if (why.id === "story-why-refused-but-read") return ["refused-but-stored"];
+  if (judged?.all === true) return ["lost-all"];
+  if (judged?.harm === "offline") return ["offline"];
+  // These findings say only that a read was too old. The final reads have proved that the write is gone.
+  if (judged?.harm === "lost-writes" && TOO_OLD.has(kind)) return ["lost-write"];
+  // The title of "stale-read" speaks of a limit, which an allowed read has not passed.
+  if (kind === "stale-read" && judged?.allowed === true) return ["nonlinearizable"];
+  if (kind === "nonlinearizable" && !explained && !why.id.startsWith("story-seen-")) return ["no-order"];
+  return kind === "table-vanished" || kind === "table-stale" ? [kind, "table-missing"] : [kind];
+}
+
+/** Takes the first title that holds. One without a proof of its own only names the finding, or the proven cause. */
+function chooseTitle(
+  sources: Sources,
+  body: Body,
+  ids: readonly IdAfter<"story-title-">[],
+  params: Message["params"] = {},
+) {
+  const at = sources.trace.records[decisiveStep(body)?.record ?? -1];
+  for (const title of ids.map((id) => storyMessage(`title-${id}`, params))) {
+    const own = title.id in PROOFS ? at && prove(sources, title, at) : [];
+    if (own !== undefined) return { title, evidence: [...new Set([...body.evidence, ...own])].sort((a, b) => a - b) };
+  }
+  return { title: storyMessage("title-illustration") };
+}
+
+/** Tells what a scenario is about, in a run that breaks no promise. */
+export function tellIllustration(run: ToldRun, shown: Shown): Story {
+  const sources = { ...run, fields: [], reported: shown.message };
+  return { ...compose(sources, trailOf(shown, false)), claim: shown.claim, title: storyMessage("title-illustration") };
+}
+
+/** Tells how the design protected the data of a safe run; undefined if the trace proves no danger to it. */
+export function tellProtection(run: ToldRun): Story | undefined {
+  const sources = { ...run, fields: [], reported: undefined };
+  for (const found of followProtection(run)) {
+    const story = compose(sources, found);
+    if (story.explained)
+      return { ...story, safe: true, ...chooseTitle(sources, story, found.titles, found.why.params) };
+  }
+  return undefined;
+}
+
+/** Chooses what to follow: a file, the data of two replicas, a value that was read, a crash, a stall, or the state of nodes. */
+async function follow(run: ToldRun, finding: Finding): Promise<Trail> {
+  const { kind, operation } = finding;
+  const special = followFiles(run, finding) ?? (await followContents(run, finding));
+  if (special !== undefined) return special;
+  if (kind === "node-crashed") return followProgramEnd(run, finding) ?? followCrash(run, finding);
+  if (isStall(finding)) return (await followOutage(run, finding)) ?? followStall(run, finding);
+  return operation === undefined || OF_STATE.has(kind) ? followState(run, finding) : followValue(run, finding);
+}
+
+type Body = Omit<Story, "title">;
+
+/** Builds a story from the sentences that the run proves. If the sentence of a step fails, no cause is named. */
+function compose(sources: Sources, trail: Trail, maxSteps = MAX_FOLLOWED): Body {
+  const { nodes, disks, clients } = sources.machines;
+  const all = [...clients, ...nodes, ...disks];
+  const omitted: string[] = [];
+  const proven = (message: Message | undefined, at: StoryRecord | undefined) => {
+    if (message === undefined) return undefined;
+    const evidence = at && prove(sources, message, at);
+    if (evidence === undefined) omitted.push(message.id);
+    return evidence && { message: message === sources.reported ? quoteFinding(message) : message, evidence };
+  };
+  const steps: StoryStep[] = [];
+  for (const clue of rankClues(trail.clues)) {
+    const { record, host = record.host, message: own = eventAt(record), wrong = false, protects } = clue;
+    if (steps.length >= (clue.weight < Weight.IMPORTANT ? Math.min(maxSteps, MAX_STEPS) : maxSteps)) break;
+    const found = clue.observed
+      ? { message: own, evidence: isTraced(clue) ? [record.index] : [] }
+      : (proven(own, record) ?? (wrong ? proven(sources.reported, record) : undefined));
+    if (found === undefined) continue;
+    const named = machinesIn(found.message, all);
+    const hosts = [...new Set(named.includes(host) || named.length === 0 ? [host, ...named] : named)];
+    const { time, event } = clue.observed ?? record;
+    // The records of a simulator's step show why a copy was lost in it, so the loss is placed after them.
+    const last =
+      clue.observed && clue.host !== undefined
+        ? recordsIn(sources, time, time).findLast((each) => each.event === event)
+        : undefined;
+    steps.push({
+      record: (last ?? record).index,
+      time: clue.time ?? time,
+      event,
+      hosts,
+      wrong,
+      ...found,
+      ...(protects && { protects }),
+    });
+  }
+  // Within one step of a node, the finding comes after what caused it.
+  steps.sort(
+    (a, b) =>
+      a.time - b.time || a.record - b.record || (a.event ?? 0) - (b.event ?? 0) || Number(a.wrong) - Number(b.wrong),
+  );
+  const at = sources.trace.records[decisiveStep({ steps })?.record ?? -1];
+  const counted = trail.copies && trail.why && { message: trail.why, evidence: steps.map(({ record }) => record) };
+  const cause = omitted.length === 0 ? (counted ?? proven(trail.why, at)) : undefined;
+  const reported = {
+    message: quoteFinding(sources.reported ?? storyMessage("none")),
+    evidence: at === undefined ? [] : [at.index],
+  };
+  const { message: why, evidence } = cause ?? proven(trail.seen, at) ?? reported;
+  const named = new Set([
+    ...disks,
+    ...(trail.copies?.nodes ?? []),
+    ...steps.flatMap(({ hosts }) => hosts),
+    ...machinesIn(why, all),
+  ]);
+  return {
+    finding: undefined,
+    harm: undefined,
+    safe: false,
+    claim: undefined,
+    steps,
+    why,
+    explained: cause !== undefined,
+    evidence,
+    omitted,
+    remedy: undefined,
+    machines: all.filter((machine) => named.has(machine)),
+    keys: trail.keys ?? [],
+    copies: trail.copies,
+    facts: trail.facts,
+  };
+}
+
+/** Makes a checker's sentence a part of the story, so that its times are given in the same way. */
+function quoteFinding(reported: Message): Message {
+  return isMessageId(reported.id) && !reported.id.startsWith("explain-")
+    ? storyMessage("reported", {}, { reported })
+    : reported;
+}
+
+/** Returns the distinct clues, the heaviest first. Among equals, the order of the trail stays. */
+function rankClues(clues: readonly Clue[]): Clue[] {
+  const isDecisive = ({ wrong, protects }: Clue): number => Number(wrong === true || protects === true);
+  const sorted = clues.toSorted((a, b) => isDecisive(b) - isDecisive(a) || b.weight - a.weight);
+  const areEqual = (a: Clue, b: Clue): boolean =>
+    a.record.time === b.record.time && statesTheSame(a.message ?? eventAt(a.record), b.message ?? eventAt(b.record));
+  // The finding about a crash repeats the error of its event.
+  const isEcho = ({ record, wrong }: Clue): boolean =>
+    wrong !== true && record.data.kind === "host-crashed" && record === sorted[0]?.record;
+  return sorted.filter((clue, at) => sorted.findIndex((other) => areEqual(clue, other)) === at && !isEcho(clue));
+}
+
+const NO_MACHINE = /^(value|before|shown|old|otherValue|role)$/;
+
+/** Returns the machines that a message names, in the order in which it does. A value such as "writer-3" names none. */
+function machinesIn(message: Message, machines: readonly string[]): string[] {
+  const words = shownValues(message).flatMap(([name, value]) =>
+    NO_MACHINE.test(name) ? [] : value.split(/[^\p{L}\p{N}_-]+/u),
+  );
+  return [...new Set(words.filter((word) => machines.includes(word)))];
+}
+
+/**
+ * Adds to a trail that the clock of the node that answered had stopped, if some step of the trail happened meanwhile.
+ * Without this, nobody could see why the node acted as if no time had passed.
+ */
+function withStoppedClock(run: ToldRun, { operation = -1 }: Finding, trail: Trail): Trail {
+  const { node: host, completed = 0 } = run.operations[operation] ?? {};
+  const own = recordsIn(run, 0, completed).filter((record) => record.host === host);
+  const wakes = own.findLast(({ data }) => data.kind === "host-resumed" && data.clock === "stopped");
+  const stops = own.findLast(({ data, index }) => data.kind === "host-paused" && index < (wakes?.index ?? 0));
+  if (wakes === undefined || stops === undefined) return trail;
+  if (!trail.clues.some(({ record }) => record.time > stops.time && record.time < wakes.time)) return trail;
+  const params = { host: wakes.host, lasted: wakes.time - stops.time, wakeRecord: wakes.index };
+  return {
+    ...trail,
+    clues: [
+      { record: stops, weight: Weight.ESSENTIAL, message: storyMessage("clock-stops", params) },
+      { record: wakes, weight: Weight.ESSENTIAL, message: storyMessage("clock-goes-on", params) },
+      ...trail.clues,
+    ],
+    why: trail.why && storyMessage("why-clock-stopped", params, { why: trail.why }),
+  };
+}

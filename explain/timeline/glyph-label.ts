@@ -1,0 +1,40 @@
+import { asDeclared, type EventField } from "../../runs/events.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import { faultName, render, wordFor, type Language } from "../../messages/render.ts";
+import { messageName } from "./message-name.ts";
+import { messageOf } from "./record-message.ts";
+
+/**
+ * Returns a short label for the bar that a record begins, such as a key, a number or the name of a fault, or "".
+ *
+ * @param end the record that ends the bar, which for an operation has the value that its client was told
+ */
+export function glyphLabel(begin: TraceRecord, language: Language, end = begin): string {
+  const { host, data } = begin;
+  const field = (name: EventField): string => {
+    const value = data[name];
+    return value === undefined ? "" : String(value);
+  };
+  switch (asDeclared(data).kind) {
+    case "client-invoked":
+      return render(messageOf(end.data.kind === "client-answered" ? end.data : data), language);
+    case "message-sent":
+    case "message-held":
+    case "message-dropped":
+      return "packet" in data ? messageName(begin, language).name : "";
+    case "fault-began":
+      return `${faultName(field("fault"), language)} · ${host}`;
+    case "flush-started":
+      return `→ ${field("file")}`;
+    case "compaction-started":
+      return `${field("inputs")} → L${field("outputLevel")}`;
+    case "write-stall":
+      return wordFor("word", field("reason"), language);
+    case "became-primary":
+      return `primary ${field("epoch")}`;
+    case "became-leader":
+      return `leader ${field("term")}`;
+    default:
+      return "";
+  }
+}

@@ -1,0 +1,174 @@
+import { isDecision, type Decision, type TraceEvent } from "../../host/trace.ts";
+import type { Message } from "../../host/text/message.ts";
+import { NOTHING } from "../../runs/describe-stored.ts";
+import { formatTime, shortened } from "../../messages/format.ts";
+import { english, isMessageId } from "../../messages/english.ts";
+import { printable } from "../../messages/printable.ts";
+import { isRead } from "./glyph.ts";
+import { nameMessageOf, withoutAbout } from "./message-name.ts";
+
+/** The id of the message for an event that has no template, such as one of a user's design. */
+export const AS_TRACED = "trace-as-traced";
+
+/** Converts a trace event to a message for people. Without a template that fits, it shows its kind and fields. */
+export function messageOf(event: TraceEvent): Message {
+  if (isDecision(event)) return decisionMessage(event);
+  const params = paramsOf(withoutAbout(event));
+  const fitting = candidatesFor(event, params).find(
+    (message) => isMessageId(message.id) && shownParams(message.id).every(({ name }) => name in message.params),
+  );
+  return fitting ?? { id: AS_TRACED, params: { text: asTraced(event) } };
+}
+
+/**
+ * Describes a node's decision, followed by the reasons that its template does not mention. Decisions of a user's design
+ * use a generic template.
+ */
+function decisionMessage(event: Decision): Message {
+  const { kind: _kind, group: _group, decision, outcome, ...reasons } = event;
+  const params = paramsOf({ ...event, decision: printable(decision), outcome: printable(outcome) });
+  const own = `decided-${decision}-${outcome}`;
+  const id = isMessageId(own) && shownParams(own).every(({ name }) => name in params) ? own : "decided-as-traced";
+  const named = shownParams(id).map(({ name }) => name);
+  const rest = Object.entries(reasons).flatMap(([name, value]) => {
+    if (value === undefined || value === "" || named.includes(name)) return [];
+    if (/.Ns$/.test(name) && typeof value === "number") return `${name.slice(0, -2)}=${signedDuration(value)}`;
+    return `${name}=${fieldText(typeof value === "string" ? shortened(value) : value)}`;
+  });
+  if (rest.length === 0) return { id, params };
+  return { id: "decided-with-reasons", params: { ...params, decided: id, reasons: printable(rest.join(", ")) } };
+}
+
+function signedDuration(nanoseconds: number): string {
+  if (!Number.isFinite(nanoseconds)) return String(nanoseconds);
+  return nanoseconds < 0 ? `-${formatTime(-nanoseconds)}` : formatTime(nanoseconds);
+}
+
+/** Returns the parameters that a template shows, each with the name of its format or "". */
+export function shownParams(id: string): { readonly name: string; readonly format: string }[] {
+  const template = isMessageId(id) ? english[id] : "";
+  return [...template.matchAll(/\{(\w+):?(\w*)\}/g)].map(([, name = "", format = ""]) => ({ name, format }));
+}
+
+/**
+ * Returns the messages that may describe an event, best first. The caller must check that the parameters fit, because a
+ * user's event may have the same kind as a built-in event.
+ */
+function candidatesFor(event: TraceEvent, params: Message["params"]): Message[] {
+  const { kind } = event;
+  const plain = [`event-${kind}`, `trace-${kind}`].map((id) => ({ id, params }));
+  if (kind.startsWith("client-")) return [...operationMessages(kind, params), ...plain];
+  if (kind.startsWith("message-") && "packet" in params) {
+    const name = nameMessageOf(event);
+    // In Chinese, "sends a read refused" would say that the sending was refused, so replies have their own sentences.
+    const refusal = name.id === "message-name-refused-detail" ? ["-refusal"] : [];
+    const forms = "outcome" in params ? [...refusal, "-reply", ""] : [""];
+    const named = { ...params, ...name.params, message: name.id };
+    return forms.map((form) => ({ id: `trace-${kind}${form}`, params: named }));
+  }
+  // A plan lists an operator's steps among its faults, but they must not be described as failures.
+  if (kind.startsWith("fault-") && params["fault"] === "operator")
+    return [{ id: `trace-operator-${kind}`, params }, ...plain];
+  if (kind === "fault-began") {
+    const step = params["clockStepNs"];
+    if (typeof step !== "number") return [{ id: "event-clock-drifts", params }, ...plain];
+    const id = step < 0 ? "event-clock-set-back" : "event-clock-set-forward";
+    return [{ id, params: { ...params, amount: formatTime(Math.abs(step)) } }];
+  }
+  if (kind === "key-stored") {
+    const id = params["value"] === NOTHING ? "trace-key-deleted" : "trace-key-stored";
+    return [`${id}-for`, id].map((each) => ({ id: each, params }));
+  }
+  if (kind === "program-ended")
+    return ["panicked", "ended", "trapped"].map((how) => ({ id: `event-program-${how}`, params }));
+  // Without a `packet` field, the event means that a node ignored the message, not that the network lost it.
+  if (kind === "message-dropped") return [{ id: "trace-message-ignored", params }];
+  // The shared disk's operator calls a step an action.
+  if (kind === "operator-step" && params["action"] !== undefined) {
+    return [{ id: "event-operator-step", params: { ...params, step: params["action"] } }];
+  }
+  // A call on a disk that failed. Failed operations of nodes have their own templates.
+  if ("injected" in params && kind.endsWith("-failed")) {
+    const call = { id: "trace-call-failed", params: { ...params, call: kind.slice(0, -"-failed".length) } };
+    return [...plain.filter(({ id }) => id !== "event-close-failed"), call];
+  }
+  return plain;
+}
+
+/** Describes what a client asked for or was told, with the value and the node where the event has them. */
+function operationMessages(kind: string, fields: Message["params"]): Message[] {
+  const { op, value, outcome } = fields;
+  // Transactions and scans can be very long.
+  const shown = value === undefined ? {} : { value: shortened(compact(op, String(value))) };
+  const params = { ...fields, ...shown };
+  const among = (...ids: string[]): Message[] => ids.map((id) => ({ id: `event-client-${id}`, params }));
+  // The value of such an operation already contains its keys.
+  if (value !== undefined && SELF_DESCRIBING.has(op))
+    return among(kind === "client-invoked" ? "asks" : op === "txn" || isRead(op) ? "told" : "did");
+  if (kind === "client-invoked") return among(op === "write" ? "writes" : "invoked-with");
+  if (kind === "client-refused") return outcome === "unknown" && !isRead(op) ? among("unsure") : among("refused-by");
+  if (kind !== "client-answered") return [];
+  if (!isRead(op) && op !== "txn") return among(op === "write" ? "wrote" : "changed-with", "changed");
+  return ["found", "got"].map((id) => ({ id: `event-client-${id}`, params: { value: "nothing", ...params } }));
+}
+
+const SELF_DESCRIBING: ReadonlySet<unknown> = new Set(["transfer", "deposit", "txn", "read-accounts", "scan"]);
+
+/** Converts the JSON of an operation on several keys to a short text: "3: a0 → a1", "a0=7 a1=13", "l0=[1 2], l1+5". */
+function compact(op: unknown, text: string): string {
+  if (!SELF_DESCRIBING.has(op)) return text;
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    // A user's design may trace an event of the same kind.
+    return text;
+  }
+  if (op === "scan" && Array.isArray(value))
+    return (value as readonly string[][]).map((pair) => pair.join("=")).join(" ") || "–";
+  if (Array.isArray(value)) {
+    const steps = value as readonly (readonly [string, string, number | readonly number[] | null])[];
+    return steps
+      .map(([step, key, found]) =>
+        step === "append" ? `${key}+${String(found)}` : Array.isArray(found) ? `${key}=[${found.join(" ")}]` : key,
+      )
+      .join(", ");
+  }
+  const fields = (value ?? {}) as Readonly<Record<string, string | number>>;
+  if (op === "transfer") return `${fields["amount"]}: ${fields["from"]} → ${fields["to"]}`;
+  if (op === "deposit") return `${fields["amount"]}: ${String(fields["keys"]).replaceAll(",", " ")}`;
+  return Object.entries(fields)
+    .map(([key, balance]) => `${key}=${balance}`)
+    .join(" ");
+}
+
+/** The fields whose text a user's program chooses, and which could therefore contain commands for a terminal. */
+const PROGRAM_TEXTS: ReadonlySet<string> = new Set(["line", "panic", "path", "former"]);
+
+/** Converts the fields of a trace event to parameters of a template. Booleans become words. */
+function paramsOf(event: TraceEvent): Message["params"] {
+  const params: Record<string, string | number> = {};
+  for (const [name, value] of Object.entries(event)) {
+    if (typeof value === "string" && PROGRAM_TEXTS.has(name)) params[name] = printable(value);
+    else if (typeof value === "string" || typeof value === "number") params[name] = value;
+    else if (typeof value === "boolean") params[name] = String(value);
+  }
+  return params;
+}
+
+function asTraced({ kind, ...fields }: TraceEvent): string {
+  const pairs = Object.entries(fields).flatMap(([name, value]) =>
+    value === undefined ? [] : [`${name}=${fieldText(value)}`],
+  );
+  return printable([kind, ...pairs].join(" "));
+}
+
+/** A design in plain JavaScript can trace any value. */
+function fieldText(value: unknown): string {
+  if (typeof value === "string") return /^[^\s"]+$/.test(value) ? value : JSON.stringify(value);
+  try {
+    return typeof value === "number" || typeof value === "bigint" ? String(value) : JSON.stringify(value);
+  } catch {
+    return "…";
+  }
+}

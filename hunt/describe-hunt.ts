@@ -1,0 +1,130 @@
+import { DATA_MARKS, describeHarm } from "../explain/describe-data.ts";
+import { counted, findingTitle, problemText } from "../explain/describe-problem.ts";
+import type { HuntResult } from "./hunt-result.ts";
+import { gravestFinding, type Attempt } from "./search.ts";
+import type { MessageId } from "../messages/english.ts";
+import { fileReplay, seedReplay, shellWord } from "../explain/replay-command.ts";
+import { isGap } from "../runs/gaps.ts";
+import { planSize } from "../runs/shrink/items.ts";
+import { printDataOfRun } from "../terminal/print-data.ts";
+import { printStory } from "../terminal/print-story.ts";
+import { countRow, printTested, withSeed } from "../terminal/print-tested.ts";
+import { printWrapped, type Terminal } from "../terminal/terminal.ts";
+import { wordsOf } from "../terminal/usage-error.ts";
+import type { FoundCase, HuntOutcome } from "./hunt-design.ts";
+
+/** A plan with this many operations and faults is easy to read, so more shrinking is not worth the wait. */
+const SMALL_ENOUGH = 10;
+
+export function resultOfHunt({ request, runs, entries, allowedHarms, untried }: HuntOutcome): HuntResult {
+  return {
+    seed: request.seed,
+    runs,
+    scenarios: Object.fromEntries(entries.map(({ scenario, counts }) => [scenario, counts.seeds])),
+    allowedHarms: allowedHarms.map((each) => ({
+      harm: each.harm,
+      runs: each.runs,
+      beyondModel: each.beyondModel ?? false,
+    })),
+    untried,
+  };
+}
+
+/** Returns a command that repeats the hunt exactly. It limits runs and tries, even if the hunt had a time limit. */
+export function repeatCommand({ request: { word, seed }, runs, found }: HuntOutcome): string {
+  const tries = found === undefined ? "" : ` --tries ${found.tries + Number(found.minimal)}`;
+  return `npx faultline hunt ${shellWord(word)} --seed ${seed} --runs ${Math.max(1, runs)}${tries}`;
+}
+
+/** Names a run that broke a promise, and its finding. */
+export function describeAttempt(out: Terminal, { number, plan: { scenario, seed }, run }: Attempt): string {
+  const { kind = "", claim } = gravestFinding(run.findings) ?? {};
+  return out.say("hunt-attempt", { number, scenario, seed, title: findingTitle(kind, claim, out.language) });
+}
+
+/** Prints the evidence of a hunt, then its verdict, and then the commands with which to go on. */
+export function printHunt(out: Terminal, outcome: HuntOutcome): void {
+  const { request, verdict, attempt, stalled, found } = outcome;
+  if (found !== undefined && attempt !== undefined) printFound(out, attempt, found);
+  else if (verdict === "failed" && attempt !== undefined) printFailed(out, attempt);
+  else printSearched(out, outcome);
+  out.write("\n");
+  const suggest = (id: MessageId, command: string): void => out.write(`${out.say(id)}\n  ${out.cyan(command)}\n`);
+  const replay = ({ plan }: Attempt): string => seedReplay(plan.scenario, request.word, plan.seed);
+  if (typeof found?.file === "string") {
+    suggest("hunt-next-replay", fileReplay(found.file));
+    if (!found.minimal && planSize(found.plan) > SMALL_ENOUGH)
+      suggest("hunt-next-shrink", `npx faultline shrink ${shellWord(found.file)} --out ${shellWord(found.file)}`);
+    suggest("hunt-next-cases", `npx faultline run --cases ${shellWord(request.cases)}`);
+  } else if (attempt !== undefined && attempt.number > 0) suggest("hunt-next-run", replay(attempt));
+  if (stalled !== undefined) suggest("hunt-next-stalled", replay(stalled));
+  suggest("hunt-next-repeat", repeatCommand(outcome));
+}
+
+function printFound(out: Terminal, attempt: Attempt, { plan, report, finding, story, file }: FoundCase): void {
+  if (story === undefined) printWrapped(out, `  ${out.render(finding.message)}`, "    ");
+  // Omit the story's advice to shrink the run, because the hunt has already done so.
+  else printStory(out, story, true);
+  out.write("\n");
+  printDataOfRun(out, report.data);
+  out.write("\n");
+  printWrapped(out, `${DATA_MARKS.broken} ${describeAttempt(out, attempt)}`, "  ", out.red);
+  const [before, after] = [planSize(attempt.plan), planSize(plan)];
+  const saved =
+    typeof file === "string"
+      ? out.say(after < before ? "hunt-shrunk" : "hunt-saved", { before, after, file })
+      : wordsOf(file.said, out.language);
+  printWrapped(out, `  ${saved}`, "  ");
+}
+
+function printFailed(out: Terminal, { plan: { scenario, seed }, run: { failure } }: Attempt): void {
+  const id = failure === undefined ? "hunt-nondeterministic" : "hunt-failed";
+  out.write("\n");
+  printWrapped(out, `! ${out.say(id, { scenario, seed, reason: failure?.message ?? "" })}`, "  ", out.red);
+}
+
+function printSearched(out: Terminal, outcome: HuntOutcome): void {
+  const { entries, counts, untried, problems, verdict, interrupted } = outcome;
+  const note = (line: string): void => printWrapped(out, `  ${line}`, "    ", out.dim);
+  out.write("\n");
+  const scenarios = out.list(entries.map((entry) => `${entry.counts.seeds}\u00a0×\u00a0${entry.scenario}`));
+  for (const line of withSeed(out, `  ${countRow(out.say("hunt-runs"), counts.seeds)}`, scenarios, undefined)) {
+    out.write(`${out.dim(line)}\n`);
+  }
+  printTested(out, counts, "  ");
+  for (const reason of new Set(untried.map((each) => each.reason))) {
+    const names = out.list(untried.flatMap((each) => (each.reason === reason ? each.scenario : [])));
+    note(out.say(`hunt-untried-${reason}`, { names }));
+  }
+  const empty = entries.filter((entry) => entry.problems.some(isGap)).map(({ scenario }) => scenario);
+  if (empty.length > 0) note(out.say("hunt-tested-nothing", { names: out.list(empty) }));
+  out.write("\n");
+  printAllowedHarms(out, outcome);
+  const runs = counted("run", counts.seeds, out.language);
+  if (verdict === "nothing-found") {
+    // Only a design whose data came to no harm at all gets the tick.
+    const [state, paint] =
+      outcome.allowedHarms.length === 0 ? (["safe", out.green] as const) : (["allowed", out.bold] as const);
+    printWrapped(out, `${DATA_MARKS[state]} ${out.say("hunt-nothing-found", { runs })}`, "  ", paint);
+    return;
+  }
+  printWrapped(
+    out,
+    `${DATA_MARKS.untested} ${out.say(interrupted ? "hunt-interrupted" : "hunt-undecided", { runs })}`,
+    "  ",
+    out.yellow,
+  );
+  if (counts.seeds > 0) for (const each of problems) printWrapped(out, `  ${problemText(each, out.language)}`, "    ");
+}
+
+function printAllowedHarms(out: Terminal, { allowedHarms, entries, request }: HuntOutcome): void {
+  for (const allowed of allowedHarms) {
+    const { harm, runs, smallestSeed: seed } = allowed;
+    const line = counted("run", runs, out.language) + out.colon + describeHarm(allowed, out.language);
+    printWrapped(out, `  ${DATA_MARKS.allowed} ${line}`, "    ", out.yellow);
+    // No two runs of a hunt have the same seed.
+    const { scenario = "" } = entries.find(({ data }) => data?.harms.some((each) => each.smallestSeed === seed)) ?? {};
+    out.write(`    ${out.dim(`${seedReplay(scenario, request.word, seed)} --finding ${harm}`)}\n`);
+  }
+  if (allowedHarms.length > 0) out.write("\n");
+}

@@ -1,0 +1,13 @@
+import type { Harm } from "../runs/judge/data-outcome.ts";
+
+/** What a hunt has tested: its runs and scenarios, and the allowed harms that it found. */
+export interface HuntResult {
+  readonly seed: number;
+  readonly runs: number;
+  /** The number of runs of each scenario. */
+  readonly scenarios: Readonly<Record<string, number>>;
+  /** Harm to the data that breaks no promise of the design, and the number of runs that showed it. */
+  readonly allowedHarms: readonly { readonly harm: Harm; readonly runs: number; readonly beyondModel: boolean }[];
+  /** The scenarios that cannot test the design. The reason is "not-possible", "beyond-model" or "no-engine". */
+  readonly untried: readonly { readonly scenario: string; readonly reason: string }[];
+}

@@ -1,0 +1,88 @@
+/** Rejects plans that a design cannot carry out. Their runs would test nothing, but seem to pass. */
+
+import { allSettings } from "../evaluation/choice/design-settings.ts";
+import type { Plan } from "../runs/plan.ts";
+import { shapeProblems } from "../runs/plan-schema.ts";
+import type { Scenario } from "../runs/scenario.ts";
+import { firstPlans } from "../runs/scenario-fit.ts";
+import { missingOperations } from "../runs/supported-operations.ts";
+import { topologies } from "../scenarios/catalogue.ts";
+import type { Topology } from "../topologies/topology.ts";
+import { didYouMean } from "../terminal/arguments.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import { misspeltFields } from "./misspelt-fields.ts";
+import { planProblemText } from "./plan-problem.ts";
+
+/**
+ * Checks the first plans of a user's scenario.
+ *
+ * @param designs those that were chosen, and those that the scenario lists
+ * @throws UsageError for an unknown field or value, or an operator's action that none of the designs has
+ */
+export function checkPlans(path: string, scenario: Scenario, designs: readonly Topology[]): void {
+  // A user's design may read settings of any name.
+  const settings = designs.length > 0 && designs.every(isOurs) ? allSettings() : undefined;
+  for (const plan of firstPlans(scenario, designs[0]?.id ?? "single")) {
+    const [problem] = [
+      ...shapeProblems(plan).map(planProblemText),
+      ...(settings === undefined ? [] : misspeltFields(`${path}: cluster.settings`, plan.cluster.settings, settings)),
+    ];
+    if (problem !== undefined) {
+      const reason = text("error-plan-of-seed", { seed: plan.seed }, { reason: problem });
+      throw new UsageError(text("scenario-file", { path }, { reason }));
+    }
+    if (designs.length > 0) checkActions(path, plan, designs);
+  }
+}
+
+/**
+ * Checks the operators' steps of a plan. One plan serves several designs, so each action need only exist in one of
+ * them.
+ *
+ * @param others designs whose actions are valid too, but not worth listing
+ * @throws UsageError that lists the actions of the designs
+ */
+export function checkActions(
+  source: string,
+  { faults }: Plan,
+  designs: readonly Topology[],
+  others: readonly Topology[] = [],
+): void {
+  const known = new Set([...designs, ...others].flatMap(actionsOf));
+  for (const { fault } of faults) {
+    if (fault.kind !== "operator" || known.has(fault.action)) continue;
+    throw new UsageError(
+      text("error-unknown-action", { source, action: fault.action }),
+      ...didYouMean(fault.action, [...new Set(designs.flatMap(actionsOf))]),
+      ...designs.map((design) => {
+        const names = actionsOf(design).join(", ");
+        return text(names === "" ? "error-no-actions" : "error-actions-of", { topology: design.id, names });
+      }),
+    );
+  }
+}
+
+function isOurs({ id }: Topology): boolean {
+  return topologies.has(id);
+}
+
+function actionsOf({ actions }: Topology): string[] {
+  return actions.map(({ name }) => name);
+}
+
+/** @throws UsageError if each of the scenario's first plans needs an operation that the design does not declare */
+export function checkOperations(word: string, scenario: Scenario, design: Topology): void {
+  const { id, operations } = design;
+  if (operations === undefined) return;
+  const missing = new Set<string>();
+  for (const plan of firstPlans(scenario, id)) {
+    const lacked = missingOperations(plan, design);
+    if (lacked.length === 0) return;
+    for (const op of lacked) missing.add(op);
+  }
+  if (missing.size === 0) return;
+  throw new UsageError(
+    text("error-cannot-run", { scenario: word, topology: id, missing: [...missing].join(", ") }),
+    text("error-declared-operations", { names: operations.join(", ") }),
+  );
+}

@@ -1,0 +1,146 @@
+import { readFileSync, realpathSync } from "node:fs";
+import * as nodeModule from "node:module";
+import { resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { MessageChannel, receiveMessageOnPort, type MessagePort } from "node:worker_threads";
+import type * as TypeScript from "./typescript.ts";
+import { typeScriptModule } from "../files/worker-program.ts";
+import { refuseRepeatedKey } from "../files/repeated-key.ts";
+
+interface Resolved {
+  readonly url: string;
+}
+interface Context {
+  readonly parentURL?: string | undefined;
+}
+type Hook<Result> = (name: string, context: Context, next: (name: string, context: Context) => Result) => Result;
+
+/** Since Node 22.15. It also covers require(). */
+const { registerHooks } = nodeModule as {
+  readonly registerHooks?: (hooks: { readonly resolve?: Hook<Resolved>; readonly load?: Hook<object> }) => void;
+};
+
+const TYPESCRIPT_URL = /^file:[^?]*\.m?ts(\?|$)/;
+
+/** The prefix of this package's public modules, such as faultline/scenarios. */
+const OWN = "faultline/";
+
+/** For older versions of Node, which run hooks as a module on a thread of their own. */
+const HOOKS_THREAD = `
+let home, port, compiler, reached;
+export const initialize = (data) => { ({ home, port, compiler, reached } = data); };
+const isTypeScript = (url) => reached.has(url) && ${String(TYPESCRIPT_URL)}.test(url);
+export const load = async (url, context, next) =>
+  (isTypeScript(url) && (await import(compiler)).load(url)) || next(url, context);
+export const resolve = async (specifier, context, next) => {
+  if (specifier.startsWith("${OWN}")) {
+    try { return await next(specifier, context); } catch { return next(specifier, { ...context, parentURL: home }); }
+  }
+  const { parentURL } = context;
+  if (isTypeScript(parentURL)) specifier = (await import(compiler)).completeSpecifier(specifier, parentURL);
+  const resolved = await next(specifier, context);
+  if (reached.has(parentURL)) reached.add(resolved.url);
+  port.postMessage([parentURL, resolved.url]);
+  return resolved;
+};`;
+
+let ready = false;
+/** Where the thread of the hooks reports imports. */
+let reported: MessagePort | undefined;
+/** The files that each file imports, by their paths. The modules of this package are left out. */
+const imports = new Map<string, Set<string>>();
+
+/**
+ * Records what users' files import, compiles their TypeScript, and lets them import this package wherever they are.
+ * Node looks for packages only in the folders above a file, so it would not find one that is installed globally.
+ */
+function registerResolver(): void {
+  if (ready) return;
+  ready = true;
+  const home = import.meta.url;
+  // Only what is imported from here is compiled, because a user's test runner may have a compiler of its own.
+  const reached = new Set([home]);
+  if (registerHooks === undefined) {
+    const { port1, port2: port } = new MessageChannel();
+    reported = port1;
+    const hooks = `data:text/javascript,${encodeURIComponent(HOOKS_THREAD)}`;
+    const data = { home, port, reached, compiler: typeScriptModule.href };
+    nodeModule.register(hooks, { parentURL: home, data, transferList: [port] });
+    return;
+  }
+  const isTypeScript = (url: string): boolean => reached.has(url) && TYPESCRIPT_URL.test(url);
+  let compiler: typeof TypeScript | undefined;
+  const registerCompiler = (): typeof TypeScript => {
+    const loaded = nodeModule.createRequire(home)(fileURLToPath(typeScriptModule)) as typeof TypeScript;
+    registerHooks({
+      load: (url, context, next) => (isTypeScript(url) ? loaded.load(url) : undefined) ?? next(url, context),
+    });
+    return loaded;
+  };
+  registerHooks({
+    resolve(specifier, context, next) {
+      if (!specifier.startsWith(OWN)) {
+        const { parentURL = "" } = context;
+        const completed = isTypeScript(parentURL) ? compiler?.completeSpecifier(specifier, parentURL) : undefined;
+        const resolved = next(completed ?? specifier, context);
+        if (reached.has(parentURL)) reached.add(resolved.url);
+        if (isTypeScript(resolved.url)) compiler ??= registerCompiler();
+        recordImport(parentURL, resolved.url);
+        return resolved;
+      }
+      try {
+        return next(specifier, context);
+      } catch {
+        return next(specifier, { ...context, parentURL: home });
+      }
+    },
+  });
+}
+
+function recordImport(parent: string | undefined, child: string): void {
+  if (parent?.startsWith("file:") !== true || !child.startsWith("file:")) return;
+  const importer = fileURLToPath(parent);
+  imports.set(importer, (imports.get(importer) ?? new Set<string>()).add(fileURLToPath(child)));
+}
+
+/**
+ * Imports a user's module.
+ *
+ * @param query makes Node load a module again that it has already loaded
+ */
+export async function importModule(path: string, query = ""): Promise<Record<string, unknown>> {
+  registerResolver();
+  const url = `${pathToFileURL(resolve(path)).href}${query}`;
+  return (await import(/* @vite-ignore */ url)) as Record<string, unknown>;
+}
+
+/** Imports a scenario, a design or a suite. @throws UsageError for a repeated key, and what the module throws */
+export async function importSettings(path: string): Promise<Record<string, unknown>> {
+  const module = await importModule(path);
+  refuseRepeatedKey(readFileSync(path, "utf8"));
+  return module;
+}
+
+/**
+ * Returns the real paths of a module that {@link importModule} has loaded, and of all files that it imports, directly
+ * or not.
+ */
+export function filesOfModule(path: string): string[] {
+  for (let next; reported !== undefined && (next = receiveMessageOnPort(reported)) !== undefined;) {
+    recordImport(...(next.message as [string | undefined, string]));
+  }
+  const files = new Set([realpathSync(path)]);
+  for (const file of files) for (const child of [...(imports.get(file) ?? []), ...requiredBy(file)]) files.add(child);
+  return [...files];
+}
+
+/** Returns the files that a file has loaded with require(), which the thread of the hooks does not see. */
+function requiredBy(file: string): string[] {
+  if (reported === undefined) return [];
+  const { cache } = nodeModule.createRequire(file);
+  // An ES module that calls createRequire() is not in the cache itself. Only the modules that it required point to it.
+  const pointing = Object.values(cache).filter(
+    (module) => (module as { readonly parent?: NodeJS.Module | null }).parent?.filename === file,
+  );
+  return [...(cache[file]?.children ?? []), ...pointing].flatMap((module) => module?.filename ?? []);
+}

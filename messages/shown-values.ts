@@ -1,0 +1,23 @@
+import type { Message } from "../host/text/message.ts";
+import { english, isMessageId } from "./english.ts";
+import { withClientNames } from "./named-clients.ts";
+import { nestedIn } from "./render.ts";
+
+/**
+ * Returns the parameters that a message shows, in order. For a nested message, the list has its id and then its
+ * parameters.
+ */
+export function shownValues({ id, params }: Message): (readonly [name: string, value: string])[] {
+  if (!isMessageId(id)) return Object.entries(params).map(([name, value]) => [name, String(value)]);
+  return [...withClientNames(english[id], params).matchAll(/\{(\w+)(:nested)?/g)].flatMap(([, name = "", nested]) => [
+    [name, String(params[name])] as const,
+    ...(nested === undefined ? [] : shownValues(nestedIn(params, name))),
+  ]);
+}
+
+/**
+ * Returns whether two messages have the same id and show the same values. Parameters that are not shown are ignored.
+ */
+export function statesTheSame(one: Message, other: Message): boolean {
+  return one.id === other.id && JSON.stringify(shownValues(one)) === JSON.stringify(shownValues(other));
+}

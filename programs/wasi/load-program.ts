@@ -1,0 +1,71 @@
+import { readFileSync, realpathSync, statSync } from "node:fs";
+import { contentHash } from "../../files/content-hash.ts";
+import { MessageError, text } from "../../terminal/usage-error.ts";
+import { WASI_MODULE } from "./abi.ts";
+import { MAX_MEMORY } from "./limits.ts";
+import { wasm, type CompiledModule } from "./webassembly.ts";
+
+const MAGIC = "\0asm";
+const HEADER_BYTES = 8;
+/** The byte of the header that is 1 in a component, which is what compilers make for WASI preview 2. */
+const LAYER_BYTE = 6;
+const MEMORY_SECTION = 5;
+const PAGE_BYTES = 1 << 16;
+
+/** Compiles a program. @throws MessageError that says why the file is no WASI program with one thread */
+export function loadProgram(path: string): { path: string; hash: string; module: CompiledModule } {
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+    throw new MessageError(text("wasi-missing", { path }));
+  const bytes = readFileSync(path);
+  if (bytes.toString("latin1", 0, MAGIC.length) !== MAGIC) throw new MessageError(text("wasi-not-wasm"));
+  if (bytes[LAYER_BYTE] === 1) throw new MessageError(text("wasi-component"));
+  let module: CompiledModule;
+  try {
+    module = new wasm.Module(limitMemory(bytes));
+  } catch (error) {
+    throw new MessageError(text("wasi-invalid", { reason: (error as Error).message }));
+  }
+  const foreign = wasm.Module.imports(module).filter((each) => each.module !== WASI_MODULE || each.kind !== "function");
+  if (foreign.some(({ name }) => name === "thread-spawn")) throw new MessageError(text("wasi-threads"));
+  const [name] = foreign.map((each) => JSON.stringify(`${each.module}.${each.name}`));
+  if (name !== undefined) throw new MessageError(text("wasi-import", { name }));
+  const exported = wasm.Module.exports(module).map((each) => each.name);
+  if (!exported.includes("_start") || !exported.includes("memory")) throw new MessageError(text("wasi-no-start"));
+  return { path: realpathSync(path), hash: contentHash(bytes), module };
+}
+
+/**
+ * Patches a module that declares no maximum memory size, to set a maximum of twice `MAX_MEMORY`. `MAX_MEMORY` itself is
+ * checked only in system calls, so a loop without system calls could otherwise fill 4 GiB of real memory.
+ */
+function limitMemory(bytes: Buffer): Buffer {
+  for (let at = HEADER_BYTES; at < bytes.length;) {
+    const { value: size, end: start } = decodeNumber(bytes, at + 1);
+    // The section holds the number of memories, whether the first has a maximum, and its initial number of pages.
+    if (bytes[at] === MEMORY_SECTION && bytes[start] === 1 && bytes[start + 1] === 0) {
+      const initial = decodeNumber(bytes, start + 2).value;
+      const content = [
+        1,
+        1,
+        ...encodeNumber(initial),
+        ...encodeNumber(Math.max(initial, (2 * MAX_MEMORY) / PAGE_BYTES)),
+      ];
+      const section = Buffer.from([MEMORY_SECTION, content.length, ...content]);
+      return Buffer.concat([bytes.subarray(0, at), section, bytes.subarray(start + size)]);
+    }
+    at = start + size;
+  }
+  return bytes;
+}
+
+/** WebAssembly writes numbers in LEB128: seven bits in each byte, the lowest first. */
+function decodeNumber(bytes: Buffer, at: number): { value: number; end: number } {
+  const byte = bytes[at] ?? 0;
+  if (byte < 128) return { value: byte, end: at + 1 };
+  const { value, end } = decodeNumber(bytes, at + 1);
+  return { value: byte - 128 + 128 * value, end };
+}
+
+function encodeNumber(value: number): number[] {
+  return value < 128 ? [value] : [128 + (value % 128), ...encodeNumber(value >>> 7)];
+}

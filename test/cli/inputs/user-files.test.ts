@@ -1,0 +1,147 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { afterAll, describe, expect, test } from "vitest";
+import { isCaseFile } from "../../../cli/inputs/read-case.ts";
+import { judgeFile } from "../../../cli/check/judge-file.ts";
+import { loadScenario } from "../../../loading/load-scenario.ts";
+import { isScenarioModule } from "../../../loading/scenario-word.ts";
+import { readTextFile } from "../../../files/read-text-file.ts";
+import { UsageError, wordsOf } from "../../../terminal/usage-error.ts";
+import { faultline } from "../support/faultline.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "faultline-user-files-"));
+
+afterAll(() => {
+  rmSync(folder, { recursive: true });
+});
+
+const save = (name: string, content: string | Uint8Array): string => {
+  const path = join(folder, name);
+  writeFileSync(path, content);
+  return path;
+};
+
+const utf16be = (text: string): Buffer => Buffer.from(text, "utf16le").swap16();
+
+/** The ways in which a text may have been saved. */
+const SAVED: [string, (text: string) => Uint8Array][] = [
+  ["UTF-8", (text) => Buffer.from(text)],
+  ["UTF-8 with a byte-order mark", (text) => Buffer.from(`\ufeff${text}`)],
+  ["UTF-16 little endian", (text) => Buffer.from(`\ufeff${text}`, "utf16le")],
+  ["UTF-16 big endian", (text) => utf16be(`\ufeff${text}`)],
+  ["UTF-16 without a mark", (text) => Buffer.from(text, "utf16le")],
+  ["gzip", (text) => gzipSync(text)],
+  ["gzip of UTF-16", (text) => gzipSync(Buffer.from(`\ufeff${text}`, "utf16le"))],
+];
+
+const HISTORY = `{"process":0,"type":"invoke","f":"write","value":"größe"}
+{"process":0,"type":"ok","f":"write","value":"größe"}
+{"process":1,"type":"invoke","f":"read"}
+{"process":1,"type":"ok","f":"read","value":"größe"}
+`;
+
+const judge = (file: string): ReturnType<typeof judgeFile> =>
+  judgeFile({ file, model: "register", keyed: false, options: {} }, () => undefined);
+
+/** Returns the message that a user gets for a history that cannot be used. */
+async function problemOf(file: string): Promise<string> {
+  const outcome = await judge(file);
+  if (outcome.type !== "unusable") return outcome.type;
+  const { line, reason } = outcome.problem;
+  return `${line ?? ""}: ${wordsOf(reason, "en")}`;
+}
+
+describe.each(SAVED)("a file saved as %s", (name, saved) => {
+  test("is read correctly", async () => {
+    const text = "time,op,key,size\r\n0,put,käse 中文 😀,5\r\n";
+    expect(readTextFile("trace", save(`${name}.csv`, saved(text)))).toBe(text);
+    expect(await judge(save(`${name}.jsonl`, saved(HISTORY)))).toMatchObject({
+      judgement: { operations: 2, verdict: "valid" },
+    });
+  });
+});
+
+describe("invalid UTF-8", () => {
+  const latin1 = (text: string): Buffer => Buffer.from(text, "latin1");
+
+  test("is reported with its line", async () => {
+    const path = save("latin-1.jsonl", latin1(HISTORY));
+    expect(await problemOf(path)).toMatch(/^1: this line is not valid UTF-8/);
+    expect(() => readTextFile("trace", path)).toThrow(`trace ${path}: line 1 is not valid UTF-8`);
+    const far = `${"a\n".repeat(5000)}\ngröße`;
+    expect(() => readTextFile("trace", save("far.csv", latin1(far)))).toThrow("line 5002 is not valid UTF-8");
+  });
+
+  test("does not matter in a line that is skipped", async () => {
+    const log = "größe\nINFO jepsen.util - 0 :invoke :read nil\nINFO jepsen.util - 0 :ok :read nil\n";
+    expect(await judge(save("skipped.log", latin1(log)))).toMatchObject({ judgement: { verdict: "valid" } });
+    const used = log.replace(":ok :read nil", ':ok :read "ö"');
+    expect(await problemOf(save("used.log", latin1(used)))).toMatch(/^3: this line is not valid UTF-8/);
+  });
+});
+
+test.each([
+  ["zip", "PK\x03\x04rest", "this is a zip archive: unpack it"],
+  ["xz", "\xfd7zXZ\x00rest", "compressed by xz: give it as text or gzip, for example: xz -dc FILE"],
+  ["zstd", "\x28\xb5\x2f\xfdrest", "compressed by zstd"],
+  ["Jepsen's test file", "JEPSEN\0\0\0\x01", "give the history.edn or history.txt from the same folder"],
+  ["tar", `${"h".repeat(257)}ustar\x0000`, "this is a tar archive"],
+  ["a damaged gzip file", "\x1f\x8b\x08rest", "damaged or cut off"],
+])("%s is refused with advice on what to provide instead", async (name, content, remedy) => {
+  const path = save(name, Buffer.from(content, "latin1"));
+  expect(await problemOf(path)).toContain(remedy);
+  expect(() => readTextFile("report", path)).toThrow(remedy);
+});
+
+test("an error about a file is in the user's language", () => {
+  let error: unknown;
+  try {
+    readTextFile("report", join(folder, "nowhere"));
+  } catch (caught) {
+    error = caught;
+  }
+  expect(error).toBeInstanceOf(UsageError);
+  expect(wordsOf((error as UsageError).said, "zh-CN")).toBe(`报告 ${join(folder, "nowhere")}：没有这个文件`);
+});
+
+describe("the type of a file is detected from its content", () => {
+  const TRACE = "time,op,key,size\n0,put,k,5\n1,get,k,\n";
+
+  test.each([
+    ["trace.txt", TRACE],
+    ["trace.csv.gz", gzipSync(TRACE)],
+    ["trace", TRACE],
+    ["trace.json", '[{"time":0,"op":"put","key":"k","size":5},\n {"time":1,"op":"get","key":"k"}]'],
+  ])("%s is a trace", async (name, content) => {
+    const path = save(name, content);
+    expect(isCaseFile(path)).toBe(false);
+    expect(isScenarioModule(path)).toBe(false);
+    const { name: called, summary } = await loadScenario(path);
+    expect(called).toBe("trace");
+    expect(summary).toContain("2 operations");
+  });
+
+  test("a case or plan can have any name", () => {
+    for (const content of ['{"schema": 1, "plan": {}}', '\ufeff{\n "clients": []}']) {
+      expect(isCaseFile(save("case.txt", content))).toBe(true);
+    }
+  });
+
+  test("a module needs no extension", () => {
+    expect(isScenarioModule(save("module", "// my scenario\nexport default {};\n"))).toBe(true);
+  });
+});
+
+test("a trace can come from a pipe, although every worker reads it", { tags: ["slow"] }, async () => {
+  const trace = gzipSync("time,op,key,size\n0,put,k,5\n1,get,k,\n");
+  const { code, out, err } = await faultline("run - --seeds 2", undefined, trace);
+  expect([code, err]).toEqual([0, ""]);
+  expect(out).toMatch(/holds +2/);
+  const path = save("named.csv", "time,op,key,size\n0,put,k,5\n");
+  const launcher = join(import.meta.dirname, "../../../cli/faultline.js");
+  const command = `"${process.execPath}" "${launcher}" replay <(cat "${path}") --seed 1 --plan`;
+  expect(execFileSync("bash", ["-c", command], { encoding: "utf8" })).toContain('"key": "k"');
+});

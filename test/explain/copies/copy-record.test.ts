@@ -1,0 +1,120 @@
+// @module-tag slow
+import { expect, test } from "vitest";
+import { kafka } from "../../../examples/kafka/kafka.ts";
+import { quorumStore } from "../../../examples/quorum/quorum.ts";
+import { slateDb } from "../../../examples/slatedb/slatedb.ts";
+import { render } from "../../../messages/render.ts";
+import { listFacts, stateCause } from "../../../explain/story/copies/copy-facts.ts";
+import { resumesEpoch, resumesOldEpoch, type FollowedCopies } from "../../../explain/story/copies/follow-copies.ts";
+import type { StoryRecord } from "../../../explain/story/events.ts";
+import type { ToldRun } from "../../../explain/story/told-run.ts";
+import { findSeed } from "../../support/find-seed.ts";
+import { plansToTry } from "../../support/thorough.ts";
+import { firstTold, planOf, plansOf, told } from "../story/told.ts";
+import { checkStory, containsValue, expectTrueCopies, register } from "./true-copies.ts";
+
+test.each([
+  ["wal-stream:async", "primary-disk-lost", "lost-writes"],
+  ["wal-stream:semi:as-written", "primary-partition", "lost-writes"],
+  ["wal-stream:semi", "hazard-compaction", "stale-reads"],
+  ["wal-stream:semi:supervised", "hazard-manifest", "stale-reads"],
+  ["raft:as-written", "primary-crash", "lost-writes"],
+  ["raft:local-reads", "primary-partition", "stale-reads"],
+  ["sharded:as-written", "primary-crash", "stale-reads"],
+  [register("./kafka.ts", kafka("high-watermark")), "hazard-crash", "lost-writes"],
+  [register("./wall-clock.ts", quorumStore({ usesWallClock: true })), "hot-key", "nonlinearizable"],
+  [register("./no-write-back.ts", quorumStore({ writesBack: false })), "hot-key", "nonlinearizable"],
+])("the copies in the stories of %s under %s are those on the disks", async (design, scenario, kind) => {
+  let checked = 0;
+  for (let from = 1; checked < plansToTry(1, 5) && from < 100;) {
+    const { story, ...run } = await firstTold(plansOf(scenario, design), { kind, from });
+    from = run.plan.seed + 1;
+    if (await checkStory(story, run)) checked++;
+  }
+  expect(checked).toBeGreaterThan(0);
+});
+
+test("the bytes of eager-writer-4 on a disk are not taken for a copy of writer-4", () => {
+  const disks = ["eager-writer-4|", "eager-writer-4|writer-4|", "-writer-4|"];
+  expect(disks.map((bytes) => containsValue(bytes, "writer-4", ["writer-4", "eager-writer-4"]))).toEqual([
+    false,
+    true,
+    true,
+  ]);
+});
+
+test("a record that gives every node a synced copy is noticed", async () => {
+  const { story, ...run } = await firstTold(plansOf("primary-crash", "wal-stream:async"), { kind: "lost-writes" });
+  const changes = story.copies.changes.map((change) => ({ ...change, copy: "synced" as const }));
+  await expect(expectTrueCopies({ ...story, copies: { ...story.copies, changes } }, run)).rejects.toThrow("is synced");
+});
+
+test("a write that several nodes ignored shows the decision of each", async () => {
+  const design = register("./wall-clock.ts", quorumStore({ usesWallClock: true }));
+  const { story, trace } = await findSeed(
+    (seed) => told(planOf("hot-key", design, seed), "nonlinearizable"),
+    // A write that no node ever stored was acknowledged by a quorum of nodes that ignored it.
+    (run) => run.story?.copies?.changes.every(({ copy }) => copy === "none") === true,
+  );
+  const ignored = story.steps
+    .map(({ record }) => trace.records[record] as StoryRecord)
+    .filter(({ data }) => data.outcome === "ignore-older");
+  expect(new Set(ignored.map(({ host }) => host)).size).toBeGreaterThanOrEqual(2);
+});
+
+test("no node is said to lack a value that a service stores", async () => {
+  const design = register("./slatedb.ts", slateDb("collected"));
+  const { story, text } = await firstTold(plansOf("hazard-partition", design), { kind: "lost-write" });
+  expect(story.copies).toBeUndefined();
+  expect(text).toContain("The copies are not counted: the value is in a service");
+  expect(text).not.toContain("without");
+});
+
+test("a restarted leader resumes an old epoch only if a later one has begun", () => {
+  const takeovers = [1, 1, 2, 1, 2].map(
+    (epoch, index) => ({ host: `node-${epoch}`, index, data: { epoch } }) as StoryRecord,
+  );
+  expect(takeovers.map((each) => resumesEpoch(each, takeovers))).toEqual([false, true, false, true, true]);
+  expect(takeovers.map((each) => resumesOldEpoch(each, takeovers))).toEqual([false, false, false, true, false]);
+});
+
+test.each([
+  [2, "a acknowledged x = 1 after it had lost its copy"],
+  [4, "b took over without x = 1"],
+])("if the only copy is lost in event %i and acknowledged in event 3, %s", (event, cause) => {
+  const changes = [
+    { host: "a", event: 1, copy: "unsynced" },
+    { host: "a", event, copy: "none" },
+  ];
+  const followed: unknown = {
+    record: { key: "x", value: "1", nodes: ["a", "b"], changes },
+    write: { index: 0 },
+    promise: { node: "a", reply: { event: 3, index: 3 } },
+    takeover: { host: "b", event: 5, index: 5 },
+    answer: { node: "b", arrival: { event: 6 } },
+  };
+  expect(render(stateCause(followed as FollowedCopies))).toContain(cause);
+});
+
+test.each([
+  ["a", 4, "a acknowledged it while b, c had no synced copy."],
+  ["a b", 1, "c took over without having heard from any node that had a copy."],
+  ["a b", 4, "last messages from nodes that had a copy: data from b"],
+])("if %s get a copy in event 2, and b writes to the next leader in event %i: %s", (holders, event, fact) => {
+  const packet = { packet: "data", number: 1, from: "b", to: "c" };
+  const records = [
+    { host: "b", event, time: event, data: { ...packet, kind: "message-sent" } },
+    { host: "c", event: 5, time: 5, data: { ...packet, kind: "message-delivered" } },
+  ];
+  const changes = holders.split(" ").map((host) => ({ host, event: 2, copy: "synced" }));
+  const followed: unknown = {
+    record: { key: "x", value: "1", nodes: ["a", "b", "c"], changes },
+    promise: { node: "a", reply: { event: 3, index: 0 } },
+    takeover: { host: "c", event: 6, time: 6, index: 2, data: {} },
+    answer: { node: "c" },
+    takeovers: [],
+    stores: [],
+  };
+  const run: unknown = { trace: { records } };
+  expect(render(listFacts(run as ToldRun, followed as FollowedCopies).at(-1))).toContain(fact);
+});

@@ -1,0 +1,94 @@
+import { describe, expect, test } from "vitest";
+import { changedSource } from "../../report/changed-source.ts";
+import { testedText } from "../../explain/describe-tested.ts";
+import type { RecordedRun } from "../../report/entry-record.ts";
+import { judgedConsistency } from "../../report/judged-consistency.ts";
+import { render } from "../../messages/render.ts";
+import { readSuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
+import { resultOf } from "../../report/entry-result.ts";
+import { NOTHING_TESTED, type PromiseStatus } from "../../runs/tested.ts";
+import { holding, reportOf, single } from "../report/support/suite-reports.ts";
+
+/** A run in which a read succeeded, a pause struck, and promises had these statuses. */
+function judging(seed: number, promises: Readonly<Record<string, PromiseStatus>>): RecordedRun {
+  return {
+    ...holding(seed),
+    faults: [
+      { class: "pause", planned: 1, fired: 1 },
+      { class: "operator", planned: 1, fired: 1 },
+      { class: "disk-full", planned: 1, fired: 0 },
+    ],
+    tested: {
+      promises: Object.entries(promises).map(([property, status]) => ({ property, status, runs: 1 })),
+      invariants: 2,
+      operations: [
+        { op: "read", readOnly: true, attempted: 5, succeeded: 4, skipped: 0 },
+        { op: "scan", readOnly: true, attempted: 0, succeeded: 0, skipped: 3 },
+      ],
+      errors: [{ code: "timeout", count: 1 }],
+      missedFaults: [{ class: "disk-full", reason: "vain", lacks: "", count: 1 }],
+    },
+  };
+}
+
+function entryOf(runs: readonly RecordedRun[], topology = "single"): SuiteReportEntry {
+  const saved: unknown = JSON.parse(JSON.stringify(reportOf([[{ ...single, topology }, runs]])));
+  return readSuiteReport(saved).entries[0] as SuiteReportEntry;
+}
+
+describe("the evidence of an entry", () => {
+  const entry = entryOf([
+    judging(1, { linearizable: "judged", durable: "judged", converges: "no-occasion" }),
+    judging(2, { linearizable: "judged", durable: "no-occasion", converges: "no-occasion" }),
+  ]);
+
+  test("names promises, operations and faults, and what was not tested", () => {
+    expect(testedText(entry.counts, "en")).toEqual([
+      "promises 2 judged: durable (1 of 2 runs), linearizable; invariants checked: 2; not judged: converges (nothing in the runs put it to the test)",
+      "ops 8 succeeded, of 10; errors: 2\u00a0×\u00a0timeout; 6 left out, which the design does not declare or cannot read back: scan",
+      "faults 4 struck: operator, pause; never: disk-full (it had no effect, or no node held the role)",
+    ]);
+    expect(testedText(entry.counts, "zh-CN").join()).not.toMatch(/[{}]|tested-/);
+  });
+
+  test("leaves an entry undecided if nothing was tested, unless it is a saved case", () => {
+    const runs = [{ ...holding(1), tested: NOTHING_TESTED }];
+    const { entries } = reportOf([
+      [single, runs],
+      [{ ...single, case: "fixed.json" }, runs],
+    ]);
+    expect(entries.map((entry) => resultOf(entry).agreement)).toEqual(["undecided", "met"]);
+  });
+});
+
+describe("the consistency of a mode", () => {
+  const named = (runs: readonly RecordedRun[], topology?: string): string =>
+    render(judgedConsistency(entryOf(runs, topology)));
+
+  test("comes from the report, so the design need not be at hand", () => {
+    expect(named([judging(1, { linearizable: "judged" })], "./absent.mjs")).toBe("linearizable");
+    expect(named([judging(1, { durable: "judged" })], "./absent.mjs")).toBe("only other promises judged");
+  });
+
+  test("is not one that a single run may have broken unnoticed", () => {
+    const runs = (["judged", "beyond-model"] as const).map((linearizable, seed) =>
+      judging(seed, { linearizable, "values-written": "judged" }),
+    );
+    expect(named(runs)).toBe("only foreign values judged");
+  });
+
+  test("of an older report is what the mode promises, and nothing is made up for an unknown one", () => {
+    expect(named([holding(1)])).toBe("linearizable");
+    expect(named([holding(1)], "./absent.mjs")).toBe("its promises");
+  });
+});
+
+test("sources differ if a file was edited, added or swapped with another, but not if it has only moved", () => {
+  const files = (hashes: Readonly<Record<string, string>>) =>
+    Object.entries(hashes).map(([path, hash]) => ({ path, hash }));
+  const before = files({ a: "1", b: "2" });
+  expect(changedSource(before, files({ a: "1", b: "3" }))).toBe("b");
+  expect(changedSource(before, files({ a: "1", b: "2", c: "3" }))).toBe("c");
+  expect(changedSource(before, files({ a: "2", b: "1" }))).toBe("a");
+  expect(changedSource(before, files({ a: "1", "lib/b": "2" }))).toBeUndefined();
+});

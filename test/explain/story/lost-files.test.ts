@@ -1,0 +1,69 @@
+import { expect, test } from "vitest";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { MILLISECOND } from "../../../host/time.ts";
+import { notesOf } from "../../../explain/describe-story.ts";
+import { render } from "../../../messages/render.ts";
+import { storyOfRun } from "../../../explain/story/story-of-run.ts";
+import { drawPlan } from "../../../runs/draw-plan.ts";
+import { parsePlan } from "../../../runs/plan-schema.ts";
+import { completeScenario } from "../../../scenarios/complete-scenario.ts";
+import { completeTopology } from "../../../topologies/design.ts";
+import { readText, text, writeFile } from "../../sim/fs/support/world.ts";
+import { findSeed } from "../../support/find-seed.ts";
+import { told } from "./told.ts";
+
+type FileSystem = "posix" | "ext4";
+
+/** A node writes a file and syncs only one half of it. After a power loss, it cannot start without that file. */
+function runOf(seed: number, synced: "data" | "name", ofDesign?: FileSystem, ofPlan?: FileSystem) {
+  const design = completeTopology({
+    operations: ["read", "write", "delete"],
+    place: () => ({ nodes: [{ name: "node-1", mounts: ["local"] }] }),
+    ...(ofDesign && { fileSystem: ofDesign }),
+    async serve(host) {
+      const fs = host.fs("local");
+      if (host.incarnation === 1) await writeFile(fs, "/id", text("one"), synced === "data");
+      if (synced === "name") await fs.syncDirectory("/");
+      if ((await readText(fs, "/id")) !== "one") throw new Error("damaged");
+      return () => Promise.resolve({ ok: true });
+    },
+  });
+  const steps = [{ wait: 100 * MILLISECOND, operation: { op: "read", key: "k" } }];
+  const plan = () => ({
+    disks: { fileSystem: ofPlan },
+    clients: [{ name: "reader", workload: "register", steps }],
+    faults: [
+      { at: 0, lasts: MILLISECOND, duringWrite: false, on: { role: "node", choice: 0 }, fault: { kind: "power-loss" } },
+    ],
+  });
+  return told(parsePlan(drawPlan(completeScenario({ name: "outage", plan }), design.id, seed)), "node-crashed", design);
+}
+
+async function firstCrash(synced: "data" | "name") {
+  const run = await findSeed(
+    (seed) => runOf(seed, synced),
+    ({ hasTopic }) => hasTopic,
+  );
+  const story = await storyOfRun(run, run.finding, { drain: new NodeDrain() });
+  return { ...run, story, notes: notesOf(story).map((note) => render(note)) };
+}
+
+test("a story names the synced file that lost its name, and says that this needs the strict POSIX disk", async () => {
+  const run = await firstCrash("data");
+  expect(run.text).toContain("node-1: /id (3 bytes) is gone");
+  expect(run.story.ext4).toEqual({ runs: 8, recurs: false, posixOnlyLoss: true });
+  expect(run.notes).toEqual([expect.stringContaining("This run needs the strict POSIX disk")]);
+});
+
+test("a story says that unsynced bytes are lost on ext4 too", async () => {
+  const run = await firstCrash("name");
+  expect(run.text).toContain("node-1: /id loses 3 of its 3 bytes");
+  expect(run.notes).toEqual([expect.stringContaining("can also have it on ext4")]);
+});
+
+test("a design or a plan can choose ext4, and the plan overrides the design", async () => {
+  const { seed } = (await firstCrash("data")).plan;
+  expect((await runOf(seed, "data", "ext4")).report.findings).toEqual([]);
+  expect((await runOf(seed, "data", undefined, "ext4")).report.findings).toEqual([]);
+  expect((await runOf(seed, "data", "ext4", "posix")).finding.kind).toBe("node-crashed");
+});

@@ -1,0 +1,268 @@
+import { expect, test } from "vitest";
+import { openDatabase } from "../../../engine/open.ts";
+import { Codec } from "../../../host/codec.ts";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import { encodeUtf8 } from "../../../host/utf8.ts";
+import { render } from "../../../messages/render.ts";
+import { eventAt } from "../../../explain/story/clues.ts";
+import { prove } from "../../../explain/story/evidence/prove.ts";
+import { Lineage } from "../../../explain/story/lineage.ts";
+import { followMiss } from "../../../explain/story/missed-change.ts";
+import { timeInStory, type Story } from "../../../explain/story/story.ts";
+import { storyOfRun } from "../../../explain/story/story-of-run.ts";
+import { originClue } from "../../../explain/story/value-clues.ts";
+import { messageOf } from "../../../explain/timeline/record-message.ts";
+import { NodeCaller } from "../../../topologies/cluster-client.ts";
+import { completeTopology, type Design, type OperationHandler } from "../../../topologies/design.ts";
+import { OperationExecutor } from "../../../topologies/operation-executor.ts";
+import { planOf, textOf, told } from "./told.ts";
+
+type Result = Awaited<ReturnType<OperationHandler>>;
+type Serve = (...settings: Parameters<NonNullable<Design["serve"]>>) => OperationHandler | Promise<OperationHandler>;
+
+const storing: Serve = async (host, { engine }) => {
+  const database = await openDatabase({ host, fs: host.fs("local"), directory: "/db", options: engine });
+  const executor = new OperationExecutor(host, database, "/db");
+  return (operation) => executor.execute(operation);
+};
+
+const remembering: Serve = (host) => {
+  const [cache, caller] = [new Map<string, Result>(), new NodeCaller(host)];
+  return async (operation) => {
+    const { key } = operation as { key: string };
+    if (!cache.has(key)) cache.set(key, { ok: true, value: (await caller.execute("node-1", operation)).value });
+    return cache.get(key) as Result;
+  };
+};
+
+/** Tells a run without faults on two nodes, of which the second answers reads. */
+async function toldOf(first: Serve, second: Serve, kind: string, more: Partial<Design> = {}) {
+  const topology = completeTopology({
+    operations: ["read", "write", "delete"],
+    place: () => ({ nodes: ["node-1", "node-2"].map((name) => ({ name, mounts: ["local"] })), sharedDisk: "storage" }),
+    route: ({ op }) => (op === "read" ? "node-2" : "node-1"),
+    serve: (host, config) => (host.name === "node-1" ? first : second)(host, config),
+    ...more,
+  });
+  const plan = { ...planOf("register", "raft:read-index", 1), topology: topology.id, faults: [] };
+  return { ...(await told(plan, kind, topology)), topology, plan };
+}
+
+test("a cache is not said to read the primary's files because the cluster has a shared disk", async () => {
+  const { story, text } = await toldOf(storing, remembering, "nonlinearizable");
+  expect(text).toMatch(/node-2 got the read without .* in its log or database\. Stored copies then: node-1 /);
+  expect(textOf(story, "zh-CN")).not.toMatch(/文件|MANIFEST/);
+  expect(story.steps.map(({ time }) => timeInStory(story.steps, time)).join("|")).toMatch(/^(−[\d.]+ ms\|)+0 ms$/);
+});
+
+test("an outdated read is told in plain words, also if the trace shows no stores", async () => {
+  const inMemory: Serve = () => {
+    const values = new Map<string, Uint8Array | undefined>();
+    return (operation) => {
+      const { op, key, value } = operation as { op: string; key: string; value?: Uint8Array };
+      if (op !== "read") values.set(key, value);
+      return Promise.resolve({ ok: true, value: op === "read" ? values.get(key) : undefined });
+    };
+  };
+  const { story, text } = await toldOf(inMemory, remembering, "nonlinearizable");
+  expect(story.explained).toBe(false);
+  expect(text).toMatch(/node-2 answered that k\d+ is \S+, although a newer change of k\d+ had been acknowledged/);
+});
+
+test("a refused write that a read returns is named as the cause, also if the trace shows no stores", async () => {
+  const refusing: Serve = () => {
+    const values = new Map<string, string | undefined>();
+    return (operation) => {
+      const { op, key, value } = operation as { op: string; key: string; value?: string };
+      if (op === "read") return Promise.resolve({ ok: true, value: values.get(key) ?? null });
+      values.set(key, value);
+      return Promise.resolve({ ok: false, outcome: "failed", code: "busy", message: "" });
+    };
+  };
+  const { text } = await toldOf(refusing, refusing, "foreign-value", { route: () => "node-1" });
+  expect(text).toMatch(/^A change that had failed took effect.*had failed .*, but a read returned that value/s);
+});
+
+/** Stores a record for each change, but goes on answering with a key's last value after its deletion. */
+const ignoringDeletions =
+  (mark: Uint8Array): Serve =>
+  async (host, { engine }) => {
+    const database = await openDatabase({ host, fs: host.fs("local"), directory: "/db", options: engine });
+    const [codec, values] = [new Codec(), new Map<string, string>()];
+    return async (operation) => {
+      const { op, key, value } = operation as { op: string; key: string; value?: string };
+      if (op === "read") return { ok: true, value: values.get(key) ?? null };
+      await database.put(encodeUtf8(key), op === "delete" ? mark : codec.encode({ value, version: 1 }));
+      if (op === "write") values.set(key, value);
+      return { ok: true };
+    };
+  };
+
+test.each([
+  ["MessagePack", new Codec().encode({ value: null, version: 2 })],
+  ["JSON", encodeUtf8('{"version":2,"value":null}')],
+])("a record in %s whose value is null is told as a deletion", async (_, mark) => {
+  const { text } = await toldOf(ignoringDeletions(mark), storing, "nonlinearizable", { route: () => "node-1" });
+  expect(text).toMatch(/node-1 already had the deletion of k\d+ when the read began/);
+});
+
+test("a deletion is not said to be unapplied if the node has stored a record that cannot be read", async () => {
+  const serve = ignoringDeletions(encodeUtf8("\0gone"));
+  const { text } = await toldOf(serve, storing, "nonlinearizable", { route: () => "node-1" });
+  expect(text).toMatch(/delete k\d+/);
+  expect(text).not.toContain("no node ever applied");
+});
+
+test(
+  "a value that was shown too early is followed, and not a write that it had replaced",
+  { tags: ["slow"] },
+  async () => {
+    const topology = completeTopology({
+      operations: ["read", "write"],
+      route: () => "node-1",
+      // Every other read returns the newest value, and the rest the one that was acknowledged last.
+      async serve(host, config) {
+        const [execute, acknowledged] = [await storing(host, config), new Map<string, string>()];
+        let reads = 0;
+        return async (operation, ...rest) => {
+          const { op, key, value } = operation as { op: string; key: string; value?: string };
+          if (op === "read" && ++reads % 2 === 0) return { ok: true, value: acknowledged.get(key) ?? null };
+          const result = await execute(operation, ...rest);
+          if (op === "write") await host.clock.sleep(20 * MILLISECOND).then(() => acknowledged.set(key, value));
+          return result;
+        };
+      },
+    });
+    for (const seed of [1, 2, 3, 4]) {
+      const plan = { ...planOf("hot-key", "raft:read-index", seed), topology: topology.id, faults: [] };
+      const { text } = await told(plan, "nonlinearizable", topology);
+      const [, stored] = /has k00 = (\S+)/.exec(text) ?? [];
+      expect(text).toContain(`read k00 → ${stored} `);
+    }
+  },
+);
+
+test("late answers are not told as none, and two primaries not as a conflict", { tags: ["slow"] }, async () => {
+  const refusal = { ok: false, outcome: "failed", code: "database-failed", message: "" } as const;
+  const refusing: Serve = (host) => () => host.clock.sleep(30 * MILLISECOND).then(() => refusal);
+  const asking: Serve = (host) => {
+    const caller = new NodeCaller(host);
+    return (operation) => caller.execute("node-1", operation).catch(() => refusal);
+  };
+  const promises = [{ property: "progress", within: 2 * SECOND }] as const;
+  const { story, text } = await toldOf(refusing, asking, "no-recovery", { promises, route: () => "node-2" });
+  expect(text).toMatch(/node-2:? sends write .* to node-1/);
+  expect(text).not.toMatch(/no answer|no message|lead at the same time/);
+  expect(textOf(story, "zh-CN")).not.toMatch(/没有响应|没有再收到|同时是主节点/);
+});
+
+test("an exception is a story of its own, with the request that led to it and its line", async () => {
+  const throwing: Serve = () => () => Promise.reject(new TypeError("no such row"));
+  const { topology, plan, report, trace, story, text } = await toldOf(storing, throwing, "node-crashed");
+  expect(text).toMatch(/^A node's code threw an exception[^]*node-2: receives read[^]*TypeError: no such row/);
+  expect(story.explained).toBe(true);
+  const crash = report.findings.find(({ kind }) => kind === "node-crashed");
+  const traced = { topology, plan, report, trace, thrownAt: "/new (2)/design.mjs:7:1" };
+  const { why } = (await storyOfRun(traced, crash, { drain: new NodeDrain() })) as Story;
+  for (const language of ["en", "zh-CN"] as const) expect(render(why, language)).toContain(traced.thrownAt);
+});
+
+test("a node that stores something else for a write is not said to have missed it", async () => {
+  const forwarding: Serve = async (host, config) => {
+    const [execute, caller] = [await storing(host, config), new NodeCaller(host)];
+    return async (operation, ...rest) => {
+      const result = await execute(operation, ...rest);
+      if (operation.op === "write") await caller.execute("node-2", { op: "delete", key: operation.key });
+      else await caller.execute("node-2", operation);
+      return result;
+    };
+  };
+  const { trace, report } = await toldOf(forwarding, storing, "none");
+  const machines = { nodes: ["node-1", "node-2"], disks: [], clients: [] };
+  const run = { trace, operations: report.operations, machines, fieldsUntil: () => Promise.resolve([]) };
+  const store = trace.records.find((each) => each.data.kind === "key-stored" && each.data["value"] !== "nothing");
+  const lineage = new Lineage(run, { space: "register", key: String(store.data["key"]) });
+  const at = trace.records.at(-1);
+  const miss = {
+    lineage,
+    change: lineage.versions[1].operation,
+    host: "node-2",
+    shown: lineage.root,
+    at,
+    since: at.time,
+  };
+  const { why } = followMiss(run, miss);
+  expect(render(why)).toMatch(
+    /sequence number \d+, node-1 applied (k\d+) = \S+, but node-2 applied the deletion of \1/,
+  );
+  const sources = { ...run, fields: [], reported: undefined };
+  expect(prove(sources, why, at)).toHaveLength(2);
+  expect(prove(sources, { ...why, params: { ...why.params, sequence: 0 } }, at)).toBeUndefined();
+});
+
+test("events that differ are not counted as one that repeats", { tags: ["slow"] }, async () => {
+  const refusal = { ok: false, outcome: "failed", code: "database-failed", message: "" } as const;
+  const refusing: Serve = (host) => {
+    let entry = 0;
+    return () => {
+      host.trace({ kind: "entry-failed", entry: ++entry });
+      return host.clock.sleep(30 * MILLISECOND).then(() => refusal);
+    };
+  };
+  const promises = [{ property: "progress", within: 2 * SECOND }] as const;
+  const { text } = await toldOf(refusing, refusing, "no-recovery", { promises });
+  expect(text).toMatch(/entry.failed.*\(the last of [\d,]+ events of this kind\)/);
+  expect(text).not.toMatch(/entry.failed.* times\)/);
+});
+
+test("a store is not put down to one of two equal changes that ran at the same time", async () => {
+  const { trace, report } = await told(planOf("register", "single", 1));
+  const machines = { nodes: ["node-1"], disks: [], clients: [] };
+  const change = report.operations.findLast(({ op, outcome }) => op === "write" && outcome === "ok");
+  const other = report.operations.findLast(({ readOnly, invoked }) => readOnly && invoked < change.invoked);
+  const textWith = (operations: typeof report.operations): string => {
+    const run = { trace, operations, machines, fieldsUntil: () => Promise.resolve([]) };
+    const lineage = new Lineage(run, { space: "register", key: change.key });
+    const [clue] = originClue(
+      run,
+      lineage,
+      lineage.versions.find(({ value }) => value === change.input).operation,
+      1,
+      Infinity,
+    );
+    const message = clue.message ?? eventAt(clue.record);
+    expect(prove({ ...run, fields: [], reported: undefined }, message, clue.record)).toBeDefined();
+    return render(message);
+  };
+  const equal = {
+    ...other,
+    completed: Infinity,
+    returned: undefined,
+    outcome: "info",
+    op: change.op,
+    key: change.key,
+    input: change.input,
+  } as const;
+  expect(textWith(report.operations)).not.toContain("equal change");
+  expect(textWith(report.operations.with(other.index, equal))).toContain(`asked for an equal change of ${change.key}`);
+});
+
+test("a refusal is not told in Chinese as if the sending had been refused", () => {
+  const reply = { kind: "message-sent", packet: "data", to: "Bob", name: "read x", outcome: "refused" };
+  expect(render(messageOf({ ...reply, detail: "unconfirmed" }), "zh-CN")).toBe(
+    "拒绝了 Bob 的 read x 请求（unconfirmed）",
+  );
+  expect(render(messageOf(reply), "zh-CN")).toBe("答复 Bob：read x 被拒绝");
+});
+
+test("positions and deletions are said in words", () => {
+  const deletion = messageOf({ kind: "key-stored", key: "k00", value: "nothing" });
+  expect([render(deletion), render(deletion, "zh-CN")]).toEqual(["deletes k00", "删除 k00"]);
+  const held = "node-1: 1.7, node-3: 0.130";
+  expect(render({ id: "finding-no-convergence", params: { within: 1, held } })).toMatch(
+    /node-1 was at entry 7 of epoch 1, node-3 was at entry 130$/,
+  );
+  const params = { process: 1, time: 2, since: 1, key: "k00", value: "nothing", newer: "nothing" };
+  expect(render({ id: "anomaly-monotonic-reads", params })).toContain("older than a deletion of that key");
+});

@@ -1,0 +1,62 @@
+import { expect, test } from "vitest";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { ProgramLog } from "../../../programs/wasi/program-log.ts";
+import { toldRunOf } from "../../../explain/story/story-of-run.ts";
+import { tellFinding } from "../../../explain/story/tell.ts";
+import { completeTopology, type Design } from "../../../topologies/design.ts";
+import { text, writeFile } from "../../sim/fs/support/world.ts";
+import { findSeed } from "../../support/find-seed.ts";
+import { planOf, textOf, told } from "./told.ts";
+
+const steps = [
+  { wait: 0, operation: { op: "write", key: "k", value: "v", bytes: 8 } },
+  { wait: 500_000_000, operation: { op: "read", key: "k" } },
+];
+const powerLoss = { at: 100_000_000, lasts: 1000, on: { role: "primary", choice: 0 }, fault: { kind: "power-loss" } };
+
+/** Tells a write, a power loss and a read as if the design were a compiled program, so that no compiler is needed. */
+async function tell(serve: Design["serve"], kind: string, event: string): Promise<string> {
+  const design = completeTopology({ operations: ["read", "write"], serve });
+  const work = { topology: design.id, clients: [{ name: "c", workload: "register", steps }], faults: [powerLoss] };
+  const run = await findSeed(
+    (seed) => told({ ...planOf("register", "raft:read-index", seed), ...work }, kind, design),
+    ({ hasTopic, events }) => hasTopic && events(event).length > 0,
+  );
+  const compiled = { ...toldRunOf(run, { drain: new NodeDrain() }), isCompiled: true };
+  const story = await tellFinding(compiled, run.finding, undefined, true);
+  expect(story.omitted).toEqual([]);
+  return textOf(story);
+}
+
+test("a panic is told by its first line and the log before it, as harmless text and without the stack", async () => {
+  const serve: Design["serve"] = (host) => {
+    if (host.incarnation === 1) return () => Promise.resolve({ ok: true });
+    const log = new ProgramLog(host);
+    for (const line of ["opening \u202e{host}", "Sent {}", "panic: no log", "goroutine 1"]) log.add(line);
+    throw new Error(log.reportEnd({ kind: "ended", status: 2 }));
+  };
+  const story = await tell(serve, "node-crashed", "program-ended");
+  expect(story).toContain("A node's program could not start again");
+  expect(story).toContain(String.raw`logs “opening \u202e{host}”`);
+  expect(story).toContain("its program stops with “panic: no log”");
+  expect(story).not.toMatch(/goroutine|Sent|exception/);
+});
+
+test.each([false, true])("an answer is said to precede a sync only if it does (synced: %s)", async (syncs) => {
+  const serve: Design["serve"] = async (host) => {
+    const [fs, values] = [host.fs("local"), new Map<string, unknown>()];
+    await writeFile(fs, "/notes", text("never synced"));
+    await fs.syncDirectory("/");
+    return async ({ op, key, value }: { op: string; key?: string; value?: unknown }) => {
+      if (op === "read") return { ok: true, value: values.get(key) };
+      values.set(key, value);
+      await writeFile(fs, "/wal", text(key), syncs);
+      return { ok: true };
+    };
+  };
+  const story = await tell(serve, "nonlinearizable", "disk-lost-bytes");
+  expect(story.includes("has synced no file since the change of k")).toBe(!syncs);
+  expect(story).toContain("answers verifier without hearing from any other node");
+  expect(story).not.toMatch(/applied|stored/);
+  expect(story).toContain("The copies are not counted");
+});

@@ -1,0 +1,124 @@
+import { expect } from "vitest";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { plainMessage } from "../../../explain/describe-story.ts";
+import { languages, render } from "../../../messages/render.ts";
+import { MAX_LIFELINE_STEPS, MAX_STEPS, type Story } from "../../../explain/story/story.ts";
+import { storyOfRun, type TracedRun } from "../../../explain/story/story-of-run.ts";
+import { findingNamed, harmShownBy, withEvidence } from "../../../explain/story/topic.ts";
+import { drawPlan } from "../../../runs/draw-plan.ts";
+import type { Plan } from "../../../runs/plan.ts";
+import { runPlanOn } from "../../../runs/run.ts";
+import { huntInDesign } from "../../../scenarios/bugs/hunt-design.ts";
+import { plainScenarios, scenarios, topologyNamed } from "../../../scenarios/catalogue.ts";
+import { topologyOf } from "../../../scenarios/run-plan.ts";
+import { RetainedTrace } from "../../../sim/trace.ts";
+import { findSeed } from "../../support/find-seed.ts";
+import { untruths } from "./untruths.ts";
+
+export const planOf = (scenario: string, topology: string, seed: number): Plan =>
+  drawPlan(scenarios.get(scenario), topology, seed);
+
+export type Plans = (seed: number) => Plan;
+
+export function plansOf(scenario: string, topology: string): Plans {
+  return (seed) => planOf(scenario, topology, seed);
+}
+
+/** For a story that needs the scenario's own workload and faults, however plans are varied. */
+export function plainPlansOf(scenario: string, topology: string): Plans {
+  const plain = plainScenarios.find(({ name }) => name === scenario);
+  return (seed) => drawPlan(plain, topology, seed);
+}
+
+/**
+ * For a run whose premise is too rare to search for, or can be recognised only by the story that the test judges.
+ * The plan sets the election timeout with which it was found. Other changes to the design can still need another seed.
+ */
+export function withOwnTimeout(plan: Plan): Plan {
+  return { ...plan, cluster: { ...plan.cluster, settings: { electionTicks: 20, ...plan.cluster.settings } } };
+}
+
+/**
+ * Runs a plan and tells its story, which must agree with the run. The search for faults has tests of its own.
+ *
+ * @param kind the finding or harm to tell; by default the first finding, and null for what a run without one is told by
+ */
+export async function told(plan: Plan, kind?: string | null, topology = topologyOf(plan)) {
+  return tell(await traceRun(plan, kind, topology));
+}
+
+export type Run = Awaited<ReturnType<typeof traceRun>>;
+
+/** Runs a plan. `read` and `write` are the operations that show the finding, if it has such. */
+export async function traceRun(plan: Plan, kind?: string | null, topology = topologyOf(plan)) {
+  const trace = new RetainedTrace();
+  const report = await runPlanOn(topology, plan, { drain: new NodeDrain(), trace });
+  if (report.shownBy !== undefined) return traceRun(report.shownBy, kind, topology);
+  const finding = kind === undefined ? report.findings[0] : findingNamed(report, kind ?? undefined);
+  const proven = finding && withEvidence(finding, harmShownBy(report, finding));
+  const [read, write] = [proven?.operation, proven?.related?.[0]].map((index) => report.operations[index ?? -1]);
+  const events = (wanted: string) => trace.records.filter(({ data }) => data.kind === wanted);
+  const hasTopic = finding !== undefined || kind === null;
+  return { topology, plan, report, trace, finding, read, write, events, hasTopic };
+}
+
+async function tell(run: Run) {
+  const found = await tellInPart(run);
+  expect(found.story?.omitted ?? []).toEqual([]);
+  return found;
+}
+
+/** Like {@link tell}, but the story may leave out what its run does not prove. */
+export async function tellInPart(run: Run) {
+  const runner = { drain: new NodeDrain(), searchEvents: 0 };
+  const story = run.hasTopic ? await storyOfRun(run, run.finding, runner) : undefined;
+  if (story !== undefined) await expectTrueTo(story, run);
+  return { ...run, story, text: story === undefined ? "" : textOf(story) };
+}
+
+export async function expectTrueTo(story: Story, traced: TracedRun): Promise<void> {
+  expect(story.steps.length).toBeLessThanOrEqual(story.copies ? MAX_LIFELINE_STEPS : MAX_STEPS);
+  expect(await untruths(story, traced)).toEqual([]);
+  const steps = story.steps.map((step) => ({ ...step, message: plainMessage(story, step.message) }));
+  const plain = { ...story, steps, why: plainMessage(story, story.why) };
+  for (const language of languages)
+    expect(textOf(story, language) + textOf(plain, language)).not.toMatch(/\{\w+(:\w+)?\}|undefined|NaN|story-/);
+}
+
+interface Search {
+  /** The finding or harm that the run must have, as for {@link told}. */
+  readonly kind?: string | null;
+  /** What else must happen in the run. It cannot see the story, which is what the tests judge. */
+  readonly where?: (run: Run) => boolean;
+  readonly from?: number;
+}
+
+export function firstRun(plans: Plans, { kind, where = () => true, from }: Search = {}): Promise<Run> {
+  const meetsPremise = (run: Run): boolean => run.hasTopic && where(run);
+  return findSeed((seed) => traceRun(plans(seed), kind), meetsPremise, from);
+}
+
+export async function firstTold(plans: Plans, search?: Search) {
+  return tell(await firstRun(plans, search));
+}
+
+/** Hunts as `faultline bugs` does, and tells the first finding. `told` checks the story against its run. */
+export async function expectTrueStory(scenario: string, topology: string, seeds: number): Promise<void> {
+  const hunted = { topology: topologyNamed(topology), hunt: { scenario, seeds } };
+  const { found } = await huntInDesign(hunted, new NodeDrain());
+  expect(found, `${topology} was not caught in ${seeds} seeds of ${scenario}`).toBeDefined();
+  const { story } = await tellInPart(await traceRun(planOf(scenario, topology, found.seed)));
+  expect(story.omitted.filter((id) => /^story-(role|fault)-/.test(id))).toEqual([]);
+  expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
+}
+
+export function textOf({ title, steps, why, remedy, facts = [] }: Story, language = "en"): string {
+  const messages = [
+    title,
+    ...steps.map(({ message }) => message),
+    ...facts,
+    why,
+    ...(remedy ? [remedy.message, remedy.result] : []),
+  ];
+  return messages.map((message) => render(message, language)).join("\n");
+}

@@ -1,0 +1,52 @@
+import { describe, expect, test } from "vitest";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { decisiveStep, type StoryStep } from "../../../explain/story/story.ts";
+import { compareRuns } from "../../../explain/twin/compare-runs.ts";
+import { textOfLine, type Line } from "../../../explain/twin/describe-acts.ts";
+import { recordRun } from "../../../explain/twin/twin-run.ts";
+import type { Plan } from "../../../runs/plan.ts";
+import { keptCases } from "../../../scenarios/kept-cases.ts";
+import { topologyOf } from "../../../scenarios/run-plan.ts";
+import { firstRun, plansOf } from "../story/told.ts";
+import { recordedPlan } from "../support/recorded.ts";
+
+const caseOf = (name: string): Plan => keptCases().get(`scenarios/cases/${name}.json`).plan;
+const textOf = (line: Line): string => textOfLine(line, "en");
+
+async function compared(plan: Plan, topology: string) {
+  const actsOf = async (each: Plan) => (await recordRun(topologyOf(each), each, { drain: new NodeDrain() })).acts;
+  const { story, machines } = await recordedPlan(plan);
+  const { time, hosts } = decisiveStep(story) as StoryStep;
+  const steps = story.steps.map(({ record }) => record);
+  const violation = { time, hosts: [...hosts, ...machines.nodes] };
+  return compareRuns(await actsOf(plan), await actsOf({ ...plan, topology }), violation, steps);
+}
+
+describe("in two modes", { tags: ["slow"] }, () => {
+  test("an early acknowledgement is the first difference", async () => {
+    const { plan } = await firstRun(plansOf("hazard-partition", "raft:as-written"), { from: 2 });
+    const { first } = await compared(plan, "raft:read-index");
+    expect(first.sides[0].lines.map(textOf)).toContain("sends write k01 ok to writer");
+  });
+
+  test.each([71, 229])("an earlier difference does not hide another promotion (from seed %i)", async (from) => {
+    const { plan } = await firstRun(plansOf("failover", "wal-stream:semi:as-written"), { kind: "lost-writes", from });
+    const { decision } = await compared(plan, "wal-stream:semi");
+    expect(decision.sides.map(({ lines }) => textOf(lines[0]).includes("chooses node-3"))).toEqual([false, true]);
+  });
+
+  test("a twin that reads before its compaction has ended is said to lack that step", async () => {
+    const { unreached } = await compared(caseOf("vanishing-table"), "shared-disk:careful");
+    expect(textOf(unreached)).toContain("removed=4,6");
+    expect((await compared(caseOf("stale-shard-read"), "sharded:read-index")).unreached).toBeUndefined();
+  });
+
+  test("a replica that misses a write is compared with the one that fetches it", async () => {
+    const { first } = await compared(caseOf("missed-entry"), "wal-stream:async");
+    expect(first).toMatchObject({ host: "node-2", basis: "same-change" });
+  });
+
+  test("decisions that share only their name are not compared", async () => {
+    expect((await compared(caseOf("late-replica"), "raft:read-index")).decision).toBeUndefined();
+  });
+});

@@ -1,0 +1,33 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { openCommand } from "../../cli/shell/open-command.ts";
+import { OutputError, writeOutput } from "../../files/output-file.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "faultline-output-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+describe("an output file", () => {
+  test("is written into new folders if needed", () => {
+    const path = join(folder, "a", "b", "c.json");
+    writeOutput(path, "1");
+    writeOutput(path, "2");
+    expect(readFileSync(path, "utf8")).toBe("2");
+  });
+
+  test.runIf(process.platform === "linux")("is opened by a command that a shell understands", () => {
+    expect(openCommand("out/report.html")).toBe("xdg-open out/report.html");
+    expect(openCommand("/my reports/a.html")).toBe("xdg-open '/my reports/a.html'");
+  });
+
+  test("is refused if part of its path is a file", () => {
+    writeFileSync(join(folder, "file"), "");
+    expect(() => writeOutput(join(folder, "file", "x", "y.json"), "")).toThrow(/a part of the path is not a folder$/);
+  });
+
+  test.runIf(existsSync("/proc/self"))("is refused if its folder cannot be made", () => {
+    expect(() => writeOutput("/proc/no-such/folder/x.json", "")).toThrow(OutputError);
+    expect(() => writeOutput("/proc/x.json", "")).toThrow(OutputError);
+  });
+});

@@ -1,0 +1,17 @@
+import { expect, test } from "vitest";
+import { packForPage } from "../../files/pack-for-page.js";
+import { unpackText } from "../../report-ui/shell/embedded.ts";
+
+const TEXTS = Array.from({ length: 40 }, (_, count) =>
+  Array.from({ length: count * count }, (_, place) => `</template>任期&${place ** 3}`).join(""),
+);
+
+test("the page unpacks what was packed, whatever the length of the last group", async () => {
+  const packed = TEXTS.map(packForPage);
+  expect(new Set(packed.map(({ length }) => length % 5))).toEqual(new Set([0, 2, 3, 4]));
+  expect(await Promise.all(packed.map(unpackText))).toEqual(TEXTS);
+});
+
+test("a packed text contains nothing that HTML or the page's placeholders would take for their own", () => {
+  expect(TEXTS.map(packForPage).join("")).not.toMatch(/[<&}\s]/);
+});

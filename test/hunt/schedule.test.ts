@@ -1,0 +1,51 @@
+// @module-tag slow
+import { expect, test } from "vitest";
+import chain from "../../cli/project/templates/designs/chain.ts";
+import { kafka } from "../../examples/kafka/kafka.ts";
+import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { planOf } from "../../report-ui/engine-room/carry-out.ts";
+import { drawPlan } from "../../runs/draw-plan.ts";
+import { planProblems } from "../../runs/plan-schema.ts";
+import { topologies } from "../../scenarios/catalogue.ts";
+import { surveyDesign } from "../../scenarios/design-survey.ts";
+import { huntSchedule } from "../../hunt/schedule.ts";
+import { completeTopology } from "../../topologies/design.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { runOn } from "../runs/support/scripted.ts";
+
+async function scheduleOf(design: Topology) {
+  const survey = await surveyDesign(design, { drain: new NodeDrain() });
+  return { survey, ...huntSchedule(design, survey) };
+}
+
+test("a chain has no failover, gets the engine's scenarios, and soon runs every scenario that fits it", async () => {
+  const { survey, tried, untried, runAt } = await scheduleOf(completeTopology(chain));
+  expect(survey).toMatchObject({ takeover: undefined, movesPrimary: false, opensEngine: true });
+  expect(tried.map(({ name }) => name)).toContain("compaction-race");
+  expect(untried).toContainEqual({ scenario: "bank", reason: "not-possible" });
+  expect(untried).toContainEqual({ scenario: "stopped-clock", reason: "beyond-model" });
+  const runs = Array.from({ length: 100 }, (_, index) => runAt(index, 1));
+  expect(new Set(runs.map(({ scenario }) => scenario))).toEqual(new Set(tried));
+  expect(runs.flatMap(({ scenario, seed }) => planProblems(drawPlan(scenario, "chain", seed)))).toEqual([]);
+});
+
+test("repeated failovers lose a write if Kafka truncates to its high watermark, and none after the repair", async () => {
+  const design = completeTopology(kafka("high-watermark"));
+  const { survey, untried, runAt } = await scheduleOf(design);
+  expect(survey.rare).toContainEqual({ event: "epoch-began" });
+  expect(untried).toContainEqual({ scenario: "compaction-race", reason: "no-engine" });
+  for (let seed = 1; seed <= 50; seed++) {
+    const plan = drawPlan(runAt(0, seed).scenario, design.id, seed);
+    if (!(await runOn(design, plan)).findings.some(({ kind }) => kind === "lost-write")) continue;
+    return expect((await runOn(completeTopology(kafka("leader-epoch")), plan)).verdict).toBe("holds");
+  }
+  expect.fail("no write was lost");
+});
+
+test("an operator's failover sets the pace, and the page draws the same plan as the hunt", async () => {
+  const topology = "wal-stream:semi";
+  const { survey, runAt } = await scheduleOf(topologies.get(topology));
+  expect(survey.movesPrimary).toBe(true);
+  const inPage = await planOf({ scenario: "repeated-failovers", topology, seed: 7 }, new NodeDrain());
+  expect(inPage).toEqual(drawPlan(runAt(0, 7).scenario, topology, 7));
+});
