@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import type { PackedRun } from "../explain/recording/saved-run.ts";
 import type { Plan } from "../runs/plan.ts";
 import type { SuiteReport } from "../report/suite-report.ts";
-import type { RecordedRun } from "../explain/timeline/recorded-run.ts";
+import type { ProgramTrace } from "../explain/timeline/program-trace.ts";
 import { build } from "./build.ts";
 import { changedSince } from "./changed-since.js";
 import { MessageError, text } from "../terminal/usage-error.ts";
@@ -50,7 +50,7 @@ export function reportPage(report: SuiteReport, own: OwnParts = { plans: [], run
 }
 
 /** Returns a page that shows only the timeline of one run. @throws PageError */
-export function recordedRunPage(run: RecordedRun): string {
+export function recordedRunPage(run: ProgramTrace): string {
   return pageWith({ "recorded-run": run });
 }
 

@@ -5,7 +5,7 @@ import type { Plan } from "../runs/plan.ts";
 import type { RunReport } from "../runs/run.ts";
 import type { FindingKind } from "../runs/scenario.ts";
 import { Tally, type Counts } from "../runs/tally.ts";
-import { EntryRecord, type RecordedRun } from "../report/entry-record.ts";
+import { EntryRecord, type EntryRun } from "../report/entry-record.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
 
 /**
@@ -34,7 +34,7 @@ const ABOUT_PROGRESS: ReadonlySet<FindingKind> = new Set([
  */
 const PLAINEST: readonly FindingKind[] = ["node-crashed", "lost-write"];
 
-export interface HuntRun extends RecordedRun {
+export interface HuntRun extends EntryRun {
   readonly nodeDigest: string;
   /** Whether a watchdog has found that the run never ends. */
   readonly repeated?: boolean;

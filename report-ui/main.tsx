@@ -3,7 +3,7 @@ import { checkedMessage } from "../messages/english.ts";
 import { render as renderMessage } from "../messages/render.ts";
 import type { PackedRun } from "../explain/recording/saved-run.ts";
 import { readSuiteReport, ReportFormatError } from "../report/suite-report.ts";
-import type { RecordedRun } from "../explain/timeline/recorded-run.ts";
+import type { ProgramTrace } from "../explain/timeline/program-trace.ts";
 import { parsePlan, PlanShapeError } from "../runs/plan-schema.ts";
 import { EngineRoom } from "./engine-room/engine-room.ts";
 import { RecordedRunScreen } from "./run/recorded-run-screen.tsx";
@@ -34,7 +34,7 @@ async function readJson<T>(name: Parameters<typeof embeddedText>[0]): Promise<T 
 
 async function show(): Promise<void> {
   // A page that `simulate` of "faultline/node" has written contains a recorded run instead of a report.
-  const run = await readJson<RecordedRun>("recorded-run");
+  const run = await readJson<ProgramTrace>("recorded-run");
   if (run !== undefined) {
     const { language } = preferences;
     render(<RecordedRunScreen run={run} language={language} />, document.getElementById("page") as HTMLElement);

@@ -15,7 +15,7 @@ import type { ListedRun, NondeterministicSeed, SuiteReportEntry, UnexpectedRun }
 export const LISTED_RUNS = 20;
 
 /** The result of one run, as an entry counts it. */
-export interface RecordedRun extends CountedRun {
+export interface EntryRun extends CountedRun {
   /** Undefined if the run could not be judged. */
   readonly data?: CountedData;
   readonly crash?: Message | undefined;
@@ -67,7 +67,7 @@ export class EntryRecord {
   }
 
   /** @returns whether the run was unexpected */
-  add(run: RecordedRun): boolean {
+  add(run: EntryRun): boolean {
     this.tally.add(run);
     this.data.add(run.seed, run.fingerprint, run.data ?? UNJUDGED);
     this.metrics.add(run.seed, run.metrics);
@@ -90,7 +90,7 @@ export class EntryRecord {
     return true;
   }
 
-  private sample({ seed, findings, verdict, metrics }: RecordedRun): void {
+  private sample({ seed, findings, verdict, metrics }: EntryRun): void {
     const { firstSeed, sampled = [] } = this.subject;
     if (this.samples === undefined || seed >= firstSeed + MAX_SAMPLES) return;
     // Ignore the findings of excused runs, as the tally does.

@@ -7,7 +7,7 @@ import { Flights } from "./flights.ts";
 import { GroupMoment } from "./group-film.ts";
 import { countUpTo, Histories, History, timeOf, Unread } from "./history.ts";
 import { linkName, type Pair } from "./insides.ts";
-import { indexOf, isRunning, type RecordedRun, type RunIndex } from "./run-index.ts";
+import { indexOf, isRunning, type PicturedRun, type RunIndex } from "./run-index.ts";
 import type {
   DiskScene,
   Focus,
@@ -29,7 +29,7 @@ const RECENT_OPERATIONS = 12;
 /** The events of servers that change their files. */
 const FILE_EVENTS = /^(file-(created|unlinked|renamed)|compaction-|lock-|disk-)/;
 
-const storeFilms = new WeakMap<RecordedRun, StoreFilm[]>();
+const storeFilms = new WeakMap<PicturedRun, StoreFilm[]>();
 
 /**
  * A recorded run as a sequence of scenes. Messages take a tenth of a millisecond and timeouts take seconds, so a film
@@ -60,7 +60,7 @@ export class Film {
 
   private readonly hasUnrelatedLogs: boolean;
 
-  constructor(run: RecordedRun, { machines, keys = [], operations }: Focus = {}) {
+  constructor(run: PicturedRun, { machines, keys = [], operations }: Focus = {}) {
     this.index = indexOf(run);
     this.keys = keys;
     this.hasUnrelatedLogs = run.hasUnrelatedLogs ?? false;

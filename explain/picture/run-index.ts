@@ -11,7 +11,7 @@ import type { OperationScene, Power, RefusalScene } from "./scene.ts";
 import { isWrite, WriteIndex } from "./write-index.ts";
 
 /** What a picture needs of a recorded run. */
-export interface RecordedRun {
+export interface PicturedRun {
   readonly records: readonly TraceRecord[];
   readonly machines: Machines;
   readonly states: readonly StateChange[];
@@ -40,7 +40,7 @@ export interface Job {
 
 /** Indexes the trace of a run by machine, file and operation, so that the state at any moment can be looked up. */
 export class RunIndex {
-  readonly run: RecordedRun;
+  readonly run: PicturedRun;
   /** The power state of each machine. */
   readonly power = new Histories<Power>();
   readonly faults = new Histories<readonly string[]>();
@@ -64,7 +64,7 @@ export class RunIndex {
   private readonly waiting = new Map<string, OperationScene>();
   private readonly unread = new Unread();
 
-  constructor(run: RecordedRun) {
+  constructor(run: PicturedRun) {
     this.run = run;
   }
 
@@ -187,10 +187,10 @@ export class RunIndex {
   }
 }
 
-const indexes = new WeakMap<RecordedRun, RunIndex>();
+const indexes = new WeakMap<PicturedRun, RunIndex>();
 
 /** Returns the index of a run, which all its films share. */
-export function indexOf(run: RecordedRun): RunIndex {
+export function indexOf(run: PicturedRun): RunIndex {
   const index = indexes.get(run) ?? new RunIndex(run);
   indexes.set(run, index);
   index.extend();

@@ -3,13 +3,13 @@ import type { Machines } from "../timeline/lanes.ts";
 import type { StateChange } from "../timeline/state-change.ts";
 import { Unread } from "./history.ts";
 import { emptyInsides, emptyStore, type Insides, type StoreHistory } from "./insides.ts";
-import type { RecordedRun } from "./run-index.ts";
+import type { PicturedRun } from "./run-index.ts";
 
 /** The items that a run has appended to each list of its recording. It is plain data, so a worker can post it. */
-export type RunNews = Omit<RecordedRun, "machines">;
+export type RunNews = Omit<PicturedRun, "machines">;
 
 /** The copy of a recording that is still being made. */
-export interface RunCopy extends RecordedRun {
+export interface RunCopy extends PicturedRun {
   readonly records: TraceRecord[];
   readonly states: StateChange[];
 }
@@ -22,7 +22,7 @@ export class NewsReader {
   private readonly run: RunNews;
   private readonly unread = new Unread();
 
-  constructor(run: RecordedRun | RunNews) {
+  constructor(run: PicturedRun | RunNews) {
     this.run = run;
   }
 

@@ -5,7 +5,7 @@ import { hasCopy, type CopyRecord } from "../copies/copy-record.ts";
 import type { StoryStep } from "../story/story.ts";
 import { Film } from "./film.ts";
 import type { Pair } from "./insides.ts";
-import { isRunning, type RecordedRun } from "./run-index.ts";
+import { isRunning, type PicturedRun } from "./run-index.ts";
 import type { CopyScene, NodeScene, Scene, StoreScene } from "./scene.ts";
 import type { StoryFocus } from "./story-focus.ts";
 import { resultOf } from "./write-index.ts";
@@ -24,7 +24,7 @@ export class StoryFilm extends Film {
   /** The records in which a node stores the story's write. The list is empty unless that write is lost. */
   private readonly copied: readonly TraceRecord[];
 
-  constructor(run: RecordedRun, focus: StoryFocus) {
+  constructor(run: PicturedRun, focus: StoryFocus) {
     const { story, steps, operations, write } = focus;
     const all = run.machines.nodes;
     const named = all.filter((node) => story.machines.includes(node));

@@ -1,6 +1,6 @@
 import { VERIFIER } from "../../runs/machine-names.ts";
 import { decisiveStep, type Story, type StoryStep } from "../story/story.ts";
-import { indexOf, type RecordedRun } from "./run-index.ts";
+import { indexOf, type PicturedRun } from "./run-index.ts";
 import type { OperationScene } from "./scene.ts";
 import { isWrite, resultOf } from "./write-index.ts";
 
@@ -17,7 +17,7 @@ export interface StoryFocus {
   readonly result: OperationScene | undefined;
 }
 
-export function focusOf(run: RecordedRun, story: Story): StoryFocus {
+export function focusOf(run: PicturedRun, story: Story): StoryFocus {
   const { steps, why } = story;
   const operations = indexOf(run).operations.filter(({ host, invoked, answered = Infinity }) =>
     steps.some(
@@ -34,7 +34,7 @@ export function focusOf(run: RecordedRun, story: Story): StoryFocus {
 }
 
 /** Finds the same operations in another run of the plan. Operations that were not invoked there are left out. */
-export function focusIn(other: RecordedRun, run: RecordedRun, focus: StoryFocus): StoryFocus {
+export function focusIn(other: PicturedRun, run: PicturedRun, focus: StoryFocus): StoryFocus {
   const find = (operation: OperationScene | undefined): OperationScene | undefined => {
     if (operation === undefined) return undefined;
     const isAlike = ({ host, op, key, value }: OperationScene): boolean =>

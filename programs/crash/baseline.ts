@@ -3,7 +3,7 @@ import { Judge } from "./judge.ts";
 import { longestWrite } from "./long-writes.ts";
 import type { CrashTestSettings } from "./options.ts";
 import type { ProgramOutcome } from "./outcome.ts";
-import type { CrashPoint, Recording } from "./recording.ts";
+import type { CrashPoint, ProgramRecording } from "./recording.ts";
 import type { Stage } from "./stage.ts";
 
 /** Checking a disk state takes time in proportion to its size, so fewer states are tried for files above this size. */
@@ -14,7 +14,7 @@ export class Baseline {
   readonly stage: Stage;
   readonly settings: CrashTestSettings;
   readonly checks: Checks;
-  readonly recording: Recording;
+  readonly recording: ProgramRecording;
   readonly untouched: ProgramOutcome;
   readonly judge: Judge;
   /** How many states to try. */
@@ -26,7 +26,7 @@ export class Baseline {
     stage: Stage,
     settings: CrashTestSettings,
     checks: Checks,
-    recording: Recording,
+    recording: ProgramRecording,
     untouched: ProgramOutcome,
   ) {
     this.stage = stage;

@@ -1,13 +1,13 @@
 import type { Volume } from "../../sim/fs/volume.ts";
 import type { CrashCase } from "./case-code.ts";
 import type { LibraryProblem } from "./judge.ts";
-import type { CrashPoint, Recording } from "./recording.ts";
+import type { CrashPoint, ProgramRecording } from "./recording.ts";
 
 /** A case in which a library did not keep its promise. */
 export interface Failure {
   readonly where: CrashCase;
   readonly problem: LibraryProblem;
-  readonly recording: Recording;
+  readonly recording: ProgramRecording;
   /** How far the recorded program had come. */
   readonly point: CrashPoint;
   /** The disk at the last crash, with all that was not synced. */

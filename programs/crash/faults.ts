@@ -6,7 +6,7 @@ import { onlyReads } from "./disk/disk-call.ts";
 import type { Failure } from "./failure.ts";
 import { describeOutcome } from "./judge.ts";
 import { sameOutcome, type ProgramOutcome } from "./outcome.ts";
-import { endOf, type Plan, type RecordedCall, type Recording } from "./recording.ts";
+import { endOf, type Plan, type RecordedCall, type ProgramRecording } from "./recording.ts";
 import { HangingError, PATIENCE_SECONDS } from "./run-program.ts";
 import { sampleFaultSites, faultsOf, createInjector, type FaultSite } from "./strikes.ts";
 import { StruckRun } from "./struck-run.ts";
@@ -51,11 +51,11 @@ export class FaultExplorer {
     return this.strike(clean, { target, name: fault.name }, fault.run);
   }
 
-  private async withoutFault(run: StruckProgram): Promise<Recording> {
+  private async withoutFault(run: StruckProgram): Promise<ProgramRecording> {
     return run === "workload" ? this.baseline.recording : this.record(run, "every point");
   }
 
-  private record(run: StruckProgram, plan: Plan): Promise<Recording> {
+  private record(run: StruckProgram, plan: Plan): Promise<ProgramRecording> {
     const { stage, recording } = this.baseline;
     if (run === "again") return runAgain(this.baseline, plan);
     return run === "workload" ? stage.repeat(plan) : stage.check(stage.copy(endOf(recording).volume), plan);
@@ -95,7 +95,7 @@ export class FaultExplorer {
   }
 
   private async strike(
-    clean: Recording,
+    clean: ProgramRecording,
     site: FaultSite,
     run: StruckProgram,
   ): Promise<Failure | "missing" | undefined> {
@@ -114,8 +114,8 @@ export class FaultExplorer {
   }
 
   private async judgeData(
-    clean: Recording,
-    struck: Recording,
+    clean: ProgramRecording,
+    struck: ProgramRecording,
     { target }: FaultSite,
     run: StruckProgram,
   ): Promise<Finding | undefined> {
@@ -128,7 +128,7 @@ export class FaultExplorer {
     return problem && { problem, point };
   }
 
-  private judgeEnd(struck: Recording, site: FaultSite): Finding | undefined {
+  private judgeEnd(struck: ProgramRecording, site: FaultSite): Finding | undefined {
     if (!("error" in struck.outcome && struck.outcome.error instanceof HangingError)) return undefined;
     if (struck.calls.filter(({ strike }) => strike !== undefined).length < MIN_RETRIES) {
       const text = msg`after ${PATIENCE_SECONDS} seconds, it has neither succeeded nor failed`;
@@ -148,12 +148,12 @@ function sortOf({ target, name }: FaultSite): string {
 }
 
 /** Runs the workload a second time, on the files that it has left. */
-function runAgain({ stage, recording }: Baseline, plan: Plan): Promise<Recording> {
+function runAgain({ stage, recording }: Baseline, plan: Plan): Promise<ProgramRecording> {
   return stage.repeat(plan, stage.copy(endOf(recording).volume));
 }
 
 /** Returns the calls that read a file which the run has not written yet. Only these are new in a second run. */
-function readsOfOldData({ calls }: Recording): RecordedCall[] {
+function readsOfOldData({ calls }: ProgramRecording): RecordedCall[] {
   const written = new Set<string>();
   return calls.filter(({ call }) => {
     if (call.kind === "write" || call.kind === "rename") written.add("to" in call ? call.to : call.path);
@@ -172,13 +172,13 @@ function readsOfOldData({ calls }: Recording): RecordedCall[] {
  */
 async function findForgottenData(
   baseline: Baseline,
-  clean: Recording,
-  struck: Recording,
+  clean: ProgramRecording,
+  struck: ProgramRecording,
 ): Promise<Pick<Failure, "problem" | "point"> | undefined> {
   const { checks, recording } = baseline;
   // If a save has failed, the later ones cannot be compared.
   if ("error" in struck.outcome || struck.saves.length !== clean.saves.length) return undefined;
-  const leftBy = async ({ saves }: Recording, save: number): Promise<ProgramOutcome | undefined> => {
+  const leftBy = async ({ saves }: ProgramRecording, save: number): Promise<ProgramOutcome | undefined> => {
     const point = saves[save]?.point;
     return point && checks.peek(point.volume);
   };

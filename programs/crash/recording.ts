@@ -45,7 +45,7 @@ export interface Save {
 }
 
 /** One run of a program. */
-export interface Recording {
+export interface ProgramRecording {
   readonly calls: readonly RecordedCall[];
   readonly points: readonly CrashPoint[];
   readonly saves: readonly Save[];
@@ -150,7 +150,7 @@ export class DiskCallRecorder implements CallObserver {
     if (point !== undefined) point.acknowledged = saves.length;
   }
 
-  end(outcome: ProgramOutcome, busy = false): Recording {
+  end(outcome: ProgramOutcome, busy = false): ProgramRecording {
     const { calls, saves, simulatedProcess, hasStruck } = this;
     if (this.plan !== "no points") this.pointNow();
     const { world } = simulatedProcess.disk;
@@ -196,11 +196,11 @@ export class DiskCallRecorder implements CallObserver {
 }
 
 /** Returns the disk as a recorded program has left it. */
-export function endOf({ points }: Recording): CrashPoint {
+export function endOf({ points }: ProgramRecording): CrashPoint {
   return points.at(-1) as CrashPoint;
 }
 
 /** Counts the calls that changed or synced contents or names. */
-export function numberedCalls({ calls }: Recording): number {
+export function numberedCalls({ calls }: ProgramRecording): number {
   return calls.at(-1)?.calls ?? 0;
 }

@@ -5,25 +5,25 @@ import { Background, finishCalls } from "./background.ts";
 import { settled, withFolders } from "./disk/power-loss.ts";
 import { FOLDER, ROOT, TEMPORARY } from "./disk/root.ts";
 import { SimulatedDisk } from "./disk/simulated-disk.ts";
-import { createWorld, emptyVolume, type World } from "./disk/world.ts";
+import { createDiskContext, emptyVolume, type DiskContext } from "./disk/disk-context.ts";
 import { beginProcess, type Escape, type SimulatedProcess } from "./node-fs/scope.ts";
 import type { CrashTestSettings } from "./options.ts";
 import { keep } from "./outcome.ts";
-import { DiskCallRecorder, type Plan, type Recording } from "./recording.ts";
+import { DiskCallRecorder, type Plan, type ProgramRecording } from "./recording.ts";
 import { runProgram } from "./run-program.ts";
 
 /** Numbers the folders that no program has seen yet. */
 let freshFolders = 0;
 
 /** Returns a disk with an empty folder for the test. */
-export function emptyDisk(world: World, fileSystem: CrashTestSettings["fileSystem"]): SimulatedDisk {
+export function emptyDisk(world: DiskContext, fileSystem: CrashTestSettings["fileSystem"]): SimulatedDisk {
   const disk = new SimulatedDisk(world, emptyVolume(world, fileSystem === "ext4" ? "ordered" : "strict"));
   return withFolders(disk, [FOLDER, TEMPORARY]);
 }
 
 /** Runs the programs of a test, each as a process of its own on a disk of its own. */
 export class Stage {
-  readonly world: World;
+  readonly world: DiskContext;
   /** What any of the programs did beyond the simulation. */
   readonly escapes = new Map<string, Escape>();
   /** Whether the workload left a timer that the test did not wait for. */
@@ -36,7 +36,7 @@ export class Stage {
 
   constructor(settings: CrashTestSettings) {
     this.settings = settings;
-    this.world = createWorld(settings.states * PAGE_BYTES);
+    this.world = createDiskContext(settings.states * PAGE_BYTES);
     this.start = this.empty();
   }
 
@@ -53,14 +53,14 @@ export class Stage {
   }
 
   /** Prepares the folder. */
-  async prepare(): Promise<Recording> {
+  async prepare(): Promise<ProgramRecording> {
     const { start, recording } = await this.setUp(this.start, FOLDER);
     this.start = start;
     return recording;
   }
 
   /** Runs the workload without faults, and lets it finish what it does in the background. */
-  async record(): Promise<Recording> {
+  async record(): Promise<ProgramRecording> {
     const begun = process.uptime();
     const { recorder, simulatedProcess } = this.begin(this.untouched(), "every point");
     const background = new Background(simulatedProcess, true);
@@ -77,7 +77,7 @@ export class Stage {
   }
 
   /** Runs the workload again, with a fault or on a disk that a crash has left. */
-  async repeat(plan: Plan, volume = this.untouched(), folder = FOLDER): Promise<Recording> {
+  async repeat(plan: Plan, volume = this.untouched(), folder = FOLDER): Promise<ProgramRecording> {
     const { recorder, simulatedProcess } = this.begin(volume, plan);
     const background = new Background(simulatedProcess, this.usual.lingers);
     let busy = false;
@@ -97,7 +97,7 @@ export class Stage {
   }
 
   /** Opens the library on a disk, which it may change. */
-  async check(volume: Volume, plan: Plan = "no points", folder = FOLDER): Promise<Recording> {
+  async check(volume: Volume, plan: Plan = "no points", folder = FOLDER): Promise<ProgramRecording> {
     const { recorder, simulatedProcess } = this.begin(volume, plan);
     const program = async (): Promise<unknown> => {
       try {
@@ -110,12 +110,12 @@ export class Stage {
   }
 
   /** Like {@link check}, but moves the folder to a new path, for which the library cannot have cached anything. */
-  checkElsewhere(volume: Volume): Promise<Recording> {
+  checkElsewhere(volume: Volume): Promise<ProgramRecording> {
     return this.check(volume, "no points", this.moveFolder(volume));
   }
 
   /** Runs the setup and the workload at a new path, for which the library cannot have cached anything. */
-  async recordElsewhere(): Promise<Recording> {
+  async recordElsewhere(): Promise<ProgramRecording> {
     const volume = this.empty();
     const folder = this.moveFolder(volume);
     return this.repeat("every point", (await this.setUp(volume, folder)).start, folder);
@@ -128,7 +128,7 @@ export class Stage {
     return folder;
   }
 
-  private async setUp(volume: Volume, folder: string): Promise<{ start: Volume; recording: Recording }> {
+  private async setUp(volume: Volume, folder: string): Promise<{ start: Volume; recording: ProgramRecording }> {
     const { recorder, simulatedProcess } = this.begin(this.copy(volume), "no points");
     const outcome = await runProgram(simulatedProcess, () => this.settings.setup({ folder }), Infinity);
     return { start: settled(simulatedProcess.disk.snapshot()), recording: recorder.end(outcome) };

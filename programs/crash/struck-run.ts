@@ -8,7 +8,7 @@ import { afterPowerLoss, settled } from "./disk/power-loss.ts";
 import type { Failure } from "./failure.ts";
 import { describeOutcome, Judge, type LibraryProblem } from "./judge.ts";
 import { sameOutcome, type ProgramOutcome } from "./outcome.ts";
-import { endOf, type CrashPoint, type RecordedCall, type Recording } from "./recording.ts";
+import { endOf, type CrashPoint, type RecordedCall, type ProgramRecording } from "./recording.ts";
 
 /** The maximum number of power-loss states to try at each point, after a failed sync and after any other fault. */
 const STATES_AFTER_SYNC = 16;
@@ -22,7 +22,7 @@ type Finding = Omit<Failure, "where" | "recording">;
 /** Judges a run of the workload in which a fault has struck. */
 export class StruckRun {
   private readonly baseline: Baseline;
-  private readonly struck: Recording;
+  private readonly struck: ProgramRecording;
   private readonly target: RecordedCall;
   private readonly own: Judge;
   /** The number of saves that were acknowledged before the fault. */
@@ -31,7 +31,7 @@ export class StruckRun {
   private readonly numbers = [0];
 
   /** @param target the struck call, in the run without faults */
-  constructor(baseline: Baseline, struck: Recording, target: RecordedCall) {
+  constructor(baseline: Baseline, struck: ProgramRecording, target: RecordedCall) {
     this.baseline = baseline;
     this.struck = struck;
     this.target = target;

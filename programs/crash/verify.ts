@@ -10,7 +10,7 @@ import { nativeCode } from "./escapes.ts";
 import { filesOf } from "./folder-content.ts";
 import { describeOutcome } from "./judge.ts";
 import { describeError, describeValue, sameOutcome, type ProgramOutcome } from "./outcome.ts";
-import { endOf, type Recording } from "./recording.ts";
+import { endOf, type ProgramRecording } from "./recording.ts";
 import type { Stage } from "./stage.ts";
 
 const LOAD_ANEW: Line = [
@@ -70,8 +70,8 @@ async function verifyWorkload({ stage, recording }: Baseline): Promise<void> {
   }
 }
 
-function hasWorked({ calls, outcome }: Recording): boolean {
-  const changesFolder = ({ call }: Recording["calls"][number]): boolean =>
+function hasWorked({ calls, outcome }: ProgramRecording): boolean {
+  const changesFolder = ({ call }: ProgramRecording["calls"][number]): boolean =>
     isNumbered(call) && call.kind !== "sync" && isWithin("to" in call ? call.to : call.path, ROOT);
   return "value" in outcome && calls.some(changesFolder);
 }
@@ -107,7 +107,7 @@ async function verifyCheck(baseline: Baseline): Promise<void> {
  * Rejects a test in which every saved value equals the result of `check` on an empty folder, because no loss would
  * show. With the promise "whole", such a test is still useful if `check` reads files and can throw on damage.
  */
-async function verifyValues({ stage, settings, judge, untouched }: Baseline, opened: Recording): Promise<void> {
+async function verifyValues({ stage, settings, judge, untouched }: Baseline, opened: ProgramRecording): Promise<void> {
   if (!judge.values.every((value) => sameOutcome(value, untouched))) return;
   if (settings.promise === "whole" && opened.calls.some(({ call }) => onlyReads(call))) return;
   if (!sameOutcome((await stage.check(stage.empty())).outcome, untouched)) return;
@@ -142,7 +142,7 @@ function verifyDistinct({ stage, settings, untouched, recording: { saves } }: Ba
  */
 async function verifyNoCache({ stage, recording, judge, checks }: Baseline): Promise<void> {
   const [, first, ...later] = judge.values as [ProgramOutcome, ProgramOutcome, ...ProgramOutcome[]];
-  const { point, busy } = recording.saves[0] as Recording["saves"][number];
+  const { point, busy } = recording.saves[0] as ProgramRecording["saves"][number];
   const last = later.at(-1) ?? first;
   const hasMoreToDo = point !== undefined && !busy && point.acknowledged < recording.saves.length;
   const knowsFuture = hasMoreToDo && !sameOutcome(first, last) && sameOutcome(await checks.peek(point.volume), last);
@@ -152,7 +152,7 @@ async function verifyNoCache({ stage, recording, judge, checks }: Baseline): Pro
   checks.note(msg`check reads the content of no file, so damaged content would not show`);
 }
 
-function readsContent({ calls }: Recording): boolean {
+function readsContent({ calls }: ProgramRecording): boolean {
   return calls.some(({ call }) => call.kind === "read");
 }
 

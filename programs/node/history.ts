@@ -8,7 +8,7 @@ import type { OperationToRecord, Outcome } from "./api.ts";
 import type { Faults } from "./faults/faults.ts";
 import { demand, demandOptions, TEST } from "./options.ts";
 import { completeWith, copyValue } from "./recorded-values.ts";
-import type { Failure, World } from "./world.ts";
+import type { Failure, ProgramWorld } from "./world.ts";
 
 /** These are mistakes in the test, and no outcome of an operation. */
 const MISTAKES = /^(Assertion|Reference|NotSimulated)Error$/;
@@ -61,7 +61,7 @@ export function fruitlessError(entries: readonly HistoryEntry[]): HistoryEntry |
 /** The operations that a test records. */
 export class History {
   readonly entries: HistoryEntry[] = [];
-  private readonly world: World;
+  private readonly world: ProgramWorld;
   private readonly busy = new Set<number>();
   /** How many of the entries a model has seen. */
   private judged = 0;
@@ -71,7 +71,7 @@ export class History {
   /** Why the first result that is missing from the entries could not be recorded. */
   private unrecorded: Error | undefined;
 
-  constructor(world: World, faults: Faults) {
+  constructor(world: ProgramWorld, faults: Faults) {
     this.world = world;
     this.faults = faults;
   }

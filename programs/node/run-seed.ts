@@ -16,7 +16,7 @@ import type { NodeProcess } from "./process/node-process.ts";
 import { createSim, whenReady } from "./sim.ts";
 import { SimulatedNode } from "./simulated-node.ts";
 import { LateWork } from "./unfinished/late-work.ts";
-import { World, type Failure, type Watching } from "./world.ts";
+import { ProgramWorld, type Failure, type Watching } from "./world.ts";
 
 const { setTimeout: realSleep } = promised;
 
@@ -66,7 +66,7 @@ export async function runSeed(
   watching: Watching = {},
 ): Promise<Run> {
   settings.signal?.throwIfAborted();
-  const world = new World(settings, variant.salt === 0 ? String(seed) : `${seed}/salt ${variant.salt}`, watching);
+  const world = new ProgramWorld(settings, variant.salt === 0 ? String(seed) : `${seed}/salt ${variant.salt}`, watching);
   const faults = new Faults(world, variant.omitted);
   const history = new History(world, faults);
   const { journal, simulation } = world;
@@ -141,7 +141,7 @@ function softLine(error: Error): string {
   return `A soft assertion fails too: ${errorText({ kind: "test", node: TEST, error })}`;
 }
 
-async function runToEnd(world: World, faults: Faults): Promise<void> {
+async function runToEnd(world: ProgramWorld, faults: Faults): Promise<void> {
   const { drain, settings, simulation } = world;
   const until = (): boolean => world.isOver || world.lateWork !== undefined;
   const { failure } = await simulation.run({ drain, until, deadline: settings.timeLimit * MILLISECOND });

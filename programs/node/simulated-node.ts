@@ -11,7 +11,7 @@ import { TEST, type Program } from "./options.ts";
 import { outside } from "./process/current.ts";
 import { NodeProcess } from "./process/node-process.ts";
 import { ProgramDisk } from "./process/program-disk.ts";
-import type { World } from "./world.ts";
+import type { ProgramWorld } from "./world.ts";
 
 /** How long a supervisor waits before it starts a crashed program again. */
 const RESTART_DELAY = SECOND;
@@ -35,7 +35,7 @@ export function exitCodeOf(signal: NodeJS.Signals): number {
 
 /** A machine with its disk and its program. It outlives the processes of that program. */
 export class SimulatedNode {
-  readonly world: World;
+  readonly world: ProgramWorld;
   readonly name: string;
   readonly program: Program;
   readonly disk: ProgramDisk;
@@ -53,7 +53,7 @@ export class SimulatedNode {
   private startsAfterKill = false;
 
   /** @param main runs the program in a new process */
-  constructor(world: World, name: string, program: Program, main: (process: NodeProcess) => Promise<void> | undefined) {
+  constructor(world: ProgramWorld, name: string, program: Program, main: (process: NodeProcess) => Promise<void> | undefined) {
     this.world = world;
     this.name = name;
     this.program = program;

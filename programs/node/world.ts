@@ -36,7 +36,7 @@ export interface Watching {
 }
 
 /** Everything that exists in one run of one seed. */
-export class World {
+export class ProgramWorld {
   readonly settings: SimulateSettings;
   readonly simulation: Simulation<SimulatedNetwork>;
   readonly drain = new JobDrain();

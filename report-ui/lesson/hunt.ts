@@ -2,14 +2,14 @@ import type { Engine } from "../engine-room/engine.ts";
 import type { Recording, RunOutcome } from "../../explain/recording/run-outcome.ts";
 import type { ToEngineRoom } from "../engine-room/messages.ts";
 import type { Lesson, LessonMoment } from "./lesson.ts";
-import { tell, type Story } from "./story.ts";
+import { tell, type LessonStory } from "./story.ts";
 
 /** A run that contains all the events that a lesson needs. */
 export interface Shown {
   readonly topology: string;
   readonly outcome: RunOutcome;
   readonly recording: Recording;
-  readonly story: Story;
+  readonly story: LessonStory;
 }
 
 /** The runs of a lesson: its own, and one for each compared design. */

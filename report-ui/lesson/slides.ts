@@ -6,7 +6,7 @@ import type { Mark, Target } from "../picture/marks.ts";
 import type { Part } from "../picture/shapes.ts";
 import type { FoundRuns, Shown } from "./hunt.ts";
 import type { ComparedDesign, Lesson, LessonMark, LessonMoment } from "./lesson.ts";
-import { fill, INSTANT, momentOf, tellIn, type Story } from "./story.ts";
+import { fill, INSTANT, momentOf, tellIn, type LessonStory } from "./story.ts";
 
 /** The parts of a lesson, in order. */
 export const PHASES = ["look", "predict", "run", "explain", "try"] as const;
@@ -112,7 +112,7 @@ export function marksOf(slide: Slide, language: Language): Mark[] {
   );
 }
 
-function targetsOf(mark: LessonMark, story: Story, { film, at }: Slide): Target[] {
+function targetsOf(mark: LessonMark, story: LessonStory, { film, at }: Slide): Target[] {
   const { part, key, entry, table, file, range } = mark;
   if (range !== undefined) return [{ range: fill(range, story) }];
   const host = fill(mark.host ?? "", story);

@@ -25,14 +25,14 @@ export function momentOf({ moment, record }: Stop): number {
 }
 
 /** What a run shows of a lesson. */
-export interface Story {
+export interface LessonStory {
   /** The moments in order of time. */
   readonly stops: readonly Stop[];
   readonly figures: Figures;
 }
 
 /** Finds the moments of a lesson in a run. Returns undefined if this run does not show the lesson. */
-export function tell(moments: readonly LessonMoment[], recording: Recording): Story | undefined {
+export function tell(moments: readonly LessonMoment[], recording: Recording): LessonStory | undefined {
   const stops: Stop[] = [];
   const figures = figuresOf(recording);
   for (const moment of moments) {
@@ -43,7 +43,7 @@ export function tell(moments: readonly LessonMoment[], recording: Recording): St
   return { stops: stops.sort((one, other) => momentOf(one) - momentOf(other)), figures };
 }
 
-function find(moment: LessonMoment, story: Story, recording: Recording): TraceRecord | undefined {
+function find(moment: LessonMoment, story: LessonStory, recording: Recording): TraceRecord | undefined {
   const { records, summary } = recording;
   const { event, on, where = {}, before, after } = moment;
   if (event === "violation") return records[decisiveStep(recording.story)?.record ?? -1];
@@ -78,14 +78,14 @@ function contains(field: string, wanted: string): boolean {
   );
 }
 
-function recordOf({ stops }: Story, id: string): TraceRecord | undefined {
+function recordOf({ stops }: LessonStory, id: string): TraceRecord | undefined {
   return stops.find(({ moment }) => moment.id === id)?.record;
 }
 
 /**
  * Replaces the placeholders in a lesson's text with values from the run. Placeholders without a value stay unchanged.
  */
-export function fill(template: string, story: Story, language: Language = "en"): string {
+export function fill(template: string, story: LessonStory, language: Language = "en"): string {
   return template.replaceAll(/\{([a-z0-9-]+)\.(\.?)([\w-]+)\}/g, (whole, id: string, between: string, name: string) => {
     if (id === "run") return figureText(name as Figure, story.figures) ?? whole;
     if (id === "system" && name === "person") return roundValue(SHIPPED[SYSTEM].system.repair.person, "ns", language);
@@ -102,6 +102,6 @@ export function fill(template: string, story: Story, language: Language = "en"):
 }
 
 /** Returns a text of a lesson in a language, filled with what the run shows. */
-export function tellIn(language: Language, text: LessonText, story?: Story): string {
+export function tellIn(language: Language, text: LessonText, story?: LessonStory): string {
   return story === undefined ? text[language] : fill(text[language], story, language);
 }

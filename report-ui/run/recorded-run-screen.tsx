@@ -4,7 +4,7 @@ import { checkedMessage } from "../../messages/english.ts";
 import type { Language } from "../../messages/render.ts";
 import { causalGraph } from "../../explain/timeline/causality.ts";
 import { AS_TRACED } from "../../explain/timeline/record-message.ts";
-import type { RecordedRun } from "../../explain/timeline/recorded-run.ts";
+import type { ProgramTrace } from "../../explain/timeline/program-trace.ts";
 import { RunView } from "../timeline/run-view.ts";
 import { Timeline } from "../timeline/timeline.tsx";
 import "./run.css";
@@ -14,7 +14,7 @@ export function RecordedRunScreen({
   run,
   language,
 }: {
-  readonly run: RecordedRun;
+  readonly run: ProgramTrace;
   readonly language: ReadonlySignal<Language>;
 }) {
   const view = useMemo(() => viewOf(run, language), [run, language]);
@@ -26,7 +26,7 @@ export function RecordedRunScreen({
   );
 }
 
-function viewOf({ records, machines, causes, failure }: RecordedRun, language: ReadonlySignal<Language>): RunView {
+function viewOf({ records, machines, causes, failure }: ProgramTrace, language: ReadonlySignal<Language>): RunView {
   const violation = records[failure?.record ?? -1];
   const story = failure && {
     title: checkedMessage("recorded-run-failed"),

@@ -9,12 +9,12 @@ import type { Shown } from "./timeline-model.ts";
 /** A run with everything that its screens show. */
 export interface RunSource extends Shown {
   /** What the run shows; undefined if there is nothing to point out. */
-  readonly story: Story | undefined;
+  readonly story: RunHeadline | undefined;
   readonly summary: RunSummary;
 }
 
 /** Summarises what a run shows in one sentence, with the records that it refers to. */
-export interface Story {
+export interface RunHeadline {
   /** The title of the finding or the harm; undefined if nothing is wrong. */
   readonly title: Message | undefined;
   /** How bad its harm is. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { changedSource } from "../../report/changed-source.ts";
 import { testedText } from "../../explain/describe-tested.ts";
-import type { RecordedRun } from "../../report/entry-record.ts";
+import type { EntryRun } from "../../report/entry-record.ts";
 import { judgedConsistency } from "../../report/judged-consistency.ts";
 import { render } from "../../messages/render.ts";
 import { readSuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
@@ -10,7 +10,7 @@ import { NOTHING_TESTED, type PromiseStatus } from "../../runs/tested.ts";
 import { holding, reportOf, single } from "../report/support/suite-reports.ts";
 
 /** A run in which a read succeeded, a pause struck, and promises had these statuses. */
-function judging(seed: number, promises: Readonly<Record<string, PromiseStatus>>): RecordedRun {
+function judging(seed: number, promises: Readonly<Record<string, PromiseStatus>>): EntryRun {
   return {
     ...holding(seed),
     faults: [
@@ -31,7 +31,7 @@ function judging(seed: number, promises: Readonly<Record<string, PromiseStatus>>
   };
 }
 
-function entryOf(runs: readonly RecordedRun[], topology = "single"): SuiteReportEntry {
+function entryOf(runs: readonly EntryRun[], topology = "single"): SuiteReportEntry {
   const saved: unknown = JSON.parse(JSON.stringify(reportOf([[{ ...single, topology }, runs]])));
   return readSuiteReport(saved).entries[0] as SuiteReportEntry;
 }
@@ -62,7 +62,7 @@ describe("the evidence of an entry", () => {
 });
 
 describe("the consistency of a mode", () => {
-  const named = (runs: readonly RecordedRun[], topology?: string): string =>
+  const named = (runs: readonly EntryRun[], topology?: string): string =>
     render(judgedConsistency(entryOf(runs, topology)));
 
   test("comes from the report, so the design need not be at hand", () => {

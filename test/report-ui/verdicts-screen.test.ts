@@ -1,12 +1,12 @@
 import { h } from "preact";
 import { expect, test } from "vitest";
 import { VerdictsScreen } from "../../report-ui/verdicts/verdicts-screen.tsx";
-import type { RecordedRun } from "../../report/entry-record.ts";
+import type { EntryRun } from "../../report/entry-record.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { failing, holding, losing, reportOf, shared, single, violating } from "../report/support/suite-reports.ts";
 import { draw } from "./support/drawn.ts";
 
-const reportWith = (...runs: RecordedRun[]): SuiteReport => reportOf([[{ ...single, planned: runs.length }, runs]]);
+const reportWith = (...runs: EntryRun[]): SuiteReport => reportOf([[{ ...single, planned: runs.length }, runs]]);
 const lost = violating(7, { kind: "lost-write" });
 
 function read(report: SuiteReport, part: string, settings = ""): string[] {
@@ -51,7 +51,7 @@ test("a report that did not pass gives the reason, also if no promise was broken
 });
 
 test("an older report is never shown as safe, and its violations stay broken promises", () => {
-  const older = (run: RecordedRun): SuiteReport => {
+  const older = (run: EntryRun): SuiteReport => {
     const report = reportWith(run);
     return { ...report, entries: report.entries.map(({ data: _, ...entry }) => entry) };
   };

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { MergeError, mergeReports } from "../../report/merge-reports.ts";
 import { deterministicPart, type SuiteReport } from "../../report/suite-report.ts";
-import type { EntrySubject, RecordedRun } from "../../report/entry-record.ts";
+import type { EntrySubject, EntryRun } from "../../report/entry-record.ts";
 import { condition } from "../../scenarios/claims/claim.ts";
 import { metricsOf } from "../runs/support/runs-of-mode.ts";
 import { failing, holding, reportOf, shared, single, violating, type Asked } from "./support/suite-reports.ts";
@@ -13,7 +13,7 @@ const KINDS = [
   { kind: "read-refused", claim: undefined },
 ] as const;
 
-function runOf(seed: number, draw: number): RecordedRun {
+function runOf(seed: number, draw: number): EntryRun {
   const run = draw < 3 ? violating(seed, ...KINDS.slice(0, draw + 1)) : draw === 3 ? failing(seed, "x") : holding(seed);
   const faults = draw % 2 === 0 ? [{ class: "kill", planned: 1, fired: draw % 3 }] : [];
   const metrics = metricsOf({
@@ -72,7 +72,7 @@ test(
     const runs = fc.array(fc.integer({ min: 0, max: 12 }), { minLength: 0, maxLength: 60 });
     const property = fc.property(runs, runs, fc.integer({ min: 1, max: 5 }), (left, right, of) => {
       const whole = [left, right].map((draws) => draws.map((draw, index) => runOf(index + 1, draw)));
-      const part = (index: number) => (run: RecordedRun) => run.seed % of === index % of;
+      const part = (index: number) => (run: EntryRun) => run.seed % of === index % of;
       const shards = Array.from({ length: of }, (_, at) => {
         const [a = [], b = []] = whole.map((all) => all.filter(part(at + 1)));
         const entries = [[single, a] as const, [listed, b] as const];

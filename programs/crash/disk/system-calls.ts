@@ -4,7 +4,7 @@ import type { Volume } from "../../../sim/fs/volume.ts";
 import { setAttributes } from "./attributes.ts";
 import { onlyReads, type DiskCall, type InjectedFault } from "./disk-call.ts";
 import { Refusal } from "./system-error.ts";
-import type { World } from "./world.ts";
+import type { DiskContext } from "./disk-context.ts";
 
 /** Follows the calls that a program makes, and may let them fail. */
 export interface CallObserver {
@@ -19,7 +19,7 @@ export interface CallObserver {
 /** Routes calls to a volume through `perform`, so that an observer can record them and inject faults. */
 export class SystemCalls {
   readonly volume: Volume;
-  readonly world: World;
+  readonly world: DiskContext;
   observer: CallObserver | undefined;
   /** The program's own watchers, which learn of each change. */
   readonly watchers = new Set<(call: DiskCall) => void>();
@@ -27,7 +27,7 @@ export class SystemCalls {
   changes = 0;
 
   /** @param volume the content, which the disk takes over */
-  constructor(world: World, volume: Volume) {
+  constructor(world: DiskContext, volume: Volume) {
     this.world = world;
     this.volume = volume;
   }

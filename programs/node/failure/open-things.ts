@@ -1,12 +1,12 @@
 import { formatMoment } from "../../../messages/format.ts";
 import type { Faults } from "../faults/faults.ts";
 import { TEST } from "../options.ts";
-import type { World } from "../world.ts";
+import type { ProgramWorld } from "../world.ts";
 
 const MAX_CONNECTIONS = 10;
 
 /** Lists what may explain why a test hangs: faults that last, programs that cannot answer, and open connections. */
-export function describeOpenThings({ nodes, simulation, traffic }: World, faults: Faults): string[] {
+export function describeOpenThings({ nodes, simulation, traffic }: ProgramWorld, faults: Faults): string[] {
   const programs = [...nodes.values()].filter((node) => !node.isTest);
   const states = programs.flatMap(({ name, machine, exitCode, ports }) => {
     if (!machine.running) return `${name} is not running; it ended with code ${exitCode}`;

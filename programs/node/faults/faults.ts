@@ -7,7 +7,7 @@ import type { FaultKind } from "../api.ts";
 import { demand, TEST } from "../options.ts";
 import { outside } from "../process/current.ts";
 import type { SimulatedNode } from "../simulated-node.ts";
-import type { World } from "../world.ts";
+import type { ProgramWorld } from "../world.ts";
 import type { Aim } from "./moments.ts";
 
 /** A fault that has struck. */
@@ -61,13 +61,13 @@ export class Faults {
   /** The number of faults that have been drawn. */
   draws = 0;
   private occasion: Occasion | undefined;
-  private readonly world: World;
+  private readonly world: ProgramWorld;
   private readonly omitted: ReadonlySet<string>;
   /** How often each fault has been asked for, by its text. */
   private readonly counts = new Map<string, number>();
   private readonly lasting = new Map<EndFault, Fault>();
 
-  constructor(world: World, omitted: ReadonlySet<string>) {
+  constructor(world: ProgramWorld, omitted: ReadonlySet<string>) {
     this.world = world;
     this.omitted = omitted;
   }

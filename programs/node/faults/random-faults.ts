@@ -2,7 +2,7 @@ import type { RandomStream } from "../../../host/random.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import type { FaultKind, Moment, RandomFaultOptions } from "../api.ts";
 import { demand, demandCount, demandOptions, MAX_MILLISECONDS, TEST } from "../options.ts";
-import type { World } from "../world.ts";
+import type { ProgramWorld } from "../world.ts";
 import { isFatal, type EndFault, type Faults } from "./faults.ts";
 import type { Aim } from "./moments.ts";
 
@@ -45,7 +45,7 @@ const MAX_COUNT = 10_000;
  * @returns the nodes that the faults may strike
  */
 export function scheduleRandomFaults(
-  world: World,
+  world: ProgramWorld,
   faults: Faults,
   random: RandomStream,
   options: RandomFaultOptions,

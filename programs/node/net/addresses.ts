@@ -3,7 +3,7 @@ import { isIP } from "node:net";
 import { getSystemErrorMap } from "node:util";
 import { nodeBinding, type Patches } from "../patches/patches.ts";
 import type { NodeProcess } from "../process/node-process.ts";
-import type { World } from "../world.ts";
+import type { ProgramWorld } from "../world.ts";
 import type { HandleRequest, SocketAddress, Status } from "./stream-handle.ts";
 
 export const LOOPBACK = "127.0.0.1";
@@ -20,7 +20,7 @@ export function isWildcard(host: string): boolean {
 }
 
 /** Returns the IP address of a machine. The range is reserved for documentation (RFC 5737), so it leads nowhere. */
-export function addressOf(world: World, name: string): string {
+export function addressOf(world: ProgramWorld, name: string): string {
   return `192.0.2.${[...world.nodes.keys()].indexOf(name) + 1}`;
 }
 

@@ -6,7 +6,7 @@ import { MILLISECOND, type Duration, type MonotonicTime } from "../../../host/ti
 import { hiddenField, type Patches } from "../patches/patches.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 import { delayOf, Timeout } from "../process/timers.ts";
-import type { World } from "../world.ts";
+import type { ProgramWorld } from "../world.ts";
 import type { NodeSocket } from "./socket.ts";
 
 interface Parser {
@@ -28,7 +28,7 @@ const { HTTPParser, parsers: pool } = createRequire(import.meta.url)("node:_http
 const watches = new WeakMap<ConnectionList, ConnectionWatch>();
 
 /** The parsers that each run has taken from Node's pool. */
-const parsersOf = new WeakMap<World, Set<Parser>>();
+const parsersOf = new WeakMap<ProgramWorld, Set<Parser>>();
 
 export function patchHttpServers(patches: Patches): void {
   // Node takes this header from a cache that follows the real clock.

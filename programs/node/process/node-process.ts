@@ -7,7 +7,7 @@ import type { RandomStream } from "../../../host/random.ts";
 import { MICROSECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
 import { Loader } from "../loader/loader.ts";
 import type { SimulatedNode } from "../simulated-node.ts";
-import type { World } from "../world.ts";
+import type { ProgramWorld } from "../world.ts";
 import { outside } from "./current.ts";
 import type { Unhandled } from "./drain.ts";
 import { globalObjectFor } from "./global-object.ts";
@@ -30,7 +30,7 @@ const FAILED_HANDLER = 7;
 /** One start of a node's program: everything that a real process would have for itself. */
 export class NodeProcess {
   readonly node: SimulatedNode;
-  readonly world: World;
+  readonly world: ProgramWorld;
   readonly host: Host;
   readonly started: MonotonicTime;
   readonly random: RandomStream;

@@ -3,7 +3,7 @@ import type { Duration } from "../../../host/time.ts";
 import type { SimulatedConnection } from "../../../sim/network/connection.ts";
 import type { JournalEntry } from "../journal.ts";
 import type { NodeProcess } from "../process/node-process.ts";
-import type { World } from "../world.ts";
+import type { ProgramWorld } from "../world.ts";
 import { firstBytes, httpHead } from "./message-text.ts";
 import { WebSocketFrames } from "./web-socket-frames.ts";
 
@@ -50,11 +50,11 @@ class Stream {
 
 /** Follows what programs send and read, for the fingerprint, the story of a failure, and faults that wait for it. */
 export class Traffic {
-  private readonly world: World;
+  private readonly world: ProgramWorld;
   /** By their receiving ends. */
   private readonly streams = new WeakMap<SimulatedConnection, Stream>();
 
-  constructor(world: World) {
+  constructor(world: ProgramWorld) {
     this.world = world;
   }
 

@@ -11,7 +11,7 @@ import { outside } from "../process/current.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 import { shownPath } from "../process/refusal.ts";
 import type { Timeout } from "../process/timers.ts";
-import type { World } from "../world.ts";
+import type { ProgramWorld } from "../world.ts";
 import { CallStack } from "./call-stack.ts";
 import { isOfPackage, MAX_LINES, type Work } from "./own-work.ts";
 import { isGivenUp } from "./promise-graph.ts";
@@ -35,7 +35,7 @@ export class LateWork {
   /** A key for each piece of late work. The same calls give the same key, so keys can be compared between seeds. */
   readonly suspects = new Set<string>();
   private readonly test: NodeProcess;
-  private readonly world: World;
+  private readonly world: ProgramWorld;
   /** The timer that has begun the current job, and the test's line that has started it, if any has. */
   private firing: { readonly what: string; readonly place: string | undefined } | undefined;
   /** What the test has thrown since an exit was pretended. */

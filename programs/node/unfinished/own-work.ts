@@ -8,7 +8,7 @@ import { TEST } from "../options.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 import { shownPath } from "../process/refusal.ts";
 import type { Timeout } from "../process/timers.ts";
-import type { World } from "../world.ts";
+import type { ProgramWorld } from "../world.ts";
 import { placeOfFrame, type CallStack } from "./call-stack.ts";
 import { dependentsOf, isGivenUp, isPending, PromiseGraph, type AsyncStep } from "./promise-graph.ts";
 
@@ -46,13 +46,13 @@ export const MAX_LINES = 8;
 export class OwnWork {
   readonly graph: PromiseGraph | undefined;
   readonly timers = new WeakMap<Timeout, Work>();
-  private readonly world: World;
+  private readonly world: ProgramWorld;
   /** The files that the test consists of. */
   private readonly files: Set<string>;
   private started: Work[] = [];
   private capacity = 64;
 
-  constructor(world: World) {
+  constructor(world: ProgramWorld) {
     this.world = world;
     this.graph = world.isWatched ? new PromiseGraph(world) : undefined;
     this.files = new Set(world.settings.testFiles);

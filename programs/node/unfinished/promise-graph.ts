@@ -7,7 +7,7 @@ import { inspect } from "node:util";
 import { promiseHooks } from "node:v8";
 import type { Duration } from "../../../host/time.ts";
 import { currentProcess } from "../process/current.ts";
-import type { World } from "../world.ts";
+import type { ProgramWorld } from "../world.ts";
 import { CallStack } from "./call-stack.ts";
 
 /** Promises that can be decided while something that they have started still goes on. */
@@ -31,14 +31,14 @@ export interface AsyncStep {
 }
 
 export class PromiseGraph {
-  private readonly world: World;
+  private readonly world: ProgramWorld;
   private readonly steps = new WeakMap<Promise<unknown>, AsyncStep>();
   private readonly unsettled = new Set<AsyncStep>();
   private cause: AsyncStep | undefined;
   private latest: AsyncStep | undefined;
   private collected: AsyncStep[] | undefined;
 
-  constructor(world: World) {
+  constructor(world: ProgramWorld) {
     this.world = world;
     const init = (promise: Promise<unknown>, awaited: Promise<unknown> | undefined): void => {
       if (currentProcess()?.node.isTest !== true || world.isOver) return;

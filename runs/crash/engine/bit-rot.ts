@@ -4,7 +4,7 @@ import type { Volume } from "../../../sim/fs/volume.ts";
 import type { Kernel } from "../../../sim/kernel.ts";
 import { reportsDamage } from "./judge-fault.ts";
 import { problemOf, type EngineProblem } from "./problem.ts";
-import type { CrashPoint, Recording } from "./record-workload.ts";
+import type { CrashPoint, WorkloadRecording } from "./record-workload.ts";
 import type { Recovered } from "./recovery.ts";
 import { DIRECTORY } from "./workload-database.ts";
 
@@ -58,7 +58,7 @@ export type RotVerdict =
 export function judgeRot(
   { content, problem, error }: Recovered,
   { promised }: CrashPoint,
-  { ledger }: Pick<Recording, "ledger">,
+  { ledger }: Pick<WorkloadRecording, "ledger">,
   kept: boolean,
 ): RotVerdict {
   const wrong = content === undefined ? undefined : ledger.judge(content, promised.acknowledged, promised.begun);

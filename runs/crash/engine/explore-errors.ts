@@ -11,7 +11,7 @@ import { callFault, strikesOf, type FaultName, type InjectedFault } from "./call
 import { siteOf, type CrashFailure, type ExploredModel, type CrashSite } from "./explore.ts";
 import { judgeAfterFault, judgeStruckRun } from "./judge-fault.ts";
 import type { EngineProblem } from "./problem.ts";
-import { recordWorkload, type CrashPoint, type Recording } from "./record-workload.ts";
+import { recordWorkload, type CrashPoint, type WorkloadRecording } from "./record-workload.ts";
 import { RecoveryCheck } from "./recovery.ts";
 import { RecoveryLine, type SimulatedProcess } from "./recovery-line.ts";
 import type { CrashWorkload } from "./workload.ts";
@@ -131,7 +131,7 @@ export class ErrorExplorer {
     }
   }
 
-  private run(struck: InjectedFault | undefined): Promise<Recording> {
+  private run(struck: InjectedFault | undefined): Promise<WorkloadRecording> {
     const { workload, model, parts, slabs } = this;
     const { drain, seed } = this.options;
     const common = { drain, seed, model, parts, slabs };
@@ -143,7 +143,7 @@ export class ErrorExplorer {
 
   private *incarnationsAfter(
     point: CrashPoint,
-    { ledger, promisedBefore: before }: Recording,
+    { ledger, promisedBefore: before }: WorkloadRecording,
     struck: InjectedFault,
     random: RandomStream,
   ): Generator<SimulatedProcess> {

@@ -5,7 +5,7 @@ import { SlabPool } from "../../../sim/fs/slab.ts";
 import { NamedStream } from "../../../sim/random.ts";
 import { filesOf, hasTable, judgeRot, flipBit, type BitFlip } from "./bit-rot.ts";
 import type { CrashFailure } from "./explore.ts";
-import { recordWorkload, type CrashPoint, type Recording } from "./record-workload.ts";
+import { recordWorkload, type CrashPoint, type WorkloadRecording } from "./record-workload.ts";
 import { RecoveryCheck } from "./recovery.ts";
 import { RecoveryLine, type SimulatedProcess } from "./recovery-line.ts";
 import type { CrashWorkload } from "./workload.ts";
@@ -79,7 +79,7 @@ export class RotExplorer {
     return this.report;
   }
 
-  private run(): Promise<Recording> {
+  private run(): Promise<WorkloadRecording> {
     const { workload, parts, slabs } = this;
     const { drain, seed } = this.options;
     return recordWorkload(workload, { drain, seed, model: "strict", parts, slabs });
@@ -110,7 +110,7 @@ export class RotExplorer {
     }
   }
 
-  private *incarnationOf(bitFlip: BitFlip, point: CrashPoint, recording: Recording): Generator<SimulatedProcess> {
+  private *incarnationOf(bitFlip: BitFlip, point: CrashPoint, recording: WorkloadRecording): Generator<SimulatedProcess> {
     const { report, workload, options } = this;
     const volume = flipBit(point.volume, bitFlip, this.line.kernel);
     if (volume === undefined) return;

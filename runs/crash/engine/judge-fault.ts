@@ -8,7 +8,7 @@ import { describeError } from "../../../sim/failure.ts";
 import type { Claim } from "./call-faults.ts";
 import { NOTHING_PROMISED, type Ledger, type Promised } from "./ledger.ts";
 import { problemOf, type EngineProblem } from "./problem.ts";
-import type { Recording } from "./record-workload.ts";
+import type { WorkloadRecording } from "./record-workload.ts";
 import { judge, type Recovered } from "./recovery.ts";
 
 /** Returns whether an error reports that the disk does not hold what was written to it. */
@@ -19,7 +19,7 @@ export function reportsDamage(error: unknown): boolean {
 }
 
 /** Checks a run in which a fault was injected. @returns the problems found */
-export function judgeStruckRun(claim: Claim, recording: Recording, mustReport: boolean): EngineProblem[] {
+export function judgeStruckRun(claim: Claim, recording: WorkloadRecording, mustReport: boolean): EngineProblem[] {
   const { problems, errors, reported } = recording;
   const wrong = [...problems];
   switch (claim) {

@@ -40,7 +40,7 @@ export interface CrashPoint {
 }
 
 /** The recording of a workload's run. */
-export interface Recording {
+export interface WorkloadRecording {
   /** The crash points after each call that may have changed the disk, or only the last one. */
   readonly points: readonly CrashPoint[];
   /** All disk calls, in order. */
@@ -61,7 +61,7 @@ export interface Recording {
 }
 
 /** Runs a workload on an empty disk and records every disk call. */
-export async function recordWorkload(workload: CrashWorkload, options: RecordOptions): Promise<Recording> {
+export async function recordWorkload(workload: CrashWorkload, options: RecordOptions): Promise<WorkloadRecording> {
   const { drain, model, slabs, seed, parts, strike } = options;
   const ledger = new Ledger(workload.aged === true ? AGE.changes : 0);
   const reports = new FailureReports();

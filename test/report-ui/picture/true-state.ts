@@ -2,7 +2,7 @@
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { StateRecorder } from "../../../explain/recording/state-recorder.ts";
 import { InsidesRecorder } from "../../../explain/picture/insides-recorder.ts";
-import type { RecordedRun } from "../../../explain/picture/run-index.ts";
+import type { PicturedRun } from "../../../explain/picture/run-index.ts";
 import { NewsReader, type RunNews } from "../../../explain/picture/run-news.ts";
 import { clientsOf, disksOf, lanesOf } from "../../../runs/machine-names.ts";
 import type { RecordedOperation } from "../../../runs/operation-log.ts";
@@ -57,7 +57,7 @@ export interface TrueState {
 }
 
 export interface WatchedRun {
-  readonly run: RecordedRun;
+  readonly run: PicturedRun;
   readonly parts: readonly RunNews[];
   readonly states: readonly TrueState[];
   readonly operations: readonly RecordedOperation[];

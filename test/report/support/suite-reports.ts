@@ -1,4 +1,4 @@
-import { EntryRecord, withoutSamples, type EntrySubject, type RecordedRun } from "../../../report/entry-record.ts";
+import { EntryRecord, withoutSamples, type EntrySubject, type EntryRun } from "../../../report/entry-record.ts";
 import { judgeSuite } from "../../../report/judge-suite.ts";
 import { REPORT_SCHEMA, type SuiteReport } from "../../../report/suite-report.ts";
 import type { Claim } from "../../../scenarios/claims/claim.ts";
@@ -23,7 +23,7 @@ export const shared: EntrySubject = {
   expectation: { kind: "violates", finding: "table-vanished", claim: "SD-2", withinSeeds: 30, also: [] },
 };
 
-export function holding(seed: number): RecordedRun {
+export function holding(seed: number): EntryRun {
   return {
     seed,
     data: { state: "safe", harms: [] },
@@ -36,16 +36,16 @@ export function holding(seed: number): RecordedRun {
   };
 }
 
-export function violating(seed: number, ...findings: RecordedRun["findings"]): RecordedRun {
+export function violating(seed: number, ...findings: EntryRun["findings"]): EntryRun {
   return { ...holding(seed), data: { state: "broken", harms: [] }, verdict: "violated", findings };
 }
 
 /** A run that keeps its promises and loses writes. */
-export function losing(seed: number): RecordedRun {
+export function losing(seed: number): EntryRun {
   return { ...holding(seed), data: { state: "allowed", harms: [{ harm: "lost-writes", allowed: true }] } };
 }
 
-export function failing(seed: number, message: string): RecordedRun {
+export function failing(seed: number, message: string): EntryRun {
   return { ...holding(seed), data: UNJUDGED, verdict: "failed", fingerprint: "", failure: { message } };
 }
 
@@ -57,7 +57,7 @@ export interface Asked {
 
 /** Builds a report from the runs of each subject. */
 export function reportOf(
-  entries: readonly (readonly [subject: EntrySubject, runs: readonly RecordedRun[]])[],
+  entries: readonly (readonly [subject: EntrySubject, runs: readonly EntryRun[]])[],
   shard?: Shard,
   changes: Partial<SuiteReport> = {},
   { claims = [], tables = [] }: Asked = {},

@@ -6,7 +6,7 @@ import fc from "fast-check";
 // Replaces Node's functions.
 import "../../../../programs/crash/index.ts";
 import { FOLDER } from "../../../../programs/crash/disk/root.ts";
-import { createWorld } from "../../../../programs/crash/disk/world.ts";
+import { createDiskContext } from "../../../../programs/crash/disk/disk-context.ts";
 import { releaseIfIdle } from "../../../../programs/crash/leftovers.ts";
 import { beginProcess, endProcesses, live } from "../../../../programs/crash/node-fs/scope.ts";
 import { emptyDisk } from "../../../../programs/crash/stage.ts";
@@ -20,7 +20,7 @@ export async function onBothDisks(
   const folder = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "faultline-same-")));
   try {
     const real = await run(folder);
-    return { real, simulated: await live(beginProcess(emptyDisk(createWorld(0), "ext4")), () => run(FOLDER)) };
+    return { real, simulated: await live(beginProcess(emptyDisk(createDiskContext(0), "ext4")), () => run(FOLDER)) };
   } finally {
     endProcesses();
     await releaseIfIdle();

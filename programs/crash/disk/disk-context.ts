@@ -4,7 +4,7 @@ import { Volume, type CrashModel } from "../../../sim/fs/volume.ts";
 import { Kernel } from "../../../sim/kernel.ts";
 
 /** What all copies of a disk share. */
-export interface World {
+export interface DiskContext {
   readonly kernel: Kernel;
   readonly slabs: SlabPool;
   /** Limits at how many places a long write is cut; see `pageCuts` in open-files.ts. */
@@ -15,12 +15,12 @@ export interface World {
 
 const GIBIBYTE = 2 ** 30;
 
-export function createWorld(cutBudget: number): World {
+export function createDiskContext(cutBudget: number): DiskContext {
   const kernel = new Kernel({ seed: "crash-test", scheduler: EVEN_SCHEDULER });
   return { kernel, slabs: new SlabPool(), cutBudget, hasSampledCuts: false };
 }
 
-export function emptyVolume({ kernel, slabs }: World, crashModel: CrashModel): Volume {
+export function emptyVolume({ kernel, slabs }: DiskContext, crashModel: CrashModel): Volume {
   const sizes = { sectorBytes: 512, capacity: 16 * GIBIBYTE, cacheBytes: GIBIBYTE, maxFileBytes: GIBIBYTE } as const;
   return new Volume(kernel, { crashModel, ...sizes }, slabs);
 }

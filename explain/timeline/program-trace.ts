@@ -2,7 +2,7 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import type { Machines } from "./lanes.ts";
 
 /** A run of a user's own programs. The page cannot repeat it from its seed, so it carries the whole trace. */
-export interface RecordedRun {
+export interface ProgramTrace {
   readonly seed: number;
   readonly records: readonly TraceRecord[];
   readonly machines: Machines;
