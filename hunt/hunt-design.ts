@@ -79,7 +79,13 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   const withoutSuspect = interrupted || summary.problems.length > 0 ? "undecided" : "nothing-found";
   const verdict = suspect === undefined ? withoutSuspect : found === undefined ? "failed" : "found";
   return {
-    ...{ ...summary, request, verdict, interrupted, found, runs: search.runs, untried: schedule?.untried ?? [] },
+    ...summary,
+    request,
+    verdict,
+    interrupted,
+    found,
+    runs: search.runs,
+    untried: schedule?.untried ?? [],
     attempt: search.decisive ?? suspect ?? search.undecided,
     stalled: search.stalled === suspect ? undefined : search.stalled,
   };

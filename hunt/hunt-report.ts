@@ -13,7 +13,12 @@ import { sourcesOf } from "../loading/sources.ts";
 export function huntJson(outcome: HuntOutcome, language: Language): string {
   const { request, verdict, interrupted, counts, problems, attempt, stalled, found } = outcome;
   const json = {
-    ...{ schema: "faultline-hunt/1", build, design: request.word, verdict, interrupted, ...resultOfHunt(outcome) },
+    schema: "faultline-hunt/1",
+    build,
+    design: request.word,
+    verdict,
+    interrupted,
+    ...resultOfHunt(outcome),
     tested: counts.tested,
     faults: counts.faults,
     undecided: verdict === "undecided" ? problems.map((problem) => problemText(problem, language)) : [],
@@ -50,7 +55,13 @@ export function huntReport(outcome: HuntOutcome, startedAt: Date): SuiteReport {
   const entries = [...entriesOfCase(outcome), ...outcome.entries];
   const seconds = Math.max(0, Date.now() - startedAt.getTime()) / 1000;
   return {
-    ...{ format: "faultline-report", schema: REPORT_SCHEMA, build, suite: "hunt", shard: null, claims: [], tables: [] },
+    format: "faultline-report",
+    schema: REPORT_SCHEMA,
+    build,
+    suite: "hunt",
+    shard: null,
+    claims: [],
+    tables: [],
     options: { scenario: null, scenarioHash: null, topology: word, seeds: null, firstSeed, time: null, bail: true },
     sources: sourcesOf([], [word]),
     ended: outcome.interrupted ? "interrupted" : "complete",

@@ -150,7 +150,10 @@ function surveyPlan(design: Topology, victims: readonly FaultSubject[], outage: 
   const candidates: Fault[] = [{ kind: "partition", shape: "isolate" }, { kind: "power-loss" }, { kind: "kill" }];
   const tolerated = candidates.filter(({ kind }) => design.faultModel.within.has(kind));
   return {
-    ...{ schema: PLAN_SCHEMA, scenario: "survey", topology: design.id, seed: 0 },
+    schema: PLAN_SCHEMA,
+    scenario: "survey",
+    topology: design.id,
+    seed: 0,
     cluster: { replicas: 2, engine: {}, settings: SURVEYED.settings },
     ...machines("nvme"),
     clients: [surveyClient(supportedWorkloads(design)[0] ?? "register", end, Math.ceil(outage / WRITES_PER_OUTAGE))],

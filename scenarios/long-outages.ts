@@ -63,7 +63,10 @@ export const longOutages = defineScenario({
     };
     // A plan has at most one resync, because a replica cannot be promoted while it copies all data.
     const resync: PlannedFault = {
-      ...{ at: faults.below(SPAN), lasts: 0, duringWrite: true, on: { role: "replica", choice: faults.below(60) } },
+      at: faults.below(SPAN),
+      lasts: 0,
+      duringWrite: true,
+      on: { role: "replica", choice: faults.below(60) },
       fault: { kind: "operator", action: "resync" },
     };
     const strikes = Array.from({ length: faults.between(2, 8) }, strike);

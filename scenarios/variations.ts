@@ -20,8 +20,17 @@ import { withFreshKeys } from "./workloads/fresh-keys.ts";
  * Scenarios with random faults whose clients overwrite registers. They get fresh keys, and some seeds extreme settings.
  */
 export const GENERAL: ReadonlySet<string> = new Set([
-  ...["register", "broken-disk", "failover", "ranked-failover", "long-outages", "blackouts"],
-  ...["raft-chaos", "ranked-raft-chaos", "membership", "shard-chaos", "upgrade-chaos"],
+  "register",
+  "broken-disk",
+  "failover",
+  "ranked-failover",
+  "long-outages",
+  "blackouts",
+  "raft-chaos",
+  "ranked-raft-chaos",
+  "membership",
+  "shard-chaos",
+  "upgrade-chaos",
 ]);
 const EXTREME_ONE_IN = 4;
 
@@ -30,11 +39,24 @@ const EXTREME_ONE_IN = 4;
  * claim or a figure, or if it needs values of a certain size to fill logs or disks.
  */
 const CROSSED: ReadonlySet<string> = new Set([
-  ...["blackouts", "late-renewals"],
-  ...["double-failover", "returning-primary", "restarted-primary", "interrupted-copies", "renewed-replicas"],
-  ...["rival-promotions", "power-losses", "returning-leader", "removed-leader", "bridged-leader"],
-  ...["cut-handover", "undone-change"],
-  ...["slow-replicas", "failing-coordinator", "divided-members", "cut-transfers"],
+  "blackouts",
+  "late-renewals",
+  "double-failover",
+  "returning-primary",
+  "restarted-primary",
+  "interrupted-copies",
+  "renewed-replicas",
+  "rival-promotions",
+  "power-losses",
+  "returning-leader",
+  "removed-leader",
+  "bridged-leader",
+  "cut-handover",
+  "undone-change",
+  "slow-replicas",
+  "failing-coordinator",
+  "divided-members",
+  "cut-transfers",
 ]);
 const CROSSED_ONE_IN = 3;
 

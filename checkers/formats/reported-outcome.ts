@@ -50,7 +50,7 @@ export function answerIn(entry: object): unknown {
  * HTTP status codes. If an entry has a separate field for the value, a reply with such a number is probably a status.
  */
 const CODES: ReadonlySet<unknown> = new Set([
-  ...[200, 201, 202, 204, 400, 401, 403, 404, 408, 409, 412, 429, 500, 502, 503, 504],
+  200, 201, 202, 204, 400, 401, 403, 404, 408, 409, 412, 429, 500, 502, 503, 504,
 ]);
 
 const REPLY = /^(?:res|resp|response|reply)$/;

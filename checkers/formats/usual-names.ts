@@ -38,8 +38,25 @@ export const CONDITIONAL: ReadonlySet<string> = new Set(["cas", "acquire"]);
 
 /** The functions of the models that Porcupine's users write, which are also those of most tables. */
 export const KNOWN_FUNCTIONS: ReadonlySet<string> = new Set([
-  ...["read", "write", "cas", "get", "put", "append", "delete", "add", "increment", "decrement"],
-  ...["enqueue", "dequeue", "push", "pop", "acquire", "release", "txn", "transfer", "generate"],
+  "read",
+  "write",
+  "cas",
+  "get",
+  "put",
+  "append",
+  "delete",
+  "add",
+  "increment",
+  "decrement",
+  "enqueue",
+  "dequeue",
+  "push",
+  "pop",
+  "acquire",
+  "release",
+  "txn",
+  "transfer",
+  "generate",
 ]);
 
 /** The names that most histories use. Others take longer to look up. */

@@ -13,7 +13,11 @@ export async function huntOnThisThread(
 ): Promise<HuntResult | string> {
   const design = await designNamed(id);
   const outcome = await huntDesign({
-    ...{ design, word: wordFor(id) ?? UNKNOWN_FILE, seed, cases, workers: 1 },
+    design,
+    word: wordFor(id) ?? UNKNOWN_FILE,
+    seed,
+    cases,
+    workers: 1,
     search: { runs, seconds: Infinity },
     shrinking: { runs: tries, seconds: Infinity },
     run: async (plan, maxEvents) => toHuntRun(plan, await runQuickly(design, plan, maxEvents)),

@@ -66,7 +66,11 @@ export async function runSeed(
   watching: Watching = {},
 ): Promise<Run> {
   settings.signal?.throwIfAborted();
-  const world = new ProgramWorld(settings, variant.salt === 0 ? String(seed) : `${seed}/salt ${variant.salt}`, watching);
+  const world = new ProgramWorld(
+    settings,
+    variant.salt === 0 ? String(seed) : `${seed}/salt ${variant.salt}`,
+    watching,
+  );
   const faults = new Faults(world, variant.omitted);
   const history = new History(world, faults);
   const { journal, simulation } = world;

@@ -53,7 +53,12 @@ export class SimulatedNode {
   private startsAfterKill = false;
 
   /** @param main runs the program in a new process */
-  constructor(world: ProgramWorld, name: string, program: Program, main: (process: NodeProcess) => Promise<void> | undefined) {
+  constructor(
+    world: ProgramWorld,
+    name: string,
+    program: Program,
+    main: (process: NodeProcess) => Promise<void> | undefined,
+  ) {
     this.world = world;
     this.name = name;
     this.program = program;

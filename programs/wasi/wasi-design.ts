@@ -64,15 +64,14 @@ const OPTIONS: Readonly<Record<keyof WasiOptions, readonly [v.GenericSchema, str
   clients: [v.picklist(["any", "first"]), '"any" or "first"'],
   operations: [v.array(v.picklist(OPERATIONS)), 'a list of "read", "write" and "cas"'],
   strings: [v.boolean(), "true or false"],
-  ...{
-    mount: undefined,
-    summary: undefined,
-    promises: undefined,
-    faultModel: undefined,
-    route: undefined,
-    cores: undefined,
-    fileSystem: undefined,
-  },
+
+  mount: undefined,
+  summary: undefined,
+  promises: undefined,
+  faultModel: undefined,
+  route: undefined,
+  cores: undefined,
+  fileSystem: undefined,
 };
 
 /** A fault aimed at a role strikes the node with that role, or any node while no node reports that it leads. */

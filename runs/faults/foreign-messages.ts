@@ -13,9 +13,35 @@ const NUMBER = [1, 0, 0, 0] as const;
 
 /** What clients, nodes and operators ask for. None of these requests is complete without further fields. */
 const REQUESTS = [
-  ...["read", "write", "write-many", "delete", "cas", "increment", "add", "transfer", "deposit", "read-accounts"],
-  ...["txn", "scan", "promise", "promote", "seal", "convert", "join", "remove", "advance"],
-  ...["open", "change", "lock", "release", "settle", "forget", "expect", "fill", "hand-over", "call-off"],
+  "read",
+  "write",
+  "write-many",
+  "delete",
+  "cas",
+  "increment",
+  "add",
+  "transfer",
+  "deposit",
+  "read-accounts",
+  "txn",
+  "scan",
+  "promise",
+  "promote",
+  "seal",
+  "convert",
+  "join",
+  "remove",
+  "advance",
+  "open",
+  "change",
+  "lock",
+  "release",
+  "settle",
+  "forget",
+  "expect",
+  "fill",
+  "hand-over",
+  "call-off",
 ] as const;
 /** How many of them a foreign host sends to each port. */
 const TRIES = 3;

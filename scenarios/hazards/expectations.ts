@@ -12,7 +12,10 @@ export const WITHIN_SEEDS = 10;
 const CAREFUL_MODES: readonly string[] = [
   "single",
   "shared-disk:careful",
-  ...["wal-stream:async", "wal-stream:semi", "wal-stream:full", "wal-stream:semi:supervised"],
+  "wal-stream:async",
+  "wal-stream:semi",
+  "wal-stream:full",
+  "wal-stream:semi:supervised",
   "wal-stream:standby",
   ...CAREFUL_RAFT,
   "raft:stale-reads",

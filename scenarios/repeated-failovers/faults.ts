@@ -15,7 +15,9 @@ const CRASHES: readonly Fault[] = [{ kind: "kill" }, POWER_LOSS, POWER_LOSS];
 const OUTAGES: readonly Fault[] = [
   ...CRASHES,
   ...(["pause", "pause", "suspend", "clog"] as const).map((kind) => ({ kind })),
-  ...[FROM_NODES, FROM_NODES, FROM_NODES],
+  FROM_NODES,
+  FROM_NODES,
+  FROM_NODES,
   ...(["isolate", "outgoing"] as const).map((shape) => ({ kind: "partition", shape }) as const),
 ];
 const ANY_KIND: readonly DrawnKind[] = [...COMMON_FAULTS, "late-packets", ...DISK_FAULTS];

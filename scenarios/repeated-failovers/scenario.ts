@@ -27,8 +27,14 @@ export function repeatedFailoversOf(
     name: "repeated-failovers",
     summary: "one primary after another fails, at the pace of the design's own failover",
     expectations: hold(
-      ...["raft:read-index", "raft:lease", "wal-stream:async", "wal-stream:semi", "wal-stream:semi:supervised"],
-      ...["shared-disk:careful", "sharded:read-index", "single"],
+      "raft:read-index",
+      "raft:lease",
+      "wal-stream:async",
+      "wal-stream:semi",
+      "wal-stream:semi:supervised",
+      "shared-disk:careful",
+      "sharded:read-index",
+      "single",
     ),
     createsSteps: true,
 

@@ -26,7 +26,9 @@ export const interruptedRewind = defineScenario({
     const moments = random("moments");
     const old = divergedPrimary(random("early"), CUT, RETURNS - CUT - ALONE);
     const strike = (choice: number, at: number, until: number, fault: TimedFault["fault"]): TimedFault => ({
-      ...{ at, lasts: until - at, on: { role: "node", choice } },
+      at,
+      lasts: until - at,
+      on: { role: "node", choice },
       fault,
     });
     const crash = (): TimedFault["fault"] => ({ kind: moments.pick(["kill", "power-loss"] as const) });

@@ -20,7 +20,8 @@ export const renewedReplicas = defineScenario({
     const moments = random("moments");
     const replicas = { duringWrite: false, on: { role: "replica", choice: 0, count: 2 } } as const;
     const either = (): Pick<PlannedFault, "duringWrite" | "on" | "lasts"> => ({
-      ...{ duringWrite: false, lasts: 0 },
+      duringWrite: false,
+      lasts: 0,
       on: { role: "replica", choice: moments.below(60) },
     });
     const perMillion = moments.pick([0, 100_000, 200_000]);

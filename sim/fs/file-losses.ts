@@ -9,7 +9,10 @@ import type { Volume } from "./volume.ts";
 export function watchLosses(volume: Volume): () => FileLoss[] {
   const before = filesByPath(volume);
   const states = [...before].map(([path, file]) => ({
-    ...{ path, file, size: file.size, hadDurableData: file.unsynced.durableSize > 0 },
+    path,
+    file,
+    size: file.size,
+    hadDurableData: file.unsynced.durableSize > 0,
     pages: new Map([...touchedPages(file)].map(([page]) => [page, readPage(file, page)])),
   }));
   return () => {

@@ -10,7 +10,10 @@ const LOSS = { verdict: "violated", findings: [{ kind: "lost-write" }] } as cons
 async function searchThrough(runs: readonly (Partial<HuntRun> | undefined)[], workers: number): Promise<Search> {
   const search = new Search();
   await search.run({
-    ...{ runs: runs.length, workers, isTimeUp: () => false, onCounted: undefined },
+    runs: runs.length,
+    workers,
+    isTimeUp: () => false,
+    onCounted: undefined,
     planAt: (seed) => ({ scenario: "any", topology: "single", seed }) as Plan,
     async run({ seed }) {
       for (let turn = 10 * seed; turn < 100; turn++) await Promise.resolve();

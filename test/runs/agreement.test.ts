@@ -46,7 +46,9 @@ describe("a mode that must be tested in certain situations", () => {
   };
   const judgedWith = (seeds: number, shown: Readonly<Record<string, number>>, whole = true) =>
     judgeCounts(countsOf(many(seeds)), {
-      ...{ expectation: { kind: "holds", meets }, firstSeed: 1, whole },
+      expectation: { kind: "holds", meets },
+      firstSeed: 1,
+      whole,
       shown: (metric) => shown[metric] ?? 0,
     });
 

@@ -68,7 +68,14 @@ export function decodeMetadata(bytes: Uint8Array): Metadata {
   const state = reader.byte();
   const starts = Array.from({ length: reader.varint() }, () => ({ epoch: reader.varint(), after: reader.varint() }));
   return {
-    ...{ cluster, generation, copy, role, history: new EpochHistory(starts), promised, promisedTo, branch },
+    cluster,
+    generation,
+    copy,
+    role,
+    history: new EpochHistory(starts),
+    promised,
+    promisedTo,
+    branch,
     suspect: (state & SUSPECT) !== 0,
     renewing: (state & RENEWING) !== 0,
   };

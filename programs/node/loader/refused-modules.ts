@@ -25,7 +25,12 @@ const SQLITE = {
 
 const FFI_NUMBERS = ["Int8", "Uint8", "Int16", "Uint16", "Int32", "Uint32", "Int64", "Uint64", "Float32", "Float64"];
 const FFI_FUNCTIONS = [
-  ...["DynamicLibrary", "dlopen", "dlclose", "dlsym", "getCurrentEventLoop", "getRawPointer"],
+  "DynamicLibrary",
+  "dlopen",
+  "dlclose",
+  "dlsym",
+  "getCurrentEventLoop",
+  "getRawPointer",
   ...["String", "Buffer", "ArrayBuffer"].flatMap((type) => [`to${type}`, `export${type}`]),
   ...FFI_NUMBERS.flatMap((type) => [`get${type}`, `set${type}`]),
   "exportArrayBufferView",

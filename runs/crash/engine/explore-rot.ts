@@ -110,7 +110,11 @@ export class RotExplorer {
     }
   }
 
-  private *incarnationOf(bitFlip: BitFlip, point: CrashPoint, recording: WorkloadRecording): Generator<SimulatedProcess> {
+  private *incarnationOf(
+    bitFlip: BitFlip,
+    point: CrashPoint,
+    recording: WorkloadRecording,
+  ): Generator<SimulatedProcess> {
     const { report, workload, options } = this;
     const volume = flipBit(point.volume, bitFlip, this.line.kernel);
     if (volume === undefined) return;

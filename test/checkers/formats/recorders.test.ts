@@ -115,8 +115,14 @@ describe("entries are the same whichever program wrote them", () => {
     const one = record("write", 1, { input: 1 });
     const read = record("read", 5, { output: 1 });
     const failures = [
-      ...[{ status: 503 }, { status: "not_leader" }, { type: "ok", success: false }, { exception: "EOF" }],
-      ...[{ code: 503 }, { value: 2, response: 503 }, { timed_out: true }, { acked: false }],
+      { status: 503 },
+      { status: "not_leader" },
+      { type: "ok", success: false },
+      { exception: "EOF" },
+      { code: 503 },
+      { value: 2, response: 503 },
+      { timed_out: true },
+      { acked: false },
     ];
     for (const more of failures)
       expect(verdict("register", one, record("write", 3, { arg: 2, ...more }), read)).toBe("valid");
@@ -176,7 +182,11 @@ describe("entries are the same whichever program wrote them", () => {
 
   test("a lock that was not given, or a write that was refused, returns false", () => {
     const lock = (client: string, f: string, start: number, result: boolean): object => ({
-      ...{ client, f, start, end: start + 1, result },
+      client,
+      f,
+      start,
+      end: start + 1,
+      result,
     });
     const held = [lock("a", "lock", 1, true), lock("b", "lock", 3, false), lock("a", "unlock", 5, true)];
     expect(verdictOf("mutex", JSON.stringify(held))).toBe("valid");
@@ -248,7 +258,9 @@ describe("entries are the same whichever program wrote them", () => {
 
   test("a duration may follow a date, or one that has a unit", () => {
     const run = (op: string, value: number | null, part: number, lasted: object): object => ({
-      ...{ op, value, start: `2024-05-06T07:08:09.${part}Z` },
+      op,
+      value,
+      start: `2024-05-06T07:08:09.${part}Z`,
       ...lasted,
     });
     for (const lasted of [{ duration: "1.2ms" }, { latency_ms: 1.2 }, { elapsed_us: 1200 }]) {
@@ -553,7 +565,10 @@ describe("a result that may mean something else", () => {
   const doubtOf = (found: object, write: object = { value: 5 }): string | undefined =>
     parseHistory(
       lines(([process, type, f]) => ({
-        ...{ process, type, f, latency: 3 },
+        process,
+        type,
+        f,
+        latency: 3,
         ...(f === "write" ? write : type === "ok" ? found : {}),
       })),
     ).suspectedError?.message;
@@ -824,7 +839,10 @@ describe("records of Porcupine", () => {
 
   test("may hold errors, which leave open whether a write took effect", () => {
     const read = (Err: string | number, Value = ""): object => ({
-      ...{ ClientId: 1, Input: { Op: "get", Key: "k" }, Call: 30, Return: 40 },
+      ClientId: 1,
+      Input: { Op: "get", Key: "k" },
+      Call: 30,
+      Return: 40,
       Output: { Err, Value },
     });
     expect(verdict(put, read("ErrNoKey"))).toBe("invalid");

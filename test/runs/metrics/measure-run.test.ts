@@ -171,7 +171,11 @@ describe("a run's metrics", () => {
 
   test("include the work of machines and the steps of operators", () => {
     const record = (kind: string, fields = {}) => ({
-      ...{ index: 0, time: 0, host: "", incarnation: 1, event: 0 },
+      index: 0,
+      time: 0,
+      host: "",
+      incarnation: 1,
+      event: 0,
       data: { kind, ...fields },
     });
     const observed = [

@@ -21,10 +21,19 @@ const shardBugs = bugs.filter(({ id }) => id.startsWith("SR-"));
 
 /** Bugs that one of the first seeds reveals. The slow tests of test/explain/story/ hunt all of them. */
 const QUICK: ReadonlySet<string> = new Set([
-  ...["SS-3", "SS-6"],
-  ...["PB-1", "PB-3", "PB-4", "PB-6", "PB-7", "PB-9"],
-  ...["RF-6", "RF-8", "RF-11", "RF-17"],
-  ...["SR-28"],
+  "SS-3",
+  "SS-6",
+  "PB-1",
+  "PB-3",
+  "PB-4",
+  "PB-6",
+  "PB-7",
+  "PB-9",
+  "RF-6",
+  "RF-8",
+  "RF-11",
+  "RF-17",
+  "SR-28",
 ]);
 
 const quick = (group: readonly PlantedDesignBug[]): PlantedDesignBug[] => group.filter(({ id }) => QUICK.has(id));

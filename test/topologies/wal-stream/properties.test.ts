@@ -151,7 +151,10 @@ describe("a mistake in the design is found while an operator replaces the primar
       parts: { ...defaultWalStreamParts, ...parts },
     });
     const step = (at: number, action: string): PlannedFault => ({
-      ...{ at: at * MILLISECOND, lasts: 0, duringWrite: false, on: { role: "replica", choice: 0 } },
+      at: at * MILLISECOND,
+      lasts: 0,
+      duringWrite: false,
+      on: { role: "replica", choice: 0 },
       fault: { kind: "operator", action },
     });
     const plan = { ...planOf(topology.id, 1, [step(50, "promote"), step(150, "resync")]), limit };

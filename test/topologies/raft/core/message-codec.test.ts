@@ -110,7 +110,15 @@ describe("encoded messages", () => {
 
   it("are refused if the terms of their entries decrease or are in the future", () => {
     const append = (prevTerm: number, ...terms: readonly number[]): unknown[] => [
-      ...[MESSAGE_VERSION, "here", 4, "a", "b", 3, 7, prevTerm, 0],
+      MESSAGE_VERSION,
+      "here",
+      4,
+      "a",
+      "b",
+      3,
+      7,
+      prevTerm,
+      0,
       terms.flatMap((term) => [term, 0, new Uint8Array(1)]),
     ];
     expect(problemOf(append(1, 1, 2, 3))).toBe("none");

@@ -9,8 +9,11 @@ import { Story } from "../../wal-stream/support/story.ts";
 const PRIMARY = { role: "primary", choice: 0 } as const;
 /** Group 1 stores the keys before "h", group 2 those before "p", and group 3 all others. */
 const SETTINGS = {
-  ...{ placement: "ranges", boundaries: "h p", shards: 3 },
-  ...{ leaseTerm: 10 * SECOND, leaseInterval: 2 * SECOND },
+  placement: "ranges",
+  boundaries: "h p",
+  shards: 3,
+  leaseTerm: 10 * SECOND,
+  leaseInterval: 2 * SECOND,
 } as const;
 
 class StreamStory extends Story {
