@@ -50,12 +50,13 @@ const SHARE_MODULES = {
 };
 
 /**
- * Bundles the library into dist/lib: NAME.js, which includes all packages except the user's, and NAME.d.ts for each entry.
- * It takes the shared modules from dist/cli.
+ * Bundles the library into dist/lib: NAME.js for each entry, which includes all packages except the user's. It takes the
+ * shared modules from dist/cli.
  *
+ * @param {{ readonly declarations: boolean }} options whether to write NAME.d.ts too, which takes most of the time
  * @throws {Error} if the sources do not compile
  */
-export async function buildLibrary() {
+export async function buildLibrary({ declarations }) {
   await replaceFolder(join(root, "dist/lib"), async (folder) => {
     await bundle(folder, ENTRIES, "es");
     await bundle(folder, { ...REQUIRED_ENTRIES, node: "programs/node/required.ts" }, "cjs");
@@ -63,7 +64,7 @@ export async function buildLibrary() {
       writeFileSync(join(folder, name), withStatementLines(readFileSync(join(folder, name), "utf8")));
     }
     for (const [name, source] of Object.entries(REQUIRED_ENTRIES)) await forward(folder, name, source);
-    await buildDeclarations(folder, MODULE_SOURCES, PEERS);
+    if (declarations) await buildDeclarations(folder, MODULE_SOURCES, PEERS);
     copyLicenseOfSeedrandom(folder);
   });
 }
@@ -140,4 +141,6 @@ async function forward(folder, name, source) {
   writeFileSync(join(folder, `${name}.d.cts`), `export * from "./${name}.js";\n`);
 }
 
-if (process.argv[1] !== undefined && pathToFileURL(process.argv[1]).href === import.meta.url) await buildLibrary();
+if (process.argv[1] !== undefined && pathToFileURL(process.argv[1]).href === import.meta.url) {
+  await buildLibrary({ declarations: process.argv.includes("--declarations") });
+}

@@ -1,5 +1,6 @@
 /**
- * Builds everything after `npm ci` in a checkout, for `npm pack`, and in the clone that npm makes of a git URL.
+ * Builds everything after `npm ci` in a checkout, for `npm pack`, and in the clone that npm makes of a git URL. Only
+ * the last two get the declarations, because a checkout has the sources.
  *
  * package.json calls this as "postprepare", which npm runs only for the project that it installs in. With a script called
  * "prepare", npm would warn everyone who installs the archive, although it never runs there, and build a git URL twice.
@@ -12,6 +13,8 @@ import { buildLibrary } from "./build-library.js";
 import { buildPage } from "./build-page.js";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
+/** npm sets this variable while it prepares the clone of a git URL, and does not run "prepack" there. */
+const isGitDependency = process.env["_PACOTE_NO_PREPARE_"] !== undefined;
 
 /**
  * Links `faultline` into node_modules/.bin. npm scripts and old versions of npx look for commands there, but npm links only
@@ -34,8 +37,7 @@ function linkCommand() {
  * @param {string} step
  */
 function announce(step) {
-  // npm sets the first variable while it prepares a clone.
-  if (process.env["_PACOTE_NO_PREPARE_"] === undefined || process.env["npm_config_loglevel"] === "silent") return;
+  if (!isGitDependency || process.env["npm_config_loglevel"] === "silent") return;
   try {
     appendFileSync("/dev/tty", `\rfaultline: a git URL has only the sources; building ${step}\n`);
   } catch {
@@ -47,6 +49,6 @@ linkCommand();
 announce("the command line (1 of 3)");
 await buildCommandLine();
 announce("the library (2 of 3)");
-await buildLibrary();
+await buildLibrary({ declarations: isGitDependency || process.argv.includes("--pack") });
 announce("the report page (3 of 3)");
 await buildPage();
