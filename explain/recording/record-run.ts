@@ -1,12 +1,6 @@
-import { longestOutageOf } from "../../checkers/availability.ts";
-import { staleReads } from "../../checkers/staleness.ts";
 import type { Message } from "../../host/text/message.ts";
 import type { Drain } from "../../host/drain.ts";
-import { storedDescriber } from "../../runs/describe-stored.ts";
 import { conclusionOf } from "../../runs/gaps.ts";
-import { traceOfAnswer } from "../../runs/judge/operation-trace.ts";
-import { registerHistory } from "../../runs/judge/registers.ts";
-import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
@@ -14,17 +8,13 @@ import { selectFinding, type Expectation, type Finding } from "../../runs/scenar
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import type { NodeCrash } from "../../sim/machine.ts";
-import type { TraceRecord } from "../../sim/trace.ts";
 import { gapMessage } from "../describe-tested.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
 import { isMessageId } from "../../messages/english.ts";
-import { InsidesRecorder } from "../picture/insides-recorder.ts";
 import type { Story } from "../story/story.ts";
 import { storyOfRun } from "../story/story-of-run.ts";
 import { findingNamed } from "../story/topic.ts";
-import { causalGraph } from "../timeline/causality.ts";
-import type { OutcomeFinding, Recording, RunOutcome, RunPhase, RunSummary } from "./run-outcome.ts";
-import { StateRecorder } from "./state-recorder.ts";
+import type { OutcomeFinding, Recording, RunOutcome, RunPhase } from "./run-outcome.ts";
+import { RunRecorder } from "./run-recorder.ts";
 
 /** The number of events between two progress reports. */
 const REPORT_EVERY = 20_000;
@@ -115,8 +105,6 @@ interface Carried {
 
 async function run(plan: Plan, recorded: boolean, { drain, onProgress, placeOfCrash }: Surroundings): Promise<Carried> {
   const topology = topologyOf(plan);
-  const disks = disksOf(topology, plan);
-  const nodes = lanesOf(topology, plan).filter((name) => !disks.includes(name));
   let [next, last] = [REPORT_EVERY, 0];
   const crashes: NodeCrash[] = [];
   const watched = {
@@ -134,30 +122,9 @@ async function run(plan: Plan, recorded: boolean, { drain, onProgress, placeOfCr
   };
   if (!recorded)
     return { report: await runPlan(plan, watched), recording: undefined, tell: () => Promise.resolve(undefined) };
-  const clients = clientsOf(plan);
-  const describe = isOwnDesign(plan.topology) ? storedDescriber(plan) : undefined;
-  const trace = new InsidesRecorder([...nodes, ...disks, ...clients], describe);
-  const recorder = new StateRecorder(trace.records, nodes);
-  const report = await runPlan(plan, {
-    ...watched,
-    trace,
-    onStep: (inspect, now) => {
-      recorder.sample(inspect);
-      trace.sample(inspect, now);
-    },
-  });
-  const recording = {
-    records: trace.records,
-    causes: causalGraph((trace.records.at(-1)?.event ?? 0) + 1, (event) => trace.causesOf(event)),
-    machines: { nodes, disks, clients },
-    insides: trace.insides,
-    isLeaderless: topology.leaderless === true,
-    hasUnrelatedLogs: isOwnDesign(plan.topology),
-    states: recorder.states,
-    operations: report.operations,
-    summary: summarise(report.operations, trace.records),
-    metrics: report.metrics,
-  };
+  const trace = new RunRecorder(topology, plan);
+  const report = await runPlan(plan, { ...watched, trace, onStep: trace.onStep });
+  const recording = trace.recordingOf(report);
   const tell: Teller = (topic) => {
     const finding = chosenFinding(plan, report, topic);
     return storyOfRun({ topology, plan, report, trace, thrownAt: placeOfCrash?.(crashes, finding) }, finding, {
@@ -184,19 +151,4 @@ function inWords(finding: Finding): OutcomeFinding {
 function titleOf({ kind }: Finding): Message {
   const id = `title-${kind}`;
   return { id: isMessageId(id) ? id : kind, params: {} };
-}
-
-/** Measures what a reader may want to know of a run even if it breaks no promise. */
-function summarise(operations: readonly RecordedOperation[], records: readonly TraceRecord[]): RunSummary {
-  const writes = operations.filter(({ by, readOnly }) => by === "client" && !readOnly);
-  const stale = staleReads(registerHistory(operations), 0);
-  const oldest = [...stale].sort((one, other) => other.age - one.age)[0];
-  const read = oldest === undefined ? undefined : operations[oldest.read.index];
-  return {
-    outage: longestOutageOf(writes),
-    oldest:
-      read === undefined || oldest === undefined
-        ? undefined
-        : { age: oldest.age, answer: traceOfAnswer(read, records)?.index },
-  };
 }

@@ -8,6 +8,7 @@ import type { Verdict } from "../../runs/run.ts";
 import type { FindingKind } from "../../runs/scenario.ts";
 import type { Tested } from "../../runs/tested.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
+import type { Contents } from "../contents/contents.ts";
 import type { Insides } from "../picture/insides.ts";
 import type { Story } from "../story/story.ts";
 import type { CausalGraph } from "../timeline/causality.ts";
@@ -68,6 +69,8 @@ export interface Recording {
   readonly states: readonly StateChange[];
   /** What the picture shows of memory, logs, tables and the network. */
   readonly insides: Insides;
+  /** What messages said and nodes stored. A run that an older version saved has none. */
+  readonly contents?: Contents;
   /** Whether each node may apply writes in an order of its own, as those of a user's design may. */
   readonly hasUnrelatedLogs?: boolean;
   readonly isLeaderless?: boolean;
