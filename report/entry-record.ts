@@ -50,7 +50,7 @@ const MAX_SAMPLES = 1000;
 export class EntryRecord {
   /** The time that worker threads spent on the entry. */
   seconds = 0;
-  private readonly subject: EntrySubject;
+  readonly subject: EntrySubject;
   private readonly tally = new Tally();
   private readonly data = new DataTally();
   private readonly metrics = new MetricsTally();

@@ -11,6 +11,10 @@ export interface Terminal {
   readonly language: Language;
   /** The number of columns that printed lines may take. It changes when the reader resizes the window. */
   readonly width: number;
+  /** The number of lines of the window. It is 0 if there is no window, or if lines of `width` would wrap in it. */
+  readonly height: number;
+  /** Replaces the last `count` complete lines. If their number stays the same, an unfinished line below them stays. */
+  replaceLines(count: number, lines: readonly string[]): void;
   /** Writes text, escaping control characters and lines that GitHub Actions would execute as workflow commands. */
   write(text: string): void;
   /** Writes a command for continuous integration, such as "::error::…", on a line of its own. */
@@ -70,6 +74,11 @@ export function withoutCommand(line: string): string {
   return line.replace(/^(\s*)::/, "$1\\::");
 }
 
+/** Removes the colours from a text that has not been written yet. */
+export function withoutPaint(text: string): string {
+  return text.replaceAll(COLOURS, "");
+}
+
 /** Returns the same terminal with another language. */
 export function withLanguage(out: Terminal, language: Language): Terminal {
   // Inherit from it rather than copy it, because its width may change.
@@ -109,13 +118,13 @@ export function terminal(stream: NodeJS.WriteStream, language: Language): Termin
   const forced = force !== undefined && !["", "0", "false"].includes(force);
   const refused = (no !== undefined && no !== "") || force === "0" || force === "false";
   const colours = forced || (!refused && stream.isTTY && process.env["TERM"] !== "dumb");
-  const interactive = stream.isTTY && process.env["CI"] === undefined;
+  const interactive = stream.isTTY && process.env["CI"] === undefined && process.env["TERM"] !== "dumb";
   return createTerminal(
     (text) => stream.write(text),
     colours,
     interactive,
     language,
-    () => widthOf(stream),
+    () => ({ width: widthOf(stream), height: stream.isTTY && stream.columns >= MIN_WIDTH ? stream.rows : 0 }),
   );
 }
 
@@ -138,7 +147,7 @@ export function textTerminal(
       colours,
       false,
       language,
-      () => width,
+      () => ({ width, height: 0 }),
     ),
     "text",
     { get: () => parts.join("") },
@@ -150,7 +159,7 @@ function createTerminal(
   colours: boolean,
   interactive: boolean,
   language: Language,
-  width: () => number,
+  size: () => Pick<Terminal, "width" | "height">,
 ): Terminal {
   const paint =
     (code: number, end: number): Paint =>
@@ -162,7 +171,17 @@ function createTerminal(
     interactive,
     ...localised(language),
     get width() {
-      return width();
+      return size().width;
+    },
+    get height() {
+      return size().height;
+    },
+    replaceLines: (count, lines) => {
+      const up = count === 0 ? "" : `\u001b[${count}A`;
+      const eraseBelow = lines.length === count ? "" : "\u001b[J";
+      // A single write keeps the window from flickering.
+      write(`\r${up}${lines.map((line) => `${CLEAR_LINE}${harmless(line, true)}\n`).join("")}${eraseBelow}`);
+      startsLine = true;
     },
     write: (text) => {
       if (text === "") return;

@@ -1,0 +1,94 @@
+import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import type { EntryRun, EntrySubject } from "../../report/entry-record.ts";
+import { buildHazardTable, cellsOf, type HazardEntry, type HazardTable } from "../../report/hazard-table.ts";
+import { DataTally } from "../../runs/data-tally.ts";
+import { UNJUDGED } from "../../runs/judge/data-outcome.ts";
+import { HAZARDS } from "../../scenarios/hazards/all.ts";
+import { displayWidth, withoutPaint, type Terminal } from "../../terminal/terminal.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
+import { drawUnfinishedHazards } from "./print-hazards.ts";
+
+/** The runs of one cell so far. */
+interface CellTally {
+  readonly address: string;
+  readonly subject: EntrySubject;
+  readonly data: DataTally;
+  seeds: number;
+}
+
+/**
+ * The table of hazards while its seeds run, redrawn in place. It draws nothing unless the whole table fits into the
+ * window of a terminal, because lines that have wrapped or scrolled away cannot be replaced.
+ */
+export class LiveTable {
+  private readonly out: Terminal;
+  private readonly table: HazardTable;
+  private readonly hasFigures: boolean;
+  private readonly tallies: readonly CellTally[];
+  /** The lines above the cursor that the next drawing replaces. Undefined once the table is no longer drawn. */
+  private drawn: readonly string[] | undefined;
+
+  /** @param subjects everything that will run. If there are designs of the user's, only those get rows. */
+  constructor(out: Terminal, subjects: readonly EntrySubject[], measurements: Measurements) {
+    const entries = subjects.map((subject) => ({ ...subject, counts: { seeds: 0 } }));
+    const { hazards, rows } = buildHazardTable({ entries }, measurements);
+    const own = rows.filter(({ topology }) => isOwnDesign(topology));
+    this.out = out;
+    this.table = { hazards, rows: own.length > 0 ? own : rows, recorded: false };
+    this.hasFigures = own.length === 0;
+    this.tallies = subjects.flatMap((subject) => {
+      const column = HAZARDS.findIndex((hazard) => hazard.column.name === subject.scenario);
+      const cell = rows.find(({ topology }) => topology === subject.topology)?.cells[column];
+      if (cell === undefined || subject.case !== null) return [];
+      return [{ address: cell.address, subject, data: new DataTally(), seeds: 0 }];
+    });
+    this.drawn = out.interactive ? [] : undefined;
+  }
+
+  /** Whether the runs of a subject fill a cell. */
+  shows(subject: EntrySubject): boolean {
+    return this.tallyOf(subject) !== undefined;
+  }
+
+  add(subject: EntrySubject, { seed, fingerprint, data }: Pick<EntryRun, "seed" | "fingerprint" | "data">): void {
+    const tally = this.tallyOf(subject);
+    if (tally === undefined) return;
+    tally.data.add(seed, fingerprint, data ?? UNJUDGED);
+    tally.seeds++;
+    this.draw();
+  }
+
+  /** Draws the table, and leaves the cursor on the line below it, which may show the progress. */
+  draw(): void {
+    if (this.drawn === undefined) return;
+    const entries = this.tallies.map(toEntry);
+    const rows = this.table.rows.map((row) => ({ ...row, cells: cellsOf(row, entries) }));
+    const planned = new Map(this.tallies.map(({ address, subject }) => [address, subject.planned ?? Infinity]));
+    const lines = ["", ...drawUnfinishedHazards(this.out, { ...this.table, rows }, planned, this.hasFigures)];
+    if (this.fits(this.drawn) && this.fits(lines)) {
+      this.out.replaceLines(this.drawn.length, lines);
+      this.drawn = lines;
+    } else this.erase();
+  }
+
+  /** Removes the table for good. If the reader has made the window too small for it, it has to stay. */
+  erase(): void {
+    const { drawn = [] } = this;
+    if (drawn.length > 0 && this.fits(drawn)) this.out.replaceLines(drawn.length, []);
+    this.drawn = undefined;
+  }
+
+  private fits(lines: readonly string[]): boolean {
+    const { width, height } = this.out;
+    return lines.length < height && lines.every((line) => displayWidth(withoutPaint(line)) <= width);
+  }
+
+  private tallyOf({ scenario, topology, case: file }: EntrySubject): CellTally | undefined {
+    if (file !== null) return undefined;
+    return this.tallies.find(({ subject }) => subject.scenario === scenario && subject.topology === topology);
+  }
+}
+
+function toEntry({ subject, seeds, data: { summary } }: CellTally): HazardEntry {
+  return { ...subject, counts: { seeds }, ...(summary && { data: summary }) };
+}
