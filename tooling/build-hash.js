@@ -1,13 +1,14 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { NOT_SIMULATED, SIMULATED_FOLDERS } from "./source-folders.js";
+import { HASHED_FOLDERS, NOT_HASHED } from "./source-folders.js";
 
 /** The number of hexadecimal digits in a build's hash: 48 bits. */
 const DIGITS = 12;
 
 /** Matches package names in `import ... from "name"`, `export ... from "name"`, `import "name"` and `import("name")`. */
-const IMPORT = /(?:\bfrom|\bimport)\s*\(?\s*["']([^"'.][^"']*)["']/g;
+const IMPORT =
+  /(?:^(?:import|export|\})[^"'`\n]*\bfrom|^import|^[^"'`*/\n]*\bimport\()\s*["'](?!node:)([^"'.][^"']*)["']/gm;
 
 const LOCK = "package-lock.json";
 
@@ -38,8 +39,8 @@ export class PackageMismatchError extends Error {
  */
 
 /**
- * Computes the hash that identifies a build. It depends only on the simulated sources and on the versions of the
- * packages that they use, directly or indirectly, and not on where the repository is.
+ * Computes the hash that identifies a build. It depends only on the sources that can change a run, and on the versions
+ * of the packages that they use, directly or indirectly, and not on where the repository is.
  *
  * @param {string} root the repository's directory
  * @returns {string} 12 hexadecimal digits
@@ -73,12 +74,12 @@ export function listSources(root) {
   const walk = (folder) => {
     for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
       const path = `${folder}/${entry.name}`;
-      if (NOT_SIMULATED.includes(path)) continue;
+      if (NOT_HASHED.includes(path)) continue;
       if (entry.isDirectory()) walk(path);
       else if (/\.(ts|json)$/.test(entry.name)) found.push(path);
     }
   };
-  for (const folder of SIMULATED_FOLDERS) if (existsSync(join(root, folder))) walk(folder);
+  for (const folder of HASHED_FOLDERS) if (existsSync(join(root, folder))) walk(folder);
   return found.sort();
 }
 
@@ -118,7 +119,7 @@ function lockedClosure(root, names) {
     const entry = /** @type {LockedPackage} */ (locked[place]);
     if (found !== undefined) checkInstalled(root, place, entry, /** @type {LockedPackage} */ (installed[place]));
     lines.set(place, `${place} ${entry.version} ${entry.integrity}`);
-    for (const dependency of Object.keys(entry.dependencies ?? {})) visit(dependency, place, true);
+    for (const dependency of Object.keys(entry.dependencies ?? {})) visit(dependency, place, found !== undefined);
     for (const dependency of Object.keys(entry.optionalDependencies ?? {})) visit(dependency, place, false);
     for (const dependency of Object.keys(entry.peerDependencies ?? {})) visit(dependency, place, false);
   };

@@ -1,14 +1,18 @@
-/** The folders that determine the course of a run. */
+/** The folders of the simulation, which runs in Node and in browsers. */
 export const SIMULATED_FOLDERS = ["host", "engine", "sim", "topologies", "checkers", "runs", "scenarios", "evaluation"];
 
 /**
- * Exceptions within these folders: code for a single platform, parsers for histories of other tools, which no run uses, saved
- * cases, which are input to a run, and recorded results with what is calculated and decided from them. If these counted,
- * recording the results of a build would change it.
+ * The folders that can change a run, which the build's hash covers. Those beyond the simulation read, load and run users'
+ * code, or choose its plans.
  */
-export const NOT_SIMULATED = [
-  "host/nodejs",
-  "host/browser",
+export const HASHED_FOLDERS = [...SIMULATED_FOLDERS, "files", "programs", "loading", "cases", "hunt", "library"];
+
+/**
+ * Exceptions within these folders: parsers for histories of other tools, which no run uses, saved cases, which are input to a
+ * run, and recorded results with what is calculated and decided from them. If these counted, recording the results of a build
+ * would change it.
+ */
+export const NOT_HASHED = [
   "checkers/formats",
   "scenarios/cases",
   "scenarios/claims/outcomes.json",
@@ -19,20 +23,7 @@ export const NOT_SIMULATED = [
 ];
 
 /** The folders that the command line is bundled from. */
-export const BUNDLED_FOLDERS = [
-  ...SIMULATED_FOLDERS,
-  "messages",
-  "explain",
-  "report",
-  "terminal",
-  "files",
-  "programs",
-  "loading",
-  "cases",
-  "hunt",
-  "library",
-  "cli",
-];
+export const BUNDLED_FOLDERS = [...HASHED_FOLDERS, "messages", "explain", "report", "terminal", "cli"];
 
 /** Other files that the bundle depends on. The third is npm's record of the installed packages. */
 export const BUNDLE_SETTINGS = [
@@ -43,5 +34,7 @@ export const BUNDLE_SETTINGS = [
   "tooling/shared-modules.js",
   "tooling/build-cli.js",
   "tooling/build-hash.js",
+  "tooling/licenses.js",
+  "tooling/source-folders.js",
   "tooling/replace-folder.js",
 ];

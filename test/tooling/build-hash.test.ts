@@ -32,7 +32,8 @@ const FILES: Readonly<Record<string, string>> = {
   ...install(LOCK.packages),
   "package-lock.json": JSON.stringify(LOCK),
   "host/clock.ts": "export const tick = 1;\n",
-  "host/nodejs/clock.ts": 'import "linter";\n',
+  "cli/main.ts": 'import "linter";\n',
+  "programs/wasi/node.ts": 'import "node:fs";\n// Any name apart from "default".\nexport const delay = 1;\n',
   "engine/engine.ts": 'import { encode } from "codec";\nexport const put = encode;\n',
   "sim/fs/disk.ts": 'import type { Disk } from "@scope/disk/lib/disk.js";\nexport type { Disk };\n',
   "scenarios/cases/race.json": "{}\n",
@@ -91,10 +92,17 @@ describe("the build's hash", () => {
     expect(new Set(hashes).size).toBe(hashes.length);
   });
 
-  it("does not depend on unused packages, platform code, saved cases and reports", () => {
+  it.each(["programs/wasi/node.ts", "programs/node/timers.ts", "loading/load.ts", "host/nodejs/drain.ts"])(
+    "changes with %s, which can change the run of a user's code",
+    (path) => {
+      expect(computeBuildHash(write({ ...FILES, [path]: "export const delay = 2;\n" }))).not.toBe(original());
+    },
+  );
+
+  it("does not depend on unused packages, the command line, saved cases and reports", () => {
     expect(withPackage("node_modules/linter", { version: "2.0.0" })).toBe(original());
     expect(withPackage("node_modules/bits", { version: "3.0.0" })).toBe(original());
-    for (const path of ["host/nodejs/clock.ts", "scenarios/cases/race.json", "report/report.ts"]) {
+    for (const path of ["cli/main.ts", "scenarios/cases/race.json", "report/report.ts"]) {
       expect(computeBuildHash(write({ ...FILES, [path]: "changed" }))).toBe(original());
     }
   });
@@ -171,7 +179,8 @@ describe("the build's hash", () => {
     const root = join(import.meta.dirname, "../..");
     const sources = listSources(root);
     expect(sources).toContain("host/host.ts");
-    expect(sources.filter((path) => path.startsWith("host/nodejs/"))).toEqual([]);
+    expect(sources).toContain("programs/wasi/maelstrom-node.ts");
+    expect(sources.filter((path) => path.startsWith("evaluation/saved/"))).toEqual([]);
     // Do not compare with the current sources: they may be edited while the tests run.
     expect(__FAULTLINE_BUILD__).toMatch(/^[0-9a-f]{12}$/);
     expect(computeBuildHash(root)).toMatch(/^[0-9a-f]{12}$/);
