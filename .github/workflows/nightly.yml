@@ -34,7 +34,7 @@ jobs:
       - run: npm ci
       # Each night has its own million seeds. A repeated job keeps the number of its run, and so its seeds.
       - run: >-
-          npx faultline run --suite nightly --seed-base "${GITHUB_RUN_NUMBER}000000"
+          npx --no-install faultline run --suite nightly --seed-base "${GITHUB_RUN_NUMBER}000000"
           --shard "$SHARD/8" --blob "out/$SHARD.blob" --reporter dot
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
@@ -62,7 +62,7 @@ jobs:
           path: out
           merge-multiple: true
       - run: >-
-          npx faultline merge out/*.blob --reporter list --reporter github
+          npx --no-install faultline merge out/*.blob --reporter list --reporter github
           --reporter json=out/report.json --reporter html=out/report.html
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}

@@ -12,7 +12,7 @@ import { dirname, isAbsolute, join, relative, sep } from "node:path";
 import { OutputError } from "../../files/output-file.ts";
 import { adaptToGo, GO_TEMPLATE } from "../project/go-template.ts";
 import { foldersUp } from "../../files/folders-up.ts";
-import { PNPM } from "../project/package-managers.ts";
+import { NPM, PNPM } from "../project/package-managers.ts";
 import { projectOf, type Project } from "../project/project-of.ts";
 import { oneOf } from "../../terminal/arguments.ts";
 import { defineCommand } from "../shell/command.ts";
@@ -143,7 +143,7 @@ function fillWorkflow(template: string, { top, home, root, manager }: Project): 
   const submodules = existsSync(join(top, ".gitmodules")) ? "\n        with:\n          submodules: recursive" : "";
   return template
     .replace(/actions\/checkout@.*/, (line) => line + submodules)
-    .replaceAll("npx", manager.exec)
+    .replaceAll(`${NPM.exec} --no-install`, (npx) => (manager === NPM ? npx : manager.exec))
     .replaceAll('working-directory: "."', () => from(home))
     .replaceAll(/(?<=^ +)\.(?=\/)/gm, () => pathOf(home))
     .replace("npm ci", () => (root === top ? install : `${install}\n        ${from(root)}`));

@@ -27,7 +27,7 @@ jobs:
           cache: npm
       - run: npm ci
       - run: >-
-          npx faultline run ./scenario.mjs --design ./design.mjs --seeds 10000
+          npx --no-install faultline run ./scenario.mjs --design ./design.mjs --seeds 10000
           --shard "$SHARD/$SHARDS" --blob "out/$SHARD.blob" --reporter dot
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
@@ -66,7 +66,7 @@ jobs:
           path: out
           merge-multiple: true
       - run: >-
-          npx faultline merge out/*.blob --reporter list --reporter github
+          npx --no-install faultline merge out/*.blob --reporter list --reporter github
           --reporter junit=out/junit.xml --reporter html=site/index.html
         env:
           FAULTLINE_REPORT_URL: ${{ env.PUBLISHES == 'true' && env.PAGE || '' }}

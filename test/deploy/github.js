@@ -41,7 +41,7 @@ export async function checkGitHub(programs, folder) {
 
   const project = createProject(join(folder, "checkout"));
   const runJob = async (/** @type {any} */ job, /** @type {Record<string, string>} */ environment) => {
-    const { run } = job.steps.find((/** @type {any} */ step) => step.run?.startsWith("npx faultline"));
+    const { run } = job.steps.find((/** @type {any} */ step) => step.run?.startsWith("npx --no-install faultline"));
     const running = start(["bash", "-e", "-c", run], project, {
       HOME: folder,
       npm_config_offline: "true",

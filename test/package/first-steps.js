@@ -24,7 +24,7 @@ export async function checkFirstSteps(home, archive) {
   await expectStatus("npm init -y", 0);
   await expectStatus("npx faultline init", 0);
   const workflow = readFileSync(join(home, ".github/workflows/faultline.yml"), "utf8");
-  const commands = workflow.match(/npx faultline .*/g) ?? [];
+  const commands = workflow.match(/npx --no-install faultline .*/g) ?? [];
   check("first steps: the workflow has two commands", commands.length === 2, workflow);
   const repeatable = commands.map((command) => command.replace(" hunt ", " hunt --seed 1 --runs 20 "));
   for (const command of repeatable) await expectStatus(command, 0);

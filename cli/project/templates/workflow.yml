@@ -14,11 +14,11 @@ jobs:
       - run: npm ci
       # A violation becomes an annotation with its story and the command that replays it.
       - name: Run the saved cases and your scenario
-        run: npx faultline run ./scenario.mjs --design ./design.mjs --cases cases --seeds 500 --reporter list --reporter github --reporter html=out/report.html
+        run: npx --no-install faultline run ./scenario.mjs --design ./design.mjs --cases cases --seeds 500 --reporter list --reporter github --reporter html=out/report.html
         working-directory: "."
       - name: Hunt for two minutes with new seeds
         if: ${{ !cancelled() }}
-        run: npx faultline hunt ./design.mjs --reporter github --reporter html=out/hunt.html
+        run: npx --no-install faultline hunt ./design.mjs --reporter github --reporter html=out/hunt.html
         working-directory: "."
       # Copy a new case from this artifact into the folder cases, and commit it with your repair.
       - uses: actions/upload-artifact@v7
