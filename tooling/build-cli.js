@@ -3,6 +3,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 import { computeBuildHash } from "./build-hash.js";
+import { joinLicenses } from "./licenses.js";
 import { replaceFolder } from "./replace-folder.js";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -49,7 +50,8 @@ export async function buildCommandLine() {
   const start = new Date();
   await replaceFolder(join(root, "dist/cli"), async (folder) => {
     await bundle(build, folder);
-    joinEqualLicenses(join(folder, "licenses.md"));
+    const licenses = join(folder, "licenses.md");
+    writeFileSync(licenses, joinLicenses([readFileSync(licenses, "utf8")]));
     // Date the bundle back to when it was begun, so that sources changed in the meantime count as newer.
     utimesSync(join(folder, "main.js"), start, start);
   });
@@ -68,27 +70,6 @@ async function bundle(build, outDir) {
   } catch (error) {
     throw new BundleError(error);
   }
-}
-
-/**
- * Keeps each text once. The packages of memfs have the same long license.
- *
- * @param {string} file with a section for each package
- */
-function joinEqualLicenses(file) {
-  /** @type {Map<string, string>} */
-  const owners = new Map();
-  const sections = readFileSync(file, "utf8")
-    .split(/^(?=## )/m)
-    .map((section) => {
-      const [heading = "", ...lines] = section.split("\n");
-      const text = lines.join("\n").trim();
-      const owner = owners.get(text);
-      if (owner !== undefined) return `${heading}\n\nThe same copyright notice and license as ${owner}, above.\n\n`;
-      if (text !== "") owners.set(text, heading.slice("## ".length));
-      return section;
-    });
-  writeFileSync(file, sections.join(""));
 }
 
 if (process.argv[1] !== undefined && pathToFileURL(process.argv[1]).href === import.meta.url) await buildCommandLine();

@@ -3,6 +3,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { buildDeclarations } from "./build-declarations.js";
 import { computeBuildHash } from "./build-hash.js";
+import { joinLicenses } from "./licenses.js";
 import { replaceFolder } from "./replace-folder.js";
 import { SHARED_MODULES } from "./shared-modules.js";
 import { withStatementLines } from "./statement-lines.js";
@@ -65,20 +66,7 @@ export async function buildLibrary({ declarations }) {
     }
     for (const [name, source] of Object.entries(REQUIRED_ENTRIES)) await forward(folder, name, source);
     if (declarations) await buildDeclarations(folder, MODULE_SOURCES, PEERS);
-    copyLicenseOfSeedrandom(folder);
   });
-}
-
-/**
- * The bundler lists the license file of each bundled package, but this one has its license at the end of its README.
- *
- * @param {string} folder
- */
-function copyLicenseOfSeedrandom(folder) {
-  const readme = readFileSync(new URL("README.md", import.meta.resolve("seedrandom")), "utf8");
-  const [, license] = readme.split(/^LICENSE \(MIT\)\s+-+/m);
-  if (license === undefined) throw new Error("the README of seedrandom no longer has its license");
-  writeFileSync(join(folder, "licenses-seedrandom.md"), `## seedrandom (MIT)${license}`);
 }
 
 /**
@@ -123,6 +111,8 @@ async function bundle(outDir, entries, format) {
       },
     },
   });
+  const licenses = join(outDir, `licenses-${format}.md`);
+  writeFileSync(licenses, joinLicenses([readFileSync(licenses, "utf8")]));
 }
 
 /**

@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { packForPage } from "../files/pack-for-page.js";
 import { computeBuildHash } from "./build-hash.js";
+import { joinLicenses } from "./licenses.js";
 import { replaceFolder } from "./replace-folder.js";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
@@ -25,16 +26,17 @@ export async function buildPage() {
   const worker = await bundle("report-ui/engine-room/worker.ts", hash);
   const page = await bundle("report-ui/main.tsx", hash);
   const loader = await bundle("report-ui/loader.ts", hash);
+  const licenses = joinLicenses([page, worker, loader].map((part) => part.licenses));
   const html = assemble(readFileSync(join(root, "report-ui/page.html"), "utf8"), hash, {
     ...page,
+    licenses: `# Faultline\n\n${readFileSync(join(root, "LICENSE"), "utf8")}\n${licenses}`,
     loader: loader.script,
     worker: worker.script,
   });
   await replaceFolder(join(root, "dist/page"), async (folder) => {
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, "report.html"), html);
-    const licenses = new Set([page, worker, loader].flatMap((part) => part.licenses.split(/^(?=## )/m).slice(1)));
-    writeFileSync(join(folder, LICENSES), `# Licenses of the packages in report.html\n\n${[...licenses].join("\n")}`);
+    writeFileSync(join(folder, LICENSES), licenses);
     // Date the page back to when it was begun, so that sources changed in the meantime count as newer.
     utimesSync(join(folder, "report.html"), start, start);
   });
@@ -91,7 +93,7 @@ export async function bundle(entry, hash) {
  * @param {string} hash the build's hash
  * @param {Bundle & { readonly loader: string, readonly worker: string }} programs
  */
-function assemble(html, hash, { script, style, loader, worker }) {
+function assemble(html, hash, { script, style, licenses, loader, worker }) {
   // Escape these, because an HTML parser recognises them even inside a JavaScript string.
   const starter = loader.replaceAll(/<(?=\/script|!--)/gi, "\\x3C");
   const sheet = style.trim();
@@ -103,6 +105,8 @@ function assemble(html, hash, { script, style, loader, worker }) {
     "{{style}}": sheet,
     "{{program}}": packForPage(script),
     "{{loader}}": starter,
+    // Users publish the page alone, so it carries the notices, as text that can be read without running it.
+    "{{licenses}}": licenses.replaceAll("&", "&amp;").replaceAll("<", "&lt;"),
     "{{lessons}}": packForPage(readLessons()),
     "{{engine-room}}": packForPage(worker),
   };

@@ -6,7 +6,7 @@ import { run } from "../support/run.js";
 import { exampleIn } from "./node-version.js";
 import { QUIET, check } from "./tools.js";
 
-const MAX_BYTES = 12_000_000;
+const MAX_BYTES = 13_000_000;
 const MAX_DEPENDENCIES = 10;
 /** Most file systems give each file whole blocks of this size. */
 const BLOCK = 4096;

@@ -56,6 +56,14 @@ describe("faultline start", () => {
     expect(`the title\n${out.text}`.trimEnd().split("\n").length).toBeLessThanOrEqual(36);
   });
 
+  test("writes a page that carries the licenses of the code in it", () => {
+    const [, notices = ""] = /<template id="licenses">([^<]*)/.exec(readFileSync(html, "utf8")) ?? [];
+    const sections = notices.split(/^## /m);
+    expect(sections.filter((section) => !/copyright/i.test(section))).toEqual([]);
+    const names = sections.map((section) => section.split(" ")[0]);
+    expect(names).toEqual(expect.arrayContaining(["preact", "fflate", "seedrandom", "valibot"]));
+  });
+
   test("offers a command that opens the worst run of a cell", async () => {
     const [, words = ""] = /npx faultline (replay D4 .*)\n/.exec(started.out) ?? [];
     const { out, err } = await answer(words);
@@ -96,7 +104,7 @@ describe("faultline start", () => {
 
   test("writes a page of at most two megabytes, whose policy forbids loading anything", () => {
     const page = readFileSync(html, "utf8");
-    expect(page.length).toBeLessThan(2_000_000);
+    expect(page.length).toBeLessThan(2_300_000);
     const [, policy = ""] = /http-equiv="Content-Security-Policy"\s+content="([^"]+)"/.exec(page) ?? [];
     expect(policy.split("; ").map((rule) => rule.replaceAll(/'sha256-[^']+'/g, "HASH"))).toEqual([
       "default-src 'none'",
