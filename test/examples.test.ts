@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from "vitest";
 import { kafka } from "../examples/kafka/kafka.ts";
 import quorum, { quorumStore } from "../examples/quorum/quorum.ts";

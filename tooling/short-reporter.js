@@ -2,7 +2,23 @@ import { DefaultReporter } from "vitest/node";
 
 const SLOWEST = 5;
 
-/** Vitest's own reporter without the files that passed. It says why tests were skipped, and names the slowest ones. */
+/**
+ * Removes the tests that belong to the gate, which Vitest would count as skipped, and the groups that have no others.
+ *
+ * @template {import("vitest").RunnerTask} Task
+ * @param {readonly Task[]} tasks
+ * @returns {Task[]}
+ */
+function withoutSlowTests(tasks) {
+  return tasks.flatMap((task) => {
+    if (task.type === "test") return task.tags?.includes("slow") ? [] : [task];
+    const kept = withoutSlowTests(task.tasks);
+    // A file that cannot be loaded has no tests either, but it must be counted.
+    return kept.length === 0 && task.result?.state !== "fail" ? [] : [{ ...task, tasks: kept }];
+  });
+}
+
+/** Vitest's own reporter without the files that passed. It counts only the tests of this tier, and names the slowest. */
 export default class ShortReporter extends DefaultReporter {
   /**
    * @override
@@ -14,19 +30,20 @@ export default class ShortReporter extends DefaultReporter {
 
   /**
    * @override
+   * @param {Parameters<DefaultReporter["reportTestSummary"]>} summary
+   */
+  reportTestSummary(...[files, ...rest]) {
+    super.reportTestSummary(this.ctx.config.tagsFilter?.includes("!slow") ? withoutSlowTests(files) : files, ...rest);
+  }
+
+  /**
+   * @override
    * @param {Parameters<DefaultReporter["onTestRunEnd"]>} outcome
    */
   onTestRunEnd(...outcome) {
     super.onTestRunEnd(...outcome);
     const tests = outcome[0].flatMap(({ children }) => [...children.allTests()]);
-    const skipped = tests.filter((test) => test.result().state === "skipped");
-    const left = skipped.filter(({ tags }) => tags.includes("slow") && this.ctx.config.tagsFilter?.includes("!slow"));
-    if (left.length > 0)
-      this.log(`${left.length} skipped tests are slow: npm run test:thorough and .ci/run --full run them.`);
-    const others = skipped.length - left.length;
-    if (others > 0) this.log(`${others} skipped tests do not apply here, were filtered out, or follow a failed setup.`);
-
-    this.log("\nThe slowest tests:");
+    this.log("The slowest tests:");
     const timed = tests.map((test) => ({ test, seconds: (test.diagnostic()?.duration ?? 0) / 1000 }));
     for (const { test, seconds } of timed.sort((a, b) => b.seconds - a.seconds).slice(0, SLOWEST)) {
       this.log(`${seconds.toFixed(1).padStart(7)} s  ${test.module.relativeModuleId} > ${test.fullName}`);

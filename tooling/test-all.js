@@ -4,8 +4,8 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
+import { delimiter, join, sep } from "node:path";
 import { parseArgs } from "node:util";
 
 const root = join(import.meta.dirname, "..");
@@ -13,9 +13,9 @@ const root = join(import.meta.dirname, "..");
 const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 
 /** Scripts of package.json. Those that find most mistakes come first. */
-const CHECKS = ["typecheck", "lint", "format:check"];
-/** These read every module again, and judge only the structure of the code. */
-const SLOW_CHECKS = ["boundaries", "knip"];
+const QUICK_CHECKS = ["typecheck", "lint:quick", "format:check"];
+/** The rules of lint that need types take most of its time. The last two checks read every module again. */
+const ALL_CHECKS = ["typecheck", "lint", "format:check", "boundaries", "knip"];
 
 /** Lint and the type checker are programs in Go. They end before the memory is used up that their garbage collector would free. */
 const GO_SETTINGS = { GOGC: "off", GOMEMLIMIT: "3GiB" };
@@ -53,16 +53,32 @@ async function check(name) {
   return { passed, report: `${passed ? "✔" : "✘"} npm run ${name}  ${seconds} s\n${passed ? "" : printed}` };
 }
 
+/** Lists the files that have only slow tests. Vitest would load each, with all that it imports, and then run nothing. */
+function listSlowFiles() {
+  return readdirSync(join(root, "test"), { recursive: true, encoding: "utf8" })
+    .map((path) => `test/${path.replaceAll(sep, "/")}`)
+    .filter(
+      (path) => path.endsWith(".test.ts") && /^\/\/ @module-tag slow$/m.test(readFileSync(join(root, path), "utf8")),
+    );
+}
+
 // The checks run beside the tests, because tests that wait for a timer or a program leave processors idle.
 const vitest = join(root, "node_modules/vitest/vitest.mjs");
 const given = process.argv.slice(2);
 const { mode } = parseArgs({ options: { mode: { type: "string" } }, strict: false }).values;
 const includesSlow = mode === "slow" || mode === "thorough";
 const output = ["--reporter=./tooling/short-reporter.js", "--silent=passed-only"];
-const words = [vitest, "run", ...output, ...(includesSlow ? [] : ["--tagsFilter=!slow"]), ...given];
+const words = [
+  vitest,
+  "run",
+  ...output,
+  ...(includesSlow ? [] : ["--tagsFilter=!slow", ...listSlowFiles().map((path) => `--exclude=${path}`)]),
+  ...given,
+];
 const tested = ended(spawn(process.execPath, words, { cwd: root, stdio: "inherit" }));
 const outcomes = [];
-for (const name of includesSlow ? [...CHECKS, ...SLOW_CHECKS] : CHECKS) outcomes.push(await check(name));
+for (const name of includesSlow ? ALL_CHECKS : QUICK_CHECKS) outcomes.push(await check(name));
 process.exitCode = (await tested) && outcomes.every(({ passed }) => passed) ? 0 : 1;
 process.stdout.write(`\n${outcomes.map(({ report }) => report).join("")}`);
-if (!includesSlow) process.stdout.write(`Left to npm run test:thorough and .ci/run: ${SLOW_CHECKS.join(", ")}\n`);
+if (!includesSlow)
+  process.stdout.write("npm run test:thorough adds the slow tests, lint with types, boundaries and knip.\n");

@@ -89,7 +89,8 @@ function checkRegisters(all: readonly Operation[], telling: readonly string[], o
   const normal = (value: HistoryValue): HistoryValue =>
     hasGet === true && value === "" ? null : hasAppend === true && typeof value === "number" ? String(value) : value;
   const combinations = telling.reduce<(readonly [string, Meaning])[][]>(
-    (some, f) => some.flatMap((chosen) => [previous, ...(OTHER_MEANINGS[f] ?? [])].map((one) => [...chosen, [f, one]])),
+    (some, f) =>
+      some.flatMap((chosen) => [previous, ...(OTHER_MEANINGS[f] ?? [])].map((one) => [...chosen, [f, one] as const])),
     [[]],
   );
   const results: CheckResult[] = [];

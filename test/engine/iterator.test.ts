@@ -1,3 +1,4 @@
+// @module-tag slow
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Database, DatabaseClosedError, type IteratorOptions, openDatabase } from "../../engine/index.ts";
@@ -86,39 +87,35 @@ describe.each(DISKS)("iterator on a disk: $name", (provider) => {
     return content;
   };
 
-  it(
-    "behaves like an iterator over a sorted list, in both directions and with any bounds, during concurrent writes",
-    { tags: ["slow"] },
-    async () => {
-      await fc.assert(
-        fc.asyncProperty(
-          fc.array(write, { maxLength: 150, size: "max" }),
-          fc.array(step, { maxLength: 60, size: "max" }),
-          bounds,
-          async (writes, steps, b) => {
-            await withDatabase(async (database) => {
-              const content = await fill(database, writes);
-              const oracle = new Oracle(content, b);
-              const iterator = database.iterator(encoded(b));
-              for (const [i, { move, key: target }] of steps.entries()) {
-                if (i % 7 === 3) await database.put(bytes(`k${i}`), bytes("later".repeat(9)));
-                oracle.move(move, target);
-                const valid = await (move === "seek" ? iterator.seek(bytes(target)) : iterator[move]());
-                expect(valid).toBe(oracle.current !== undefined);
-                if (valid) expect([text(iterator.key), text(iterator.value)]).toEqual(oracle.current);
-                // An iterator past either end is invalid; the model does not tell the two ends apart.
-                if (!valid) break;
-              }
-              iterator.close();
-            });
-          },
-        ),
-        { numRuns: runs },
-      );
-    },
-  );
+  it("behaves like an iterator over a sorted list, in both directions and with any bounds, during concurrent writes", async () => {
+    await fc.assert(
+      fc.asyncProperty(
+        fc.array(write, { maxLength: 150, size: "max" }),
+        fc.array(step, { maxLength: 60, size: "max" }),
+        bounds,
+        async (writes, steps, b) => {
+          await withDatabase(async (database) => {
+            const content = await fill(database, writes);
+            const oracle = new Oracle(content, b);
+            const iterator = database.iterator(encoded(b));
+            for (const [i, { move, key: target }] of steps.entries()) {
+              if (i % 7 === 3) await database.put(bytes(`k${i}`), bytes("later".repeat(9)));
+              oracle.move(move, target);
+              const valid = await (move === "seek" ? iterator.seek(bytes(target)) : iterator[move]());
+              expect(valid).toBe(oracle.current !== undefined);
+              if (valid) expect([text(iterator.key), text(iterator.value)]).toEqual(oracle.current);
+              // An iterator past either end is invalid; the model does not tell the two ends apart.
+              if (!valid) break;
+            }
+            iterator.close();
+          });
+        },
+      ),
+      { numRuns: runs },
+    );
+  });
 
-  it("ends a move that still waits for the disk when the database closes", { tags: ["slow"] }, async () => {
+  it("ends a move that still waits for the disk when the database closes", async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(write, { minLength: 60, maxLength: 150, size: "max" }),
@@ -147,7 +144,7 @@ describe.each(DISKS)("iterator on a disk: $name", (provider) => {
     );
   });
 
-  it("returns all entries with for await and in batches, in both directions", { tags: ["slow"] }, async () => {
+  it("returns all entries with for await and in batches, in both directions", async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(write, { maxLength: 120, size: "max" }), bounds, async (writes, b) => {
         await withDatabase(async (database) => {

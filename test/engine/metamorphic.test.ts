@@ -1,3 +1,4 @@
+// @module-tag slow
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { EngineOptions } from "../../engine/index.ts";
@@ -19,7 +20,7 @@ const OPTION_SETS: readonly (readonly [string, Partial<EngineOptions>])[] = [
 ];
 
 describe("the same operations", () => {
-  it("give the same results with every set of options, and the same as a sorted list", { tags: ["slow"] }, async () => {
+  it("give the same results with every set of options, and the same as a sorted list", async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(operation, { maxLength: 120, size: "max" }), async (operations) => {
         const expected = await historyOf(new Model(), operations);

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import { requestCostOf } from "../../evaluation/costs.ts";
 import { EXPERIMENTS, runsOf } from "../../evaluation/experiments.ts";
@@ -58,7 +59,7 @@ function sending(host: Host, bytes: number): Work {
 
 const { "one-rack": RACK, "three-zones": ZONES, "three-regions": REGIONS } = STANDARD_SYSTEMS;
 
-describe("throughput", { tags: ["slow"] }, () => {
+describe("throughput", () => {
   test("is limited by a timer for which operations take turns", async () => {
     await expectRate(1_000, RACK, (host) => inTurns(() => host.clock.sleep(MILLISECOND)));
   });

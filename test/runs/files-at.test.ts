@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, it } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
@@ -6,7 +7,7 @@ import { register } from "../../scenarios/register.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import { RetainedTrace, type TraceRecord } from "../../sim/trace.ts";
 
-it("files can be restored exactly as they were after any event of a run", { tags: ["slow"] }, async () => {
+it("files can be restored exactly as they were after any event of a run", async () => {
   const plan = drawPlan(register, "raft:read-index", 4);
   const trace = new RetainedTrace();
   await runPlan(plan, { drain: new NodeDrain(), trace });

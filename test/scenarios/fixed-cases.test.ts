@@ -1,3 +1,4 @@
+// @module-tag slow
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
@@ -10,7 +11,7 @@ test.each([
   ["vote-without-data", "a new replica whose copy does not arrive gets no vote, so none is lost when it gives up"],
   ["late-add", "a group refuses a request to add a replica that arrives after the move was given up"],
   ["copies-to-full-disk", "a leader releases its log although one copy after the other fails on a member's full disk"],
-])("%s: %s", { tags: ["slow"] }, async (name) => {
+])("%s: %s", async (name) => {
   const plan = parsePlan(JSON.parse(readFileSync(`test/scenarios/fixed-cases/${name}.json`, "utf8")));
   const { verdict, findings, faults } = await runPlan(plan, { drain: new NodeDrain(), unmeasured: true });
   expect(findings).toEqual([]);

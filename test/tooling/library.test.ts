@@ -1,3 +1,4 @@
+// @module-tag slow
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,10 +10,10 @@ import { buildLibrary } from "../../tooling/build-library.js";
 const ROOT = join(import.meta.dirname, "../..");
 
 beforeAll(async () => {
-  // `npm ci` has built it, which takes as long as all tests here.
-  const built = statSync(join(ROOT, "dist/lib/checkers.js"), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  // The gate has built it, which takes as long as all tests here.
+  const built = statSync(join(ROOT, "dist/lib/checkers.d.ts"), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const sources = ["tooling", ...Object.keys(LAYERS)].filter((folder) => !["cli", "report-ui"].includes(folder));
-  if (sources.some((folder) => changedSince(join(ROOT, folder), built))) await buildLibrary();
+  if (sources.some((folder) => changedSince(join(ROOT, folder), built))) await buildLibrary({ declarations: true });
 });
 
 /** Writes a program inside the package, which can import the package by name like any user. */
@@ -61,7 +62,7 @@ describe("the library", () => {
     expect(lines.filter((line) => line.includes("; /**"))).toEqual([]);
   });
 
-  test("has declarations for strict TypeScript", { tags: ["slow"] }, () => {
+  test("has declarations for strict TypeScript", () => {
     const path = program("program.mts", `${PROGRAM}\n    const wrong: number = verdict;\n    export { wrong };`);
     const compiler = join(ROOT, "node_modules/typescript-native/bin/tsc");
     const options =

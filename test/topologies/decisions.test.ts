@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { isDecision } from "../../host/trace.ts";
@@ -24,7 +25,7 @@ describe.each([
   ["sharded:read-index", "moving-accounts", ["request admitted", "command applied", "move committed", "read served"]],
   ["shared-disk:careful", "failover", ["fence passed", "table-lease granted", "view current", "read served"]],
 ])("the decisions of %s", (topology, scenario, expected) => {
-  test("have sentences, change nothing in the run, and are no steps for a fault", { tags: ["slow"] }, async () => {
+  test("have sentences, change nothing in the run, and are no steps for a fault", async () => {
     const trace = new RetainedTrace();
     const recorded = await run(scenario, topology, trace);
     const decisions = trace.records.map(({ data }) => data).filter(isDecision);

@@ -1,8 +1,9 @@
+// @module-tag slow
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { judged } from "../verdict-of.ts";
 
-test("a correct register is never invalid, however coarse its clients' clock is", { tags: ["slow"] }, () => {
+test("a correct register is never invalid, however coarse its clients' clock is", () => {
   // Each step moves one client on: it calls, takes effect, or returns. Puts return the value that they replace.
   const step = fc.record({ client: fc.nat(2), writes: fc.boolean(), ticks: fc.nat(3).map((draw) => draw === 0) });
   fc.assert(

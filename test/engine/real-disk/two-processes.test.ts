@@ -1,3 +1,4 @@
+// @module-tag slow
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -43,26 +44,22 @@ async function otherProcess(): Promise<{ child: ChildProcess; answer: string }> 
 }
 
 describe("two processes and one directory", () => {
-  it(
-    "the second process learns that the first has the database open, in either order",
-    { tags: ["slow"] },
-    async () => {
-      const { child, answer } = await otherProcess();
-      expect(answer).toBe("ready");
-      await expect(open()).rejects.toThrow(DatabaseLockedError);
-      await expect(open()).rejects.toThrow("/db");
-      const exit = once(child, "exit");
-      child.kill("SIGKILL");
-      await exit;
+  it("the second process learns that the first has the database open, in either order", async () => {
+    const { child, answer } = await otherProcess();
+    expect(answer).toBe("ready");
+    await expect(open()).rejects.toThrow(DatabaseLockedError);
+    await expect(open()).rejects.toThrow("/db");
+    const exit = once(child, "exit");
+    child.kill("SIGKILL");
+    await exit;
 
-      const database = await open();
-      expect((await otherProcess()).answer).toMatch(/^DatabaseLockedError: .*\/db/);
-      await database.close();
-      expect((await otherProcess()).answer).toBe("ready");
-    },
-  );
+    const database = await open();
+    expect((await otherProcess()).answer).toMatch(/^DatabaseLockedError: .*\/db/);
+    await database.close();
+    expect((await otherProcess()).answer).toBe("ready");
+  });
 
-  it("a process that dies leaves no lock behind, even right after opening", { tags: ["slow"] }, async () => {
+  it("a process that dies leaves no lock behind, even right after opening", async () => {
     for (let round = 0; round < 3; round++) {
       const { child, answer } = await otherProcess();
       expect(answer).toBe("ready");

@@ -1,3 +1,4 @@
+// @module-tag slow
 /** What must hold of every choice, on random systems with random needs and random results of runs. */
 import fc from "fast-check";
 import { expect, test } from "vitest";

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, onTestFinished, test } from "vitest";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
@@ -9,7 +10,7 @@ const CONFIG = { replicas: 2, engine: {}, settings: { tick: 20 * MILLISECOND } }
 const TIMEOUT = 600 * SECOND;
 const PRIMARY = { role: "primary", choice: 0 } as const;
 
-test("a real Raft group loses its leader, but no acknowledged write", { tags: ["slow"] }, async () => {
+test("a real Raft group loses its leader, but no acknowledged write", async () => {
   const names = raftReadIndex.place(CONFIG).nodes.map(({ name }) => name);
   const loopback = new Loopback([...names, "client"]);
   onTestFinished(() => loopback.end());

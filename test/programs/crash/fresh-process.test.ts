@@ -1,3 +1,4 @@
+// @module-tag slow
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { isBuiltin } from "node:module";
@@ -6,7 +7,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { bundleForNode } from "../../../tooling/programs/bundle-for-node.js";
 
-describe("in a process of their own", { tags: ["slow"] }, () => {
+describe("in a process of their own", () => {
   let seen: Record<string, unknown>;
 
   beforeAll(async () => {

@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * Each program in differential/ runs in real Node and as a simulated node, and must print the same and end with the same
  * code. A program prints only to its standard output, talks only to itself, and keeps its files in the folder DIR.
@@ -12,7 +13,7 @@ import { folderWith } from "./support/programs.ts";
 const folder = join(import.meta.dirname, "differential");
 
 for (const name of readdirSync(folder).filter((each) => /\.[cm]js$/.test(each))) {
-  test(`${name} behaves as in Node`, { tags: ["slow"] }, async () => {
+  test(`${name} behaves as in Node`, async () => {
     const file = join(folder, name);
     const { stdout, status } = spawnSync(process.execPath, [file], { encoding: "utf8", env: { DIR: folderWith({}) } });
     // A program that is broken by mistake would prove nothing.

@@ -1,3 +1,4 @@
+// @module-tag slow
 import assert from "node:assert";
 import { EventEmitter, once } from "node:events";
 import fs from "node:fs";
@@ -116,7 +117,7 @@ test.for<[string, Story]>([
   ],
   ["a request to a:7", async (_, connect) => void (await connect()).ask("x").then(ignore)],
   ["a request to a:7", async (sim, connect) => (void (await connect()).ask("x").then(check), sim.sleep(0.1))],
-])("a test that leaves %s pending fails, and names the line: %#", { tags: ["slow"] }, async ([what, story]) => {
+])("a test that leaves %s pending fails, and names the line: %#", async ([what, story]) => {
   const { message } = await failureOf(run(story));
   expect(message).toContain(`:\n  ${what}, started at test/programs/node/unfinished.test.ts:`);
 });
@@ -163,7 +164,7 @@ test.for<[string, Story]>([
   ["called sim.record()", (sim) => void sim.sleep(HOUR).then(() => sim.record({ f: "read" }, () => 1))],
   ["called sim.check()", (sim) => void wait(9).then(() => sim.check("register"))],
   ["wrote to a:7", async () => void setTimeout((socket) => socket.write("x"), 9, await connected())],
-])("a test fails if its code has %s after its end: %#", { tags: ["slow"] }, async ([deed, story]) => {
+])("a test fails if its code has %s after its end: %#", async ([deed, story]) => {
   const { message } = await failureOf(run(story));
   expect(message).toMatch(
     /^Seed 1 fails: the test has ended, but[^]*test\/library\/node\/\S+\.ts:\d+[^]* test +returns\n/,
@@ -290,22 +291,22 @@ test.for<[string, Story]>([
       socket.write("bye");
     },
   ],
-])("a test may end with %s", { tags: ["slow"] }, async ([, story]) => {
+])("a test may end with %s", async ([, story]) => {
   await expect(run(story)).resolves.toHaveProperty("fingerprints.length", 2);
 });
 
-test("a late assertion is run in every seed", { tags: ["slow"] }, async () => {
+test("a late assertion is run in every seed", async () => {
   const story: Story = (sim) => void setTimeout(() => expect(sim.seed).toBe(1), 5);
   expect((await failureOf(run(story))).seed).toBe(2);
 });
 
-test("a node that crashes after the test has returned does not fail it", { tags: ["slow"] }, async () => {
+test("a node that crashes after the test has returned does not fail it", async () => {
   const nodes = { a: script(`${SERVER} setTimeout(() => { throw new Error("too late"); }, 500);`) };
   const story = async (sim: Sim) => void (await connected(), setTimeout(sim.heal, 900));
   await expect(simulate({ seeds: 1, nodes }, story)).resolves.toHaveProperty("crashes", 0);
 });
 
-test("the test's path may have spaces and parentheses", { tags: ["slow"] }, async () => {
+test("the test's path may have spaces and parentheses", async () => {
   const source = `export const heals = (sim) => void sim.sleep(900).then(sim.heal);
     export const kills = (sim) => void setTimeout(() => sim.kill("a"), 900);`;
   const file = join(folderWith({ "a folder (1)/stories.mjs": source }), "a folder (1)/stories.mjs");
@@ -315,7 +316,7 @@ test("the test's path may have spaces and parentheses", { tags: ["slow"] }, asyn
   expect(message).toContain(`called sim.kill() afterwards, at ${file}:2\n`);
 });
 
-test("the test's function may be in another file than the call of simulate", { tags: ["slow"] }, async () => {
+test("the test's function may be in another file than the call of simulate", async () => {
   const { message } = await failureOf(simulate({ seeds: 1, nodes: { a: script(SERVER) } }, helpers.leaveTimer));
   expect(message).toContain("a request to http://a/, started at test/programs/node/support/helpers.ts:");
 });

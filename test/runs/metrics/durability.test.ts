@@ -1,10 +1,11 @@
+// @module-tag slow
 import { expect, test } from "vitest";
 import { durability } from "../../../runs/metrics/durability.ts";
 import type { MeasuredRun } from "../../../runs/metrics/metric.ts";
 import { OperationLog } from "../../../runs/operation-log.ts";
 import type { PlannedOperation } from "../../../runs/plan.ts";
 
-test("a run can lose more writes than a call can have arguments", { tags: ["slow"] }, () => {
+test("a run can lose more writes than a call can have arguments", () => {
   const COUNT = 150_000;
   let now = 0;
   const log = new OperationLog(() => now);

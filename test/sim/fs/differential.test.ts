@@ -1,3 +1,4 @@
+// @module-tag slow
 import { existsSync, mkdtempSync, mkdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -68,51 +69,47 @@ describe("the virtual disk compared with a real directory", () => {
     rmSync(root, { recursive: true, force: true });
   });
 
-  it(
-    `both give the same results and error codes over ${RUNS * SEQUENCES_A_RUN} sequences`,
-    { tags: ["slow"] },
-    async () => {
-      let directories = 0;
-      const seed = 20_260_101;
-      const check = async (batch: readonly (readonly Operation[])[]): Promise<void> => {
-        const directory = join(root, String(directories++));
-        mkdirSync(directory);
-        const real = new NodeFileSystem(directory, new Lifetime(), (error) => {
-          throw error;
-        });
-        const expected: string[][] = [];
-        for (const [index, operations] of batch.entries()) {
-          await real.mkdir(`/${index}`);
-          expected.push(await carryOut(new Subtree(real, `/${index}`).view, operations));
-        }
-        const simulated: string[][] = [];
-        await onDisk(async (fs) => {
-          for (const [index, operations] of batch.entries()) {
-            await fs.mkdir(`/${index}`);
-            simulated.push(await carryOut(new Subtree(fs, `/${index}`).view, operations));
-          }
-        });
-        rmSync(directory, { recursive: true, force: true });
-        expect(simulated).toEqual(expected);
-        for (const result of expected.flat()) seen.add(result.replace(/: (\d).*/, ": $1"));
-      };
-      const seen = new Set<string>();
-      const sample = fc.sample(sequence, { numRuns: RUNS * SEQUENCES_A_RUN, seed });
-      for (let at = 0; at < sample.length; at += SEQUENCES_A_RUN) {
-        const batch = sample.slice(at, at + SEQUENCES_A_RUN);
-        try {
-          await check(batch);
-        } catch {
-          // Run sequences one by one, so that fast-check can shrink the one that differs.
-          await fc.assert(
-            fc.asyncProperty(sequence, async (operations) => check([operations])),
-            { numRuns: SEQUENCES_A_RUN, examples: batch.map((operations): [Operation[]] => [[...operations]]) },
-          );
-          throw new Error("sequences differ only when run together");
-        }
+  it(`both give the same results and error codes over ${RUNS * SEQUENCES_A_RUN} sequences`, async () => {
+    let directories = 0;
+    const seed = 20_260_101;
+    const check = async (batch: readonly (readonly Operation[])[]): Promise<void> => {
+      const directory = join(root, String(directories++));
+      mkdirSync(directory);
+      const real = new NodeFileSystem(directory, new Lifetime(), (error) => {
+        throw error;
+      });
+      const expected: string[][] = [];
+      for (const [index, operations] of batch.entries()) {
+        await real.mkdir(`/${index}`);
+        expected.push(await carryOut(new Subtree(real, `/${index}`).view, operations));
       }
-      // Sequences in which every call fails would agree too easily.
-      expect(MUST_BE_SEEN.filter((result) => !seen.has(result))).toEqual([]);
-    },
-  );
+      const simulated: string[][] = [];
+      await onDisk(async (fs) => {
+        for (const [index, operations] of batch.entries()) {
+          await fs.mkdir(`/${index}`);
+          simulated.push(await carryOut(new Subtree(fs, `/${index}`).view, operations));
+        }
+      });
+      rmSync(directory, { recursive: true, force: true });
+      expect(simulated).toEqual(expected);
+      for (const result of expected.flat()) seen.add(result.replace(/: (\d).*/, ": $1"));
+    };
+    const seen = new Set<string>();
+    const sample = fc.sample(sequence, { numRuns: RUNS * SEQUENCES_A_RUN, seed });
+    for (let at = 0; at < sample.length; at += SEQUENCES_A_RUN) {
+      const batch = sample.slice(at, at + SEQUENCES_A_RUN);
+      try {
+        await check(batch);
+      } catch {
+        // Run sequences one by one, so that fast-check can shrink the one that differs.
+        await fc.assert(
+          fc.asyncProperty(sequence, async (operations) => check([operations])),
+          { numRuns: SEQUENCES_A_RUN, examples: batch.map((operations): [Operation[]] => [[...operations]]) },
+        );
+        throw new Error("sequences differ only when run together");
+      }
+    }
+    // Sequences in which every call fails would agree too easily.
+    expect(MUST_BE_SEEN.filter((result) => !seen.has(result))).toEqual([]);
+  });
 });

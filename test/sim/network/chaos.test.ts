@@ -1,3 +1,4 @@
+// @module-tag slow
 import { describe, expect, it } from "vitest";
 import type { Host } from "../../../host/host.ts";
 import type { Connection } from "../../../host/network.ts";
@@ -149,44 +150,40 @@ class Chaos {
 }
 
 describe("a network with random faults", () => {
-  it(
-    "delivers gapless streams, comes to rest after healing, and repeats exactly for the same seed",
-    { tags: ["slow"] },
-    async () => {
-      const seen = new Set<string>();
-      const fingerprints = new Set<string>();
-      for (let seed = 0; seed < 6; seed++) {
-        const steps = [new StepLog(), new StepLog()];
-        const results = [];
-        for (const log of steps) {
-          const chaos = new Chaos({ seed: String(seed), steps: log });
-          // No goal: the run ends when nothing is pending, so a stream that hangs by a lost wake-up shows as a wait.
-          results.push(await chaos.world.run({ deadline: 1500 * SECOND }));
-          expect(chaos.violations).toEqual([]);
-          expect(chaos.delivered).toBeGreaterThan(100);
-          expect(chaos.answered).toBeGreaterThan(10);
-          expect(results.at(-1)?.end).toBe("done");
-          // A connection whose peer never answers again is given up after a quarter of an hour.
-          expect(chaos.world.now).toBeLessThan(1000 * SECOND);
-          const counters = chaos.world.network.counters();
-          expect(counters.underWay).toBe(0);
-          const stuck = chaos.world.network.waits().filter((wait) => wait.what.startsWith("room"));
-          expect(stuck).toEqual([]);
-          for (const [code] of chaos.failures) seen.add(code);
-          for (const [cause, count] of Object.entries(counters.droppedBy)) if (count > 0) seen.add(cause);
-        }
-        expect(firstDivergence(steps[0] as StepLog, steps[1] as StepLog)).toBeUndefined();
-        expect(results[0]?.fingerprint).toBe(results[1]?.fingerprint);
-        fingerprints.add(results[0]?.fingerprint ?? "");
+  it("delivers gapless streams, comes to rest after healing, and repeats exactly for the same seed", async () => {
+    const seen = new Set<string>();
+    const fingerprints = new Set<string>();
+    for (let seed = 0; seed < 6; seed++) {
+      const steps = [new StepLog(), new StepLog()];
+      const results = [];
+      for (const log of steps) {
+        const chaos = new Chaos({ seed: String(seed), steps: log });
+        // No goal: the run ends when nothing is pending, so a stream that hangs by a lost wake-up shows as a wait.
+        results.push(await chaos.world.run({ deadline: 1500 * SECOND }));
+        expect(chaos.violations).toEqual([]);
+        expect(chaos.delivered).toBeGreaterThan(100);
+        expect(chaos.answered).toBeGreaterThan(10);
+        expect(results.at(-1)?.end).toBe("done");
+        // A connection whose peer never answers again is given up after a quarter of an hour.
+        expect(chaos.world.now).toBeLessThan(1000 * SECOND);
+        const counters = chaos.world.network.counters();
+        expect(counters.underWay).toBe(0);
+        const stuck = chaos.world.network.waits().filter((wait) => wait.what.startsWith("room"));
+        expect(stuck).toEqual([]);
+        for (const [code] of chaos.failures) seen.add(code);
+        for (const [cause, count] of Object.entries(counters.droppedBy)) if (count > 0) seen.add(cause);
       }
-      expect(fingerprints.size).toBe(6);
-      for (const expected of ["ECONNRESET", "ECONNREFUSED", "ETIMEDOUT", "loss", "rule", "host-down", "port-closed"]) {
-        expect(seen).toContain(expected);
-      }
-    },
-  );
+      expect(firstDivergence(steps[0] as StepLog, steps[1] as StepLog)).toBeUndefined();
+      expect(results[0]?.fingerprint).toBe(results[1]?.fingerprint);
+      fingerprints.add(results[0]?.fingerprint ?? "");
+    }
+    expect(fingerprints.size).toBe(6);
+    for (const expected of ["ECONNRESET", "ECONNREFUSED", "ETIMEDOUT", "loss", "rule", "host-down", "port-closed"]) {
+      expect(seen).toContain(expected);
+    }
+  });
 
-  it("behaves the same with a trace", { tags: ["slow"] }, async () => {
+  it("behaves the same with a trace", async () => {
     const kinds = new Set<string>();
     for (const seed of ["7", "8", "9"]) {
       const plain = await new Chaos({ seed }).world.run({ deadline: 1500 * SECOND });

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { languages, render } from "../../../messages/render.ts";
@@ -111,7 +112,7 @@ test.each<[string, Topology, string, string]>([
     "moving-accounts",
     "answer-unowned",
   ],
-])("the rules notice that %s", { tags: ["slow"] }, async (_, wrong, scenario, id) => {
+])("the rules notice that %s", async (_, wrong, scenario, id) => {
   const topology = { ...wrong, invariants: wrong.invariants.filter(({ name }) => RULES.includes(name)) };
   const options = { drain: new NodeDrain(), unmeasured: true, untilBroken: true };
   for (let seed = 1; seed <= 30; seed++) {
@@ -124,7 +125,7 @@ test.each<[string, Topology, string, string]>([
   expect.fail("no run showed it");
 });
 
-test("a leader that renews its lease alone is noticed although nobody reads", { tags: ["slow"] }, async () => {
+test("a leader that renews its lease alone is noticed although nobody reads", async () => {
   const wrong = plantedInRaft("wrong", { mode: "lease", core: { Replicator: ConfirmsItself } });
   const plan = withOwnTimeout(planOf("failover", "raft:lease", 1));
   const clients = plan.clients.map((client) => ({

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
@@ -254,7 +255,7 @@ const WRONG: Record<string, Wrong> = {
   },
 };
 
-test.each(Object.entries(WRONG))("the rule notices that %s", { tags: ["slow"] }, async (_, mistake) => {
+test.each(Object.entries(WRONG))("the rule notices that %s", async (_, mistake) => {
   const { of, wrong, faults = [], invariant, message } = mistake;
   const { onCall: _onCall, ...drawn } = planOf("stopped-clock", of, 1);
   const cluster = { ...drawn.cluster, engine: { writeBufferBytes: 256 } };

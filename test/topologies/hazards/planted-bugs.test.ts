@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Shows that the central property can fail, in each design and under each hazard. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -13,7 +14,7 @@ test.each([
   { bug: "wal-stream:semi+PB-9", hazard: "hazard-partition" },
   { bug: "raft:read-index+RF-17", hazard: "hazard-manifest" },
   { bug: "sharded:read-index+SR-23", hazard: "hazard-crash" },
-])("$bug fails the property under $hazard, and its plan shrinks", { tags: ["slow"] }, async ({ bug, hazard }) => {
+])("$bug fails the property under $hazard, and its plan shrinks", async ({ bug, hazard }) => {
   const plans = fc.limitShrink(planArbitrary(hazard, bug), MAX_SHRINKS);
   const sizes: number[] = [];
   const property = fc.asyncProperty(plans, async (plan) => {

@@ -1,3 +1,4 @@
+// @module-tag slow
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { SECOND } from "../../../host/time.ts";
@@ -49,7 +50,6 @@ const SITUATIONS: readonly (readonly [mode: string, scenario: Scenario])[] = [
 
 test.each(SITUATIONS.map(([id, scenario]) => [id, scenario.name, scenario] as const))(
   "%s keeps its promises: %s",
-  { tags: ["slow"] },
   async (id, _name, scenario) => {
     let fired = 0;
     const property = fc.asyncProperty(planArbitrary(scenario, id), async (plan) => {

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { expect, test } from "vitest";
 import { shardedReadIndex } from "../../../topologies/sharded/sharded.ts";
 import { ShardStory } from "./support/shard-story.ts";
@@ -15,7 +16,7 @@ async function eventsWhileIdle(shards: number): Promise<number> {
   return events;
 }
 
-test("ten times as many idle groups take less than twice the work", { tags: ["slow"] }, async () => {
+test("ten times as many idle groups take less than twice the work", async () => {
   const [few, many] = [await eventsWhileIdle(2), await eventsWhileIdle(20)];
   expect(few).toBeGreaterThan(0);
   expect(many / few).toBeLessThan(2);
