@@ -2,8 +2,6 @@
  * Measures the processor time of hunts and of catching each planted bug, in this checkout and in any other commit. It
  * only starts each version's own command line, so it does not depend on where a commit keeps its files.
  */
-import { spawnSync } from "node:child_process";
-import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { Repository } from "../cli/project/repository.ts";
 import { checkOut } from "../cli/replay/check-out.ts";
@@ -11,6 +9,7 @@ import { ExitCode } from "../cli/shell/exit-code.ts";
 import { UsageError, wordsOf, type Sentence } from "../terminal/usage-error.ts";
 import { plantedBugs, plantedDesignBugs } from "../scenarios/bugs/catalogue.ts";
 import { geometricMean } from "./measure.ts";
+import { timeCommand } from "./time-command.ts";
 
 const USAGE = `usage: npm run bench hunt -- [COMMIT] [options]
   COMMIT           also measure this commit, and compare
@@ -25,13 +24,6 @@ const HUNTS = [
   ["raft-chaos", "raft:read-index"],
   ["shard-chaos", "sharded:read-index"],
 ] as const;
-
-/** Makes a process write the processor time of all its threads to descriptor 3 when it ends. */
-const REPORT_TIME = `data:text/javascript,${encodeURIComponent(`
-  import { writeSync } from "node:fs";
-  import { isMainThread } from "node:worker_threads";
-  if (isMainThread) process.on("exit", () => writeSync(3, JSON.stringify(process.cpuUsage())));
-`)}`;
 
 /** Seconds of processor time. "missing" if the version lacks the scenario or bug, "failed" if it did not succeed. */
 type Measured = number | "missing" | "failed";
@@ -69,22 +61,13 @@ async function checkedOut(name: string): Promise<string> {
   }
 }
 
-function start(root: string, words: readonly string[]) {
-  return spawnSync(process.execPath, ["--import", REPORT_TIME, join(root, "cli/faultline.js"), ...words], {
-    env: { ...process.env, LC_ALL: "C" },
-    encoding: "utf8",
-    stdio: ["ignore", "pipe", "pipe", "pipe"],
-  });
-}
-
 function measure(root: string, words: readonly string[]): Measured {
-  const { status, stdout, output } = start(root, [...words, "--workers", "1"]);
+  const { status, stdout, seconds } = timeCommand(root, [...words, "--workers", "1"]);
   // A version that lists the bug as impossible exits successfully without running anything.
   if (status === ExitCode.USAGE || stdout.includes("· 0 bugs ·")) return "missing";
   // A few seeds may leave a hunt undecided, but they have run.
   if (status !== ExitCode.AS_EXPECTED && status !== ExitCode.UNKNOWN) return "failed";
-  const { user, system } = JSON.parse(output[3] ?? "") as NodeJS.CpuUsage;
-  return (user + system) / 1e6;
+  return seconds;
 }
 
 /** Measures a command in each version. They take turns, so that changes of the machine's speed affect both. */
@@ -120,7 +103,7 @@ if (hunts.length + bugs.length === 0) refuse(`no hunt or bug begins with ${only.
 const roots = [process.cwd(), ...(commit === undefined ? [] : [await checkedOut(commit)])];
 for (const root of roots) {
   // The first start may bundle the sources, which must not be measured.
-  const { status, stderr } = start(root, ["--version"]);
+  const { status, stderr } = timeCommand(root, ["--version"]);
   if (status !== 0) refuse(`the command line in ${root} does not start: ${stderr.trim()}`);
 }
 
