@@ -1,7 +1,8 @@
 import { DATA_MARKS, describeHarm } from "../explain/describe-data.ts";
 import { counted, findingTitle, problemText } from "../explain/describe-problem.ts";
 import type { HuntResult } from "./hunt-result.ts";
-import { gravestFinding, type Attempt } from "./search.ts";
+import type { Attempt } from "./search.ts";
+import { gravestFinding } from "../runs/finding-table.ts";
 import type { MessageId } from "../messages/english.ts";
 import { fileReplay, seedReplay, shellWord } from "../explain/replay-command.ts";
 import { isGap } from "../runs/gaps.ts";

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { NodeDrain } from "../host/nodejs/drain.ts";
-import { compareRuns, gravestFinding, Search } from "./search.ts";
+import { compareRuns, Search } from "./search.ts";
 import type { Attempt, HuntRun, SearchSummary } from "./search.ts";
 import type { Story } from "../explain/story/story.ts";
 import { drawPlan } from "../runs/draw-plan.ts";
@@ -17,6 +17,7 @@ import type { Topology } from "../topologies/topology.ts";
 import { caseFileName, writeCase } from "../cases/case-file.ts";
 import { OutputError } from "../files/output-file.ts";
 import { runQuickly, runTraced } from "../cases/failure.ts";
+import { gravestFinding } from "../runs/finding-table.ts";
 
 export interface HuntRequest {
   readonly design: Topology;

@@ -3,7 +3,7 @@ import { DataTally, type HarmCount } from "../runs/data-tally.ts";
 import { activationsOf } from "../runs/faults/fault-report.ts";
 import type { Plan } from "../runs/plan.ts";
 import type { RunReport } from "../runs/run.ts";
-import type { FindingKind } from "../runs/scenario.ts";
+import { propertiesOf } from "../runs/finding-table.ts";
 import { Tally, type Counts } from "../runs/tally.ts";
 import { EntryRecord, type EntryRun } from "../report/entry-record.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
@@ -13,26 +13,6 @@ import type { SuiteReportEntry } from "../report/suite-report.ts";
  * failed.
  */
 const REPEAT_EVERY = 32;
-
-/**
- * Liveness findings: the cluster was late or stuck. They rank below other findings, because the same design may also
- * lose data, which is worse.
- */
-const ABOUT_PROGRESS: ReadonlySet<FindingKind> = new Set([
-  "no-recovery",
-  "no-progress",
-  "no-convergence",
-  "unserved-when-calm",
-  "step-refused-when-calm",
-  "answer-overdue",
-  "not-cleaned-up",
-]);
-
-/**
- * The findings to report first, because other findings are often their consequences. For example, a lost write also
- * makes the history non-linearizable.
- */
-const PLAINEST: readonly FindingKind[] = ["node-crashed", "lost-write"];
 
 export interface HuntRun extends EntryRun {
   readonly nodeDigest: string;
@@ -73,12 +53,6 @@ export function toHuntRun({ seed }: Plan, report: RunReport): HuntRun {
   return { ...report, seed, faults: activationsOf(report.faults) };
 }
 
-/** Returns which of a run's findings to report. A liveness finding is chosen only if there is no other finding. */
-export function gravestFinding<Found extends { readonly kind: FindingKind }>(all: readonly Found[]): Found | undefined {
-  const [plainest] = PLAINEST.flatMap((wanted) => all.filter(({ kind }) => kind === wanted));
-  return plainest ?? all.find(({ kind }) => !ABOUT_PROGRESS.has(kind)) ?? all[0];
-}
-
 /** Adds to an attempt what a second run of its plan has shown. */
 export function compareRuns(attempt: Attempt, again: Pick<HuntRun, "verdict" | "fingerprint" | "nodeDigest">): Attempt {
   const isSame = (["verdict", "fingerprint", "nodeDigest"] as const).every((key) => attempt.run[key] === again[key]);
@@ -87,7 +61,7 @@ export function compareRuns(attempt: Attempt, again: Pick<HuntRun, "verdict" | "
 
 function endsSearch({ run: { verdict, findings }, otherFingerprint }: Attempt): boolean {
   if (verdict === "failed" || otherFingerprint !== undefined) return true;
-  return verdict === "violated" && findings.some(({ kind }) => !ABOUT_PROGRESS.has(kind));
+  return verdict === "violated" && findings.some(({ kind }) => propertiesOf(kind).severity !== "progress");
 }
 
 /**

@@ -1,7 +1,9 @@
 import * as v from "valibot";
 import type { Plan } from "./plan.ts";
 import { checkVersion, describeIssue, mismatchOf, parsePlan, PlanShapeError } from "./plan-schema.ts";
-import { FINDING_KINDS, type Expectation, type FindingKind, type Scenario } from "./scenario.ts";
+import { FINDING_KINDS, type Expectation, type Finding, type FindingKind, type Scenario } from "./scenario.ts";
+import { natural } from "./basic-schemas.ts";
+import { identityOf, isSameFinding, MAX_DETAIL_LENGTH } from "./finding-identity.ts";
 
 /** Format version of {@link Case}. */
 export const CASE_SCHEMA = 1;
@@ -16,8 +18,12 @@ export interface Case {
   readonly build: string;
   /** The hash of the WASI program that it ran, if any. */
   readonly program?: string;
-  /** What the plan shows. */
-  readonly shows: { readonly finding: FindingKind; readonly claim?: string };
+  /** What the plan shows; see finding-identity.ts. */
+  readonly shows: { readonly finding: FindingKind; readonly claim?: string; readonly detail?: string };
+  /** The file of the user's scenario that drew the plan, if it is known. */
+  readonly scenarioFile?: string;
+  /** The places in `plan.faults` of the faults that did not strike even in the failing run. Default none. */
+  readonly idleFaults?: readonly number[];
   /** The fingerprint of its run in that build. */
   readonly fingerprint: string;
   readonly plan: Plan;
@@ -30,7 +36,10 @@ export const caseSchema = v.strictObject({
   shows: v.strictObject({
     finding: v.picklist(FINDING_KINDS),
     claim: v.exactOptional(v.pipe(v.string(), v.maxLength(100))),
+    detail: v.exactOptional(v.pipe(v.string(), v.maxLength(MAX_DETAIL_LENGTH))),
   }),
+  scenarioFile: v.exactOptional(v.string()),
+  idleFaults: v.exactOptional(v.array(natural)),
   fingerprint: v.pipe(v.string(), v.maxLength(100)),
   plan: v.unknown(),
 });
@@ -46,6 +55,14 @@ export function parseCase(input: unknown): Case {
     throw new PlanShapeError(`not a case: ${describeIssue(issue)}`, mismatchOf(issue));
   }
   return { ...result.output, plan: parsePlan(result.output.plan) };
+}
+
+/** Returns the finding of a run for which a case was saved; undefined if the run does not have it. */
+export function findShown(
+  findings: readonly Finding[],
+  { finding: kind, ...rest }: Case["shows"],
+): Finding | undefined {
+  return findings.find((found) => isSameFinding(identityOf(found), { kind, ...rest }));
 }
 
 /** Expects a case to show its finding again. Findings that the case's scenario foresees are allowed too. */

@@ -2,6 +2,7 @@ import type { FaultActivation } from "./faults/fault-report.ts";
 import type { Verdict } from "./run.ts";
 import { selectFinding, isForeseen, type Expectation, type FindingKind } from "./scenario.ts";
 import { addTested, NOTHING_TESTED, type Tested } from "./tested.ts";
+import { propertiesOf } from "./finding-table.ts";
 
 /** The result of one seed, as far as it is counted. */
 export interface CountedRun {
@@ -67,7 +68,7 @@ export class Tally {
 
   get counts(): Counts {
     // A crash comes first, because the other findings often only follow from it.
-    const rank = ({ kind }: FindingCount): number => (kind === "node-crashed" ? 0 : 1);
+    const rank = ({ kind }: FindingCount): number => (propertiesOf(kind).severity === "crash" ? 0 : 1);
     return {
       seeds: this.seeds,
       verdicts: { ...this.verdicts },

@@ -3,6 +3,7 @@ import type { RunReport } from "../../runs/run.ts";
 import { selectFinding, type Finding } from "../../runs/scenario.ts";
 import type { Subject } from "./replay-plan.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
+import { findShown } from "../../runs/case.ts";
 
 /**
  * Returns the finding to explain: one of the requested kind, else the one that a link names or a saved case shows, else
@@ -17,7 +18,7 @@ export function mainFinding(
 ): Finding | undefined {
   const { findings, data } = report;
   if (kind === undefined) {
-    const saved = findings.find((found) => found.kind === shows?.finding && found.claim === shows.claim);
+    const saved = shows && findShown(findings, shows);
     return findingNamed(report, named) ?? saved ?? selectFinding(findings, expectation);
   }
   const asked = findingNamed(report, kind) ?? findings.find((found) => nameOfFinding(found) === kind);

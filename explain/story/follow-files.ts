@@ -1,5 +1,5 @@
 import { traceOfRead } from "../../runs/judge/operation-trace.ts";
-import type { Finding, FindingKind, Shown, Telling } from "../../runs/scenario.ts";
+import type { Finding, Shown, Telling } from "../../runs/scenario.ts";
 import { namesFile } from "../../scenarios/shared-disk/names-file.ts";
 import { findStepsAsWritten } from "../../scenarios/shared-disk/steps-as-written.ts";
 import { checkedMessage } from "../../messages/english.ts";
@@ -8,20 +8,14 @@ import { dropsTable, tablesIn, type StoryRecord, type StoryTrace } from "./event
 import { explainForeignWriter } from "./shared-disk/foreign-writer.ts";
 import { explainUnflushed } from "./shared-disk/unflushed.ts";
 import { lastRecord, recordsIn, type ToldRun } from "./told-run.ts";
+import { propertiesOf } from "../../runs/finding-table.ts";
 
 /** Follows a failed or outdated read on a shared disk to the file that it needed, and to the node that changed the file. */
 export function followFiles(run: ToldRun, finding: Finding): Trail | undefined {
   if (run.machines.disks.length === 0) return undefined;
-  return followRead(run, finding) ?? (ERRORS.has(finding.kind) ? followFailedCall(run, finding) : undefined);
+  const { mayBeFileError } = propertiesOf(finding.kind);
+  return followRead(run, finding) ?? (mayBeFileError ? followFailedCall(run, finding) : undefined);
 }
-
-const ERRORS: ReadonlySet<FindingKind> = new Set([
-  "read-refused",
-  "node-crashed",
-  "table-missing",
-  "table-vanished",
-  "table-stale",
-]);
 
 function followRead(run: ToldRun, finding: Finding): Trail | undefined {
   const { trace, operations } = run;

@@ -1,6 +1,6 @@
 import type { Message } from "../../host/text/message.ts";
 import { judgedHarmOf, type JudgedHarm } from "../../runs/judge/data-outcome.ts";
-import type { Finding, FindingKind, Shown } from "../../runs/scenario.ts";
+import type { Finding, Shown } from "../../runs/scenario.ts";
 import { isMessageId, type IdAfter } from "../../messages/english.ts";
 import { shownValues, statesTheSame } from "../../messages/shown-values.ts";
 import { cluesBehind } from "./behind-steps.ts";
@@ -24,33 +24,15 @@ import { followProgramEnd, programClues } from "./program-steps.ts";
 import { followProtection } from "./protection/follow-protection.ts";
 import { decisiveStep, MAX_LIFELINE_STEPS, MAX_STEPS, type Story, type StoryStep } from "./story.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
+import { propertiesOf } from "../../runs/finding-table.ts";
 
 /** The most steps that come from the finding's own trail. The rest are kept for faults, roles and decisions. */
 const MAX_FOLLOWED = 7;
 
-const STALLS: ReadonlySet<FindingKind> = new Set([
-  "no-recovery",
-  "no-progress",
-  "no-convergence",
-  "unserved-when-calm",
-  "answer-overdue",
-]);
-
 /** Whether a finding is told as a stall. If a read has shown that nodes did not converge, its value is followed. */
 function isStall({ kind, operation }: Finding): boolean {
-  return STALLS.has(kind) && (kind !== "no-convergence" || operation === undefined);
+  return propertiesOf(kind).follows === "stall" && (kind !== "no-convergence" || operation === undefined);
 }
-
-/** Findings about an operation whose value is not the problem. */
-const OF_STATE: ReadonlySet<FindingKind> = new Set([
-  "answered-by-former-primary",
-  "table-vanished",
-  "table-missing",
-  "table-stale",
-  "read-refused",
-]);
-
-const TOO_OLD: ReadonlySet<FindingKind> = new Set(["nonlinearizable", "session-broken", "stale-read"]);
 
 /** The causes that have their own title, which is more exact than the title of the finding. */
 const TITLED = [
@@ -162,7 +144,7 @@ function titlesOf(
   if (judged?.all === true) return ["lost-all"];
   if (judged?.harm === "offline") return ["offline"];
   // These findings say only that a read was too old. The final reads have proved that the write is gone.
-  if (judged?.harm === "lost-writes" && TOO_OLD.has(kind)) return ["lost-write"];
+  if (judged?.harm === "lost-writes" && propertiesOf(kind).mayBeOldValue) return ["lost-write"];
   // The title of "stale-read" speaks of a limit, which an allowed read has not passed.
   if (kind === "stale-read" && judged?.allowed === true) return ["nonlinearizable"];
   if (kind === "nonlinearizable" && !explained && !why.id.startsWith("story-seen-")) return ["no-order"];
@@ -208,7 +190,8 @@ async function follow(run: ToldRun, finding: Finding): Promise<Trail> {
   if (special !== undefined) return special;
   if (kind === "node-crashed") return followProgramEnd(run, finding) ?? followCrash(run, finding);
   if (isStall(finding)) return (await followOutage(run, finding)) ?? followStall(run, finding);
-  return operation === undefined || OF_STATE.has(kind) ? followState(run, finding) : followValue(run, finding);
+  const isOfState = operation === undefined || propertiesOf(kind).follows === "state";
+  return isOfState ? followState(run, finding) : followValue(run, finding);
 }
 
 type Body = Omit<Story, "title">;

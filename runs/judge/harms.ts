@@ -5,7 +5,7 @@ import { lostWrites } from "../../checkers/final-reads.ts";
 import type { Operation } from "../../checkers/history.ts";
 import { harmOfDisorder, MISSING_DATA, type ReadFlaw } from "../../checkers/register-flaws.ts";
 import type { RecordedOperation } from "../operation-log.ts";
-import type { Finding, FindingKind } from "../scenario.ts";
+import type { Finding } from "../scenario.ts";
 import { allowedRollbacks } from "./bounded-loss.ts";
 import { HARMS, type FoundHarm, type Harm } from "./data-outcome.ts";
 import type { Evidence } from "./evidence.ts";
@@ -17,6 +17,7 @@ import { isBinding } from "./promise-status.ts";
 import { readFlaws } from "./read-flaws.ts";
 import { refusedRead } from "./refused-reads.ts";
 import { describeChange, registerHistory } from "./registers.ts";
+import { propertiesOf, UNORDERED } from "../finding-table.ts";
 
 /** A loss counts as total only if this many keys from before the faults are gone. Fewer may be just the newest. */
 const MIN_OLD_KEYS = 4;
@@ -40,9 +41,6 @@ export interface PartialJudgement {
   /** Searches for one order that explains all operations, and returns those that fit none. */
   readonly disorder: () => readonly Finding[];
 }
-
-/** The harms that no order of the operations explains. */
-const UNORDERED: readonly Harm[] = ["stale-reads", "lost-writes", "wrong-answers"];
 
 /** Finds the harms of a run, the worst first. */
 export function findHarms(evidence: Evidence, { registers, findings, disorder }: PartialJudgement): FoundHarm[] {
@@ -192,36 +190,9 @@ function measureLoss(lost: readonly Instance[], evidence: Evidence): Pick<FoundH
   return { count: writes.length + changes.size, ...(isTotalLoss(writes, evidence) && { all: true }) };
 }
 
-const LOSS: readonly Harm[] = ["lost-writes", "wrong-answers"];
-
-/** The harms that a finding may be an instance of. The other kinds of findings are not about data. */
-const HARMS_OF: Partial<Record<FindingKind, readonly Harm[]>> = {
-  "lost-write": LOSS,
-  "resurrected-value": LOSS,
-  "lost-element": LOSS,
-  "lost-transfer": LOSS,
-  divergence: ["diverged-replicas"],
-  "no-convergence": ["diverged-replicas"],
-  "foreign-value": ["wrong-answers"],
-  "dirty-read": ["wrong-answers"],
-  "partial-read": ["wrong-answers"],
-  "mixed-read": ["wrong-answers"],
-  "table-vanished": ["failed-reads"],
-  "table-missing": ["failed-reads"],
-  "table-stale": ["failed-reads"],
-  "read-refused": ["failed-reads"],
-  "stale-read": ["stale-reads", "lost-writes"],
-  "stale-version": ["stale-reads", "lost-writes"],
-  "unflushed-read": ["stale-reads", "lost-writes"],
-  "session-broken": UNORDERED,
-  nonlinearizable: UNORDERED,
-  "wrong-total": UNORDERED,
-  "transaction-anomaly": UNORDERED,
-};
-
 /** Returns the harm of a run that a broken promise is about; undefined if it is about none. */
 export function harmOf({ kind }: Pick<Finding, "kind">, harms: readonly FoundHarm[]): FoundHarm | undefined {
-  const candidates = (HARMS_OF[kind] ?? []).flatMap((harm) => harms.filter((each) => each.harm === harm));
+  const candidates = (propertiesOf(kind).harms ?? []).flatMap((harm) => harms.filter((each) => each.harm === harm));
   return (
     candidates.find(({ evidence }) => evidence.finding.kind === kind) ?? candidates.find(({ allowed }) => !allowed)
   );
@@ -249,7 +220,7 @@ function placerOf(
     // When several operations fit no order, any of them may be the flawed one, so try the related ones too.
     const suspects = kind === "nonlinearizable" || kind === "transaction-anomaly" ? related : [];
     for (const read of [operation, ...suspects]) {
-      for (const harm of HARMS_OF[kind] ?? []) {
+      for (const harm of propertiesOf(kind).harms ?? []) {
         const instance = byRead.get(`${harm} ${read} ${related[0]}`) ?? byRead.get(`${harm} ${read}`);
         if (instance !== undefined) return { harm, instance };
       }
