@@ -38,7 +38,7 @@ export function describeData(data: CountedData | undefined, language: Language):
   return say(language, `data-is-${data.reason ?? "undecided"}`);
 }
 
-/** Names a harm, and says whether the mode allows it. For a single run, the text includes the count. */
+/** Names a harm, and says whether the design allows it. For a single run, the text includes the count. */
 export function describeHarm(found: JudgedHarm & { readonly count?: number }, language: Language): string {
   const { allowed, count } = found;
   const harm = nameHarm(found);

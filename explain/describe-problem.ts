@@ -4,8 +4,8 @@ import { gapMessage } from "./describe-tested.ts";
 import { render, say, wordFor, type Language } from "../messages/render.ts";
 
 type Noun =
-  | ("seed" | "run" | "mode" | "entry" | "case" | "worker" | "shard" | "client" | "class" | "finding")
-  | ("try" | "workload" | "bug" | "seed-tried" | "state-tried");
+  | ("seed" | "run" | "design" | "entry" | "case" | "worker" | "shard" | "client" | "class" | "finding")
+  | ("try" | "fault" | "promise" | "workload" | "bug" | "seed-tried" | "state-tried");
 
 /** Returns the title of a finding, such as "read failed: SSTable vanished (SD-2)". */
 export function findingTitle(kind: string, claim: string | undefined, language: Language = "en"): string {

@@ -1,15 +1,17 @@
-import { DATA_MARKS, describeHarm } from "../explain/describe-data.ts";
+import { DATA_MARKS } from "../explain/describe-data.ts";
 import { counted, findingTitle, problemText } from "../explain/describe-problem.ts";
 import type { HuntResult } from "./hunt-result.ts";
 import type { Attempt } from "./search.ts";
 import { gravestFinding } from "../runs/finding-table.ts";
 import type { MessageId } from "../messages/english.ts";
 import { fileReplay, seedReplay, shellWord } from "../explain/replay-command.ts";
+import { listUntested } from "../explain/summarize-tested.ts";
+import { DataTally } from "../runs/data-tally.ts";
 import { isGap } from "../runs/gaps.ts";
 import { planSize } from "../runs/shrink/items.ts";
-import { printDataOfRun } from "../terminal/print-data.ts";
+import { printDataOfRun, printDataOfRuns } from "../terminal/print-data.ts";
 import { printStory } from "../terminal/print-story.ts";
-import { countRow, printTested, withSeed } from "../terminal/print-tested.ts";
+import { countRow, printShortList, printTested, printTestedSummary, withSeed } from "../terminal/print-tested.ts";
 import { printWrapped, type Terminal } from "../terminal/terminal.ts";
 import { wordsOf } from "../terminal/usage-error.ts";
 import type { FoundCase, HuntOutcome } from "./hunt-design.ts";
@@ -44,11 +46,11 @@ export function describeAttempt(out: Terminal, { number, plan: { scenario, seed 
 }
 
 /** Prints the evidence of a hunt, then its verdict, and then the commands with which to go on. */
-export function printHunt(out: Terminal, outcome: HuntOutcome): void {
+export function printHunt(out: Terminal, outcome: HuntOutcome, verbose = false): void {
   const { request, verdict, attempt, stalled, found } = outcome;
-  if (found !== undefined && attempt !== undefined) printFound(out, attempt, found);
+  if (found !== undefined && attempt !== undefined) printFound(out, { ...outcome, attempt, found }, verbose);
   else if (verdict === "failed" && attempt !== undefined) printFailed(out, attempt);
-  else printSearched(out, outcome);
+  else printSearched(out, outcome, verbose);
   out.write("\n");
   const suggest = (id: MessageId, command: string): void => out.write(`${out.say(id)}\n  ${out.cyan(command)}\n`);
   const replay = ({ plan }: Attempt): string => seedReplay(plan.scenario, request.word, plan.seed);
@@ -59,16 +61,25 @@ export function printHunt(out: Terminal, outcome: HuntOutcome): void {
     suggest("hunt-next-cases", `npx faultline run --cases ${shellWord(request.cases)}`);
   } else if (attempt !== undefined && attempt.number > 0) suggest("hunt-next-run", replay(attempt));
   if (stalled !== undefined) suggest("hunt-next-stalled", replay(stalled));
+  const harms = attempt === undefined || verdict === "undecided" ? listHarmReplays(outcome) : [];
+  if (harms.length > 0) suggest("hunt-next-harm", harms.slice(0, verbose ? undefined : 1).join("\n  "));
   suggest("hunt-next-repeat", repeatCommand(outcome));
 }
 
-function printFound(out: Terminal, attempt: Attempt, { plan, report, finding, story, file }: FoundCase): void {
+function printFound(
+  out: Terminal,
+  outcome: HuntOutcome & { attempt: Attempt; found: FoundCase },
+  verbose: boolean,
+): void {
+  const { attempt, counts } = outcome;
+  const { plan, report, finding, story, file } = outcome.found;
   if (story === undefined) printWrapped(out, `  ${out.render(finding.message)}`, "    ");
   // Omit the story's advice to shrink the run, because the hunt has already done so.
   else printStory(out, story, true);
   out.write("\n");
-  printDataOfRun(out, report.data);
-  out.write("\n");
+  printDataOfRun(out, report.data, verbose);
+  if (verbose) printLists(out, outcome);
+  else printTestedSummary(out, counts);
   printWrapped(out, `${DATA_MARKS.broken} ${describeAttempt(out, attempt)}`, "  ", out.red);
   const [before, after] = [planSize(attempt.plan), planSize(plan)];
   const saved =
@@ -84,48 +95,64 @@ function printFailed(out: Terminal, { plan: { scenario, seed }, run: { failure }
   printWrapped(out, `! ${out.say(id, { scenario, seed, reason: failure?.message ?? "" })}`, "  ", out.red);
 }
 
-function printSearched(out: Terminal, outcome: HuntOutcome): void {
+/** Prints the verdict of a hunt without a finding. Without `verbose`, that takes at most five lines. */
+function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): void {
   const { entries, counts, untried, problems, verdict, interrupted } = outcome;
-  const note = (line: string): void => printWrapped(out, `  ${line}`, "    ", out.dim);
+  const tally = new DataTally();
+  for (const { data } of entries) if (data !== undefined) tally.merge(data);
   out.write("\n");
-  const scenarios = out.list(entries.map((entry) => `${entry.counts.seeds}\u00a0×\u00a0${entry.scenario}`));
-  for (const line of withSeed(out, `  ${countRow(out.say("hunt-runs"), counts.seeds)}`, scenarios, undefined)) {
-    out.write(`${out.dim(line)}\n`);
+  if (tally.summary !== undefined) printDataOfRuns(out, tally.summary, verbose);
+  // Without any run, the list of scenarios is the only explanation.
+  if (verbose || (counts.seeds === 0 && !interrupted)) printLists(out, outcome);
+  // A gap says itself that nothing was tested, and may need several lines for its remedy.
+  else if (!problems.some(isGap)) printTestedSummary(out, counts);
+  const runs = counted("run", counts.seeds, out.language);
+  if (verdict === "nothing-found") {
+    const unused = [...untried.map(({ scenario }) => scenario), ...findEmptyScenarios(outcome)];
+    printShortList(out, "summary-untested", listUntested(counts, out.language, unused));
+    // Only a design whose data came to no harm at all gets the tick.
+    const state = outcome.allowedHarms.length === 0 ? "safe" : "allowed";
+    const paint = state === "safe" ? out.green : out.bold;
+    printWrapped(out, `${DATA_MARKS[state]} ${out.say("hunt-nothing-found", { runs })}`, "  ", paint);
+    return;
   }
-  printTested(out, counts, "  ");
+  const undecided = out.say(interrupted ? "hunt-interrupted" : "hunt-undecided", { runs });
+  printWrapped(out, `${DATA_MARKS.untested} ${undecided}`, "  ", out.yellow);
+  if (counts.seeds === 0) return;
+  for (const problem of verbose ? problems : problems.slice(0, 1)) {
+    printWrapped(out, `  ${problemText(problem, out.language)}`, "    ");
+  }
+}
+
+/** Lists the scenarios, promises and faults that the hunt tested, and those that it did not. */
+function printLists(out: Terminal, outcome: HuntOutcome): void {
+  const { entries, counts, untried } = outcome;
+  const note = (line: string): void => printWrapped(out, `  ${line}`, "    ", out.dim);
+  if (counts.seeds > 0) {
+    const scenarios = out.list(entries.map((entry) => `${entry.counts.seeds}\u00a0×\u00a0${entry.scenario}`));
+    for (const line of withSeed(out, `  ${countRow(out.say("hunt-runs"), counts.seeds)}`, scenarios, undefined)) {
+      out.write(`${out.dim(line)}\n`);
+    }
+    printTested(out, counts, "  ");
+  }
   for (const reason of new Set(untried.map((each) => each.reason))) {
     const names = out.list(untried.flatMap((each) => (each.reason === reason ? each.scenario : [])));
     note(out.say(`hunt-untried-${reason}`, { names }));
   }
-  const empty = entries.filter((entry) => entry.problems.some(isGap)).map(({ scenario }) => scenario);
+  const empty = findEmptyScenarios(outcome);
   if (empty.length > 0) note(out.say("hunt-tested-nothing", { names: out.list(empty) }));
-  out.write("\n");
-  printAllowedHarms(out, outcome);
-  const runs = counted("run", counts.seeds, out.language);
-  if (verdict === "nothing-found") {
-    // Only a design whose data came to no harm at all gets the tick.
-    const [state, paint] =
-      outcome.allowedHarms.length === 0 ? (["safe", out.green] as const) : (["allowed", out.bold] as const);
-    printWrapped(out, `${DATA_MARKS[state]} ${out.say("hunt-nothing-found", { runs })}`, "  ", paint);
-    return;
-  }
-  printWrapped(
-    out,
-    `${DATA_MARKS.untested} ${out.say(interrupted ? "hunt-interrupted" : "hunt-undecided", { runs })}`,
-    "  ",
-    out.yellow,
-  );
-  if (counts.seeds > 0) for (const each of problems) printWrapped(out, `  ${problemText(each, out.language)}`, "    ");
 }
 
-function printAllowedHarms(out: Terminal, { allowedHarms, entries, request }: HuntOutcome): void {
-  for (const allowed of allowedHarms) {
-    const { harm, runs, smallestSeed: seed } = allowed;
-    const line = counted("run", runs, out.language) + out.colon + describeHarm(allowed, out.language);
-    printWrapped(out, `  ${DATA_MARKS.allowed} ${line}`, "    ", out.yellow);
+/** Returns the scenarios whose runs tested nothing. */
+function findEmptyScenarios({ entries }: HuntOutcome): string[] {
+  return entries.filter(({ problems }) => problems.some(isGap)).map(({ scenario }) => scenario);
+}
+
+/** Returns a command for each harm that the design allows, the worst first. */
+function listHarmReplays({ allowedHarms, entries, request }: HuntOutcome): string[] {
+  return allowedHarms.map(({ harm, smallestSeed: seed }) => {
     // No two runs of a hunt have the same seed.
     const { scenario = "" } = entries.find(({ data }) => data?.harms.some((each) => each.smallestSeed === seed)) ?? {};
-    out.write(`    ${out.dim(`${seedReplay(scenario, request.word, seed)} --finding ${harm}`)}\n`);
-  }
-  if (allowedHarms.length > 0) out.write("\n");
+    return `${seedReplay(scenario, request.word, seed)} --finding ${harm}`;
+  });
 }

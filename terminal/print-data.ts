@@ -1,11 +1,14 @@
-import { DATA_MARKS, dataRows, describeData, describeHarm, stateOf } from "../explain/describe-data.ts";
+import { DATA_MARKS, dataRows, describeData, describeHarm, nameHarm, stateOf } from "../explain/describe-data.ts";
+import { counted } from "../explain/describe-problem.ts";
 import type { Severity } from "../report/hazard-table.ts";
 import { SEVERITY_MARKS } from "../report/hazard-text.ts";
 import { severityOfData, severityOfHarm } from "../report/severity.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
-import { mainHarm, type DataOutcome, type DataState } from "../runs/judge/data-outcome.ts";
+import type { DataSummary } from "../runs/data-tally.ts";
+import { total } from "../runs/tested.ts";
+import { mainHarm, type DataOutcome, type DataState, type JudgedHarm } from "../runs/judge/data-outcome.ts";
 import { printWrapped, type Terminal } from "./terminal.ts";
-import { countRow, withSeed } from "./print-tested.ts";
+import { countRow, printShortList, withSeed } from "./print-tested.ts";
 
 /** Returns the colour of a state. Only `safe` is green. */
 export function paintOf(out: Terminal, state: DataState): Terminal["red"] {
@@ -16,15 +19,47 @@ export function paintOfSeverity({ green, yellow, red, dim }: Terminal, severity:
   return { none: green, mild: yellow, serious: red, severe: red, unknown: dim, inapplicable: dim }[severity];
 }
 
-/**
- * Prints what happened to the data of one run. Each harm has a line, with the mark that the table of hazards gives it.
- */
-export function printDataOfRun(out: Terminal, data: DataOutcome): void {
+/** A short verdict gives the data this many lines. */
+const DATA_LINES = 2;
+
+/** Prints what happened to the data of one run. Each harm has the mark that the table of hazards gives it. */
+export function printDataOfRun(out: Terminal, data: DataOutcome, verbose = false): void {
   const lines = data.harms.map((harm) => ({ severity: severityOfHarm(harm), text: describeHarm(harm, out.language) }));
   if (mainHarm(data) === undefined)
     lines.unshift({ severity: severityOfData(data), text: describeData(data, out.language) });
-  for (const { severity, text } of lines)
+  printDataLines(out, lines, data.harms, verbose);
+}
+
+/** Prints in how many runs each harm showed, or else in how many the data was safe. */
+export function printDataOfRuns(out: Terminal, { harms, states }: DataSummary, verbose: boolean): void {
+  const describe = (runs: number, text: string): string => counted("run", runs, out.language) + out.colon + text;
+  const harmed = harms.map((harm) => ({
+    severity: severityOfHarm(harm),
+    text: describe(harm.runs, describeHarm(harm, out.language)),
+  }));
+  if (harmed.length > 0) return printDataLines(out, harmed, harms, verbose);
+  const safe = states.find(({ state }) => state === "safe")?.runs ?? 0;
+  const all = total(states, ({ runs }) => runs);
+  const id = safe === all ? "summary-all-safe" : safe > 0 ? "summary-some-safe" : "summary-none-safe";
+  const text = out.say(id, { safe: counted("run", safe, out.language), untested: all - safe });
+  printDataLines(out, [{ severity: safe > 0 ? "none" : "unknown", text }], [], verbose);
+}
+
+/** @param harms those that the last lines describe. If there are too many lines, the lesser harms are only named. */
+function printDataLines(
+  out: Terminal,
+  lines: readonly { readonly severity: Severity; readonly text: string }[],
+  harms: readonly JudgedHarm[],
+  verbose: boolean,
+): void {
+  const shown = verbose || lines.length <= DATA_LINES ? lines : lines.slice(0, DATA_LINES - 1);
+  for (const { severity, text } of shown)
     printWrapped(out, `  ${SEVERITY_MARKS[severity]} ${text}`, "    ", paintOfSeverity(out, severity));
+  const others = harms.slice(harms.length - (lines.length - shown.length)).map((harm) => {
+    const standing = harm.beyondModel ? "excused" : harm.allowed ? "allowed" : "forbidden";
+    return out.say(`summary-harm-${standing}`, { harm: out.say(`harm-${nameHarm(harm)}`) });
+  });
+  printShortList(out, "summary-other-harms", others, out.yellow);
 }
 
 /** Prints in how many runs of an entry each harm showed, and how many were safe or untested. */

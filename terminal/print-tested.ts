@@ -1,5 +1,7 @@
 import { testedLines, type TestedCounts } from "../explain/describe-tested.ts";
-import { displayWidth, fit, printWrapped, wrap, type Terminal } from "./terminal.ts";
+import { summarizeTested } from "../explain/summarize-tested.ts";
+import type { MessageId } from "../messages/english.ts";
+import { DEFAULT_WIDTH, displayWidth, fit, printWrapped, wrap, type Paint, type Terminal } from "./terminal.ts";
 
 const LABEL_WIDTH = 8;
 const COUNT_WIDTH = 6;
@@ -31,4 +33,22 @@ export function printTested(out: Terminal, counts: TestedCounts, indent: string)
   for (const { title, count, text } of testedLines(counts, out.language)) {
     printWrapped(out, indent + countRow(title, count) + GAP + text, hanging, out.dim);
   }
+}
+
+/** Prints only the totals of {@link printTested}. */
+export function printTestedSummary(out: Terminal, counts: TestedCounts): void {
+  printWrapped(out, `  ${summarizeTested(counts, out.language)}`, "    ", out.dim);
+}
+
+/**
+ * Prints a message with as many of the `names` as fit into a line, and nothing if there are none. The line has the
+ * default width, so that what is said does not depend on the user's window.
+ */
+export function printShortList(out: Terminal, id: MessageId, names: readonly string[], paint: Paint = out.dim): void {
+  if (names.length === 0) return;
+  const format = (count: number): string =>
+    `  ${out.say(id, { names: out.list(count < names.length ? [...names.slice(0, count), "…"] : names) })}`;
+  let count = names.length;
+  while (count > 1 && displayWidth(format(count)) > DEFAULT_WIDTH) count--;
+  printWrapped(out, format(count), "    ", paint);
 }

@@ -41,6 +41,7 @@ const FORMS = [
       tries: { value: "N", help: "help-hunt-tries", params: SHRINKING },
       cases: { value: "FOLDER", help: "help-hunt-cases", params: { folder: CASES } },
       workers: WORKERS_OPTION,
+      verbose: { help: "help-verbose" },
       json: { help: "help-json" },
       reporter: { ...REPORTER_OPTIONS.reporter, help: "help-hunt-reporter" },
     },
@@ -78,7 +79,7 @@ export const hunt = defineCommand({
     const startedAt = new Date();
     const outcome = await huntOnThreads(settings, context);
     if (json) given.out.write(`${huntJson(outcome, given.namedLanguage ?? "en")}\n`);
-    else printHunt(out, outcome);
+    else printHunt(out, outcome, parsed.values.verbose);
     const report = huntReport(outcome, startedAt);
     // Recording a run for the page takes seconds, so only the finding is recorded, or else the allowed harms.
     const entries = report.entries.filter(({ data }) => data?.state === (outcome.found ? "broken" : "allowed"));

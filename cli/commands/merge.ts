@@ -28,7 +28,7 @@ export const merge = defineCommand({
     const modes = report.entries.filter((entry) => entry.case === null);
     const [only] = modes;
     if (report.suite === null && only !== undefined) {
-      const designs = modes.length === 1 ? only.topology : counted("mode", modes.length, out.language);
+      const designs = modes.length === 1 ? only.topology : counted("design", modes.length, out.language);
       reporters.begin({ name: only.scenario, details: [designs, shards, build] });
     } else {
       reporters.begin({

@@ -31,6 +31,7 @@ export const replay = defineCommand({
         to: { value: "TIME", help: "help-replay-to" },
         finding: { value: "KIND", help: "help-replay-finding" },
         against: { value: "X", help: "help-replay-against" },
+        verbose: { help: "help-verbose" },
         plan: { help: "help-replay-plan" },
         json: { help: "help-replay-json" },
         history: { value: "FILE", help: "help-replay-history" },

@@ -168,7 +168,7 @@ function titleOf(request: SuiteRequest, before: number, out: Terminal): RunTitle
   const common = [...past, ...part, counted("worker", workers, out.language), out.say("console-build", { build })];
   if (only === undefined) return { name: counted("case", cases.length, out.language), details: common };
   if (suite === undefined) {
-    const designs = modes.length === 1 ? only.topology : counted("mode", modes.length, out.language);
+    const designs = modes.length === 1 ? only.topology : counted("design", modes.length, out.language);
     return { name: only.scenario.name, details: [designs, ...traceDetails(only.scenario, out), seeds, ...common] };
   }
   return {

@@ -86,7 +86,7 @@ describe("a history", () => {
     writeFileSync(path, entries.flat().join("\n"));
     const { code, out } = await answer(`check ${path} --model kv`);
     expect(out.replaceAll(/\s+/g, " ")).toMatch(
-      /loses .*: an acknowledged write was lost; see op 0 \(process 0, write x 1, line 1\) reads fail: .* see op 2 .* stale reads: .* see op 1 .* cannot be right/,
+      /loses .*: at least one acknowledged write was lost; see op 0 \(process 0, write x 1, line 1\) reads fail: .* see op 2 .* stale reads: .* see op 1 .* cannot be right/,
     );
     expect(code).toBe(1);
     expect(JSON.parse((await answer(`check ${path} --model kv --json`)).out)).toMatchObject({

@@ -75,10 +75,10 @@ test("a mode that keeps its promises and loses writes gets no tick, and no comma
   new ListReporter(buffer).end({ ...report, suite: null });
   expect(buffer.text).toContain("✔ compaction-race · single · safe");
   expect(buffer.text).toMatch(
-    /~ compaction-race · wal-stream:async · loses writes · kept its promises, as expected\n +data +1 +loses writes, which this mode allows +smallest seed 2\n/,
+    /~ compaction-race · wal-stream:async · loses writes · kept its promises, as expected\n +data +1 +loses writes, which this design allows +smallest seed 2\n/,
   );
   expect(buffer.text).toContain("✔: no harm in 1 run; up to 95");
-  expect(buffer.text).toContain("~ the data came to harm that the mode allows in 1 of 2 entries\nas expected");
+  expect(buffer.text).toContain("~ the data came to harm that the design allows in 1 of 2 entries\nas expected");
   expect(buffer.text).not.toContain("replay:");
 });
 

@@ -98,7 +98,7 @@ describe("a suite", { tags: ["slow"] }, () => {
     const modes = "run compaction-race --design single --design wal-stream:async --seeds 2 --workers 1";
     for (const index of [1, 2]) await answer(`${modes} --shard ${index}/2 --blob ${at(`half-${index}.blob`)}`);
     const { out } = await answer(`merge ${at("half-1.blob")} ${at("half-2.blob")}`);
-    expect(out).toMatch(/^compaction-race · 2 modes · 2 shards · build/);
+    expect(out).toMatch(/^compaction-race · 2 designs · 2 shards · build/);
     expect(out).toContain("no harm in 2 runs");
   });
 

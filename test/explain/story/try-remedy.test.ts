@@ -89,7 +89,7 @@ test("a mode that holds only because it allows the harm is named as such, beside
   expect(story.remedy).toMatchObject({ topology: "raft:read-index", holds: true, cures: true });
   expect(render(story.remedy.result)).toBe(
     "On raft:read-index, the same plan has no stale reads. " +
-      "On wal-stream:full, the same plan still has stale reads, and holds only because that mode allows them.",
+      "On wal-stream:full, the same plan still has stale reads, and holds only because that design allows them.",
   );
 });
 

@@ -65,8 +65,8 @@ describe("the state of a run", () => {
     tally.add(1, "", report.data);
     tally.add(2, "", { state: "allowed", harms: [{ harm: "wrong-answers", allowed: true }] });
     expect(dataRows(tally.summary, 2, "en").map(({ text }) => text)).toEqual([
-      "wrong answers, which this mode allows",
-      "wrong answers, under faults beyond this mode's model",
+      "wrong answers, which this design allows",
+      "wrong answers, under faults beyond this design's model",
     ]);
   });
 

@@ -1,0 +1,75 @@
+import { counted } from "../../explain/describe-problem.ts";
+import { gapMessage } from "../../explain/describe-tested.ts";
+import { listUntested } from "../../explain/summarize-tested.ts";
+import { formatMoment } from "../../messages/format.ts";
+import { activationsOf } from "../../runs/faults/fault-report.ts";
+import { conclusionOf } from "../../runs/gaps.ts";
+import type { RunReport, Verdict } from "../../runs/run.ts";
+import type { Finding } from "../../runs/scenario.ts";
+import { printDataOfRun } from "../../terminal/print-data.ts";
+import { printShortList, printTested, printTestedSummary } from "../../terminal/print-tested.ts";
+import { highlighted, printWrapped, type Terminal } from "../../terminal/terminal.ts";
+import { nameOfFinding } from "./main-finding.ts";
+
+export interface VerdictView {
+  /** The finding whose story was told. */
+  readonly finding: Finding | undefined;
+  /** Whether the plan was saved because it once failed. */
+  readonly isCase: boolean;
+  readonly verbose: boolean;
+}
+
+/**
+ * Prints what happened to the data of a run, whether the design allows that, how much was tested and what was not.
+ * Without `verbose`, that takes at most five lines.
+ */
+export function printVerdict(out: Terminal, report: RunReport, { finding, isCase, verbose }: VerdictView): void {
+  const { verdict, gaps } = conclusionOf(report);
+  const counts = { seeds: 1, faults: activationsOf(report.faults), tested: report.tested };
+  out.write("\n");
+  printDataOfRun(out, report.data, verbose);
+  if (verbose) printTested(out, counts, "  ");
+  // A gap says itself that nothing was tested, and may need several lines for its remedy.
+  else if (gaps.length === 0) printTestedSummary(out, counts);
+  const others = findOtherKinds(report, finding);
+  if (verdict === "unknown") {
+    const reasons = [...report.undecided, ...gaps.map(gapMessage)];
+    for (const reason of verbose ? reasons : reasons.slice(0, 1)) {
+      printWrapped(out, `  ${out.render(reason)}`, "    ", out.yellow);
+    }
+  } else if (verbose && report.findings.length > 1) printOthers(out, report.findings.length - 1, others);
+  else if (others.length > 0) printShortList(out, "summary-other-findings", others.map(nameOfFinding));
+  else if (isCase && verdict !== "violated") printWrapped(out, `  ${out.say("summary-one-run")}`, "    ", out.yellow);
+  else printShortList(out, "summary-untested", listUntested(counts, out.language));
+  printLastLine(out, verdict, report);
+}
+
+/** Returns the first finding of each kind but the one that was shown. */
+function findOtherKinds({ findings }: RunReport, shown: Finding | undefined): Finding[] {
+  const names = findings.map(nameOfFinding);
+  return findings.filter(
+    (each, at) => names.indexOf(nameOfFinding(each)) === at && names[at] !== (shown && nameOfFinding(shown)),
+  );
+}
+
+function printOthers(out: Terminal, count: number, others: readonly Finding[]): void {
+  const more = counted("finding", count, out.language);
+  out.write(`  ${out.dim(others.length === 0 ? more : out.say("replay-other-kinds", { more }))}\n`);
+  for (const other of others) {
+    const what = `${nameOfFinding(other)} (${formatMoment(other.time)})${out.colon}${out.render(other.message)}`;
+    printWrapped(out, `    ${what}`, "      ", out.dim);
+  }
+}
+
+function printLastLine(out: Terminal, verdict: Verdict, { data, fingerprint }: RunReport): void {
+  // Below a line about lost writes, "holds" would read as a contradiction.
+  if (verdict === "holds" && data.state === "allowed") {
+    printWrapped(out, `  ${out.say("summary-harm-unpromised", { fingerprint })}`, "    ");
+    return;
+  }
+  const word = out.say(`run-is-${verdict}`);
+  const paint = { holds: String, excused: out.yellow, unknown: out.yellow, violated: out.red, failed: out.red }[
+    verdict
+  ];
+  out.write(`  ${highlighted(out.say("replay-verdict", { verdict: word, fingerprint }), word, paint)}\n`);
+}
