@@ -3,7 +3,7 @@ import type { TraceEvent, TraceValue, Events } from "../host/trace.ts";
 import type { DiskEvent } from "../sim/fs/disk-events.ts";
 import type { MachineEvent } from "../sim/machine.ts";
 import type { NetworkTraceEvent } from "../sim/network/network-events.ts";
-import type { CommonEvent } from "../topologies/events.ts";
+import type { BlockEvent, CommonEvent } from "../topologies/events.ts";
 import type { RaftEvent } from "../topologies/raft/events.ts";
 import type { ReplicationEvent } from "../topologies/replication/events.ts";
 import type { ScopeLabel } from "../topologies/scoped-host.ts";
@@ -35,6 +35,7 @@ export type HarnessEvent = Events<{
 
 type DesignEvent =
   | CommonEvent
+  | BlockEvent
   | ReplicationEvent
   | SharedDiskEvent
   | WalStreamEvent

@@ -32,14 +32,8 @@ export function runService(host: Host, name: ServiceName, onStored: () => void):
   function record(key: string, caller?: string): void {
     if (host.recorder === undefined) return;
     const value = items.has(key) ? describe(items.get(key)?.value) : NOTHING;
-    host.recorder.trace({
-      kind: "key-stored",
-      space: "register",
-      key,
-      value,
-      sequence: revision,
-      caller,
-    } satisfies HarnessEvent);
+    const event: HarnessEvent = { kind: "key-stored", space: "register", key, value, sequence: revision, caller };
+    host.recorder.trace(event, items.get(key)?.value);
   }
 
   function meetsCondition(key: string, ifVersion: number | undefined): boolean {

@@ -15,6 +15,10 @@ export class TraceWatch implements TraceSink {
     return this.sink.world;
   }
 
+  get observer(): TraceSink["observer"] {
+    return this.sink.observer;
+  }
+
   record(record: TraceRecord): void {
     this.sink.record(record);
     this.observe(record);

@@ -49,6 +49,12 @@ export interface NetworkDevice extends Device {
   powerLost(host: string): void;
 }
 
+/** The name by which faults know a packet. Saved cases contain such names, so they cannot change. */
+export interface PacketLabel extends MessageName {
+  /** A more exact name for the trace. */
+  readonly traced?: MessageName;
+}
+
 /**
  * Carries packets between machines, subject to network faults. Devices that serve several machines, such as a shared
  * disk, use it.
@@ -62,5 +68,5 @@ export interface PacketCarrier {
    *
    * @param name what a trace of the world calls the packet
    */
-  carry(from: string, to: string, bytes: number, arrive: () => void, name?: MessageName): void;
+  carry(from: string, to: string, bytes: number, arrive: () => void, name?: PacketLabel): void;
 }

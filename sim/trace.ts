@@ -1,6 +1,7 @@
 import type { Exhibit, Statement } from "../host/host.ts";
 import type { TraceEvent } from "../host/trace.ts";
 import type { Duration } from "../host/time.ts";
+import type { DataObserver } from "./data-observer.ts";
 
 /** A trace event with its context. */
 export interface TraceRecord {
@@ -20,6 +21,7 @@ export interface TraceRecord {
 export interface TraceSink {
   /** Whether to include events of devices and the world, and not only those of nodes. */
   readonly world: boolean;
+  readonly observer?: DataObserver | undefined;
   record(record: TraceRecord): void;
   /**
    * Called at the start of each event if {@link world} is true. `cause` is the event that scheduled it; 0 means the

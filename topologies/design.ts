@@ -1,10 +1,10 @@
 /** The short form in which users write a design, and the defaults that make a topology of it. */
 
-import type { Host } from "../host/host.ts";
+import type { Host, Recorder } from "../host/host.ts";
 import { SECOND, type Duration } from "../host/time.ts";
 import type { TraceValue } from "../host/trace.ts";
 import { NodeCaller } from "./cluster-client.ts";
-import { trace } from "./events.ts";
+import { trace, type BlockEvent } from "./events.ts";
 import { COMMON_FAULTS, tolerates } from "./fault-model.ts";
 import type { CommonFields } from "./fields.ts";
 import { LeaderlessClient } from "./leaderless-client.ts";
@@ -139,6 +139,7 @@ function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: r
       throw new TypeError(
         `a leaderless design cannot report the role '${next}'; use 'failover' instead of 'leaderless'`,
       );
+    if (host.recorder !== undefined) recordChanges(host.recorder, { role, ...fields }, { role: next, ...changes });
     const { epoch = fields.epoch } = changes;
     const isNew = next !== role || epoch !== fields.epoch;
     if (isNew && (next === "primary" || next === "leader")) trace(host, { kind: "epoch-began", epoch });
@@ -161,6 +162,12 @@ function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: r
       });
     },
   };
+}
+
+/** Records the reported fields that have changed. Many designs report the same state again with every message. */
+function recordChanges(recorder: Recorder, before: Readonly<Record<string, TraceValue>>, reported: object): void {
+  const changed = Object.entries(reported).filter(([name, value]) => before[name] !== value);
+  if (changed.length > 0) recorder.trace({ kind: "state-reported" } satisfies BlockEvent, Object.fromEntries(changed));
 }
 
 function createClient(design: Design, host: Host, nodes: readonly string[], timeout?: Duration): ClusterClient {

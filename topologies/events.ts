@@ -1,5 +1,5 @@
 import type { LocalHost } from "../host/host.ts";
-import type { TraceEvent, TraceValue, Events } from "../host/trace.ts";
+import type { TraceEvent, TraceValue, Events, NoFields } from "../host/trace.ts";
 
 /** The events of the single node and of the building blocks, and those that mean the same in several designs. */
 export type CommonEvent = Events<{
@@ -34,6 +34,27 @@ export type CommonEvent = Events<{
     reason?: string;
   };
 }>;
+
+/** What a user's design asks of the building blocks. Only recorded runs have these events, most with a content. */
+export type BlockEvent = Events<{
+  "log-opened": { entries: number };
+  /** `first` counts from 1. */
+  "log-appended": { first: number; entries: number; sync: boolean };
+  "log-shortened": { length: number; dropped: number };
+  "values-opened": NoFields;
+  "values-saving": NoFields;
+  "values-saved": NoFields;
+  "call-unanswered": { call: string; to: string; code: string };
+  "state-reported": NoFields;
+}>;
+
+/** Tells a recorder which numbers a WASI program gets in place of a client's key and values. */
+export interface NumberingExhibit {
+  readonly kind: "numbering";
+  readonly operation: object;
+  /** The request that the program gets. Its fields have the same names as those of the operation. */
+  readonly request: object;
+}
 
 /** Traces an event that a design has declared. `host.trace` accepts any event, because users' designs call it too. */
 export type Tracer<Event extends TraceEvent> = (host: Pick<LocalHost, "trace">, event: Event | CommonEvent) => void;

@@ -55,7 +55,7 @@ export class ScopedHost extends ForwardingHost {
     if (recorder === undefined) return undefined;
     const { label, directory } = this.scope;
     return {
-      trace: (event) => recorder.trace({ ...event, ...label }),
+      trace: (event, content) => recorder.trace({ ...event, ...label }, content),
       decided: (decision, outcome, reasons) => recorder.decided(decision, outcome, { ...reasons, ...label }),
       stored: (event, key, value) => recorder.stored({ ...event, ...label }, key, value),
       show: (exhibit) => recorder.show({ ...exhibit, ...label, directory: `/${directory}${exhibit.directory}` }),

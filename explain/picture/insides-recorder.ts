@@ -7,6 +7,7 @@ import { isEvent, type TraceKind } from "../../runs/events.ts";
 import type { CutExhibit } from "../../runs/faults/effect.ts";
 import type { DescribeStored } from "../../sim/kernel.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
+import type { NumberingExhibit } from "../../topologies/events.ts";
 import type { RaftDriver } from "../../topologies/raft/group/driver.ts";
 import type { RaftNodeState } from "../../topologies/raft/node.ts";
 import type { LogEntry } from "../../topologies/replication/position.ts";
@@ -107,7 +108,8 @@ export class InsidesRecorder extends RetainedTrace {
   }
 
   show(host: string, shown: Exhibit): void {
-    const exhibit = shown as Exhibit & (EngineExhibit | LogExhibit | CutExhibit);
+    const exhibit = shown as Exhibit & (EngineExhibit | LogExhibit | CutExhibit | NumberingExhibit);
+    if (exhibit.kind === "numbering") return;
     if (exhibit.kind === "cut") return void this.cutters.push(exhibit);
     // A helper on the same machine, such as the store of a supervisor's lease, holds no data of clients.
     if ("part" in exhibit) return;

@@ -41,6 +41,8 @@ const INPUT =
 const TRIGGER = /^(message-delivered|host-started|connection-[\w-]+)$/;
 /** Events that are not compared, because the arrivals of messages already show their effects. */
 const UNTELLING = /^(message-(held|dropped)|connection-(opened|closed))$/;
+/** Events that exist to show contents. Other acts have their effects, and an older build does not record them. */
+const FOR_CONTENTS = /^(log-(opened|appended|shortened)|values-\w+|call-unanswered|state-reported|file-written)$/;
 
 /** Lists the acts of a run in their order. @param causeOf returns the kernel event that scheduled one */
 export function actsOf(
@@ -78,7 +80,8 @@ export function actsOf(
   for (const record of records) {
     const { index, host, time, event: step, data } = record;
     addStates(step, Math.max(0, index - 1));
-    if (record.incarnation === 0 && (UNTELLING.test(data.kind) || isHandshake(data))) continue;
+    if (record.incarnation === 0 && (UNTELLING.test(data.kind) || FOR_CONTENTS.test(data.kind) || isHandshake(data)))
+      continue;
     const type = typeOf(record);
     const parent = parentIn(step, host, type);
     if (type === "effect" || (type === "input" && TRIGGER.test(data.kind))) latest[step] = acts.length;

@@ -2,7 +2,7 @@ import type { Host } from "../../host/host.ts";
 import { MAX_DATAGRAM_BYTES, type Datagram, type DatagramSocket } from "../../host/network.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { decodeUtf8, encodeUtf8 } from "../../host/utf8.ts";
-import { trace } from "../../topologies/events.ts";
+import { trace, type BlockEvent, type NumberingExhibit } from "../../topologies/events.ts";
 import type { ClientOperation } from "../../topologies/operation.ts";
 import type { ClientReply } from "../../topologies/protocol.ts";
 import { failed } from "../../topologies/refusal.ts";
@@ -144,6 +144,8 @@ export class MaelstromNode implements TopologyNode {
     const { shared } = this;
     const body = shared.workload.encodeRequest(operation);
     if (body === undefined) return failed("bad-request", "Maelstrom's lin-kv has no such request");
+    const numbering: NumberingExhibit = { kind: "numbering", operation, request: body };
+    this.host.recorder?.show({ ...numbering, owner: this, directory: "" });
     const guessLeader = shared.guess?.watchOperation(this.host.name);
     const reply = shared.workload.decodeReply(operation.op, await this.request(body));
     // A follower may answer reads locally, so use reads to guess the leader only while there is no guess yet.
@@ -218,8 +220,9 @@ export class MaelstromNode implements TopologyNode {
     }
     this.shared.guess = undefined;
     const epoch = typeof body["epoch"] === "number" ? body["epoch"] : this.epoch;
-    if (role !== "replica" && (role !== this.role || epoch !== this.epoch))
-      trace(this.host, { kind: "epoch-began", epoch });
+    const isNew = role !== this.role || epoch !== this.epoch;
+    if (isNew) this.host.recorder?.trace({ kind: "state-reported" } satisfies BlockEvent, { role, epoch });
+    if (role !== "replica" && isNew) trace(this.host, { kind: "epoch-began", epoch });
     [this.role, this.epoch] = [role, epoch];
   }
 }

@@ -27,6 +27,8 @@ export type DiskEvent =
   | { readonly kind: "file-renamed"; readonly path: string; readonly to: string }
   | { readonly kind: "file-linked"; readonly path: string; readonly to: string }
   | { readonly kind: "file-truncated"; readonly path: string; readonly length: number }
+  /** Only for the files that `KernelOptions.tracesWritesTo` selects. */
+  | { readonly kind: "file-written"; readonly path: string; readonly position: number; readonly bytes: number }
   | { readonly kind: "file-synced"; readonly path: string; readonly size: number }
   | { readonly kind: "directory-created"; readonly path: string }
   | { readonly kind: "directory-removed"; readonly path: string }

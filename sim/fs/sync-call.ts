@@ -69,6 +69,7 @@ export class SyncCall extends LocalCall<void> {
         reports.lostWrites = file.lostWrites;
       }
     }
+    const { base } = file.unsynced;
     volume.syncFile(file, this.position, this.order);
     if (reports.lostWrites !== file.lostWrites) {
       reports.lostWrites = file.lostWrites;
@@ -82,6 +83,7 @@ export class SyncCall extends LocalCall<void> {
         path: this.path,
         size: file.unsynced.durableSize,
       });
+      kernel.observer?.noteSync(file, base, this.position);
     }
   }
 

@@ -45,7 +45,7 @@ export class SimulatedDatagramSocket implements DatagramSocket {
     this.host.handleMessage();
     const packet = new DatagramPacket(this.host, to, this.local, new Uint8Array(bytes));
     const { names } = this.host.fabric;
-    if (names !== undefined) packet.label = names.ofDatagram(to.port, bytes);
+    if (names !== undefined) packet.label = names.ofDatagram(packet, to.port, bytes);
     packet.link.transmit(packet);
   }
 

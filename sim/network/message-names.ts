@@ -2,8 +2,11 @@ import { Codec } from "../../host/codec.ts";
 import { decodedValue, defaultName, type MessageName, type MessageNamer } from "../../host/message-name.ts";
 import { frameId, HEADER } from "../../host/requests.ts";
 import { Slab } from "../../host/slab.ts";
+import type { DataObserver } from "../data-observer.ts";
+import type { PacketLabel } from "../device.ts";
 import type { SimulatedConnection } from "./connection.ts";
 import type { NameFields } from "./network-events.ts";
+import type { Packet } from "./packet.ts";
 
 /** A name has to fit next to an arrow. */
 const MAX_LENGTH = 48;
@@ -11,14 +14,16 @@ const MAX_LENGTH = 48;
 /** Names the messages of a network for its trace, and for faults that look at them. Other runs do without it. */
 export class MessageNames {
   private readonly namer: MessageNamer | undefined;
+  private readonly observer: DataObserver | undefined;
   /** The "host:port" of each listener whose connections carry requests and replies, which begin with an id. */
   private readonly services = new Set<string>();
-  /** The names of the requests without a reply, by the connecting end and the id. */
-  private readonly requests = new WeakMap<SimulatedConnection, Map<number, MessageName>>();
+  /** The requests without a reply, by the connecting end and the id. */
+  private readonly requests = new WeakMap<SimulatedConnection, Map<number, Packet>>();
   private readonly codec = new Codec();
   private readonly copies = new Slab();
 
-  constructor(namer: MessageNamer | undefined) {
+  constructor(namer: MessageNamer | undefined, observer: DataObserver | undefined) {
+    this.observer = observer;
     this.namer = namer;
   }
 
@@ -27,33 +32,34 @@ export class MessageNames {
     else this.services.delete(`${host}:${port}`);
   }
 
-  ofDatagram(port: number, bytes: Uint8Array): MessageName | undefined {
-    return this.named(port, bytes, undefined);
+  ofDatagram(packet: Packet, port: number, bytes: Uint8Array): MessageName | undefined {
+    return this.named(packet, port, bytes, undefined);
   }
 
   /** @param sender the end that sends the message */
-  ofSegment(sender: SimulatedConnection, bytes: Uint8Array): MessageName | undefined {
+  ofSegment(packet: Packet, sender: SimulatedConnection, bytes: Uint8Array): MessageName | undefined {
     const client = sender.accepted ? sender.other : sender;
     const { host, port } = client.peer;
-    if (!this.services.has(`${host}:${port}`) || bytes.length < HEADER) return this.named(port, bytes, undefined);
-    const open = this.requests.get(client) ?? new Map<number, MessageName>();
+    if (!this.services.has(`${host}:${port}`) || bytes.length < HEADER)
+      return this.named(packet, port, bytes, undefined);
+    const open = this.requests.get(client) ?? new Map<number, Packet>();
     this.requests.set(client, open);
     const id = frameId(bytes);
     const payload = bytes.subarray(HEADER);
     if (sender === client) {
-      const name = this.named(port, payload, undefined) ?? { name: `request :${port}` };
-      open.set(id, name);
-      return name;
+      open.set(id, packet);
+      return this.named(packet, port, payload, undefined) ?? { name: `request :${port}` };
     }
     const request = open.get(id);
     open.delete(id);
-    return this.named(port, payload, request);
+    return this.named(packet, port, payload, request);
   }
 
   /** A traced run must equal one without a trace, so a namer gets a copy of the bytes, and its errors stop nothing. */
-  private named(port: number, sent: Uint8Array, request: MessageName | undefined): MessageName | undefined {
+  private named(packet: Packet, port: number, sent: Uint8Array, request: Packet | undefined): MessageName | undefined {
+    this.observer?.noteMessage(packet, { from: packet.link.from, to: packet.link.to, port, bytes: sent, request });
     const bytes = this.copies.copy(sent, 0, sent.length);
-    const message = { port, bytes, value: decodedValue(bytes, this.codec), request };
+    const message = { port, bytes, value: decodedValue(bytes, this.codec), request: request?.label };
     try {
       const found = this.namer?.(message) ?? defaultName(message);
       if (found === undefined) return undefined;
@@ -73,8 +79,9 @@ function cut(text: string): string {
 }
 
 /** Returns the fields with which a trace event carries a name. */
-export function nameFields(label: MessageName | undefined): NameFields {
+export function nameFields(label: PacketLabel | undefined): NameFields {
   if (label === undefined) return {};
+  if (label.traced !== undefined) return nameFields(label.traced);
   const { name, outcome, detail, routine } = label;
   const { type, key, file, group, entries } = label.about ?? defaultAbout(name);
   return {

@@ -86,6 +86,7 @@ export class NodeNetwork implements Network {
   }
 
   request(to: Endpoint, request: Uint8Array, options: RequestOptions): Promise<Uint8Array> {
+    this.host.kernel.observer?.noteRequest(this.hostName, to, request);
     return this.requests.request(to, request, options);
   }
 }

@@ -168,7 +168,7 @@ export class OutgoingStream {
     const { event } = this.kernel;
     const segment = new Segment(this.link, this, kind, this.nextSequence++, bytes, event);
     const { names } = this.connection.host.fabric;
-    if (names !== undefined && bytes !== undefined) segment.label = names.ofSegment(this.connection, bytes);
+    if (names !== undefined && bytes !== undefined) segment.label = names.ofSegment(segment, this.connection, bytes);
     if (this.unsent.length === 0 && this.mayTransmit()) {
       this.transmit(segment);
     } else {

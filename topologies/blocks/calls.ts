@@ -4,7 +4,7 @@ import { fieldsOf } from "../../host/message-name.ts";
 import { isNetworkError } from "../../host/network-error.ts";
 import { MAX_DATAGRAM_BYTES, type Endpoint } from "../../host/network.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
-import type { CommonEvent } from "../events.ts";
+import type { BlockEvent, CommonEvent } from "../events.ts";
 import { sendRequest } from "../send-request.ts";
 
 const CALL_PORT = 7900;
@@ -114,6 +114,7 @@ export function createCaller<Handlers extends CallHandlers<Handlers>>(host: Host
       return codec.decode(await host.net.request({ host: to, port: CALL_PORT }, bytes, { deadline: timeout })) as never;
     } catch (error) {
       if (!isNetworkError(error)) throw error;
+      host.recorder?.trace({ kind: "call-unanswered", call: type, to, code: error.code } satisfies BlockEvent);
       if (error.code !== "EHOSTUNREACH") return undefined;
       throw new TypeError(`cannot call '${to}', which is neither a node nor in the design's 'services'`, {
         cause: error,

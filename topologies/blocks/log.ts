@@ -2,7 +2,7 @@ import { Mutex } from "../../engine/index.ts";
 import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import { decodeUtf8, encodeUtf8 } from "../../host/utf8.ts";
-import type { CommonEvent } from "../events.ts";
+import type { BlockEvent, CommonEvent } from "../events.ts";
 import { ReplicatedLog } from "../replication/replicated-log.ts";
 import { decodeChanges, encodeStoredChanges, type StoredChange } from "../replication/stored-changes.ts";
 import { spaceKey } from "../stored-values.ts";
@@ -66,6 +66,7 @@ export async function openLog<Entry extends KeyEntry = KeyEntry>(host: Host): Pr
     for (const { payload } of stored) add(decodeEntry(codec, payload) as Entry);
   }
   host.recorder?.trace({ kind: "database-opened", database, sequence: entries.length } satisfies CommonEvent);
+  host.recorder?.trace({ kind: "log-opened", entries: entries.length } satisfies BlockEvent, entries);
 
   return {
     entries,
@@ -77,6 +78,7 @@ export async function openLog<Entry extends KeyEntry = KeyEntry>(host: Host): Pr
         lsn: first + at,
         payload: encodeEntry(codec, entry),
       }));
+      host.recorder?.trace({ kind: "log-appended", first, entries: added.length, sync } satisfies BlockEvent, added);
       for (const entry of added) add(entry);
       // The next append need not wait for this write, so that both can share a sync.
       const { written } = await order.run(() => {
@@ -88,7 +90,11 @@ export async function openLog<Entry extends KeyEntry = KeyEntry>(host: Host): Pr
     },
     async truncate(length) {
       if (!Number.isInteger(length) || length < 0) throw new RangeError(`cannot truncate a log to ${length} entries`);
-      const dropped = entries.splice(length);
+      const dropped = entries.slice(length);
+      // This comes before the change, so that a debugger which stops at the event still finds the entries.
+      if (dropped.length > 0)
+        host.recorder?.trace({ kind: "log-shortened", length, dropped: dropped.length } satisfies BlockEvent, dropped);
+      entries.splice(length);
       for (const { key } of dropped) indexesByKey.get(key)?.pop();
       const restored = [...new Set(dropped.flatMap(({ key }) => key ?? []))].map((key) => ({ key, value: read(key) }));
       await order.run(async () => {

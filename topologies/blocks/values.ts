@@ -1,7 +1,17 @@
 import { Mutex } from "../../engine/index.ts";
 import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
+import type { BlockEvent } from "../events.ts";
 import { beginSealed, finishSealed, openSealed, SealedFile, type Seal } from "../replication/sealed-file.ts";
+
+export const VALUES_SEAL: Seal = {
+  magic: 0x534c4156,
+  version: 1,
+  what: "the values",
+  name: "VALUES",
+  maxBytes: 1 << 26,
+  remedy: "replace the node's disk",
+};
 
 /** A few plain values that survive a power loss, such as an epoch or a vote. */
 export interface DurableValues<Values> {
@@ -19,26 +29,36 @@ export async function openValues<Values extends object>(host: Host, initial: Val
   const file = new ValuesFile(host.fs("local"), "/");
   // A killed process may have left a file whose name is not durable yet.
   if ((await file.load()) !== undefined) await host.fs("local").syncDirectory("/");
-  return { get: (name) => ({ ...initial, ...file.current })[name], set: (changes) => file.change(changes) };
+  const current = (): Values => ({ ...initial, ...file.current });
+  const { recorder } = host;
+  recorder?.trace({ kind: "values-opened" } satisfies BlockEvent, current());
+  return {
+    get: (name) => current()[name],
+    set(changes) {
+      recorder?.trace({ kind: "values-saving" } satisfies BlockEvent, changes);
+      return file.change(
+        changes,
+        recorder && (() => recorder.trace({ kind: "values-saved" } satisfies BlockEvent, current())),
+      );
+    },
+  };
 }
 
 class ValuesFile extends SealedFile<object> {
-  protected readonly seal: Seal = {
-    magic: 0x534c4156,
-    version: 1,
-    what: "the values",
-    name: "VALUES",
-    maxBytes: 1 << 26,
-    remedy: "replace the node's disk",
-  };
+  protected readonly seal = VALUES_SEAL;
   private readonly codec = new Codec();
   private readonly lock = new Mutex();
 
-  change(changes: object): Promise<void> {
+  change(changes: object, onDurable: (() => void) | undefined): Promise<void> {
     // The codec leaves out undefined, so a restart would silently bring back the initial value.
     const [name] = Object.entries(changes).find(([, value]) => value === undefined) ?? [];
     if (name !== undefined) throw new TypeError(`cannot store undefined as '${name}': use null`);
-    return this.lock.run(() => this.write({ ...this.current, ...changes }));
+    return this.lock.run(() => {
+      const written = this.write({ ...this.current, ...changes });
+      // Awaiting the write here would delay the caller, and so change the run. The caller gets any error.
+      if (onDurable !== undefined) void written.then(onDurable, () => undefined);
+      return written;
+    });
   }
 
   protected encode(values: object): Uint8Array {

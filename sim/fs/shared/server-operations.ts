@@ -87,6 +87,11 @@ export class ServerOperations {
           volume.write(file, slab, start, length, operation.position, false, fate),
         );
         kernel.fingerprint.mixBytes(operation.bytes);
+        if (kernel.observer !== undefined && fate === undefined) {
+          const bytes = operation.bytes.subarray(0, count);
+          const write = { path, position: operation.position, bytes, change: file.unsynced.end };
+          kernel.observer.noteWrite(file, write, false);
+        }
         return { count, before, attributes: attributesOf(file) };
       }
       case "truncate": {
@@ -119,10 +124,13 @@ export class ServerOperations {
    */
   commit(number: number, position: number, path: string, strike: ActiveFault | undefined): Partial<Reply> {
     const file = this.file(number);
-    const dirty = file.unsynced.base < position;
+    const { base } = file.unsynced;
     if (this.syncs && !this.effects.sync(strike, file, path, position)) {
       this.volume.syncFile(file, position, this.volume.order);
-      if (dirty) this.report({ kind: "file-synced", path, size: file.unsynced.durableSize });
+      if (base < position) {
+        this.report({ kind: "file-synced", path, size: file.unsynced.durableSize });
+        this.kernel.observer?.noteSync(file, base, position);
+      }
     }
     return { attributes: attributesOf(file) };
   }

@@ -1,0 +1,49 @@
+import type { Endpoint } from "../host/network.ts";
+import type { FileServerRequest, Reply } from "./fs/shared/shared-protocol.ts";
+
+/** A message that a node has passed to the network. */
+export interface ObservedMessage {
+  readonly from: string;
+  readonly to: string;
+  /** The port that was listened on, also for messages from that side. */
+  readonly port: number;
+  readonly bytes: Uint8Array;
+  /** For a reply, the packet of its request. */
+  readonly request: object | undefined;
+}
+
+/** Bytes that have reached a file. */
+export interface ObservedWrite {
+  readonly path: string;
+  readonly position: number;
+  readonly bytes: Uint8Array;
+  /** The number of changes that the file has had, including this one. */
+  readonly change: number;
+}
+
+/**
+ * Sees the data that trace records only name. Only a run that is recorded for people has an observer. It must change
+ * nothing and never throw, and it must copy the bytes that it wants to keep.
+ */
+export interface DataObserver {
+  /** Takes the data of the latest trace record. */
+  attach(data: unknown): void;
+
+  /** Notes a request at the moment of the call. Its message may have to wait for a connection. */
+  noteRequest(from: string, to: Endpoint, bytes: Uint8Array): void;
+  noteMessage(packet: object, message: ObservedMessage): void;
+  /** Notes what the next packet carries: a request about `path` to a shared disk, or its reply. */
+  noteDiskMessage(path: string, request: FileServerRequest, reply?: Reply): void;
+  /** Notes that the latest trace record is a transmission of this packet. */
+  noteSent(packet: object): void;
+
+  /** @param isTraced whether the latest trace record is that of this write */
+  noteWrite(file: object, write: ObservedWrite, isTraced: boolean): void;
+  /** Notes that the latest trace record has made a file's changes durable, from the one after `after` to `last`. */
+  noteSync(file: object, after: number, last: number): void;
+
+  /** Notes that the running code has asked for work that a later event does, such as a task or a call to a disk. */
+  noteDeferred(work: object): void;
+  /** Notes that such work is being done now or, with undefined, no longer. */
+  noteRunning(work: object | undefined): void;
+}
