@@ -5,6 +5,8 @@ import { timesOf, type SearchOperator, type Query, type Status, type Token } fro
 export interface Surroundings {
   /** Returns the record's sentence in the reader's language. */
   sentence(record: TraceRecord): string;
+  /** Returns a test for the records that a token matches by more than their own fields, such as by their content. */
+  widen?(token: Token): Matcher | undefined;
   /** Returns whether the record has a status. */
   has(record: TraceRecord, status: Status): boolean;
 }
@@ -18,7 +20,9 @@ export function matcherOf(query: Query, surroundings: Surroundings): Matcher {
 }
 
 function testOf(token: Token, surroundings: Surroundings): Matcher {
-  const test = fieldTest(token, surroundings);
+  const own = fieldTest(token, surroundings);
+  const wider = surroundings.widen?.(token);
+  const test: Matcher = wider === undefined ? own : (record) => own(record) || wider(record);
   return token.negated ? (record) => !test(record) : test;
 }
 
@@ -85,7 +89,7 @@ function contains({ host, data }: TraceRecord, word: string): boolean {
 }
 
 /** Returns a pattern for the whole value that ignores case. `*` matches any text. */
-function patternOf(value: string): RegExp {
+export function patternOf(value: string): RegExp {
   const escaped = value.replaceAll(/[.+?^${}()|[\]\\]/g, String.raw`\$&`).replaceAll("*", ".*");
   return new RegExp(`^${escaped}$`, "iu");
 }

@@ -1,5 +1,6 @@
 /** The sequence of a run, as the page, the terminal and JSON show it. A `record` is always an index into the trace. */
 
+import type { TraceRecord } from "../../sim/trace.ts";
 import type { Recording } from "../recording/run-outcome.ts";
 import type { QueryProblem } from "./query.ts";
 
@@ -25,6 +26,8 @@ export interface SequenceOptions {
   readonly pinned?: readonly number[] | undefined;
   /** The record to which "status:past" and "status:future" refer. */
   readonly selected?: number | undefined;
+  /** Limits the sequence to some records, such as those of a period. */
+  readonly scope?: ((record: TraceRecord) => boolean) | undefined;
 }
 
 export interface RecordRange {
@@ -42,6 +45,14 @@ export interface EventRow {
   /** The numbers of the story's steps, counted from 1, that this event shows. */
   readonly steps: readonly number[];
   readonly tone: RowTone;
+  /** The later events like this one that the level "distinct" leaves out. */
+  readonly repeats?: Repeats | undefined;
+}
+
+export interface Repeats {
+  readonly count: number;
+  /** The time of the last one. */
+  readonly until: number;
 }
 
 /** A long stretch of events that are not shown. */
@@ -128,6 +139,8 @@ export interface RowText {
   readonly sentence: string;
   /** What was said or stored, on one line, or "". */
   readonly content: string;
+  /** What the story says at this event beyond the sentence, and the changes of state that the node then reported. */
+  readonly notes: readonly string[];
   /** The file and line of the user's call, or "". */
   readonly place: string;
   /** A word or two for the row's arrow or its mark on the lane, such as "WAL 29" or "no power", or "". */

@@ -1,0 +1,115 @@
+import { eventField } from "../../runs/events.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import type { ContentValue } from "../contents/contents.ts";
+import { EventSelection } from "./event-selection.ts";
+import type { IndexedRun } from "./indexed-run.ts";
+import { findRepeats, type Utterance } from "./repeats.ts";
+import type { Transmission } from "./transmissions.ts";
+
+/** These events change something each time that they happen. */
+const NEVER_REPEATS =
+  /^(client-|host-|fault-|disk-|became-|key-stored|flush-|compaction-|version-|log-(appended|shortened|truncated)|file-(created|renamed|unlinked))/;
+
+/**
+ * Selects all events without repeats. A request and its reply count as one event. A repeated message stays if its
+ * receiver does something new because of it, or if it is the reaction to something new.
+ */
+export function selectDistinct(run: IndexedRun, scope?: (record: TraceRecord) => boolean): EventSelection {
+  const records = scope === undefined ? run.records : run.records.filter(scope);
+  const utterances = listUtterances(run, records);
+  const repeats = findRepeats(utterances);
+  const news = new Set(utterances.map(({ record }) => record).filter((record) => !repeats.has(record)));
+  const selection = new EventSelection(run);
+  for (const { record } of utterances) {
+    const trigger = run.triggerOf(record);
+    if (news.has(record)) {
+      selection.addExchange(record);
+      if (trigger !== undefined && run.packetAt(record) === undefined) selection.addExchange(trigger.sent);
+    } else if (trigger !== undefined && news.has(trigger.sent)) selection.addExchange(record);
+  }
+  for (const record of listNewReports(run)) {
+    selection.require(record);
+    selection.addExchange(record);
+    const trigger = run.triggerOf(record);
+    if (trigger !== undefined) selection.addExchange(trigger.sent);
+  }
+  selection.addSteps();
+  const shownAs = new Map<number, number>();
+  for (const [record, before] of repeats) {
+    if (selection.has(record)) continue;
+    const first = shownAs.get(before) ?? before;
+    shownAs.set(record, first);
+    selection.repeats.set(first, { count: (selection.repeats.get(first)?.count ?? 0) + 1, until: run.at(record).time });
+  }
+  return selection;
+}
+
+function listUtterances(run: IndexedRun, records: readonly TraceRecord[]): Utterance[] {
+  const utterances: Utterance[] = [];
+  const listed = new Set<number>();
+  // What a node says after a restart, or a client for its next operation, repeats nothing.
+  const beginnings = new Map<string, string>();
+  for (const record of records) {
+    const { index, host, data } = record;
+    if (data.kind === "host-started" || data.kind === "client-invoked") beginnings.set(host, String(index));
+    if (run.isBookkeeping(record)) continue;
+    const packet = run.packetAt(index);
+    if (packet === undefined) {
+      utterances.push(describeEvent(run, record, beginnings.get(host) ?? ""));
+      continue;
+    }
+    const request = run.requestOf(packet) ?? packet;
+    if (listed.has(request.sent)) continue;
+    listed.add(request.sent);
+    const reply = run.replyTo(request);
+    utterances.push({
+      record: request.sent,
+      type: `${request.from} ${request.to}`,
+      said: describeMessage(run, request),
+      result: [
+        beginnings.get(request.from) ?? "",
+        request.fate,
+        reply === undefined ? null : [reply.fate, describeMessage(run, reply)],
+      ],
+    });
+  }
+  return utterances;
+}
+
+function describeEvent(run: IndexedRun, { index, host, data }: TraceRecord, beginning: string): Utterance {
+  if (NEVER_REPEATS.test(data.kind)) return { record: index, type: String(index), said: null, result: null };
+  const said: Record<string, ContentValue> = {};
+  for (const [name, value] of Object.entries(data)) said[name] = typeof value === "number" ? value : String(value);
+  // Each connection has a port of its own.
+  if (data.kind.startsWith("connection-")) Object.assign(said, { local: "", peer: String(data["peer"]).split(":")[0] });
+  const content = run.contents.of(index);
+  // Stored numbers are compared as text, because a stored counter is news each time.
+  return {
+    record: index,
+    type: host,
+    said,
+    result: [beginning, JSON.stringify(content?.body ?? content?.writes ?? null)],
+  };
+}
+
+function describeMessage(run: IndexedRun, { sent }: Transmission): ContentValue {
+  const { data } = run.at(sent);
+  const { body, writes = [] } = run.contents.of(sent) ?? {};
+  const name = eventField(data, "name");
+  // Nothing shows that a message without a name or a content is like another.
+  if (name === undefined && body === undefined) return String(sent);
+  const label = [name, eventField(data, "outcome"), eventField(data, "detail"), eventField(data, "aboutGroup")].join(
+    " ",
+  );
+  return [label + JSON.stringify(writes), body ?? Number(eventField(data, "bytes"))];
+}
+
+/** Returns the records after which a node reported more than the next value of a counter or a clock. */
+function listNewReports(run: IndexedRun): number[] {
+  const utterances = [...run.reports].map(([record, reports]): Utterance => {
+    const fields = reports.map((report) => report.fields);
+    return { record, type: run.at(record).host, said: null, result: fields };
+  });
+  const repeats = findRepeats(utterances);
+  return [...run.reports.keys()].filter((record) => !repeats.has(record));
+}

@@ -1,0 +1,120 @@
+import { MILLISECOND } from "../../host/time.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import { ContentIndex } from "../contents/content-index.ts";
+import type { PlainName } from "../story/story.ts";
+import { bookkeepingOf } from "./bookkeeping.ts";
+import { findOutages, findPrimaries } from "./lifetimes.ts";
+import type { Lifetime, SequenceSource } from "./sequence.ts";
+import { findStateReports, type StateReport } from "./state-reports.ts";
+import { findTransmissions, isControlPacket, type Transmission, type Transmissions } from "./transmissions.ts";
+
+/**
+ * A node reacts to a message within this time. The causal graph also leads from a message to the timers that were set
+ * while it was handled, and so to all later rounds of a loop.
+ */
+const MAX_REACTION = 50 * MILLISECOND;
+
+/** A recording with the relations between its records that selections of rows need. */
+export class IndexedRun {
+  readonly source: SequenceSource;
+  readonly records: readonly TraceRecord[];
+  readonly contents: ContentIndex;
+  readonly messages: Transmissions;
+  readonly lifetimes: readonly Lifetime[];
+  readonly clients: ReadonlySet<string>;
+  readonly isBookkeeping: (record: TraceRecord) => boolean;
+  readonly reports: ReadonlyMap<number, readonly StateReport[]>;
+  /** The numbers of the story's steps, counted from 1, by record. */
+  readonly steps = new Map<number, number[]>();
+  /** The records in which the harm or the failure shows. */
+  readonly harms = new Set<number>();
+  /** For each event of the kernel, the record of the last arrival among the events that scheduled it, or -1. */
+  private readonly arrivals: Int32Array;
+  private readonly requests = new Map<number, Transmission>();
+  private readonly replies = new Map<number, Transmission>();
+
+  constructor(source: SequenceSource) {
+    this.source = source;
+    this.records = source.records;
+    this.contents = new ContentIndex(source.records, source.contents);
+    this.messages = findTransmissions(source.records);
+    this.lifetimes = [...findOutages(source.records), ...findPrimaries(source)];
+    this.clients = new Set(source.machines.clients);
+    this.isBookkeeping = bookkeepingOf(source.records, this.contents);
+    this.reports = findStateReports(source);
+    this.arrivals = findArrivals(source);
+    for (const [at, { record, wrong }] of (source.story?.steps ?? []).entries()) {
+      if (this.records[record] === undefined) continue;
+      this.steps.set(record, [...(this.steps.get(record) ?? []), at + 1]);
+      if (wrong) this.harms.add(record);
+    }
+    if (source.failure !== undefined && source.failure in this.records) this.harms.add(source.failure);
+    for (const message of this.messages.all) this.pairWithRequest(message);
+  }
+
+  at(record: number): TraceRecord {
+    return this.records[record] as TraceRecord;
+  }
+
+  /** Returns the message of a record of the network. */
+  packetAt(record: number): Transmission | undefined {
+    const message = this.messages.byRecord[record];
+    return message?.invoked === record || message?.answered === record ? undefined : message;
+  }
+
+  /** Returns the message to which a machine reacted with this record. */
+  triggerOf(record: number): Transmission | undefined {
+    const { event, host, time } = this.at(record);
+    const index = this.arrivals[event] ?? -1;
+    if (index < 0 || index >= record) return undefined;
+    const arrival = this.at(index);
+    return arrival.host === host && time - arrival.time < MAX_REACTION ? this.packetAt(index) : undefined;
+  }
+
+  requestOf(reply: Transmission): Transmission | undefined {
+    return this.requests.get(reply.sent);
+  }
+
+  replyTo(request: Transmission): Transmission | undefined {
+    return this.replies.get(request.sent);
+  }
+
+  plainName(of: PlainName["of"], real: string): string {
+    return this.source.story?.names?.find((name) => name.of === of && name.real === real)?.plain ?? real;
+  }
+
+  realName(of: PlainName["of"], plain: string): string {
+    const sought = plain.toLowerCase();
+    const names = this.source.story?.names ?? [];
+    return names.find((name) => name.of === of && name.plain.toLowerCase() === sought)?.real ?? plain;
+  }
+
+  /** Where the recording does not name a request, the first reaction that goes back to a sender counts as the reply. */
+  private pairWithRequest(reply: Transmission): void {
+    const { data } = this.at(reply.sent);
+    if (isControlPacket(data)) return;
+    const answers = this.contents.of(reply.sent)?.answers;
+    const request = answers === undefined ? this.triggerOf(reply.sent) : this.packetAt(answers);
+    if (request?.from !== reply.to) return;
+    const isAnswered = this.replies.has(request.sent);
+    if (answers === undefined) {
+      const followsReply = this.requests.has(request.sent) || "outcome" in this.at(request.sent).data;
+      if (isAnswered || followsReply || this.clients.has(reply.from)) return;
+    }
+    this.requests.set(reply.sent, request);
+    if (!isAnswered || answers !== undefined) this.replies.set(request.sent, reply);
+  }
+}
+
+function findArrivals({ records, causes: { offsets, causes } }: SequenceSource): Int32Array {
+  const arrivals = new Int32Array((records.at(-1)?.event ?? 0) + 1).fill(-1);
+  for (const { index, event, data } of records) {
+    if (data.kind === "message-delivered" && !isControlPacket(data)) arrivals[event] = index;
+  }
+  for (let event = 0; event < arrivals.length; event++) {
+    const first = offsets[event] ?? 0;
+    if (arrivals[event] !== -1 || first >= (offsets[event + 1] ?? 0)) continue;
+    arrivals[event] = arrivals[causes[first] as number] ?? -1;
+  }
+  return arrivals;
+}

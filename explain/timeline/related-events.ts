@@ -1,0 +1,169 @@
+import { eventField, isEvent } from "../../runs/events.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import { EventSelection, Presence } from "./event-selection.ts";
+import type { IndexedRun } from "./indexed-run.ts";
+import { findNeighbours } from "./neighbours.ts";
+import type { Followable, Lifetime } from "./sequence.ts";
+import type { Transmission } from "./transmissions.ts";
+
+/** A step with more evidence than this stands for many events like it, which its sentence counts. */
+const MAX_EVIDENCE = 3;
+
+/** A followed thing, and where it occurs in the run. */
+export interface Trail {
+  readonly followed: Followable | undefined;
+  /** Whether it is what the story is about, or nothing is followed. */
+  readonly isOfStory: boolean;
+  /** Contains 1 for each record that concerns it. */
+  readonly found: Uint8Array;
+  /** Its copies, or its files. */
+  readonly lifetimes: readonly Lifetime[];
+}
+
+/**
+ * Selects the story's steps and whatever carries, stores or removes the followed thing. For the story's own subject, it
+ * adds the exchange that directly caused each step, and ends with the story.
+ */
+export function selectRelated(run: IndexedRun, trail: Trail, distinct: () => EventSelection): EventSelection {
+  const selection = new EventSelection(run);
+  selection.addSteps();
+  const steps = [...run.steps.keys(), ...run.harms];
+  const end = trail.isOfStory && steps.length > 0 ? Math.max(...steps) : Infinity;
+  const found = run.records.filter(({ index }) => trail.found[index] === 1 && index <= end);
+  if (trail.isOfStory) addCausesOfSteps(run, selection, steps);
+  switch (trail.followed?.kind) {
+    case "search":
+      for (const { index } of found) selection.require(index);
+      return selection;
+    case "message":
+      addMessages(run, selection, found);
+      return selection;
+    case "write":
+      addWrite(run, selection, found);
+      break;
+    case "file":
+      addFile(run, selection, found);
+      break;
+    case "key":
+    case "node":
+      for (const { index } of found) {
+        if (distinct().presence[index] === Presence.OWN_ROW) selection.require(index);
+        else if (distinct().has(index)) selection.add(index);
+      }
+      break;
+    case undefined:
+      if (run.steps.size === 0) addLandmarks(run, selection);
+  }
+  for (const { host, last } of trail.lifetimes) {
+    if (last !== undefined && last <= end && run.at(last).host === host) selection.add(last);
+  }
+  addOutages(run, selection, found[0]?.index ?? Infinity);
+  return selection;
+}
+
+function addCausesOfSteps(run: IndexedRun, selection: EventSelection, steps: readonly number[]): void {
+  for (const { evidence = [] } of run.source.story?.steps ?? []) {
+    if (evidence.length <= MAX_EVIDENCE) for (const proof of evidence) selection.add(run.records[proof]?.index);
+  }
+  for (const step of steps) {
+    const invoked = run.messages.otherEnds.get(step);
+    if (invoked !== undefined) selection.add(invoked);
+    const trigger = run.packetAt(step) ?? run.triggerOf(step);
+    if (trigger === undefined || confirmsChange(run, trigger)) continue;
+    selection.add(trigger.sent);
+    selection.add(run.requestOf(trigger)?.sent);
+  }
+}
+
+/** A shared disk's confirmation of a change tells a node nothing. It only lets the node go on with its work. */
+function confirmsChange(run: IndexedRun, { from, sent }: Transmission): boolean {
+  const before = run.records[sent - 1];
+  return (
+    run.source.machines.disks.includes(from) &&
+    before?.event === run.at(sent).event &&
+    before.data.kind.startsWith("file-")
+  );
+}
+
+/** Adds the write's operation, its first way over each link, and the first time that each node stores it in some way. */
+function addWrite(run: IndexedRun, selection: EventSelection, found: readonly TraceRecord[]): void {
+  const isFirst = firstOfEach();
+  for (const record of found) {
+    const { index, host, data } = record;
+    const message = run.packetAt(index);
+    if (message !== undefined) {
+      if (run.clients.has(message.from) || run.clients.has(message.to)) continue;
+      if (isFirst(message.from, message.to, message.fate)) selection.addExchange(index);
+    } else if (run.clients.has(host)) {
+      if (eventField(data, "op") !== "read") selection.addExchange(index);
+    } else if (!run.isBookkeeping(record) && isFirst(host, data.kind, eventField(data, "group"))) selection.add(index);
+  }
+}
+
+/** Of the many calls to a shared disk that name a file, only those count that create or remove it, or fail. */
+function addFile(run: IndexedRun, selection: EventSelection, found: readonly TraceRecord[]): void {
+  const isFirst = firstOfEach();
+  for (const record of found) {
+    const { index, host, data } = record;
+    const message = run.packetAt(index);
+    if (message !== undefined) {
+      const isOfDisk = run.source.machines.disks.some((disk) => disk === message.from || disk === message.to);
+      const counts = !isOfDisk || eventField(data, "outcome") === "refused";
+      if (counts && isFirst(message.from, message.to, eventField(data, "aboutType"))) selection.addExchange(index);
+    } else if (isEvent(data, "file-created", "file-unlinked", "file-renamed", "file-linked")) {
+      selection.add(index);
+      if (run.source.machines.disks.includes(host)) selection.add(run.triggerOf(index)?.sent);
+    } else if (!run.isBookkeeping(record) && isFirst(host, ...Object.values(data))) selection.add(index);
+  }
+}
+
+/** Adds messages with their replies. A single message also gets its causes and effects. */
+function addMessages(run: IndexedRun, selection: EventSelection, found: readonly TraceRecord[]): void {
+  for (const { index } of found) selection.addExchange(index);
+  const [message, ...others] = new Set(found.map(({ index }) => run.packetAt(index)));
+  if (message === undefined || others.some((other) => other?.sent !== message.sent)) return;
+  for (const cause of findNeighbours(run, message.sent, "causes")) selection.add(cause);
+  for (const effect of findNeighbours(run, message.ended ?? message.sent, "effects")) selection.add(effect);
+}
+
+/** Without a story or a followed thing, a run is outlined by its faults, its primaries and the causes of its failure. */
+function addLandmarks(run: IndexedRun, selection: EventSelection): void {
+  for (const record of run.records) {
+    if (/^(host|fault)-/.test(record.data.kind) && !run.isBookkeeping(record)) selection.add(record.index);
+  }
+  for (const { first } of run.lifetimes) selection.add(first);
+  for (const harm of run.harms) for (const cause of findNeighbours(run, harm, "causes")) selection.add(cause);
+}
+
+/** Adds the ends of the selected faults and primaries, and the selected machines' outages from the record `since` on. */
+function addOutages(run: IndexedRun, selection: EventSelection, since: number): void {
+  const selected = selection.list();
+  const end = selected.at(-1) ?? 0;
+  const isSharded = selected.some((record) => eventField(run.at(record).data, "group") !== undefined);
+  const hosts = new Set(selected.map((record) => run.at(record).host));
+  for (const { kind, host, first, last = Infinity } of run.lifetimes) {
+    if (kind === "primary" && hosts.has(host) && last > (selected[0] ?? 0) && last < end && !isSharded)
+      selection.add(last);
+    if (kind === "primary" || !hosts.has(host) || first > end || (last < since && !selection.has(first))) continue;
+    selection.add(first);
+    if (last < end) selection.add(last);
+  }
+  const open = new Set<string>();
+  for (const record of run.records.slice(0, end)) {
+    const { index, host, data } = record;
+    if (isEvent(data, "fault-began") && selection.has(index)) open.add(`${host} ${data.fault}`);
+    if (isEvent(data, "fault-ended") && open.delete(`${host} ${data.fault}`) && !run.isBookkeeping(record))
+      selection.add(index);
+  }
+}
+
+/** Returns a function that tells whether it gets its arguments for the first time. */
+function firstOfEach(): (...parts: readonly (string | number | boolean | undefined)[]) => boolean {
+  const seen = new Set<string>();
+  return (...parts) => {
+    const name = parts.join("\n");
+    const isFirst = !seen.has(name);
+    seen.add(name);
+    return isFirst;
+  };
+}

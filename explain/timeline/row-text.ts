@@ -1,0 +1,135 @@
+import type { Message } from "../../host/text/message.ts";
+import { checkedMessage, english, isMessageId } from "../../messages/english.ts";
+import { printable } from "../../messages/printable.ts";
+import { faultName, render, say, type Language } from "../../messages/render.ts";
+import { eventField, isEvent } from "../../runs/events.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import { contentText } from "../contents/content-text.ts";
+import type { ContentValue } from "../contents/contents.ts";
+import { plainMessage } from "../describe-story.ts";
+import type { StoryStep } from "../story/story.ts";
+import type { IndexedRun } from "./indexed-run.ts";
+import { nameMessageOf } from "./message-name.ts";
+import { AS_TRACED, messageOf, shownParams } from "./record-message.ts";
+import type { RowText } from "./sequence.ts";
+
+/** Matches the templates of events that continue a sentence whose subject is the machine. Others follow a colon. */
+const BEGINS_WITH_VERB = /^(?!its )([a-z]+s|cannot|could|would|will|no longer)( |$)/;
+
+export function describeRecord(run: IndexedRun, record: TraceRecord, language: Language): RowText {
+  const { index, time } = record;
+  let sentence = renderPlainly(run, sentenceOf(run, record), language);
+  const notes: string[] = [];
+  for (const number of run.steps.get(index) ?? []) {
+    const step = run.source.story?.steps[number - 1] as StoryStep;
+    const { id, params } = step.message;
+    const isHere = step.time === time && step.hosts[0] === record.host;
+    if (isHere && isPlainEvent(id)) continue;
+    if (isHere && isPlainEvent(params["event"])) {
+      const plain = plainMessage(run.source.story ?? {}, step.message).params;
+      sentence = printable(render({ id, params: { ...plain, event: AS_TRACED, "event.text": sentence } }, language));
+    } else notes.push(renderPlainly(run, step.message, language));
+  }
+  for (const report of run.reports.get(index) ?? []) {
+    const params = { host: record.host, fields: contentText(withPlainNames(run, report.fields)), time: report.time };
+    notes.push(printable(say(language, report.time === time ? "row-reports" : "row-reports-later", params)));
+  }
+  const [call] = run.contents.of(index)?.calledAt ?? [];
+  return {
+    sentence,
+    content: printable(describeContent(run, record, language)),
+    notes,
+    place: call === undefined ? "" : printable(`${call.file}:${call.line}`),
+    label: labelOf(run, record, language),
+  };
+}
+
+function isPlainEvent(id: unknown): boolean {
+  return id === "story-event" || id === "story-event-in-group";
+}
+
+/** Returns the sentence of a record with the run's own names. The reasons of a decision are left to its content. */
+export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
+  const { host, data } = record;
+  const event = messageOf(data);
+  const id = event.id === "decided-with-reasons" ? String(event.params["decided"]) : event.id;
+  const group = eventField(data, "group");
+  const namesGroup = group === undefined || shownParams(id).some(({ name }) => name === "group");
+  const params: Record<string, string | number> = {
+    ...event.params,
+    host,
+    rowHost: namesGroup ? "row-host" : "row-host-in-group",
+  };
+  const request = run.messages.byRecord[record.index];
+  if (request?.invoked === record.index) params["node"] = request.to;
+  const own = fitting(
+    formsOf(data).map((form) => `row-${form}`),
+    params,
+  );
+  if (own !== undefined) return own;
+  if (host === "") return event;
+  const continues = isMessageId(id) && BEGINS_WITH_VERB.test(english[id]);
+  return checkedMessage(continues ? "row-does" : "row-event", { ...params, rowEvent: id });
+}
+
+/** Returns the endings of the ids that may have a whole sentence for an event, best first. */
+function formsOf(data: TraceRecord["data"]): string[] {
+  const { kind } = data;
+  if (isEvent(data, "client-invoked", "client-answered")) return [`${kind}-${data.op}`, `${kind}-${data.op}-bare`];
+  if (isEvent(data, "client-refused"))
+    return data.code === "mismatch" ? [] : [`${kind}-${data.op === "read" ? "failed" : data.outcome}`];
+  if (isEvent(data, "message-sent") && data.outcome !== undefined)
+    return [data.outcome === "reply" ? "reply" : "reply-with-outcome"];
+  if (isEvent(data, "host-started")) return [eventField(data, "incarnation") === 1 ? kind : "host-restarted"];
+  if (isEvent(data, "fault-began", "fault-ended") && (data.fault === "operator" || data.fault.startsWith("clock-")))
+    return [];
+  if (isEvent(data, "compaction-finished") && data.outputs === "") return [];
+  return [kind];
+}
+
+function fitting(ids: readonly string[], params: Message["params"]): Message | undefined {
+  const id = ids.find((each) => isMessageId(each) && shownParams(each).every(({ name }) => name in params));
+  return id === undefined ? undefined : { id, params };
+}
+
+/** Returns a word or two for the arrow of a record, or for its mark on a lane. */
+export function labelOf(run: IndexedRun, { index, data }: TraceRecord, language: Language): string {
+  const message = run.messages.byRecord[index];
+  if (message === undefined) {
+    if (isEvent(data, "fault-began")) return printable(faultName(String(data.fault), language));
+    const label = fitting([`lane-label-${data.kind}`], messageOf(data).params);
+    return label === undefined ? "" : renderPlainly(run, label, language);
+  }
+  const operation = run.records[message.invoked ?? message.answered ?? -1]?.data;
+  const label =
+    operation &&
+    fitting(
+      formsOf(operation).map((form) => `lane-label-${form}`),
+      messageOf(operation).params,
+    );
+  return renderPlainly(run, label ?? nameMessageOf(run.at(message.sent).data), language);
+}
+
+function describeContent(run: IndexedRun, { index, data }: TraceRecord, language: Language): string {
+  if (isEvent(data, "decided")) {
+    const { id, params } = plainMessage(run.source.story ?? {}, messageOf(data));
+    return id === "decided-with-reasons" ? String(params["reasons"]) : "";
+  }
+  const { body, gaps = [] } = run.contents.of(index) ?? {};
+  const parts = gaps.map((gap) => say(language, `row-content-${gap}`));
+  if (body !== undefined) parts.unshift(contentText(withPlainNames(run, body)));
+  return parts.join(" ");
+}
+
+function withPlainNames(run: IndexedRun, value: ContentValue): ContentValue {
+  if (typeof value === "string") return run.source.story?.names?.find(({ real }) => real === value)?.plain ?? value;
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map((item: ContentValue) => withPlainNames(run, item));
+  return Object.fromEntries(
+    Object.entries(value).map(([name, field]) => [run.plainName("key", name), withPlainNames(run, field)]),
+  );
+}
+
+function renderPlainly(run: IndexedRun, message: Message, language: Language): string {
+  return printable(render(plainMessage(run.source.story ?? {}, message), language));
+}

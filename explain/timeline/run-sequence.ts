@@ -1,0 +1,199 @@
+import { formatRoughly } from "../../messages/format.ts";
+import { printable } from "../../messages/printable.ts";
+import { say, type Language } from "../../messages/render.ts";
+import { eventField } from "../../runs/events.ts";
+import { OPERATOR, VERIFIER } from "../../runs/machine-names.ts";
+import { arrangeRows } from "./arrange-rows.ts";
+import { selectDistinct } from "./distinct-events.ts";
+import { EventSelection, Presence } from "./event-selection.ts";
+import { Followables, nameWrite, type FollowTarget } from "./follow.ts";
+import { IndexedRun } from "./indexed-run.ts";
+import { findCopyLifetimes, findFileLifetimes, findPrimaries } from "./lifetimes.ts";
+import { findNeighbours } from "./neighbours.ts";
+import { selectRelated, type Trail } from "./related-events.ts";
+import { positionOf } from "./row-position.ts";
+import { describeRecord, labelOf } from "./row-text.ts";
+import { RunSearch } from "./search-run.ts";
+import type {
+  Followable,
+  GapRow,
+  Lifetime,
+  LifetimeBar,
+  Repeats,
+  RowText,
+  Sequence,
+  SequenceLevel,
+  SequenceOptions,
+  SequenceSource,
+} from "./sequence.ts";
+import type { Transmission } from "./transmissions.ts";
+
+/** A run in which clients do no more than this, as in a shrunk case, can be read from its beginning to its end. */
+const MAX_READABLE_OPERATIONS = 20;
+
+/** The result of the last query, which stays the same while a reader changes the level or opens gaps. */
+interface Following extends Trail, Pick<Sequence, "matches" | "problems"> {
+  readonly text: string;
+  /** The selected record, if the query depends on it. */
+  readonly origin: { readonly selected: number | undefined } | undefined;
+  related?: EventSelection;
+}
+
+/** Selects and describes the rows of one run. The page, the terminal and JSON all get their rows here. */
+export class RunSequence {
+  /** The outages, pauses and primaries of the whole run. */
+  readonly lifetimes: readonly Lifetime[];
+  readonly defaultLevel: SequenceLevel;
+  private readonly run: IndexedRun;
+  private readonly followables: Followables;
+  private readonly search: RunSearch;
+  private distinct: EventSelection | undefined;
+  private following: Following | undefined;
+
+  constructor(source: SequenceSource) {
+    this.run = new IndexedRun(source);
+    this.followables = new Followables(this.run);
+    this.search = new RunSearch(this.run);
+    this.lifetimes = this.run.lifetimes;
+    const { operations = [], story, hasUnrelatedLogs: isOwnDesign = false } = source;
+    const isShort = operations.filter(({ by }) => by === "client").length <= MAX_READABLE_OPERATIONS;
+    this.defaultLevel = story === undefined || (isOwnDesign && isShort) ? "distinct" : "related";
+  }
+
+  select(options: SequenceOptions): Sequence {
+    const { run } = this;
+    const { level, opened = [], pinned = [], scope } = options;
+    const following = this.follow(options);
+    const selection = new EventSelection(run, this.selectLevel(options, following));
+    const { presence } = selection;
+    if (level === "all") presence.fill(Presence.OWN_ROW);
+    for (const { first, last } of opened) presence.fill(Presence.OWN_ROW, first, last + 1);
+    for (const record of pinned) if (record in run.records) selection.require(record);
+    if (scope !== undefined)
+      for (const record of run.records) if (!scope(record)) presence[record.index] = Presence.HIDDEN;
+    const { rows, arrows } = arrangeRows(run, selection, following.found);
+    const lanes = this.listLanes({ rows, arrows });
+    const bars = [...this.listLifetimes(level, rows), ...following.lifetimes]
+      .filter(({ host }) => lanes.includes(host))
+      .map((each) => ({ ...each, start: positionOf(rows, each.first), end: positionOf(rows, each.last ?? Infinity) }))
+      .filter(({ start, end }) => start < end);
+    const { followed, matches, problems } = following;
+    return { level, followed, matches, problems, rows, arrows, bars, lanes };
+  }
+
+  /** Returns the number of events that have a row at a level. */
+  count(level: SequenceLevel, follow?: string): number {
+    if (level === "all") return this.run.records.length;
+    const selected = this.following?.origin?.selected;
+    return this.select({ level, follow, selected }).rows.filter(({ kind }) => kind === "event").length;
+  }
+
+  describe(record: number, language: Language): RowText {
+    return describeRecord(this.run, this.run.at(record), language);
+  }
+
+  describeGap({ first, last, duration }: GapRow, language: Language): string {
+    const params = { duration: formatRoughly(duration), count: last - first + 1 };
+    return say(language, first === last ? "row-gap-one" : "row-gap", params);
+  }
+
+  describeRepeats(repeats: Repeats, language: Language): string {
+    return say(language, repeats.count === 1 ? "row-repeats-one" : "row-repeats", { ...repeats });
+  }
+
+  describeBar(bar: LifetimeBar, { followed }: Pick<Sequence, "followed">, language: Language): string {
+    if (bar.kind === "file") return printable(bar.file ?? "");
+    if (bar.kind === "copy") return say(language, "lane-label-copy", { write: followed?.name ?? "" });
+    const first = this.run.at(bar.first);
+    const isNamed = bar.kind !== "primary" || first.data.kind.startsWith("became-");
+    return isNamed ? labelOf(this.run, first, language) : say(language, "lane-label-primary");
+  }
+
+  describeFollowed({ kind, name }: Followable, language: Language): string {
+    return say(language, `followed-${kind}`, { name });
+  }
+
+  /** Returns what the story calls a machine. */
+  nameOf(host: string): string {
+    return printable(this.run.plainName("client", host));
+  }
+
+  followablesOf(record: number): Followable[] {
+    return this.followables.ofRecord(record);
+  }
+
+  suggestions(): Followable[] {
+    return this.followables.suggest();
+  }
+
+  /** Returns the nearest causes of a record, beginning with the nearest. */
+  causesOf(record: number): number[] {
+    return findNeighbours(this.run, record, "causes");
+  }
+
+  effectsOf(record: number): number[] {
+    return findNeighbours(this.run, record, "effects");
+  }
+
+  /** Returns the message of a record. That of a client's operation is its first request, or its last reply. */
+  messageAt(record: number): Readonly<Transmission> | undefined {
+    return this.run.messages.byRecord[record];
+  }
+
+  private selectLevel({ level, scope }: SequenceOptions, following: Following): EventSelection | undefined {
+    const distinct = (): EventSelection => (this.distinct ??= selectDistinct(this.run));
+    if (level === "related") return (following.related ??= selectRelated(this.run, following, distinct));
+    if (level === "all") return undefined;
+    return scope === undefined ? distinct() : selectDistinct(this.run, scope);
+  }
+
+  private follow({ follow = "", selected }: SequenceOptions): Following {
+    const known = this.following;
+    if (known?.text === follow && (known.origin === undefined || known.origin.selected === selected)) return known;
+    const subject = this.followables.ofStory();
+    const asked = this.followables.resolve(follow);
+    const target = asked.followed === undefined ? this.followables.resolve(subject?.query ?? "") : asked;
+    const { followed, query } = target;
+    const found = followed === undefined ? new Uint8Array(this.run.records.length) : this.search.find(query, selected);
+    const isRelative = query.tokens.some(({ values }) => values.includes("past") || values.includes("future"));
+    this.following = {
+      text: follow,
+      origin: isRelative ? { selected } : undefined,
+      followed,
+      isOfStory: followed?.query === subject?.query,
+      found,
+      matches: found.reduce((sum, each) => sum + each, 0),
+      problems: asked.query.problems,
+      lifetimes: this.findLifetimesOf(target),
+    };
+    return this.following;
+  }
+
+  private findLifetimesOf({ followed, real }: FollowTarget): Lifetime[] {
+    const { records, story } = this.run.source;
+    if (followed?.kind === "file") return findFileLifetimes(records, real);
+    if (followed?.kind !== "write") return [];
+    return story?.copies !== undefined && nameWrite(story.copies) === real
+      ? findCopyLifetimes(records, story.copies.changes)
+      : [];
+  }
+
+  /** Almost every node of a sharded cluster leads some group, so only the groups of the related events count. */
+  private listLifetimes(level: SequenceLevel, rows: Sequence["rows"]): readonly Lifetime[] {
+    if (level !== "related") return this.lifetimes;
+    const groups = new Set(
+      rows.flatMap((row) => (row.kind === "gap" ? [] : (eventField(this.run.at(row.record).data, "group") ?? []))),
+    );
+    if (groups.size === 0) return this.lifetimes;
+    return [...this.lifetimes.filter(({ kind }) => kind !== "primary"), ...findPrimaries(this.run.source, groups)];
+  }
+
+  private listLanes({ rows, arrows }: Pick<Sequence, "rows" | "arrows">): string[] {
+    const used = new Set<string>();
+    for (const row of rows) if (row.kind === "event" && row.host !== "") used.add(row.host);
+    for (const { from, to } of arrows) used.add(from).add(to);
+    const { clients, nodes, disks } = this.run.source.machines;
+    const users = clients.filter((client) => client !== OPERATOR && client !== VERIFIER);
+    return [...new Set([...users, ...nodes, ...disks, OPERATOR, VERIFIER, ...used])].filter((host) => used.has(host));
+  }
+}
