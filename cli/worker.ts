@@ -4,12 +4,11 @@ import { checkedMessage } from "../messages/english.ts";
 import { runPlan } from "../scenarios/run-plan.ts";
 import { warnings, type Warning } from "../host/warnings.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
-import { countedData } from "../runs/data-tally.ts";
+import { summarizeRun } from "../cases/plan-runner.ts";
 import { drawPlan } from "../runs/draw-plan.ts";
-import { activationsOf } from "../runs/faults/fault-report.ts";
 import type { Plan } from "../runs/plan.ts";
 import type { RunReport } from "../runs/run.ts";
-import type { Finding, Scenario } from "../runs/scenario.ts";
+import type { Scenario } from "../runs/scenario.ts";
 import { formatMessage } from "../host/text/translatable.ts";
 import { fitScenario, repeatedFailovers } from "../scenarios/repeated-failovers/scenario.ts";
 import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
@@ -66,7 +65,9 @@ async function runSeed(job: SeedJob, { onEvent, onPrepare, onEnd }: Watched): Pr
   }
   const divergence = job.compare === true ? { divergence: formatMessage(await describeDivergence(draw)) } : {};
   const diagnostics = { crash: describeCrash(report, crashes), warnings: unsent.splice(0) };
-  return { ...summary(job.seed, report), ...diagnostics, seconds: (performance.now() - begun) / 1000, ...divergence };
+  const { failure, events, time } = report;
+  const summary = { ...summarizeRun(plan, report, crashes), seed: job.seed, failure, events, time };
+  return { ...summary, ...diagnostics, seconds: (performance.now() - begun) / 1000, ...divergence };
 }
 
 async function drawerOf(
@@ -86,36 +87,11 @@ async function drawerOf(
   return () => drawPlan(scenario, topology, seed);
 }
 
-function summary(seed: number, report: RunReport): Omit<SeedResult, "seconds"> {
-  const { verdict, metrics, marks, failure, fingerprint, nodeDigest, events, time } = report;
-  const findings = eachKindOnce(report.findings);
-  return {
-    seed,
-    verdict,
-    data: countedData(report.data),
-    findings,
-    faults: activationsOf(report.faults),
-    tested: failure === undefined ? report.tested : undefined,
-    metrics,
-    marks,
-    failure,
-    fingerprint,
-    nodeDigest,
-    events,
-    time,
-  };
-}
-
 function describeCrash({ findings }: RunReport, crashes: readonly NodeCrash[]): SeedResult["crash"] {
   const finding = findings.find(({ kind }) => kind === "node-crashed");
   const place = placeOfCrash(crashes, finding);
   if (finding === undefined || place === undefined) return finding?.message;
   return checkedMessage("story-why-threw-at", { ...finding.message.params, place: relative(".", place) });
-}
-
-function eachKindOnce(findings: readonly Finding[]): SeedResult["findings"] {
-  const kinds = new Map(findings.map(({ kind, claim }) => [`${kind} ${claim ?? ""}`, { kind, claim }]));
-  return [...kinds.values()];
 }
 
 serveSeeds(runSeed);

@@ -1,22 +1,16 @@
 /** The steps of a hunt, shared by `faultline hunt` and "faultline/test", which differ only in where plans run. */
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { NodeDrain } from "../host/nodejs/drain.ts";
 import { compareRuns, Search } from "./search.ts";
-import type { Attempt, HuntRun, SearchSummary } from "./search.ts";
+import type { Attempt, SearchSummary } from "./search.ts";
 import type { Story } from "../explain/story/story.ts";
 import { drawPlan } from "../runs/draw-plan.ts";
 import type { Plan } from "../runs/plan.ts";
-import type { RunReport } from "../runs/run.ts";
-import type { Finding } from "../runs/scenario.ts";
-import { shrinkViolation, type ShrinkViolationOptions } from "../runs/shrink/shrink-violation.ts";
-import type { Shrunk } from "../runs/shrink/shrink.ts";
-import { surveyDesign } from "../scenarios/design-survey.ts";
+import { surveyGuarded } from "./guarded-survey.ts";
 import { huntSchedule, type HuntSchedule } from "./schedule.ts";
 import type { Topology } from "../topologies/topology.ts";
-import { caseFileName, writeCase } from "../cases/case-file.ts";
+import { saveCase } from "../cases/case-file.ts";
 import { OutputError } from "../files/output-file.ts";
-import { runQuickly, runTraced } from "../cases/failure.ts";
+import { shrinkFailure, tellFailure, toCase, type Shrinking, type ShrunkFailure } from "../cases/make-case.ts";
+import { runQuickly, type PlanRunner } from "../cases/plan-runner.ts";
 import { gravestFinding } from "../runs/finding-table.ts";
 
 export interface HuntRequest {
@@ -29,17 +23,14 @@ export interface HuntRequest {
   readonly shrinking: { readonly runs: number; readonly seconds: number };
   readonly cases: string;
   readonly workers: number;
-  /** Resolves with undefined if the hunt was interrupted. */
-  readonly run: (plan: Plan, maxEvents?: number) => Promise<HuntRun | undefined>;
+  readonly run: PlanRunner;
   readonly interrupted?: AbortSignal;
   readonly onCounted?: (attempt: Attempt, search: Search) => void;
-  readonly onTry?: ShrinkViolationOptions["onTry"];
+  readonly onTry?: Shrinking["onTry"];
 }
 
 /** The smallest run that shows what a hunt has found. */
-export interface FoundCase extends Shrunk {
-  readonly report: RunReport;
-  readonly finding: Finding;
+export interface FoundCase extends ShrunkFailure {
   /** Undefined if the hunt was interrupted. */
   readonly story: Story | undefined;
   /** The path of the case, or the reason why it could not be saved. */
@@ -97,72 +88,44 @@ function startTimer(seconds: number): () => boolean {
   return () => performance.now() >= deadline;
 }
 
-class SurveyStopped extends Error {}
-
 /** Returns undefined if the hunt was interrupted, or if a run of the survey failed. `search` records that failure. */
 async function scheduleFor({ design, run }: HuntRequest, search: Search): Promise<HuntSchedule | undefined> {
-  // The survey runs on this thread, where an endless loop could not be stopped. So pass each plan to `run` first, which
-  // the command line executes on a worker with a watchdog.
-  const beforeRun = async (plan: Plan): Promise<void> => {
-    const tried = await run(plan);
-    if (tried?.verdict === "failed") search.count({ number: 0, plan, run: tried });
-    if (tried === undefined || tried.verdict === "failed") throw new SurveyStopped();
-  };
-  try {
-    return huntSchedule(design, await surveyDesign(design, { drain: new NodeDrain(), beforeRun }));
-  } catch (error) {
-    if (error instanceof SurveyStopped) return undefined;
-    throw error;
-  }
+  const survey = await surveyGuarded(design, run);
+  if (survey === undefined) return undefined;
+  if (!("run" in survey)) return huntSchedule(design, survey);
+  search.count(survey);
+  return undefined;
 }
 
 /** Shrinks and saves a failing run. Returns undefined if the run does not repeat, and records that in `search`. */
 async function reduceToCase(attempt: Attempt, search: Search, request: HuntRequest): Promise<FoundCase | undefined> {
-  const { design, shrinking, interrupted, onTry } = request;
-  const first = await runQuickly(design, attempt.plan);
-  const kept = gravestFinding(first.findings);
-  if (search.distrust(compareRuns(attempt, first)) || kept === undefined) return undefined;
+  const { design, word: designWord, run, shrinking, interrupted, onTry } = request;
+  const { plan } = attempt;
+  const report = await runQuickly(design, plan);
+  const finding = gravestFinding(report.findings);
+  if (search.distrust(compareRuns(attempt, report)) || finding === undefined) return undefined;
   const isTimeUp = startTimer(shrinking.seconds);
-  // Each plan that hangs costs the watchdog most of a minute, so the first one ends the shrinking.
-  let hasHung = false;
-  const shrunk = await shrinkViolation(first.shownBy ?? attempt.plan, first, kept, {
-    async run(plan, maxEvents) {
-      const run = await request.run(plan, maxEvents);
-      hasHung = run?.repeated === true;
-      return run ?? { verdict: "unknown", findings: [] };
-    },
-    budget: shrinking.runs,
-    stopped: () => hasHung || interrupted?.aborted === true || isTimeUp(),
-    ...(onTry && { onTry }),
-  });
-  const { report, finding, tell } = await runTraced(design, shrunk.plan, kept);
-  if (finding === undefined) {
-    search.distrust({ ...attempt, otherFingerprint: report.fingerprint });
+  const stopped = (): boolean => interrupted?.aborted === true || isTimeUp();
+  const failing = { design, designWord, plan, report, finding };
+  const shrunk = await shrinkFailure(failing, { run, budget: shrinking.runs, stopped, ...(onTry && { onTry }) });
+  if ("otherFingerprint" in shrunk) {
+    search.distrust({ ...attempt, ...shrunk });
     return undefined;
   }
   // The case is saved before the story is told, because the story needs further runs.
-  const file = saveCase(request, shrunk.plan, finding, report.fingerprint);
-  const story = await tell(() => interrupted?.throwIfAborted()).catch((error: unknown) => {
+  const file = tryToSave(shrunk, request.cases);
+  const story = await tellFailure(shrunk, () => interrupted?.throwIfAborted()).catch((error: unknown) => {
     if (interrupted?.aborted !== true) throw error;
     return undefined;
   });
-  return { ...shrunk, report, finding, file, story: interrupted?.aborted === true ? undefined : story };
+  return { ...shrunk, file, story: interrupted?.aborted === true ? undefined : story };
 }
 
-function saveCase(
-  { cases, word, design }: HuntRequest,
-  plan: Plan,
-  finding: Finding,
-  fingerprint: string,
-): FoundCase["file"] {
-  const usual = join(cases, caseFileName(plan));
+function tryToSave(shrunk: ShrunkFailure, folder: string): FoundCase["file"] {
   try {
-    // The same seed may have found another bug before, whose case must stay.
-    const isTaken = existsSync(usual) && !readFileSync(usual, "utf8").includes(fingerprint);
-    const path = isTaken ? usual.replace(/\.json$/, `-${fingerprint.replaceAll(" ", "")}.json`) : usual;
-    writeCase(path, finding, { fingerprint, plan: { ...plan, topology: word } }, design);
-    return path;
+    return saveCase(toCase(shrunk), { folder });
   } catch (error) {
-    return error instanceof OutputError ? error : new OutputError(usual, error);
+    if (error instanceof OutputError) return error;
+    throw error;
   }
 }

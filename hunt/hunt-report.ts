@@ -3,11 +3,12 @@ import { repeatCommand, resultOfHunt } from "./describe-hunt.ts";
 import type { HuntOutcome } from "./hunt-design.ts";
 import { dataResult } from "../explain/data-result.ts";
 import { problemText } from "../explain/describe-problem.ts";
-import { beginEntry, toHuntRun, type Attempt } from "./search.ts";
+import { beginEntry, type Attempt } from "./search.ts";
 import { render, type Language } from "../messages/render.ts";
 import { REPORT_SCHEMA, type SuiteReport, type SuiteReportEntry } from "../report/suite-report.ts";
 import { storyJson } from "../explain/story/story-json.ts";
 import { sourcesOf } from "../loading/sources.ts";
+import { summarizeRun } from "../cases/plan-runner.ts";
 
 /** Formats a hunt for programs, as docs/hunting.md describes. It holds no timing, so that equal hunts give equal text. */
 export function huntJson(outcome: HuntOutcome, language: Language): string {
@@ -74,6 +75,6 @@ export function huntReport(outcome: HuntOutcome, startedAt: Date): SuiteReport {
 function entriesOfCase({ found }: HuntOutcome): SuiteReportEntry[] {
   if (typeof found?.file !== "string") return [];
   const record = beginEntry(found.plan, found.file);
-  record.add({ ...toHuntRun(found.plan, found.report), findings: [found.finding] });
+  record.add({ ...summarizeRun(found.plan, found.report), findings: [found.finding] });
   return [record.finish(true)];
 }

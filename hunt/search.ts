@@ -1,11 +1,10 @@
 import { judgeCounts, type ExpectationProblem } from "../runs/agreement.ts";
 import { DataTally, type HarmCount } from "../runs/data-tally.ts";
-import { activationsOf } from "../runs/faults/fault-report.ts";
 import type { Plan } from "../runs/plan.ts";
-import type { RunReport } from "../runs/run.ts";
+import type { PlanRunner, RunSummary } from "../cases/plan-runner.ts";
 import { propertiesOf } from "../runs/finding-table.ts";
 import { Tally, type Counts } from "../runs/tally.ts";
-import { EntryRecord, type EntryRun } from "../report/entry-record.ts";
+import { EntryRecord } from "../report/entry-record.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
 
 /**
@@ -14,25 +13,18 @@ import type { SuiteReportEntry } from "../report/suite-report.ts";
  */
 const REPEAT_EVERY = 32;
 
-export interface HuntRun extends EntryRun {
-  readonly nodeDigest: string;
-  /** Whether a watchdog has found that the run never ends. */
-  readonly repeated?: boolean;
-}
-
 export interface Attempt {
   /** The position of the run in its hunt, from 1. A run of the survey before the search has 0. */
   readonly number: number;
   readonly plan: Plan;
-  readonly run: HuntRun;
+  readonly run: RunSummary;
   /** The fingerprint of a second run of the plan, if that run went differently. */
   readonly otherFingerprint?: string;
 }
 
 export interface SearchOptions {
   readonly planAt: (index: number) => Plan;
-  /** Resolves with undefined if the hunt was interrupted. */
-  readonly run: (plan: Plan) => Promise<HuntRun | undefined>;
+  readonly run: PlanRunner;
   readonly runs: number;
   /** The number of plans that may run at the same time. */
   readonly workers: number;
@@ -49,19 +41,13 @@ export interface SearchSummary {
   readonly problems: readonly ExpectationProblem[];
 }
 
-export function toHuntRun({ seed }: Plan, report: RunReport): HuntRun {
-  return { ...report, seed, faults: activationsOf(report.faults) };
-}
-
 /** Adds to an attempt what a second run of its plan has shown. */
-export function compareRuns(attempt: Attempt, again: Pick<HuntRun, "verdict" | "fingerprint" | "nodeDigest">): Attempt {
+export function compareRuns(
+  attempt: Attempt,
+  again: Pick<RunSummary, "verdict" | "fingerprint" | "nodeDigest">,
+): Attempt {
   const isSame = (["verdict", "fingerprint", "nodeDigest"] as const).every((key) => attempt.run[key] === again[key]);
   return isSame ? attempt : { ...attempt, otherFingerprint: again.fingerprint };
-}
-
-function endsSearch({ run: { verdict, findings }, otherFingerprint }: Attempt): boolean {
-  if (verdict === "failed" || otherFingerprint !== undefined) return true;
-  return verdict === "violated" && findings.some(({ kind }) => propertiesOf(kind).severity !== "progress");
 }
 
 /**
@@ -78,22 +64,29 @@ export class Search {
   /** The first run for which a checker had no answer. */
   undecided: Attempt | undefined;
   private readonly records = new Map<string, EntryRecord>();
+  private readonly endsAtStall: boolean;
+
+  /** By default, a search goes on after a finding about progress, because it may still find something worse. */
+  constructor({ endsAtStall = false } = {}) {
+    this.endsAtStall = endsAtStall;
+  }
 
   async run(options: SearchOptions): Promise<void> {
     const arrived = new Map<number, Attempt>();
-    let [begun, last] = [0, options.runs];
+    let begun = 0;
+    let last = options.runs;
     const work = async (finish: () => void): Promise<void> => {
       while (begun < last && !options.isTimeUp()) {
         const attempt = await makeAttempt(++begun, options);
         if (attempt === undefined || this.decisive !== undefined) return;
-        if (endsSearch(attempt)) last = 0;
+        if (this.endsWith(attempt)) last = 0;
         arrived.set(attempt.number, attempt);
         for (let next = arrived.get(this.runs + 1); next !== undefined; next = arrived.get(this.runs + 1)) {
           arrived.delete(next.number);
           this.count(next);
           options.onCounted?.(next, this);
           // The runs that are still under way cannot change the outcome, and one of them might hang.
-          if (endsSearch(next)) return finish();
+          if (this.endsWith(next)) return finish();
         }
       }
     };
@@ -109,7 +102,8 @@ export class Search {
 
   summarize(): SearchSummary {
     const entries = [...this.records.values()].map((record) => record.finish(true));
-    const [tally, data] = [new Tally(), new DataTally()];
+    const tally = new Tally();
+    const data = new DataTally();
     for (const entry of entries) {
       tally.merge(entry.counts);
       if (entry.data !== undefined) data.merge(entry.data);
@@ -136,9 +130,15 @@ export class Search {
     record.add(run);
     this.runs = number;
     this.distrust(attempt);
-    if (endsSearch(attempt)) this.decisive = attempt;
+    if (this.endsWith(attempt)) this.decisive = attempt;
     else if (run.verdict === "violated") this.stalled ??= attempt;
     else if (run.verdict === "unknown") this.undecided ??= attempt;
+  }
+
+  private endsWith({ run: { verdict, findings }, otherFingerprint }: Attempt): boolean {
+    if (verdict === "failed" || otherFingerprint !== undefined) return true;
+    if (verdict !== "violated") return false;
+    return this.endsAtStall || findings.some(({ kind }) => propertiesOf(kind).severity !== "progress");
   }
 }
 

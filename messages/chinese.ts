@@ -1,4 +1,5 @@
 import type { Catalogue } from "./english.ts";
+import cases from "./zh-CN/cases.json" with { type: "json" };
 import checkers from "./zh-CN/checkers.json" with { type: "json" };
 import choice from "./zh-CN/choice.json" with { type: "json" };
 import claims from "./zh-CN/claims.json" with { type: "json" };
@@ -24,6 +25,7 @@ import words from "./zh-CN/words.json" with { type: "json" };
 const messages: Catalogue & { readonly __proto__: null } = {
   // A null prototype makes this large object much faster to build; see english.ts.
   __proto__: null,
+  ...cases,
   ...checkers,
   ...choice,
   ...claims,

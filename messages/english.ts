@@ -1,5 +1,6 @@
 import type { Message } from "../host/text/message.ts";
 import { outcomeTexts } from "../runs/crash/states/outcome-texts.ts";
+import cases from "./en/cases.json" with { type: "json" };
 import checkers from "./en/checkers.json" with { type: "json" };
 import choice from "./en/choice.json" with { type: "json" };
 import claims from "./en/claims.json" with { type: "json" };
@@ -26,6 +27,7 @@ const messages = {
   // A null prototype makes V8 use a hash table from the start. Adding this many properties to an ordinary object takes
   // 70 ms and 40 MB in each thread.
   __proto__: null,
+  ...cases,
   ...checkers,
   ...choice,
   ...claims,

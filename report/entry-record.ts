@@ -9,7 +9,7 @@ import { MetricsTally } from "../runs/metrics/metrics-tally.ts";
 import type { Expectation } from "../runs/scenario.ts";
 import { isUnexpected, Tally, type CountedRun } from "../runs/tally.ts";
 import { COLUMNS, evaluate, type ColumnId } from "./comparison/columns.ts";
-import type { ListedRun, NondeterministicSeed, SuiteReportEntry, UnexpectedRun } from "./suite-report.ts";
+import type { CaseRetest, ListedRun, NondeterministicSeed, SuiteReportEntry, UnexpectedRun } from "./suite-report.ts";
 
 /** The maximum number of unexpected runs to list. Those with the smallest seeds are kept. */
 export const LISTED_RUNS = 20;
@@ -50,6 +50,7 @@ const MAX_SAMPLES = 1000;
 export class EntryRecord {
   /** The time that worker threads spent on the entry. */
   seconds = 0;
+  retest: CaseRetest | undefined;
   readonly subject: EntrySubject;
   private readonly tally = new Tally();
   private readonly data = new DataTally();
@@ -105,6 +106,7 @@ export class EntryRecord {
 
   /** Adds the results of another machine for other seeds of the same subject. */
   merge(other: SuiteReportEntry): void {
+    this.retest ??= other.retest;
     this.tally.merge(other.counts);
     if (other.data !== undefined) this.data.merge(other.data);
     this.metrics.merge(other.metrics);
@@ -130,17 +132,20 @@ export class EntryRecord {
       isCase: file !== null,
       shown: (metric) => metrics.find(({ name }) => name === metric)?.shown ?? 0,
     });
+    const { retest } = this;
+    const open = retest?.problems ?? [];
     return {
       scenario,
       topology,
       case: file,
+      ...(retest && { retest }),
       expectation: expectation.kind === "holds" ? expectation : { ...expectation, also: [...expectation.also] },
       firstSeed,
       planned,
       ...(data === undefined ? {} : { data }),
       counts: { ...counts, findings: [...findings], faults: [...faults] },
-      agreement: judged.agreement,
-      problems: [...judged.problems],
+      agreement: judged.agreement === "met" && open.length > 0 ? "undecided" : judged.agreement,
+      problems: [...judged.problems, ...open],
       unexpected: this.unexpected,
       nondeterministic: this.nondeterministic,
       metrics,

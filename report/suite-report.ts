@@ -195,11 +195,32 @@ const sample = v.strictObject({
 
 const message = v.strictObject({ id: v.string(), params: v.record(v.string(), v.union([v.string(), v.number()])) });
 
+/** What was tried after the plan of a saved case had passed; see hunt/retest-case.ts. */
+const retest = v.strictObject({
+  /** The number of variants that were run. */
+  variants: count,
+  /** The search among new plans, if some faults of the case struck in no variant. Its scenario is null for a hunt. */
+  search: v.exactOptional(
+    v.strictObject({
+      unfitFaults: rows({ class: v.string(), awaits: v.nullable(v.string()) }),
+      scenario: v.nullable(v.string()),
+      runs: count,
+    }),
+  ),
+  /** The run that the entry counts instead of the case's own: it has failed, or the case's own has tested nothing. */
+  run: v.exactOptional(
+    v.union([v.strictObject({ variant: count }), v.strictObject({ scenario: v.string(), seed: count })]),
+  ),
+  /** Why these runs leave the case undecided. */
+  problems: v.pipe(v.array(problem), v.readonly()),
+});
+
 const entry = v.strictObject({
   scenario: v.string(),
   topology: v.string(),
   /** The file of a saved case; null if the entry runs seeds. */
   case: v.nullable(v.string()),
+  retest: v.exactOptional(retest),
   expectation,
   firstSeed: count,
   /** The number of seeds planned for all shards together; null for as many as the time allows. */
@@ -336,6 +357,7 @@ function isDistribution({ count, buckets }: MetricSummary): boolean {
 /** The results of a suite or a single scenario: the content of `report.json`. */
 export type SuiteReport = v.InferOutput<typeof suiteReport>;
 export type SuiteReportEntry = v.InferOutput<typeof entry>;
+export type CaseRetest = v.InferOutput<typeof retest>;
 export type EngineExploration = v.InferOutput<typeof engine>;
 export type UnexpectedRun = SuiteReportEntry["unexpected"][number];
 export type ListedRun = NonNullable<SuiteReportEntry["runs"]>[number];

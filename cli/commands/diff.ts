@@ -1,5 +1,5 @@
 import { verdictWord } from "../../report/describe-claim.ts";
-import { fileReplay, seedReplay } from "../../explain/replay-command.ts";
+import { seedReplay } from "../../explain/replay-command.ts";
 import {
   CHANGES,
   compareReports,
@@ -16,6 +16,7 @@ import { readSavedReport } from "../inputs/saved-report.ts";
 import { wrap, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import { defineCommand } from "../shell/command.ts";
+import { caseReplay } from "../../report/describe-retest.ts";
 
 /** The version of the output of --json, which docs/json.md describes. */
 const SCHEMA = "faultline-diff/1";
@@ -101,7 +102,8 @@ function printFinding(out: Terminal, changed: ChangedFinding): void {
 function replayOf(changed: ChangedFinding, seed: number, report: SuiteReport): string {
   const { scenario, topology, case: file, finding } = changed;
   // Name the finding, because the replay of a case otherwise explains the finding for which the case was saved.
-  const ofCase = (path: string): string => fileReplay(path) + (finding === null ? "" : ` --finding ${finding}`);
+  const ofCase = (path: string): string =>
+    caseReplay(path, report.entries) + (finding === null ? "" : ` --finding ${finding}`);
   const command = file === null ? seedReplay(scenarioWord(report, scenario), topology, seed) : ofCase(file);
   const { commit } = report.timings;
   return report.build === build || commit === undefined ? command : `${command} --at-build ${commit}`;

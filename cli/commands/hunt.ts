@@ -1,7 +1,5 @@
 import { randomInt } from "node:crypto";
-import { setMaxListeners } from "node:events";
 import { checkWritable, OutputError } from "../../files/output-file.ts";
-import { workerProgram } from "../../files/worker-program.ts";
 import { describeAttempt, printHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign, type HuntOutcome, type HuntRequest } from "../../hunt/hunt-design.ts";
 import { numberOfWorkers, wholeNumber } from "../../terminal/arguments.ts";
@@ -21,8 +19,7 @@ import { parseSeconds } from "../shell/duration.ts";
 import { exitCodeOf } from "../shell/exit-code.ts";
 import { ProgressLine, roughly } from "../shell/progress.ts";
 import { printHeading } from "../shell/rows.ts";
-import type { SeedResult } from "../workers/worker-messages.ts";
-import { WorkerPool, type SeedThread } from "../workers/worker-pool.ts";
+import { withWatchedRunner } from "../workers/watched-runner.ts";
 
 const SEARCH_SECONDS = 120;
 const SHRINKING = { runs: 500, seconds: 20 };
@@ -77,7 +74,9 @@ export const hunt = defineCommand({
       counted("worker", workers, out.language),
     );
     const startedAt = new Date();
-    const outcome = await huntOnThreads(settings, context);
+    const outcome = await withWatchedRunner(context.interrupted, (run) =>
+      huntWithProgress({ ...settings, run }, context),
+    );
     if (json) given.out.write(`${huntJson(outcome, given.namedLanguage ?? "en")}\n`);
     else printHunt(out, outcome, parsed.values.verbose);
     const report = huntReport(outcome, startedAt);
@@ -112,13 +111,7 @@ async function readSettings({ values, lists, words }: Arguments<typeof FORMS>): 
   return settings;
 }
 
-/** Hunts on watched threads, so that a design that hangs is reported, and shows the progress. */
-async function huntOnThreads(settings: Settings, { err, interrupted }: CommandContext): Promise<HuntOutcome> {
-  const ended = new AbortController();
-  const stopped = AbortSignal.any([interrupted, ended.signal]);
-  // Each run that is under way listens to the signal, and Node warns of more than ten listeners.
-  setMaxListeners(0, stopped);
-  const idle: SeedThread[] = [];
+async function huntWithProgress(request: HuntRequest, { err, interrupted }: CommandContext): Promise<HuntOutcome> {
   const progress = new ProgressLine(err);
   const begun = performance.now();
   let runs = 0;
@@ -130,23 +123,8 @@ async function huntOnThreads(settings: Settings, { err, interrupted }: CommandCo
   const timer = setInterval(() => progress.show(describe), 200);
   try {
     return await huntDesign({
-      ...settings,
+      ...request,
       interrupted,
-      async run(plan, maxEvents) {
-        const { scenario, topology, seed } = plan;
-        const job = {
-          scenario,
-          topology,
-          seed,
-          plan,
-          unmeasured: true,
-          ...(maxEvents === undefined ? {} : { maxEvents }),
-        };
-        let result: SeedResult | undefined;
-        const pool = new WorkerPool({ workers: 1, program: workerProgram, interrupted: stopped, idle });
-        await pool.run([job], (seen) => void (result = seen));
-        return result;
-      },
       onCounted(attempt, { stalled, decisive }) {
         runs = attempt.number;
         if (attempt.run.verdict !== "violated" || (attempt !== stalled && attempt !== decisive)) return;
@@ -161,7 +139,5 @@ async function huntOnThreads(settings: Settings, { err, interrupted }: CommandCo
   } finally {
     clearInterval(timer);
     progress.clear();
-    ended.abort();
-    await Promise.all(idle.map((thread) => thread.end()));
   }
 }

@@ -15,7 +15,7 @@ export const replay = defineCommand({
   name: "replay",
   forms: [
     { usage: "SCENARIO [--design] --seed", help: "help-replay", options: SEED_OPTIONS },
-    { usage: "CASE.json", help: "help-replay-case" },
+    { usage: "CASE.json", help: "help-replay-case", options: { variant: { value: "N", help: "help-case-variant" } } },
     {
       usage: "CELL",
       help: "help-replay-cell",

@@ -5,6 +5,7 @@ import { SeedThread } from "../workers/worker-pool.ts";
 import { workerProgram } from "../../files/worker-program.ts";
 import { defineCommand } from "../shell/command.ts";
 import { REPORTER_OPTIONS, WORKERS_OPTION, type Arguments } from "../../terminal/syntax.ts";
+import { DEFAULT_VARIANTS } from "../../runs/variants.ts";
 
 const FORMS = [
   { usage: "SCENARIO...", help: "help-run" },
@@ -24,11 +25,16 @@ const FORMS = [
       shard: { value: "I/N", help: "help-run-shard" },
       blob: { value: "FILE", help: "help-run-blob" },
       cases: { value: "FOLDER", help: "help-run-cases" },
+      tries: { value: "N", help: "help-run-tries" },
       resume: { value: "FILE", help: "help-run-resume" },
       ...REPORTER_OPTIONS,
     },
   },
-  { usage: "CASE.json...", help: "help-run-case" },
+  {
+    usage: "CASE.json...",
+    help: "help-run-case",
+    options: { variants: { value: "N", help: "help-run-variants", params: { variants: DEFAULT_VARIANTS } } },
+  },
   { usage: "TRACE", help: "help-trace", options: TRACE_OPTIONS },
 ] as const;
 

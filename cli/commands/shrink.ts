@@ -1,29 +1,29 @@
-import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
+import { topologyOf } from "../../scenarios/run-plan.ts";
 import { fileReplay } from "../../explain/replay-command.ts";
-import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { nameHarm } from "../../explain/describe-data.ts";
 import type { JudgedHarm } from "../../runs/judge/data-outcome.ts";
-import type { Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
-import type { Finding } from "../../runs/scenario.ts";
 import { planSize } from "../../runs/shrink/items.ts";
-import { shrinkViolation } from "../../runs/shrink/shrink-violation.ts";
+import type { Shrunk } from "../../runs/shrink/shrink.ts";
+import { shrinkFailure, shrinkKeeping, toCase, type Shrinking } from "../../cases/make-case.ts";
+import { runQuickly } from "../../cases/plan-runner.ts";
 import { wholeNumber } from "../../terminal/arguments.ts";
-import { caseFileName, writeCase } from "../../cases/case-file.ts";
+import { saveCase, type CaseDestination } from "../../cases/case-file.ts";
 import { ExitCode } from "../shell/exit-code.ts";
-import { writeOutput } from "../../files/output-file.ts";
+import { NondeterminismError } from "../run/check-determinism.ts";
 import { caseSubject, planSubject } from "../inputs/read-case.ts";
 import { counted, findingTitle } from "../../explain/describe-problem.ts";
 import { TRACE_RUN_FORM } from "../../loading/trace-options.ts";
-import { text, wordsOf } from "../../terminal/usage-error.ts";
+import { text, UsageError, wordsOf } from "../../terminal/usage-error.ts";
 import { SEED_OPTIONS } from "../../terminal/syntax.ts";
 import { defineCommand, type CommandContext } from "../shell/command.ts";
 import { replayPlan, type Subject } from "../replay/replay-plan.ts";
 import { chooseTwin } from "../replay/twin/choose-twin.ts";
 import { subjectOf, violationOf } from "../replay/subject.ts";
-import { databases } from "../workers/prepared-databases.ts";
+import { withWatchedRunner } from "../workers/watched-runner.ts";
 import { printHeading } from "../shell/rows.ts";
 import { ProgressLine } from "../shell/progress.ts";
+import type { Terminal } from "../../terminal/terminal.ts";
 
 const DEFAULT_TRIES = 20_000;
 const MAX_TRIES = 10_000_000;
@@ -36,6 +36,7 @@ export const shrink = defineCommand({
       usage: "CASE.json",
       help: "help-shrink-case",
       options: {
+        variant: { value: "N", help: "help-case-variant" },
         finding: { value: "KIND", help: "help-shrink-finding" },
         against: { value: "X", help: "help-shrink-against" },
         out: { value: "FILE", help: "help-shrink-out" },
@@ -55,12 +56,14 @@ export const shrink = defineCommand({
     const { out } = context;
     const { plan } = subject;
     printHeading(out, plan.scenario, plan.topology, wordsOf(subject.name, out.language));
-    const first = await runPlan(plan, { drain: new NodeDrain(), databases });
-    const kept = allowedHarmOf(first, finding ?? subject.named) ?? violationOf(subject, first, finding);
-    const small = await search(plan, first, kept, budget, context);
-    const file = path ?? caseFileName(plan);
-    const saved = await save(file, small, kept);
-    const sizes = { before: planSize(plan), after: planSize(small) };
+    const destination = path === undefined ? { folder: "." } : { file: path };
+    const small = await shrinkWatched({ subject, finding, destination }, budget, context);
+    if (small === undefined) return ExitCode.INTERRUPTED;
+    const { file, saved } = small;
+    const tried = { tries: counted("try", small.tries, out.language) };
+    if (small.minimal) out.write(out.dim(`  ${out.say("shrink-minimal", tried)}\n`));
+    else out.write(`  ${out.yellow(out.say("shrink-cut-short", tried))}\n`);
+    const sizes = { before: planSize(plan), after: planSize(small.plan) };
     out.write(`  ${out.bold(out.say("shrink-result", { ...sizes, file }))}\n`);
     if (context.interrupted.aborted) return ExitCode.INTERRUPTED;
     out.write("\n");
@@ -80,36 +83,56 @@ function allowedHarmOf({ verdict, data }: RunReport, name: string | undefined): 
   );
 }
 
-/** Saves a violation as a case. An allowed harm is saved as a bare plan, because a case must show a broken promise. */
-async function save(file: string, plan: Plan, kept: Finding | JudgedHarm): Promise<Subject> {
-  if ("harm" in kept) {
-    writeOutput(file, `${JSON.stringify(plan, undefined, 2)}\n`);
-    return { ...planSubject(text("replay-seed", { seed: plan.seed }), plan), named: kept.harm };
-  }
-  const { fingerprint } = await runPlan(plan, { drain: new NodeDrain(), databases });
-  return caseSubject(file, writeCase(file, kept, { fingerprint, plan }, topologyOf(plan)));
+interface ShrinkRequest {
+  readonly subject: Subject;
+  /** The name of the finding or harm to keep, if the user has chosen one. */
+  readonly finding: string | undefined;
+  readonly destination: CaseDestination;
 }
 
-async function search(
-  plan: Plan,
-  first: RunReport,
-  kept: Finding | JudgedHarm,
+interface SavedPlan extends Shrunk {
+  readonly file: string;
+  readonly saved: Subject;
+}
+
+/** Returns undefined if the user has interrupted the first run. @throws UsageError if that run cannot be judged */
+function shrinkWatched(
+  request: ShrinkRequest,
   budget: number,
   { out, err, interrupted }: CommandContext,
-): Promise<Plan> {
-  const title = "harm" in kept ? out.say(`harm-${nameHarm(kept)}`) : findingTitle(kept.kind, kept.claim, out.language);
-  out.write(`  ${out.say("harm" in kept ? "shrink-keeps-harm" : "shrink-keeps", { title })}\n`);
+): Promise<SavedPlan | undefined> {
+  const { plan, name } = request.subject;
   const progress = new ProgressLine(err);
-  const small = await shrinkViolation(plan, first, kept, {
-    run: (candidate, maxEvents) => runPlan(candidate, { drain: new NodeDrain(), databases, maxEvents }),
-    budget,
-    stopped: () => interrupted.aborted,
-    onTry: (tries, size) =>
-      progress.show(() => err.say("shrink-progress", { tries: counted("try", tries, err.language), size })),
-  });
-  progress.clear();
-  const tries = counted("try", small.tries, out.language);
-  if (small.minimal) out.write(out.dim(`  ${out.say("shrink-minimal", { tries })}\n`));
-  else out.write(`  ${out.yellow(out.say("shrink-cut-short", { tries }))}\n`);
-  return small.plan;
+  const onTry = (tries: number, size: number): void =>
+    progress.show(() => err.say("shrink-progress", { tries: counted("try", tries, err.language), size }));
+  return withWatchedRunner(interrupted, async (run) => {
+    // Nothing could end an endless loop on this thread, so the plan runs on a watched one first.
+    const first = await run(plan);
+    if (first?.failure !== undefined)
+      throw new UsageError(text("error-not-judged", { reason: first.failure.message }, { subject: name }));
+    return first && shrinkAndSave(request, { run, budget, onTry, stopped: () => interrupted.aborted }, out);
+  }).finally(() => progress.clear());
+}
+
+/** Saves a violation as a case. An allowed harm is saved as a bare plan, because a case must show a broken promise. */
+async function shrinkAndSave(request: ShrinkRequest, shrinking: Shrinking, out: Terminal): Promise<SavedPlan> {
+  const { subject, destination } = request;
+  const { plan, scenarioWord } = subject;
+  const design = topologyOf(plan);
+  const report = await runQuickly(design, plan);
+  const harm = allowedHarmOf(report, request.finding ?? subject.named);
+  if (harm !== undefined) {
+    out.write(`  ${out.say("shrink-keeps-harm", { title: out.say(`harm-${nameHarm(harm)}`) })}\n`);
+    const small = await shrinkKeeping(plan, report, harm, shrinking);
+    const saved = { ...planSubject(text("replay-seed", { seed: plan.seed }), small.plan), named: harm.harm };
+    return { ...small, file: saveCase(small.plan, destination), saved };
+  }
+  const finding = violationOf(subject, report, request.finding);
+  out.write(`  ${out.say("shrink-keeps", { title: findingTitle(finding.kind, finding.claim, out.language) })}\n`);
+  const failing = { design, designWord: plan.topology, scenarioWord, plan, report, finding };
+  const small = await shrinkFailure(failing, shrinking);
+  if ("otherFingerprint" in small) throw new NondeterminismError(text("case-unrepeated"));
+  const content = toCase(small);
+  const file = saveCase(content, destination);
+  return { ...small, file, saved: caseSubject(file, content) };
 }

@@ -12,7 +12,7 @@ import { wholeNumber } from "../../terminal/arguments.ts";
 import { build } from "../../files/build.ts";
 import { cellRun, isCellAddress } from "./cell-run.ts";
 import { mainFinding } from "./main-finding.ts";
-import { isCaseFile, planSubject, readSubject } from "../inputs/read-case.ts";
+import { isCaseFile, planSubject, readSubject, variantSubject } from "../inputs/read-case.ts";
 import { labelled } from "../../terminal/terminal.ts";
 import { chooseAny, MAX_SEED } from "../inputs/choose.ts";
 import type { CommandContext } from "../shell/command.ts";
@@ -30,7 +30,9 @@ export async function subjectOf(
   values: Readonly<Record<string, string | boolean | undefined>>,
   context: CommandContext,
 ): Promise<Subject> {
-  const { topology, seed, report } = values as Record<string, string | undefined>;
+  const { topology, seed, report, variant } = values as Record<string, string | undefined>;
+  if (variant !== undefined && !isCaseFile(word ?? ""))
+    throw new UsageError(text("error-variant-without-case", { command }));
   if (word !== undefined && isCellAddress(word)) {
     const cell = cellRun(word, report);
     const chosen = { topology: topology ?? cell.topology, seed: seed ?? String(cell.seed) };
@@ -60,12 +62,12 @@ export async function subjectOf(
     const subject = await readSubject(word, topology);
     if (subject.build !== undefined) noteOtherBuild(subject.build, "replay-case-build", context);
     noteOtherProgram(subject.program, topologyOf(subject.plan).wasiProgram?.hash, context);
-    return subject;
+    return variant === undefined ? subject : variantSubject(subject, wholeNumber("variant", variant, 1, MAX_SEED));
   }
   const { scenario, topology: chosen, expectation } = await chooseAny(command, word, topology, values);
   if (seed === undefined) throw new UsageError(text("error-which-seed", { command }), text("error-give-seed"));
   const plan = drawPlan(scenario, chosen, wholeNumber("seed", seed, 0, MAX_SEED));
-  return { plan, name: text("replay-seed", { seed }), expectation };
+  return { plan, name: text("replay-seed", { seed }), expectation, scenarioWord: word };
 }
 
 /**

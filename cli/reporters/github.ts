@@ -22,6 +22,7 @@ import {
   untestedTexts,
 } from "../../report/describe-entry.ts";
 import { partFailures, markedState, replayOf, verdictText } from "./wording.ts";
+import { retestTexts } from "../../report/describe-retest.ts";
 
 /** GitHub shows at most ten errors and ten warnings of each step. */
 const MAX_OF_A_LEVEL = 10;
@@ -125,6 +126,7 @@ function annotationsOf(
         title: title + colon + out.say("replay-seed", { seed }),
         message: [
           ...(story === undefined ? [what] : storyLines(story, out)),
+          ...retestTexts(entry, language),
           replayOf(report, entry, seed),
           ...againstLines(report, entry, seed, out),
         ].join("\n"),

@@ -18,6 +18,7 @@ import {
   worstSeed,
 } from "../../report/describe-entry.ts";
 import { partFailures, replayOf } from "./wording.ts";
+import { retestTexts } from "../../report/describe-retest.ts";
 
 /**
  * Writes JUnit XML that Jenkins and most other tools accept. There is one test case for each scenario on each topology
@@ -58,6 +59,7 @@ function modeCase(report: SuiteReport, entry: SuiteReportEntry, time: number): T
   const output = [
     ...dataTexts(entry, "en").map((text) => `data: ${text}`),
     ...outOfTimeTexts(report, [entry]),
+    ...retestTexts(entry, "en"),
     ...replay,
     ...testedText(counts, "en"),
   ];

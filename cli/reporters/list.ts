@@ -24,6 +24,7 @@ import {
   untestedTexts,
 } from "../../report/describe-entry.ts";
 import { markedState, nextCommand, verdictText } from "./wording.ts";
+import { retestTexts } from "../../report/describe-retest.ts";
 
 const FAILURES_SHOWN = 3;
 /** The number of names to print of entries that did not run, or were not as expected. */
@@ -236,6 +237,7 @@ export class ListReporter implements Reporter {
   }
 
   private problems(entry: SuiteReportEntry, indent: string): void {
+    for (const text of retestTexts(entry, this.out.language)) printWrapped(this.out, indent + text, `${indent}  `);
     const paint = entry.agreement === "missed" ? this.out.red : this.out.yellow;
     for (const text of [
       ...crashTexts([entry], this.out.language),

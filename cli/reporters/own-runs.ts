@@ -4,8 +4,7 @@ import { isOwnDesign } from "../../topologies/family.ts";
 import { resultOf } from "../../report/entry-result.ts";
 import { recordRun, type Surroundings } from "../../explain/recording/record-run.ts";
 import { savedRunText, type PackedRun, type SavedRun } from "../../explain/recording/saved-run.ts";
-import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";
 import { ownTopologies } from "../../scenarios/own-topologies.ts";
@@ -14,11 +13,10 @@ import { changedSince } from "../../loading/sources.ts";
 import type { CommandContext } from "../shell/command.ts";
 import { labelled } from "../../terminal/terminal.ts";
 import { text, UsageError, wordsOf, type Text } from "../../terminal/usage-error.ts";
-import { chooseAny } from "../inputs/choose.ts";
 import { findTopology } from "../../loading/find-topology.ts";
 import { topologyFound } from "../../loading/found-again.ts";
 import { packForPage } from "../../files/pack-for-page.js";
-import { readSubject } from "../inputs/read-case.ts";
+import { subjectOfEntry } from "../replay/entry-subject.ts";
 import { placeOfCrash } from "../../loading/thrown-at.ts";
 
 /** Limits on the recordings in one page, so that it is made in seconds and can be sent by mail. */
@@ -114,10 +112,7 @@ function wantedRuns({ entries }: SuiteReport): WantedRun[] {
 async function planOf(report: SuiteReport, { entry, seed }: WantedRun, path: string): Promise<Plan> {
   const { topology } = entry;
   const file = topologyFound(topology, path);
-  const plan =
-    entry.case === null
-      ? drawPlan((await chooseAny("report", scenarioWord(report, entry.scenario), file)).scenario, file, seed)
-      : (await readSubject(entry.case, file)).plan;
+  const { plan } = await subjectOfEntry(report, entry, seed, file);
   ownTopologies.add(topology, findTopology(file));
   return { ...plan, topology };
 }

@@ -9,6 +9,7 @@ import { worstFinding } from "../../runs/tally.ts";
 import { build } from "../../files/build.ts";
 import { replayCommand } from "../inputs/choose.ts";
 import type { Terminal } from "../../terminal/terminal.ts";
+import { caseReplay } from "../../report/describe-retest.ts";
 
 /**
  * Returns the state whose mark an entry gets: that of its data, unless the entry needs attention for another reason.
@@ -37,7 +38,7 @@ export function replayOf(report: SuiteReport, entry: SuiteReportEntry, seed: num
     const { counts, expectation } = entry;
     const worst = worstFinding(counts, expectation)?.kind;
     const isOther = worst !== undefined && expectation.kind === "violates" && worst !== expectation.finding;
-    return `npx faultline replay ${entry.case} --build ${build}${isOther ? ` --finding ${worst}` : ""}`;
+    return `${caseReplay(entry.case, [entry])} --build ${build}${isOther ? ` --finding ${worst}` : ""}`;
   }
   return replayCommand(scenarioWord(report, entry.scenario), entry.topology, seed);
 }

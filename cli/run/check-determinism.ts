@@ -4,7 +4,7 @@ import { completeScenario, type ScenarioFile } from "../../scenarios/complete-sc
 import { importModule } from "../../loading/import-module.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
 
-/** A user's scenario draws different plans from the same seed, so its runs could not be replayed. Exit code 255. */
+/** A user's scenario or design does not repeat itself, so its runs could not be replayed. Exit code 255. */
 export class NondeterminismError extends MessageError {
   override readonly name = "NondeterminismError";
 }

@@ -1,17 +1,15 @@
 import type { Story } from "../../explain/story/story.ts";
-import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import type { SuiteReport } from "../../report/suite-report.ts";
 import { ownPlans } from "../reporters/own-plans.ts";
 import { recordUserDesignRuns } from "../reporters/own-runs.ts";
 import type { OwnParts } from "../../files/report-page.ts";
-import { readSubject } from "../inputs/read-case.ts";
+import { subjectOfEntry } from "../replay/entry-subject.ts";
 import type { ExplainedSeed, ReportExtras } from "../reporters/reporter.ts";
 import type { ReporterSet } from "../reporters/reporter-set.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
-import { text, UsageError } from "../../terminal/usage-error.ts";
-import { chooseAny } from "../inputs/choose.ts";
+import { UsageError } from "../../terminal/usage-error.ts";
 import type { CommandContext } from "../shell/command.ts";
-import { replayPlan, type Subject } from "../replay/replay-plan.ts";
+import { replayPlan } from "../replay/replay-plan.ts";
 
 /** The maximum number of violations to explain. Each needs up to four more runs. */
 const MAX_EXPLAINED = 3;
@@ -44,7 +42,7 @@ async function explainViolations(report: SuiteReport, context: CommandContext): 
     const buffer = textTerminal(context.out.language);
     let story: Story | undefined;
     try {
-      const subject = await subjectOf(report, entry, seed);
+      const subject = await subjectOfEntry(report, entry, seed);
       await replayPlan(subject, {}, { ...context, out: buffer, err: buffer }, (told) => void (story = told));
     } catch (error) {
       // A machine that only merges reports may lack the user's own scenario.
@@ -54,14 +52,4 @@ async function explainViolations(report: SuiteReport, context: CommandContext): 
     explained.push({ entry, seed, text: buffer.text, story });
   }
   return explained;
-}
-
-async function subjectOf(report: SuiteReport, entry: SuiteReportEntry, seed: number): Promise<Subject> {
-  if (entry.case !== null) return readSubject(entry.case);
-  const { scenario, topology, expectation } = await chooseAny(
-    "replay",
-    scenarioWord(report, entry.scenario),
-    entry.topology,
-  );
-  return { plan: drawPlan(scenario, topology, seed), name: text("replay-seed", { seed }), expectation };
 }

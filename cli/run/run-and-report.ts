@@ -4,7 +4,7 @@ import type { Scenario } from "../../runs/scenario.ts";
 import { isTraceScenario } from "../../scenarios/trace-scenario.ts";
 import { writeBlob } from "./blob.ts";
 import { build } from "../../files/build.ts";
-import { saveFailures } from "./case-folder.ts";
+import { saveFailures } from "./save-failures.ts";
 import type { CommandContext } from "../shell/command.ts";
 import { extrasFor } from "./report-extras.ts";
 import { ExitCode, exitCodeOf } from "../shell/exit-code.ts";
@@ -18,7 +18,7 @@ import { casesAndModes } from "../reporters/wording.ts";
 import type { RunArguments } from "../commands/run.ts";
 import { parseRunOptions } from "./run-options.ts";
 import { RunFile } from "./saved-run.ts";
-import { surveyFailedModes } from "./sweep-modes.ts";
+import { withWatchedRunner } from "../workers/watched-runner.ts";
 import { seedsToRun, SuiteRun, type SuiteRequest, type SuiteRunOptions } from "./suite-runner.ts";
 import { labelled, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { wordsOf } from "../../terminal/usage-error.ts";
@@ -40,7 +40,7 @@ export async function runAsAsked(
   context: CommandContext,
   started: SeedThread | undefined,
 ): Promise<number> {
-  const { request, notes } = await parseRunOptions(parsed);
+  const { request, tries, notes } = await parseRunOptions(parsed);
   const { blob, cases, resume } = parsed.values;
   const { err } = context;
   for (const note of notes) printWrapped(err, wordsOf(note, err.language), "  ", err.yellow);
@@ -62,10 +62,8 @@ export async function runAsAsked(
   }
   if (blob !== undefined) errors.push(...tried(() => writeBlob(blob, report)));
   if (file?.problem !== undefined) errors.push(file.problem);
-  if (cases !== undefined) {
-    const modes = await surveyFailedModes(report, request.modes);
-    errors.push(...tried(() => keepFailures(cases, report, { ...request, modes }, context)));
-  }
+  if (cases !== undefined)
+    errors.push(...(await keepFailures(report, request, { folder: cases, budget: tries }, context)));
   return conclude(errors, blob !== undefined && awaitsOtherShards(report) ? 0 : exitCodeOf(report), context);
 }
 
@@ -129,10 +127,24 @@ export function conclude(errors: readonly OutputError[], exitCode: number, { err
   return errors.length > 0 ? ExitCode.INTERNAL : exitCode;
 }
 
-/** Saves the plans that failed, and says where. */
-function keepFailures(folder: string, report: SuiteReport, { modes }: SuiteRequest, { err }: CommandContext): void {
-  const saved = saveFailures(folder, report, modes);
-  if (saved.length > 0) err.write(`${err.say("run-cases-saved", { files: err.list(saved) })}\n`);
+/** Saves the plans that failed, and says where. @returns the error that has ended this early, if any */
+async function keepFailures(
+  report: SuiteReport,
+  request: SuiteRequest,
+  settings: { readonly folder: string; readonly budget: number },
+  { err, interrupted }: CommandContext,
+): Promise<OutputError[]> {
+  const saved = new Set<string>();
+  const options = { ...settings, stopped: () => interrupted.aborted, onSaved: (path: string) => void saved.add(path) };
+  try {
+    await withWatchedRunner(interrupted, (run) => saveFailures(report, request, { ...options, run }));
+    return [];
+  } catch (error) {
+    if (error instanceof OutputError) return [error];
+    throw error;
+  } finally {
+    if (saved.size > 0) err.write(`${err.say("run-cases-saved", { files: err.list([...saved]) })}\n`);
+  }
 }
 
 function tried(write: () => void): OutputError[] {

@@ -10,7 +10,7 @@ import { isOwnDesign } from "../../topologies/family.ts";
 import { isScenarioFile } from "../../loading/scenario-word.ts";
 import { numberOfWorkers, oneOf, someScenarios, wholeNumber } from "../../terminal/arguments.ts";
 import type { RunArguments } from "../commands/run.ts";
-import { isSavedCase, listCases, readCases } from "./case-folder.ts";
+import { isSavedCase, readCases } from "./case-folder.ts";
 import { chooseAll, MAX_SEED, type Choice } from "../inputs/choose.ts";
 import { parseSeconds } from "../shell/duration.ts";
 import { scenarioHash } from "../../loading/load-scenario.ts";
@@ -23,6 +23,8 @@ import { sourcesOf } from "../../loading/sources.ts";
 import { seedsToRun, type SuiteRequest } from "./suite-runner.ts";
 import { TRACE_OPTIONS } from "../../loading/trace-options.ts";
 import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
+import { listCases } from "../../cases/read-case.ts";
+import { DEFAULT_VARIANTS } from "../../runs/variants.ts";
 
 /** The maximum number of seeds per mode in one run. */
 export const MAX_SEEDS = 1_000_000_000;
@@ -34,6 +36,8 @@ const TOPOLOGY_SEPARATOR = ",";
 /** The checked arguments of `faultline run`. */
 export interface RunOptions {
   readonly request: SuiteRequest;
+  /** The most runs for shrinking each failing plan that is saved. */
+  readonly tries: number;
   /** Warnings about scenarios and cases that are skipped, although the user may expect them to run. */
   readonly notes: readonly Sentence[];
 }
@@ -69,6 +73,9 @@ export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions>
   }
   const drawOption = ["seed", "seeds", "seed-base"].find((name) => name in values) ?? traceOption;
   if (hasOnlyCases && drawOption !== undefined) throw new UsageError(text("error-case-option", { option: drawOption }));
+  if (values.tries !== undefined && cases === undefined) throw new UsageError(text("error-tries-without-cases"));
+  const tries = wholeNumber("tries", values.tries ?? "0", 0, MAX_SEEDS);
+  const variants = wholeNumber("variants", values.variants ?? String(DEFAULT_VARIANTS), 0, MAX_SEEDS);
   const repeated = chosen.find((topology, at) => chosen.indexOf(topology) !== at);
   if (repeated !== undefined) throw new UsageError(text("error-same-topology", { topology: repeated }));
   const options = { ...seedOptions(values), bail: bail === true, topology: chosen.join(TOPOLOGY_SEPARATOR) || null };
@@ -83,19 +90,21 @@ export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions>
         ? await requestOwnSuite(parsed.words.join(" ") || (cases ?? ""), listed, options, part)
         : await requestScenario(await chooseAll("run", scenario, chosen, values), options, part);
   const lanes = numberOfWorkers(values.workers);
-  if (cases !== undefined) files.push(...listCases(cases, note));
+  const inFolder = cases === undefined ? [] : listCases(cases);
+  if (inFolder === undefined) note(text("run-no-cases", { folder: cases ?? "" }));
+  else files.push(...inFolder);
   // No scenario has checked the names of the designs, and a misspelt one would skip its cases.
   for (const topology of hasOnlyCases ? chosen : []) {
     await loadTopology(topology);
     findTopology(topology);
   }
-  const kept = await readCases(files, chosen, request.modes, note);
+  const kept = await readCases(files, chosen, request, note);
   const designs = kept.map(({ plan }) => plan.topology);
   const known = request.sources ?? [];
   const added = sourcesOf([], designs).filter(({ path }) => known.every((source) => source.path !== path));
   const all = { ...request, cases: [...kept, ...request.cases], sources: [...known, ...added] };
-  const workers = Math.max(1, Math.min(lanes, seedsToRun(all)));
-  return { request: { ...all, workers }, notes };
+  const workers = Math.max(1, Math.min(lanes, seedsToRun(all) + kept.length * variants));
+  return { request: { ...all, workers, variants }, tries, notes };
 }
 
 type SharedOptions = Omit<SuiteReport["options"], "scenario" | "scenarioHash">;

@@ -1,15 +1,9 @@
-import type { Message } from "../../host/text/message.ts";
 import type { Warning } from "../../host/warnings.ts";
-import type { RunMetrics } from "../../runs/metrics/measure-run.ts";
 import type { Plan } from "../../runs/plan.ts";
-import type { FindingKind } from "../../runs/scenario.ts";
-import type { Verdict } from "../../runs/run.ts";
 import type { RunFailure } from "../../runs/simulate-plan.ts";
 import type { OperationTrace } from "../../scenarios/traces/trace-table.ts";
 import type { FromThread } from "./watched-thread.ts";
-import type { FaultActivation } from "../../runs/faults/fault-report.ts";
-import type { CountedData } from "../../runs/data-tally.ts";
-import type { Tested } from "../../runs/tested.ts";
+import type { RunSummary } from "../../cases/plan-runner.ts";
 
 /** A job that runs one seed. */
 export interface SeedJob {
@@ -34,32 +28,14 @@ export interface SeedJob {
 }
 
 /** The result of a seed: the part of its report that is sent between threads. */
-export interface SeedResult {
-  readonly seed: number;
-  readonly verdict: Verdict;
-  /** Undefined if the watchdog ended the run. */
-  readonly data?: CountedData;
-  /** The findings, one for each kind. */
-  readonly findings: readonly { readonly kind: FindingKind; readonly claim: string | undefined }[];
-  readonly faults: readonly FaultActivation[];
-  /** Undefined if the run could not be judged. */
-  readonly tested?: Tested | undefined;
-  readonly metrics: RunMetrics;
-  /** The names of the marks that the run reached. */
-  readonly marks?: readonly string[];
+export interface SeedResult extends RunSummary {
   readonly failure: RunFailure | undefined;
-  /** The first error that a node did not catch. */
-  readonly crash?: Message | undefined;
   readonly warnings?: readonly Warning[];
-  readonly fingerprint: string;
-  readonly nodeDigest: string;
   readonly events: number;
   /** True time at the end of the run, in nanoseconds. */
   readonly time: number;
   /** The seconds that the thread spent on it. */
   readonly seconds: number;
-  /** Whether the watchdog has already repeated the run with the same outcome. */
-  readonly repeated?: boolean;
   /** Where two further runs diverged, if the job asked to compare them. */
   readonly divergence?: string;
 }

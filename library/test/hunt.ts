@@ -1,9 +1,9 @@
 import type { HuntResult } from "../../hunt/hunt-result.ts";
-import { toHuntRun } from "../../hunt/search.ts";
+import { runOnThisThread } from "../../cases/plan-runner.ts";
 import { printHunt, resultOfHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign } from "../../hunt/hunt-design.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
-import { DEFAULT_CASES, DEFAULT_TRIES, runQuickly, UNKNOWN_FILE, type FailureOptions } from "../../cases/failure.ts";
+import { DEFAULT_CASES, DEFAULT_TRIES, UNKNOWN_FILE, type FailureOptions } from "./failure.ts";
 import { designNamed, wordFor } from "../../loading/subjects.ts";
 
 /** Hunts on the test's own thread. @returns the result if nothing was found, and otherwise the text of the failure */
@@ -20,7 +20,7 @@ export async function huntOnThisThread(
     workers: 1,
     search: { runs, seconds: Infinity },
     shrinking: { runs: tries, seconds: Infinity },
-    run: async (plan, maxEvents) => toHuntRun(plan, await runQuickly(design, plan, maxEvents)),
+    run: runOnThisThread(design),
   });
   if (outcome.verdict === "nothing-found") return resultOfHunt(outcome);
   const out = textTerminal();

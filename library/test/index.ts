@@ -23,7 +23,9 @@ import type { Design } from "../../topologies/design.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { planProblemText } from "../../loading/plan-problem.ts";
 import { problemText } from "../../explain/describe-problem.ts";
-import type { FailureOptions } from "../../cases/failure.ts";
+import type { FailureOptions } from "./failure.ts";
+import type { CaseResult } from "./cases.ts";
+import { DEFAULT_VARIANTS } from "../../runs/variants.ts";
 import { KnownPlans, originOf, type PlanOrigin } from "./known-plans.ts";
 import {
   checkOperations,
@@ -38,6 +40,7 @@ import {
   runQuickly,
   scenarioAtOnce,
   scenarioOf,
+  testCases,
   UsageError,
   wordsOf,
 } from "./runner.ts";
@@ -48,9 +51,9 @@ export { DATA_STATES, HARMS, UNTESTED_REASONS } from "../../runs/judge/data-outc
 export type { DataState, Harm, UntestedReason } from "../../runs/judge/data-outcome.ts";
 export type { RecordedOperation } from "../../runs/operation-log.ts";
 export type { Verdict } from "../../runs/run.ts";
-export type { FailureOptions } from "../../cases/failure.ts";
+export type { FailureOptions } from "./failure.ts";
 export type { HuntResult } from "../../hunt/hunt-result.ts";
-export type { Design, FindingKind, Plan, ScenarioFile };
+export type { CaseResult, Design, FindingKind, Plan, ScenarioFile };
 
 /** A scenario of Faultline by its name, or your own as an object or by the path of its file. */
 export type ScenarioGiven = string | ScenarioFile;
@@ -116,6 +119,35 @@ export function assertHolds(given: ScenarioGiven, options: AssertOptions = {}): 
   return requireAwait("assertHolds", assertSeeds(given, options).catch(withHints));
 }
 
+/** The options of {@link assertCases}. */
+export interface CaseOptions extends PlanOptions {
+  /**
+   * The number of variants with other timing to try of each case. If the faults of a case no longer fit the design,
+   * twice as many new plans are searched. With 0, only the case's own plan runs. Default: 40.
+   */
+  readonly variants?: number;
+}
+
+/**
+ * Tests saved cases as `faultline run` does, and resolves with how much was tried if their bugs are gone.
+ *
+ * @param path the file of a case, or a folder of cases
+ * @throws FaultlineError with the story and the replay of the first run that fails; also if nothing was tested
+ */
+export function assertCases(path: string, options: CaseOptions = {}): Promise<CaseResult[]> {
+  return requireAwait("assertCases", testCasesOrThrow(path, options).catch(withHints));
+}
+
+async function testCasesOrThrow(path: string, options: CaseOptions): Promise<CaseResult[]> {
+  if (typeof (path as unknown) !== "string") throw new TypeError("assertCases takes the path of a case or of a folder");
+  const design = designIn("assertCases", options, { topology: 0, design: 0, variants: 0 });
+  const { variants = DEFAULT_VARIANTS } = options;
+  checkCount("variants", variants, 0);
+  const results = await testCases(path, design === undefined ? undefined : registered(design), variants);
+  if (typeof results === "string") throw new FaultlineError(results);
+  return results;
+}
+
 /** A test runner prints only the message of an error, so that must contain the remedies. */
 function withHints(error: unknown): never {
   if (!(error instanceof UsageError)) throw error;
@@ -136,6 +168,7 @@ async function assertSeeds(given: ScenarioGiven, options: AssertOptions): Promis
   checkCount("firstSeed", firstSeed, 0);
   const own = topology === undefined ? undefined : registered(topology);
   const scenario = await scenarioOf(given);
+  const scenarioWord = typeof given === "string" ? given : undefined;
   const holding = [...scenario.expectations].flatMap(([id, { kind }]) => (kind === "holds" ? id : []));
   const ids = own === undefined ? holding : [own];
   if (ids.length === 0)
@@ -151,7 +184,7 @@ async function assertSeeds(given: ScenarioGiven, options: AssertOptions): Promis
       const plan = drawPlan(fitted, id, seed);
       const report = await runQuickly(design, plan);
       if (report.verdict === "violated" || report.verdict === "failed")
-        throw new FaultlineError((await describeFailure(design, plan, report, options))());
+        throw new FaultlineError((await describeFailure({ design, scenarioWord, plan, report }, options))());
       tally.add({ ...report, seed, faults: activationsOf(report.faults) });
     }
     const { problems } = judgeCounts(tally.counts, { expectation: { kind: "holds" }, firstSeed, whole: true });
@@ -223,7 +256,7 @@ export interface PlanResult {
   readonly fingerprint: string;
 }
 
-/** Runs one plan and judges it. */
+/** Runs exactly one plan and judges it. To test that the bug of a saved case is gone, use {@link assertCases}. */
 export function runPlan(plan: Plan, options: PlanOptions = {}): Promise<PlanResult> {
   const result = requireAwait("runPlan", judgePlan(plan, options));
   // Without `await`, a check such as `verdict !== "violated"` would be true of every design.
@@ -250,8 +283,8 @@ async function judgePlan(plan: Plan, options: PlanOptions): Promise<PlanResult> 
     const { kind, search } = origin;
     const describe =
       kind === "minimal" || !search.hasFailed
-        ? await describeFailure(design, checked, report, { ...search.options, tries: 0 })
-        : describeBriefly(design, checked, report, search.options);
+        ? await describeFailure({ design, plan: checked, report }, { ...search.options, tries: 0 })
+        : describeBriefly({ design, plan: checked, report }, search.options);
     search.hasFailed = true;
     Object.defineProperty(plan, fc.toStringMethod, { value: () => `\n${describe()}\n`, configurable: true });
   }

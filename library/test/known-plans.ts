@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import type { Plan } from "../../runs/plan.ts";
 import { streamOf } from "../../runs/shrink/plan-arbitrary.ts";
-import type { FailureOptions } from "../../cases/failure.ts";
+import type { FailureOptions } from "./failure.ts";
 
 /** What a drawn plan shares with all that fast-check has shrunk from it. */
 interface Search {

@@ -3,6 +3,7 @@ import { fileReplay, seedReplay, shellWord } from "../../explain/replay-command.
 import { scenarioWord, type SuiteReport } from "../../report/suite-report.ts";
 import { formatRoute } from "../shell/route.ts";
 import { nameOf, type OpenedRun } from "./run-session.ts";
+import { caseReplay } from "../../report/describe-retest.ts";
 
 /** What a command depends on besides the run. */
 interface Origin {
@@ -19,7 +20,7 @@ export function replayLine(
   const options =
     (finding === undefined ? "" : ` --finding ${shellWord(finding)}`) +
     (language === "en" ? "" : ` --lang ${language}`);
-  if (file !== undefined) return fileReplay(file) + options;
+  if (file !== undefined) return caseReplay(file, report?.entries) + options;
   // Without a file, the command contains the plan itself.
   if ("plan" in subject)
     return fileReplay(formatRoute({ at: "open-run", screen: "timeline", run: subject }).slice(1)) + options;

@@ -13,6 +13,7 @@ import { Fold } from "../shell/fold.tsx";
 import { usePage } from "../shell/page.ts";
 import { Checked, Command, Sentences } from "./result-parts.tsx";
 import { ResultStory } from "./result-story.tsx";
+import { retestTexts } from "../../report/describe-retest.ts";
 
 interface Props {
   readonly report: SuiteReport;
@@ -80,6 +81,7 @@ function describeProblems(entry: SuiteReportEntry, language: Language): string[]
     differing && say(language, "run-nondeterministic-seed", { seed: differing.seed, entry: entryName(entry) }),
     differing?.divergence,
     unjudged && say(language, "run-not-judged", { seed: unjudged.seed, reason: unjudged.message ?? "" }),
+    ...retestTexts(entry, language),
     ...crashTexts([entry], language),
     ...entry.problems.map((problem) => {
       if (problem.kind !== "unforeseen-finding") return problemText(problem, language);

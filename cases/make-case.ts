@@ -1,0 +1,115 @@
+/** The one path from a failing run to a case, which `hunt`, `shrink`, `run` and "faultline/test" all take. */
+import { RunRecorder } from "../explain/recording/run-recorder.ts";
+import { storyOfRun } from "../explain/story/story-of-run.ts";
+import type { Story } from "../explain/story/story.ts";
+import { build } from "../files/build.ts";
+import { isScenarioModule } from "../loading/scenario-word.ts";
+import { placeOfCrash } from "../loading/thrown-at.ts";
+import { CASE_SCHEMA, findShown, type Case } from "../runs/case.ts";
+import { identityOf, isSameFinding } from "../runs/finding-identity.ts";
+import type { JudgedHarm } from "../runs/judge/data-outcome.ts";
+import type { Plan } from "../runs/plan.ts";
+import type { RunReport } from "../runs/run.ts";
+import type { Finding } from "../runs/scenario.ts";
+import { shrinkViolation } from "../runs/shrink/shrink-violation.ts";
+import type { ShrinkOptions, Shrunk } from "../runs/shrink/shrink.ts";
+import type { NodeCrash } from "../sim/machine.ts";
+import type { Topology } from "../topologies/topology.ts";
+import { listIdleFaults, runQuickly, thisThread, type PlanRunner } from "./plan-runner.ts";
+
+export interface FailingRun {
+  readonly design: Topology;
+  /** The name or path of the design, as it appears in commands and case files. */
+  readonly designWord: string;
+  /** The name or path of the scenario, if the caller knows it. */
+  readonly scenarioWord?: string | undefined;
+  readonly plan: Plan;
+  readonly report: RunReport;
+  /** The finding of the report that the case is to show. */
+  readonly finding: Finding;
+}
+
+export interface Shrinking extends Pick<ShrinkOptions, "stopped" | "onTry"> {
+  readonly run: PlanRunner;
+  /** The most plans to try. With 0, the plan stays as it is. */
+  readonly budget: number;
+}
+
+/** The smallest run that was found to have the same finding. */
+export interface ShrunkFailure extends FailingRun, Shrunk {}
+
+/** A finding did not show when its plan ran again, so the design is not deterministic. */
+interface Unrepeated {
+  readonly otherFingerprint: string;
+}
+
+export async function shrinkFailure(failing: FailingRun, shrinking: Shrinking): Promise<ShrunkFailure | Unrepeated> {
+  const plan = failing.report.shownBy ?? failing.plan;
+  const shrunk = await shrinkKeeping(plan, failing.report, failing.finding, shrinking);
+  const report = await runQuickly(failing.design, shrunk.plan);
+  const finding = findShown(report.findings, showsOf(failing.finding));
+  if (finding === undefined) return { otherFingerprint: report.fingerprint };
+  return { ...failing, ...shrunk, report, finding };
+}
+
+/** Shrinks a plan as long as its run has a finding, or a harm that breaks no promise. */
+export async function shrinkKeeping(
+  plan: Plan,
+  report: RunReport,
+  kept: Finding | JudgedHarm,
+  { run, stopped, ...options }: Shrinking,
+): Promise<Shrunk> {
+  // Each plan that hangs costs the watchdog most of a minute, so the first one ends the shrinking.
+  let hasHung = false;
+  return shrinkViolation(plan, report, kept, {
+    ...options,
+    place: "harm" in kept || options.budget === 0 ? undefined : await locateCrash(plan, kept, run),
+    async run(candidate, maxEvents) {
+      const tried = await run(candidate, maxEvents);
+      hasHung = tried?.repeated === true;
+      return { verdict: "unknown", identities: [], ...tried };
+    },
+    stopped: () => hasHung || stopped?.() === true,
+  });
+}
+
+/** A report has no stacks, so only another run can tell where the error of a crash was thrown. */
+async function locateCrash(plan: Plan, finding: Finding, run: PlanRunner): Promise<string | undefined> {
+  if (finding.kind !== "node-crashed") return undefined;
+  return (await run(plan))?.identities?.find((found) => isSameFinding(found, identityOf(finding)))?.place;
+}
+
+/** Returns what the file of a failing run contains. */
+export function toCase({ design, designWord, scenarioWord = "", plan, report, finding }: FailingRun): Case {
+  const idleFaults = listIdleFaults(plan, report);
+  return {
+    schema: CASE_SCHEMA,
+    build,
+    ...(design.wasiProgram && { program: design.wasiProgram.hash }),
+    shows: showsOf(finding),
+    ...(isScenarioModule(scenarioWord) && { scenarioFile: scenarioWord }),
+    ...(idleFaults.length > 0 && { idleFaults }),
+    fingerprint: report.fingerprint,
+    plan: { ...plan, topology: designWord },
+  };
+}
+
+function showsOf(finding: Finding): Case["shows"] {
+  const { kind, claim, detail } = identityOf(finding);
+  return { finding: kind, ...(claim !== undefined && { claim }), ...(detail !== undefined && { detail }) };
+}
+
+/** Tells the story of a failing run. That needs further runs, whose events call `onEvent`. */
+export async function tellFailure(
+  failing: Pick<FailingRun, "design" | "plan" | "finding">,
+  onEvent?: () => void,
+): Promise<Story | undefined> {
+  const { design: topology, plan } = failing;
+  const options = { ...thisThread, ...(onEvent && { onEvent }) };
+  const trace = new RunRecorder(topology, plan);
+  const crashes: NodeCrash[] = [];
+  const onEnd = (some: readonly NodeCrash[]): void => void crashes.push(...some);
+  const report = await runQuickly(topology, plan, { ...options, trace, onEnd });
+  const finding = findShown(report.findings, showsOf(failing.finding));
+  return storyOfRun({ topology, plan, report, trace, thrownAt: placeOfCrash(crashes, finding) }, finding, options);
+}

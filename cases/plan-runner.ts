@@ -1,0 +1,79 @@
+/** How searches run plans: the command line on watched threads, and "faultline/test" on the test's own thread. */
+import { NodeDrain } from "../host/nodejs/drain.ts";
+import { thrownAt } from "../loading/thrown-at.ts";
+import type { EntryRun } from "../report/entry-record.ts";
+import { countedData } from "../runs/data-tally.ts";
+import { activationsOf } from "../runs/faults/fault-report.ts";
+import { identityOf, type FindingIdentity } from "../runs/finding-identity.ts";
+import { PreparedDatabases } from "../runs/load/prepared-database.ts";
+import type { Plan } from "../runs/plan.ts";
+import { runPlanOn, type RunPlanOptions, type RunReport } from "../runs/run.ts";
+import type { NodeCrash } from "../sim/machine.ts";
+import type { Topology } from "../topologies/topology.ts";
+import type { Finding } from "../runs/scenario.ts";
+
+/** The part of a run's report that searches need. It can be sent between threads. */
+export interface RunSummary extends EntryRun {
+  readonly nodeDigest: string;
+  /** One finding of each kind. */
+  readonly findings: readonly Pick<Finding, "kind" | "claim">[];
+  /** The distinct findings, in order of time. */
+  readonly identities?: readonly FindingIdentity[];
+  /** The places in the plan of the faults that made no difference. */
+  readonly idleFaults?: readonly number[];
+  /** Whether a watchdog has found that the run never ends. */
+  readonly repeated?: boolean;
+}
+
+/** Runs a plan for at most `maxEvents`. Resolves with undefined if the user has interrupted the run. */
+export type PlanRunner = (plan: Plan, maxEvents?: number) => Promise<RunSummary | undefined>;
+
+export const thisThread = { drain: new NodeDrain(), databases: new PreparedDatabases() };
+
+/** Runs and judges a plan without computing its metrics. */
+export function runQuickly(design: Topology, plan: Plan, options: Partial<RunPlanOptions> = {}): Promise<RunReport> {
+  return runPlanOn(design, plan, { ...thisThread, unmeasured: true, ...options });
+}
+
+export function runOnThisThread(design: Topology): (plan: Plan, maxEvents?: number) => Promise<RunSummary> {
+  return async (plan, maxEvents) => {
+    const crashes: NodeCrash[] = [];
+    const onEnd = (some: readonly NodeCrash[]): void => void crashes.push(...some);
+    const report = await runQuickly(design, plan, { onEnd, ...(maxEvents !== undefined && { maxEvents }) });
+    return summarizeRun(plan, report, crashes);
+  };
+}
+
+export function summarizeRun(plan: Plan, report: RunReport, crashes: readonly NodeCrash[] = []): RunSummary {
+  const { verdict, findings, metrics, marks, failure, fingerprint, nodeDigest } = report;
+  const identities = findings.map((finding) => {
+    const isCrash = finding.kind === "node-crashed";
+    const crash = crashes.find(({ host, time }) => isCrash && host === finding.host && time === finding.time);
+    return { ...identityOf(finding), place: thrownAt(crash?.error) };
+  });
+  return {
+    seed: plan.seed,
+    verdict,
+    data: countedData(report.data),
+    findings: distinct(findings.map(({ kind, claim }) => ({ kind, claim }))),
+    identities: distinct(identities),
+    faults: activationsOf(report.faults),
+    idleFaults: listIdleFaults(plan, report),
+    tested: failure === undefined ? report.tested : undefined,
+    metrics,
+    marks,
+    failure,
+    fingerprint,
+    nodeDigest,
+  };
+}
+
+/** Returns the places in a plan of the faults that made no difference to its run. */
+export function listIdleFaults(plan: Plan, { faults }: RunReport): number[] {
+  const fired = new Set(faults.flatMap(({ planned, fate }) => (fate === "fired" ? planned : [])));
+  return plan.faults.flatMap((fault, place) => (fired.has(fault) ? [] : place));
+}
+
+function distinct<Item>(items: readonly Item[]): Item[] {
+  return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()];
+}

@@ -1,0 +1,105 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { fileError, readTextFile } from "../files/read-text-file.ts";
+import { checkActions } from "../loading/check-fit.ts";
+import { findAgain, topologyFound } from "../loading/found-again.ts";
+import { planProblemText } from "../loading/plan-problem.ts";
+import { designNamed } from "../loading/subjects.ts";
+import { CASE_SCHEMA, parseCase, type Case } from "../runs/case.ts";
+import { PlanError } from "../runs/cluster.ts";
+import { checkMachineNames } from "../runs/machine-names.ts";
+import { parsePlan, PlanShapeError } from "../runs/plan-schema.ts";
+import type { Plan } from "../runs/plan.ts";
+import { topologies } from "../scenarios/catalogue.ts";
+import { keptCases } from "../scenarios/kept-cases.ts";
+import { text, UsageError } from "../terminal/usage-error.ts";
+import { isOwnDesign } from "../topologies/family.ts";
+import type { Topology } from "../topologies/topology.ts";
+
+export const JSON_FILE = /\.json$/i;
+
+interface ParsedFile {
+  readonly plan: Plan;
+  /** Undefined if the file has a bare plan. */
+  readonly saved: Case | undefined;
+}
+
+interface LoadedCase extends ParsedFile {
+  readonly design: Topology;
+  /** The path from here to the user's scenario that drew the plan, if the case names one. */
+  readonly scenarioWord: string | undefined;
+}
+
+/** Lists the files of the cases in a folder; undefined if it does not exist. @throws UsageError if it is unreadable */
+export function listCases(folder: string): string[] | undefined {
+  try {
+    const names = readdirSync(folder).filter((name) => JSON_FILE.test(name));
+    return names.sort().map((name) => join(folder, name));
+  } catch (error) {
+    const { code = "" } = error as NodeJS.ErrnoException;
+    if (code !== "ENOENT") throw new UsageError(text("run-cases-unreadable", { folder, code }));
+    return undefined;
+  }
+}
+
+/**
+ * Reads a case or plan, and loads the design that it names.
+ *
+ * @param other a design to run it on instead
+ * @throws UsageError that says what is wrong with a file
+ */
+export async function loadCase(path: string, other?: string): Promise<LoadedCase> {
+  const { saved, plan: written } = parseFile(path);
+  const topology = other ?? topologyFound(written.topology, path);
+  if (other === undefined && isOwnDesign(topology) && !existsSync(topology))
+    throw fileError("case", path, text("case-design-missing", { topology }));
+  try {
+    const design = await designNamed(topology);
+    const plan = { ...written, topology };
+    checkMachineNames(design, plan);
+    // Also accept the actions of built-in designs, because the plan may come from a scenario for several designs.
+    checkActions(path, plan, [design], [...topologies.values()]);
+    const scenarioWord = saved?.scenarioFile === undefined ? undefined : findAgain(saved.scenarioFile, path);
+    return { saved, plan, design, scenarioWord };
+  } catch (error) {
+    throw asFileError(path, error);
+  }
+}
+
+/** Returns the design that a case or plan names, without loading that design. @throws UsageError */
+export function readDesignOfCase(path: string): string {
+  return topologyFound(parseFile(path).plan.topology, path);
+}
+
+function parseFile(path: string): ParsedFile {
+  // An installed package has no case files; its cases are part of the bundle.
+  const kept = existsSync(path) ? undefined : keptCases().get(path);
+  const content = kept ?? readJson(path);
+  try {
+    if (isPlan(content)) return { plan: parsePlan(content), saved: undefined };
+    const saved = parseCase(content);
+    return { plan: saved.plan, saved };
+  } catch (error) {
+    throw asFileError(path, error);
+  }
+}
+
+function asFileError(path: string, error: unknown): unknown {
+  if (error instanceof PlanError) return fileError("case", path, error.said);
+  if (!(error instanceof PlanShapeError)) return error;
+  const reason = text("case-invalid", {}, { reason: planProblemText(error) });
+  return fileError("case", path, reason, text("case-schema-hint", { schema: CASE_SCHEMA }));
+}
+
+function isPlan(content: unknown): boolean {
+  return typeof content === "object" && content !== null && "clients" in content;
+}
+
+function readJson(path: string): unknown {
+  const content = readTextFile("case", path);
+  try {
+    return JSON.parse(content);
+  } catch (error) {
+    throw fileError("case", path, text("file-not-json", { reason: error instanceof Error ? error.message : "" }));
+  }
+}

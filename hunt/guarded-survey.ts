@@ -1,0 +1,29 @@
+import type { PlanRunner } from "../cases/plan-runner.ts";
+import { NodeDrain } from "../host/nodejs/drain.ts";
+import type { Plan } from "../runs/plan.ts";
+import { surveyDesign, type DesignSurvey } from "../scenarios/design-survey.ts";
+import type { Topology } from "../topologies/topology.ts";
+import type { Attempt } from "./search.ts";
+
+class SurveyStopped extends Error {}
+
+/**
+ * Surveys a design on this thread, where an endless loop could not be stopped. So each plan is passed to `run` first,
+ * which the command line executes on a worker with a watchdog.
+ *
+ * @returns the run instead that could not be judged, if there was one; undefined if the user has interrupted the survey
+ */
+export async function surveyGuarded(design: Topology, run: PlanRunner): Promise<DesignSurvey | Attempt | undefined> {
+  let failed: Attempt | undefined;
+  const beforeRun = async (plan: Plan): Promise<void> => {
+    const tried = await run(plan);
+    if (tried?.verdict === "failed") failed = { number: 0, plan, run: tried };
+    if (tried === undefined || failed !== undefined) throw new SurveyStopped();
+  };
+  try {
+    return await surveyDesign(design, { drain: new NodeDrain(), beforeRun });
+  } catch (error) {
+    if (error instanceof SurveyStopped) return failed;
+    throw error;
+  }
+}

@@ -1,0 +1,173 @@
+/**
+ * Looks for the bug of a saved case whose own run has passed. One passing run proves little, because any edit of a
+ * design changes its timing.
+ */
+import type { PlanRunner, RunSummary } from "../cases/plan-runner.ts";
+import { NodeDrain } from "../host/nodejs/drain.ts";
+import { loadScenario } from "../loading/load-scenario.ts";
+import type { CaseRetest } from "../report/suite-report.ts";
+import type { ExpectationProblem } from "../runs/agreement.ts";
+import { drawPlan } from "../runs/draw-plan.ts";
+import type { PlannedFault } from "../runs/faults/fault.ts";
+import { isGap } from "../runs/gaps.ts";
+import type { Plan } from "../runs/plan.ts";
+import type { Scenario } from "../runs/scenario.ts";
+import type { SuiteCase } from "../runs/suite.ts";
+import { drawVariant } from "../runs/variants.ts";
+import type { DesignSurvey } from "../scenarios/design-survey.ts";
+import { repeatedFailovers, repeatedFailoversOf } from "../scenarios/repeated-failovers/scenario.ts";
+import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
+import { UsageError } from "../terminal/usage-error.ts";
+import type { Topology } from "../topologies/topology.ts";
+import { surveyGuarded } from "./guarded-survey.ts";
+import { huntSchedule, whyUntried } from "./schedule.ts";
+import { beginEntry, Search, type Attempt } from "./search.ts";
+
+/** A search knows less about the bug than the variants do, so it gets this many times their number of runs. */
+const SEARCH_FACTOR = 2;
+
+export interface RetestRequest extends Omit<SuiteCase, "expectation"> {
+  readonly design: Topology;
+  /** The result of the case's own plan. */
+  readonly exact: RunSummary;
+  readonly variants: number;
+  readonly run: PlanRunner;
+  readonly workers: number;
+  readonly isTimeUp: () => boolean;
+}
+
+export interface RetestOutcome {
+  readonly retest: CaseRetest;
+  /** The run that stands for the case, if its own run does not. `retest.run` names it. */
+  readonly attempt: Attempt | undefined;
+}
+
+/** What a series of runs has shown. */
+interface Series {
+  readonly runs: number;
+  /** The run that ended the series. */
+  readonly failing: Attempt | undefined;
+  /** The first run that passed, and has tested something. */
+  readonly passing: Attempt | undefined;
+  /** Says how many runs are missing, if the time was up or the user has interrupted the series. */
+  readonly unfinished: readonly ExpectationProblem[];
+  /** Why all runs together do not show that the design keeps its promises. */
+  readonly problems: readonly ExpectationProblem[];
+}
+
+interface SeedSeries extends Series {
+  /** The name or file of the scenario whose seeds were run; null for a hunt. */
+  readonly scenario: string | null;
+}
+
+/** Runs variants of a case. If one of its faults strikes in none of them, it also searches among new plans. */
+export async function retestCase(request: RetestRequest): Promise<RetestOutcome> {
+  const { plan, exact, idleFaults = [] } = request;
+  let unfit = (exact.idleFaults ?? []).filter((place) => !idleFaults.includes(place));
+  const keepIdle = ({ run }: Attempt): void => {
+    unfit = unfit.filter((place) => run.idleFaults?.includes(place));
+  };
+  const varied = await runSeries(request, request.variants, (index) => drawVariant(plan, index + 1), keepIdle);
+  const variants = varied.runs;
+  if (varied.failing !== undefined || varied.unfinished.length > 0 || unfit.length === 0) {
+    const attempt = chooseAttempt(request, varied);
+    const run = attempt && { run: { variant: attempt.number } };
+    return { attempt, retest: { variants, ...run, problems: varied.unfinished } };
+  }
+  const searched = await searchAgain(request);
+  const { scenario, runs, failing, unfinished } = searched;
+  const unfitFaults = plan.faults.filter((_, place) => unfit.includes(place)).map(nameFault);
+  const attempt = chooseAttempt(request, searched);
+  const run = attempt && { run: { scenario: scenario ?? attempt.plan.scenario, seed: attempt.plan.seed } };
+  const problems = failing !== undefined || unfinished.length > 0 ? unfinished : searched.problems;
+  return { attempt, retest: { variants, search: { unfitFaults, scenario, runs }, ...run, problems } };
+}
+
+/** A failure always counts. A passing run replaces the case's own only if that has tested nothing. */
+function chooseAttempt(request: RetestRequest, { failing, passing }: Series): Attempt | undefined {
+  return failing ?? (problemsOfCase(request, request.exact).length === 0 ? undefined : passing);
+}
+
+/** Returns why a run does not count as a pass of a case; an empty list if it does. */
+export function problemsOfCase(
+  { plan, source }: Pick<SuiteCase, "plan" | "source">,
+  run: RunSummary,
+): ExpectationProblem[] {
+  const record = beginEntry(plan, source);
+  record.add(run);
+  return record.finish(true).problems;
+}
+
+async function runSeries(
+  request: RetestRequest,
+  runs: number,
+  planAt: (index: number) => Plan,
+  onRun?: (attempt: Attempt) => void,
+): Promise<Series> {
+  const { run, workers, isTimeUp } = request;
+  const search = new Search({ endsAtStall: true });
+  let passing: Attempt | undefined;
+  const onCounted = (attempt: Attempt): void => {
+    if (passing === undefined && problemsOfCase(request, attempt.run).length === 0) passing = attempt;
+    onRun?.(attempt);
+  };
+  await search.run({ planAt, run, runs, workers, isTimeUp, onCounted });
+  const isUnfinished = search.decisive === undefined && search.runs < runs;
+  return {
+    runs: search.runs,
+    failing: search.decisive,
+    passing,
+    unfinished: isUnfinished ? [{ kind: "too-few-seeds", seeds: search.runs, needed: runs }] : [],
+    problems: search.summarize().problems,
+  };
+}
+
+/** Runs seeds of the case's scenario. If that is unknown, or no longer tests the design, it hunts instead. */
+async function searchAgain(request: RetestRequest): Promise<SeedSeries> {
+  const { design, plan, scenarioWord = plan.scenario } = request;
+  const runs = SEARCH_FACTOR * request.variants;
+  const unsearched = (problem: ExpectationProblem): SeedSeries => {
+    return { scenario: null, runs: 0, failing: undefined, passing: undefined, unfinished: [], problems: [problem] };
+  };
+  const noRuns = { kind: "too-few-seeds", seeds: 0, needed: runs } as const;
+  const survey = await surveyGuarded(design, request.run);
+  if (survey === undefined) return unsearched(noRuns);
+  if ("run" in survey) return unsearched({ kind: "failed-runs", runs: 1 });
+  const scenario = await findScenario(scenarioWord, design, survey);
+  if (scenario !== undefined) {
+    // The case's own seed comes first. It has found the bug before, and now draws faults that fit today's design.
+    const series = await runSeries(request, runs, (index) => drawPlan(scenario, plan.topology, plan.seed + index));
+    if (series.failing !== undefined || !series.problems.some(isGap)) return { ...series, scenario: scenarioWord };
+  }
+  const schedule = huntSchedule(design, survey);
+  if (schedule.tried.length === 0) return unsearched(noRuns);
+  const hunted = await runSeries(request, runs, (index) => {
+    const turn = schedule.runAt(index, plan.seed);
+    return drawPlan(turn.scenario, plan.topology, turn.seed);
+  });
+  return { ...hunted, scenario: null };
+}
+
+/** Returns undefined if the scenario cannot be loaded, or cannot test the design. */
+async function findScenario(word: string, design: Topology, survey: DesignSurvey): Promise<Scenario | undefined> {
+  if (word === SWEEP) return new Sweep(design).survey({ drain: new NodeDrain() });
+  try {
+    const scenario = word === repeatedFailovers.name ? repeatedFailoversOf(design, survey) : await loadScenario(word);
+    return whyUntried(scenario, design, survey.opensEngine) === undefined ? scenario : undefined;
+  } catch (error) {
+    if (error instanceof UsageError) return undefined;
+    throw error;
+  }
+}
+
+function nameFault(planned: PlannedFault): { class: string; awaits: string | null } {
+  return { class: planned.fault.kind, awaits: nameAwaited(planned) ?? null };
+}
+
+/** Returns the name of the message, event, call or moment without which a fault cannot strike. */
+function nameAwaited({ fault, trigger, moment }: PlannedFault): string | undefined {
+  if (trigger === undefined) return fault.kind === "held-messages" ? fault.message : moment?.kind;
+  const { step } = trigger;
+  if ("message" in step) return step.message;
+  return "event" in step ? step.event : step.call;
+}
