@@ -32,7 +32,7 @@ export function storedWrite(
   if (pair === undefined) return undefined;
   const found = pair.value === null ? undefined : describe?.(key, value);
   const label = found?.["space"] === "register" ? String(found["value"]) : undefined;
-  const unwrapped = label === undefined ? {} : { value: label === NOTHING ? null : shown(label) };
+  const unwrapped = label === undefined ? {} : { value: label === NOTHING ? null : shownValue(label) };
   return { ...pair, ...unwrapped, sequence, order: orderOf(key) };
 }
 
@@ -62,14 +62,14 @@ export function pairsOfCommand(stored: Uint8Array): Pair[] {
   }
 }
 
-function pairsOfOperation(operation: ClientOperation): Pair[] {
+export function pairsOfOperation(operation: ClientOperation): Pair[] {
   switch (operation.op) {
     case "write":
-      return [{ key: operation.key, value: shown(operation.value) }];
+      return [{ key: operation.key, value: shownValue(operation.value) }];
     case "cas":
-      return [{ key: operation.key, value: shown(operation.to) }];
+      return [{ key: operation.key, value: shownValue(operation.to) }];
     case "write-many":
-      return operation.pairs.map(([key, value]) => ({ key, value: shown(value) }));
+      return operation.pairs.map(([key, value]) => ({ key, value: shownValue(value) }));
     case "delete":
       return [{ key: operation.key, value: null }];
     case "increment":
@@ -86,14 +86,15 @@ function pairOf(stored: Uint8Array, value: Uint8Array | undefined): Pair | undef
   // A user's design may store any bytes, which need not be UTF-8.
   const key = stored[0] === 0xff ? ownName(stored) : decodeLeniently(stored, 0, stored.length);
   if (key === undefined) return undefined;
-  return { key, value: value === undefined ? null : shown(decodeLeniently(value, 0, value.length)) };
+  return { key, value: value === undefined ? null : shownValue(decodeLeniently(value, 0, value.length)) };
 }
 
 function ownName(stored: Uint8Array): string | undefined {
   return nameOfStored(stored.subarray(0, 2)) && decodeLeniently(stored, 2, stored.length);
 }
 
-function shown(value: string): string {
+/** Returns the label of a value, or the end of a long one. */
+export function shownValue(value: string): string {
   const label = valueLabel(value);
   // A slice would keep the whole value in memory.
   return Array.from(label.length > MAX_VALUE ? `…${label.slice(1 - MAX_VALUE)}` : label).join("");

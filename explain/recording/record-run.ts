@@ -8,6 +8,7 @@ import { selectFinding, type Expectation, type Finding } from "../../runs/scenar
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
 import type { NodeCrash } from "../../sim/machine.ts";
+import type { CallLocator } from "../contents/call-places.ts";
 import { gapMessage } from "../describe-tested.ts";
 import { isMessageId } from "../../messages/english.ts";
 import type { Story } from "../story/story.ts";
@@ -27,6 +28,8 @@ export interface Surroundings {
   readonly onProgress: (events: number, phase: RunPhase) => void;
   /** Finds the line of code that threw the error of a finding. Not available in a browser. */
   readonly placeOfCrash?: (crashes: readonly NodeCrash[], finding: Finding | undefined) => string | undefined;
+  /** Finds the lines of a user's design. Not available in a browser. */
+  readonly locateCall?: CallLocator | undefined;
 }
 
 /**
@@ -103,7 +106,8 @@ interface Carried {
   readonly tell: Teller;
 }
 
-async function run(plan: Plan, recorded: boolean, { drain, onProgress, placeOfCrash }: Surroundings): Promise<Carried> {
+async function run(plan: Plan, recorded: boolean, around: Surroundings): Promise<Carried> {
+  const { drain, onProgress, placeOfCrash, locateCall } = around;
   const topology = topologyOf(plan);
   let [next, last] = [REPORT_EVERY, 0];
   const crashes: NodeCrash[] = [];
@@ -122,7 +126,7 @@ async function run(plan: Plan, recorded: boolean, { drain, onProgress, placeOfCr
   };
   if (!recorded)
     return { report: await runPlan(plan, watched), recording: undefined, tell: () => Promise.resolve(undefined) };
-  const trace = new RunRecorder(topology, plan);
+  const trace = new RunRecorder(topology, plan, locateCall);
   const report = await runPlan(plan, { ...watched, trace, onStep: trace.onStep });
   const recording = trace.recordingOf(report);
   const tell: Teller = (topic) => {

@@ -1,10 +1,15 @@
+import type { Exhibit } from "../../host/host.ts";
 import { storedDescriber } from "../../runs/describe-stored.ts";
 import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
 import type { NodeState, Topology } from "../../topologies/topology.ts";
+import type { CallLocator } from "../contents/call-places.ts";
+import { ContentRecorder } from "../contents/content-recorder.ts";
 import type { Contents } from "../contents/contents.ts";
+import { decisiveTimes } from "../contents/limits.ts";
 import { InsidesRecorder } from "../picture/insides-recorder.ts";
 import { causalGraph } from "../timeline/causality.ts";
 import type { Recording } from "./run-outcome.ts";
@@ -13,12 +18,15 @@ import { StateRecorder } from "./state-recorder.ts";
 
 /** Records everything that people are shown of a run. Pass it to the run as `trace`, together with its `onStep`. */
 export class RunRecorder extends InsidesRecorder {
+  readonly observer: ContentRecorder;
   private readonly topology: Topology;
   private readonly plan: Plan;
   private readonly lanes: Recording["machines"];
   private readonly states: StateRecorder;
+  private finished: Contents | undefined;
 
-  constructor(topology: Topology, plan: Plan) {
+  /** @param locateCall finds the lines of a user's design, which only Node can do */
+  constructor(topology: Topology, plan: Plan, locateCall?: CallLocator) {
     const disks = disksOf(topology, plan);
     const nodes = lanesOf(topology, plan).filter((name) => !disks.includes(name));
     const clients = clientsOf(plan);
@@ -27,6 +35,18 @@ export class RunRecorder extends InsidesRecorder {
     this.plan = plan;
     this.lanes = { nodes, disks, clients };
     this.states = new StateRecorder(this.records, nodes);
+    const isCompiled = topology.wasiProgram !== undefined;
+    this.observer = new ContentRecorder(isCompiled, isCompiled ? undefined : locateCall);
+  }
+
+  override record(record: TraceRecord): void {
+    super.record(record);
+    this.observer.noteRecord(this.records.at(-1) ?? record);
+  }
+
+  override show(host: string, exhibit: Exhibit): void {
+    super.show(host, exhibit);
+    this.observer.show(host, exhibit);
   }
 
   readonly onStep = (inspect: () => ReadonlyMap<string, NodeState>, now: number): void => {
@@ -35,8 +55,8 @@ export class RunRecorder extends InsidesRecorder {
   };
 
   /** Returns what the records said and stored. Call this after the run. */
-  contentsOf(_report: RunReport): Contents {
-    return [];
+  contentsOf(report: RunReport): Contents {
+    return (this.finished ??= this.observer.contentsAround(decisiveTimes(report)));
   }
 
   /** Returns the run as plain data. Call this after the run. */

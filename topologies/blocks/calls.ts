@@ -10,6 +10,7 @@ import { sendRequest } from "../send-request.ts";
 const CALL_PORT = 7900;
 const MESSAGE_PORT = 7901;
 const LONG_MESSAGE_PORT = 7902;
+export const BLOCK_PORTS: readonly number[] = [CALL_PORT, MESSAGE_PORT, LONG_MESSAGE_PORT];
 
 /**
  * A node's handlers, keyed by the name of the call. Requests and replies are plain values that {@link Codec} can

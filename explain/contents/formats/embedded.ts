@@ -1,0 +1,49 @@
+import { decodedValue } from "../../../host/message-name.ts";
+import { decodeUtf8 } from "../../../host/utf8.ts";
+import { nameOfStored } from "../../../topologies/stored-values.ts";
+import { attempt } from "./attempt.ts";
+import { readProtobuf } from "./protobuf.ts";
+
+const NO_TEXT = /(?![\t\n\r])[\p{Cc}\ufffd]/u;
+const BASE64_DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+/** Shorter texts of these characters are usually words. */
+const BASE64 = /^[A-Za-z\d+/]{14,}={0,2}$/;
+
+/**
+ * Decodes bytes that nothing says the format of. Returns undefined if they are no text, MessagePack or stored key.
+ *
+ * @param isCompiled whether they come from a WASI program, which may also use Protocol Buffers
+ */
+export function readBytes(bytes: Uint8Array, isCompiled: boolean): unknown {
+  const text = nameOfStored(bytes)?.key ?? decodeUtf8(bytes);
+  if (!NO_TEXT.test(text)) return text;
+  const value = bytes.length > 1 ? decodedValue(bytes) : undefined;
+  return value ?? (isCompiled ? readProtobuf(bytes) : undefined);
+}
+
+/** Decodes a text that is JSON, lines that end in JSON, or a WASI program's bytes in Base64. Otherwise, undefined. */
+export function readText(text: string, isCompiled: boolean): unknown {
+  if (isCompiled && text.length % 4 === 0 && BASE64.test(text)) return readBytes(decodeBase64(text), isCompiled);
+  if (!/[}\]]\n?$/.test(text.slice(-2))) return undefined;
+  const whole = attempt((): unknown => JSON.parse(text));
+  if (whole !== undefined || !text.endsWith("\n")) return whole;
+  const parts = text.trimEnd().split("\n").flatMap(readLine);
+  return parts.some((part) => typeof part !== "string") ? parts : undefined;
+}
+
+/** A log of JSON often has a checksum or a length before each record. */
+function readLine(line: string): unknown[] {
+  const start = line.search(/[{[]/);
+  const value = start < 0 ? undefined : attempt((): unknown => JSON.parse(line.slice(start)));
+  if (value === undefined) return [line];
+  return start === 0 ? [value] : [line.slice(0, start).trimEnd(), value];
+}
+
+function decodeBase64(text: string): Uint8Array {
+  const digits = Array.from(text.replaceAll("=", ""), (digit) => BASE64_DIGITS.indexOf(digit));
+  return Uint8Array.from({ length: Math.floor((digits.length * 3) / 4) }, (_, at) => {
+    const first = Math.floor((at * 8) / 6);
+    const twelveBits = ((digits[first] ?? 0) << 6) | (digits[first + 1] ?? 0);
+    return twelveBits >> (4 - ((at * 8) % 6));
+  });
+}

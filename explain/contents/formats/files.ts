@@ -1,0 +1,96 @@
+import { getFixed32 } from "../../../engine/base/coding.ts";
+import { parseFileName, tableName } from "../../../engine/base/file-names.ts";
+import { EntryType } from "../../../engine/base/internal-key.ts";
+import {
+  fragmentChecksum,
+  fragmentLength,
+  fragmentType,
+  FragmentType,
+  LOG_HEADER_BYTES,
+} from "../../../engine/log/log-format.ts";
+import { decodeVersionEdit } from "../../../engine/version/version-edit.ts";
+import { applyBatch } from "../../../engine/write-batch.ts";
+import type { FileServerRequest, Reply } from "../../../sim/fs/shared/shared-protocol.ts";
+import { VALUES_SEAL } from "../../../topologies/blocks/values.ts";
+import { decodeEntry, decodeHeader, segmentsAmong } from "../../../topologies/replication/log-segment.ts";
+import { openSealed } from "../../../topologies/replication/sealed-file.ts";
+import { attempt } from "./attempt.ts";
+import { readChange, readLogEntry } from "./entries.ts";
+
+/** Decodes the record of a log file that begins at `offset`. */
+type RecordReader = (record: Uint8Array, offset: number) => unknown[];
+
+export function baseName(path: string): string {
+  return path.slice(path.lastIndexOf("/") + 1);
+}
+
+/** Decodes the part of a file that begins at `position`. Whatever is no whole record of a known format stays bytes. */
+export function readFilePart(path: string, position: number, bytes: Uint8Array): unknown[] {
+  const name = baseName(path);
+  const kind = parseFileName(name)?.kind;
+  if (kind === "manifest") return readRecords(bytes, position, readEdit);
+  if (kind === "log" || kind === "next-log") return readRecords(bytes, position, readBatch);
+  if (segmentsAmong([name]).length > 0) return readRecords(bytes, position, readSegmentRecord);
+  if (name.startsWith(VALUES_SEAL.name)) return [attempt(() => openSealed(bytes, VALUES_SEAL).bytes()) ?? bytes];
+  return [bytes];
+}
+
+export function readDiskRequest(path: string, { operation }: FileServerRequest): object {
+  if (operation.kind !== "write") return "name" in operation ? operation : { ...operation, path: path || undefined };
+  const { bytes, ...fields } = operation;
+  return { data: readFilePart(path, operation.position, bytes), ...fields, length: bytes.length, path };
+}
+
+export function readDiskReply(path: string, { operation }: FileServerRequest, reply: Reply): object {
+  const { bytes, verifier, ...fields } = reply;
+  const data = bytes && operation.kind === "read" ? readFilePart(path, operation.position, bytes) : undefined;
+  return { data, length: bytes?.length, ...fields, verifier };
+}
+
+/** A read of whole pages begins and ends anywhere in a log, so this searches for records by their checksums. */
+function readRecords(bytes: Uint8Array, position: number, read: RecordReader): unknown[] {
+  const parts: unknown[][] = [];
+  let decodedTo = 0;
+  for (let at = 0; at + LOG_HEADER_BYTES <= bytes.length; at = Math.max(at + 1, decodedTo)) {
+    const length = fragmentLength(bytes, at);
+    const end = at + LOG_HEADER_BYTES + length;
+    if (fragmentType(bytes, at) !== FragmentType.FULL || end > bytes.length) continue;
+    if (getFixed32(bytes, at) !== fragmentChecksum(bytes, at, length, position + at)) continue;
+    if (at > decodedTo) parts.push([bytes.subarray(decodedTo, at)]);
+    const record = bytes.subarray(at + LOG_HEADER_BYTES, end);
+    if (length > 0) parts.push(attempt(() => read(record, position + at)) ?? [record]);
+    decodedTo = end;
+  }
+  if (decodedTo < bytes.length) parts.push([bytes.subarray(decodedTo)]);
+  return parts.flat();
+}
+
+function readEdit(record: Uint8Array): unknown[] {
+  const { versionNumber, added, deleted, logNumber, flushedSequence } = decodeVersionEdit(record);
+  const edit = {
+    version: versionNumber,
+    added: added.map(({ level, table }) => ({ file: tableName(table.number), level })),
+    deleted: deleted.map(({ level, number }) => ({ file: tableName(number), level })),
+    log: logNumber,
+    flushed: flushedSequence,
+  };
+  return [edit];
+}
+
+function readBatch(record: Uint8Array): unknown[] {
+  const changes: object[] = [];
+  applyBatch(record, {
+    add(sequence, type, data, keyStart, keyEnd, valueStart, valueEnd) {
+      const key = data.subarray(keyStart, keyEnd);
+      const value = type === EntryType.DELETION ? undefined : data.subarray(valueStart, valueEnd);
+      const change =
+        type === EntryType.RANGE_DELETION ? { deletedFrom: key, until: value } : readChange({ key, value });
+      changes.push({ sequence, ...change });
+    },
+  });
+  return changes;
+}
+
+function readSegmentRecord(record: Uint8Array, offset: number): unknown[] {
+  return [offset === 0 ? decodeHeader(record) : readLogEntry(decodeEntry(record))];
+}
