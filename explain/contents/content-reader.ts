@@ -89,8 +89,8 @@ export class ContentReader {
 
   private readString(text: string, key: string | undefined): ContentValue {
     const label = parsePaddedValue(text)?.value;
-    // A value that the database had before the run has a label that no client has written.
-    if (label !== undefined && (this.clients.labelBefore(label, label.length) ?? label) === label) {
+    // A value that the database had before the run has a label that no client has written, so its filler must prove it.
+    if (label !== undefined && (this.clients.keysOfLabel.has(label) || !text.endsWith("|"))) {
       this.addLabel(label, key);
       return label;
     }
@@ -116,7 +116,8 @@ export class ContentReader {
   private takeLabels(text: string, key: string | undefined): string {
     return text.replace(PADDING, (padding, at: number) => {
       const label = this.clients.labelBefore(text, at);
-      if (label === undefined) return padding;
+      // In compressed or split data, the rest of one label may look like another label. Its length then does not fit.
+      if (label === undefined || parsePaddedValue(label + padding) === undefined) return padding;
       this.addLabel(label, key);
       return "";
     });

@@ -13,8 +13,9 @@ import { CallPlaces, type CallLocator } from "./call-places.ts";
 import { ClientData, keysOfCall, writesOfCall } from "./client-data.ts";
 import { ContentReader } from "./content-reader.ts";
 import type { ContentGap, Contents, ContentValue, RecordContent } from "./contents.ts";
-import { baseName, readDiskReply, readDiskRequest, readFilePart } from "./formats/files.ts";
+import { baseName, readDiskReply, readDiskRequest, readWrites } from "./formats/files.ts";
 import { readMessage } from "./formats/messages.ts";
+import { SnapshotReader } from "./formats/snapshots.ts";
 import { fitBody, selectBodies } from "./limits.ts";
 import { StoredContents } from "./stored-contents.ts";
 
@@ -34,6 +35,7 @@ export class ContentRecorder implements DataObserver {
   private readonly drafts = new Map<TraceRecord, ContentDraft>();
   private readonly clients = new ClientData();
   private readonly stored = new StoredContents();
+  private readonly snapshots = new SnapshotReader();
   private readonly places: CallPlaces | undefined;
   private readonly isCompiled: boolean;
   /** The messages by their packets or, for a shared disk, by their requests. */
@@ -84,7 +86,7 @@ export class ContentRecorder implements DataObserver {
 
   noteMessage(packet: object, message: ObservedMessage): void {
     const { from, to } = message;
-    const decoded = readMessage(message);
+    const decoded = this.snapshots.read(message, readMessage(message));
     // A WASI program puts what it says into an envelope, and links a reply to its request by numbers.
     const body = this.isCompiled ? fieldsOf(decoded)["body"] : undefined;
     const { msg_id: id, in_reply_to: answeredId } = fieldsOf(body);
@@ -162,11 +164,7 @@ export class ContentRecorder implements DataObserver {
 
   private addWrites(writes: readonly ObservedWrite[]): void {
     if (writes.length === 0) return;
-    const decode = (): unknown => {
-      const parts = writes.flatMap(({ path, position, bytes }) => readFilePart(path, position, bytes));
-      return parts.length === 1 ? parts[0] : parts;
-    };
-    this.add(this.draft(decode, { files: writes.map(({ path }) => baseName(path)) }));
+    this.add(this.draft(() => readWrites(writes), { files: writes.map(({ path }) => baseName(path)) }));
   }
 
   /** Adds to the content of the latest record. */

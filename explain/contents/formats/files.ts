@@ -10,15 +10,26 @@ import {
 } from "../../../engine/log/log-format.ts";
 import { decodeVersionEdit } from "../../../engine/version/version-edit.ts";
 import { applyBatch } from "../../../engine/write-batch.ts";
+import type { ObservedWrite } from "../../../sim/data-observer.ts";
 import type { FileServerRequest, Reply } from "../../../sim/fs/shared/shared-protocol.ts";
 import { VALUES_SEAL } from "../../../topologies/blocks/values.ts";
+import { decodeNodeFile } from "../../../topologies/raft/group/state-file.ts";
 import { decodeEntry, decodeHeader, segmentsAmong } from "../../../topologies/replication/log-segment.ts";
 import { openSealed } from "../../../topologies/replication/sealed-file.ts";
+import { decodeProtocol } from "../../../topologies/upgrade/protocol-file.ts";
+import { decodeMetadata } from "../../../topologies/wal-stream/metadata.ts";
 import { attempt } from "./attempt.ts";
 import { readChange, readLogEntry } from "./entries.ts";
 
 /** Decodes the record of a log file that begins at `offset`. */
 type RecordReader = (record: Uint8Array, offset: number) => unknown[];
+
+const STATE_READERS: readonly ((bytes: Uint8Array) => unknown)[] = [
+  decodeNodeFile,
+  decodeMetadata,
+  decodeProtocol,
+  (bytes) => openSealed(bytes, VALUES_SEAL).bytes(),
+];
 
 export function baseName(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1);
@@ -31,8 +42,26 @@ export function readFilePart(path: string, position: number, bytes: Uint8Array):
   if (kind === "manifest") return readRecords(bytes, position, readEdit);
   if (kind === "log" || kind === "next-log") return readRecords(bytes, position, readBatch);
   if (segmentsAmong([name]).length > 0) return readRecords(bytes, position, readSegmentRecord);
-  if (name.startsWith(VALUES_SEAL.name)) return [attempt(() => openSealed(bytes, VALUES_SEAL).bytes()) ?? bytes];
-  return [bytes];
+  // Each of these formats has a magic number and a checksum.
+  const readers = position === 0 ? STATE_READERS : [];
+  return [readers.map((read) => attempt(() => read(bytes))).find((state) => state !== undefined) ?? bytes];
+}
+
+/** Decodes writes to one file. Those that follow each other count as one, because a record may span several. */
+export function readWrites(writes: readonly ObservedWrite[]): unknown {
+  const stretches: { readonly first: ObservedWrite; readonly writes: ObservedWrite[]; end: number }[] = [];
+  for (const write of writes) {
+    let stretch = stretches.at(-1);
+    if (stretch?.end !== write.position) stretches.push((stretch = { first: write, writes: [], end: 0 }));
+    stretch.writes.push(write);
+    stretch.end = write.position + write.bytes.length;
+  }
+  const parts = stretches.flatMap(({ first, writes: adjacent, end }) => {
+    const joined = new Uint8Array(end - first.position);
+    for (const { bytes, position } of adjacent) joined.set(bytes, position - first.position);
+    return readFilePart(first.path, first.position, joined);
+  });
+  return parts.length === 1 ? parts[0] : parts;
 }
 
 export function readDiskRequest(path: string, { operation }: FileServerRequest): object {

@@ -1,0 +1,91 @@
+import { isEvent, type TraceKind } from "../../runs/events.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+import type { ContentIndex } from "./content-index.ts";
+import { isContentOmission, type ContentValue } from "./contents.ts";
+
+/** A file that a user's code or program has written itself. */
+export interface HeldFile {
+  /** The index of the record of its last write, whose content has the data. */
+  readonly lastWrite: number;
+  /** The bytes that were written since its last sync, and that no power loss has decided on yet. */
+  readonly unsyncedBytes: number;
+}
+
+/** What a machine of a user's design holds, beyond the logs and databases in `Insides`. */
+export interface HeldState {
+  /** The values of `openValues`, as the node last loaded or saved them. */
+  values: ContentValue | undefined;
+  /** The entries of `openLog` with all their fields, as the running node sees them. Undefined ones were cut off. */
+  log: (ContentValue | undefined)[] | undefined;
+  /** The keys of a coordinator or an object store. An undefined value was left out of the recording. */
+  readonly items: Map<string, ContentValue | undefined>;
+  /** By their paths. */
+  readonly files: Map<string, HeldFile>;
+}
+
+const PROCESS_ENDS: readonly TraceKind[] = ["host-killed", "host-lost-power", "host-crashed", "host-started"];
+
+/** Finds what the machines of a user's design hold at any moment. */
+export class HeldData {
+  private readonly contents: ContentIndex;
+  private readonly recordsByHost = new Map<string, TraceRecord[]>();
+
+  constructor(records: readonly TraceRecord[], contents: ContentIndex) {
+    this.contents = contents;
+    for (const record of records) {
+      // A node's own events are left out, because a design may give them any kind.
+      if (record.incarnation > 0 || record.data.kind.startsWith("message-")) continue;
+      const own = this.recordsByHost.get(record.host) ?? [];
+      own.push(record);
+      this.recordsByHost.set(record.host, own);
+    }
+  }
+
+  /** Returns a machine's state after the record with this index. */
+  at(host: string, index: number): HeldState {
+    const state: HeldState = { values: undefined, log: undefined, items: new Map(), files: new Map() };
+    for (const record of this.recordsByHost.get(host) ?? []) {
+      if (record.index > index) break;
+      this.applyToBlocks(state, record);
+      applyToFiles(state.files, record);
+    }
+    return state;
+  }
+
+  private applyToBlocks(state: HeldState, { index, data }: TraceRecord): void {
+    const content = this.contents.of(index);
+    const body = content?.body;
+    if (isEvent(data, "values-opened", "values-saved")) state.values = body;
+    if (isEvent(data, "disk-wiped", "disk-restored")) state.values = undefined;
+    if (isEvent(data, "log-opened")) state.log = entriesIn(body, data.entries);
+    if (isEvent(data, "log-appended")) for (const entry of entriesIn(body, data.entries)) state.log?.push(entry);
+    if (isEvent(data, "log-shortened")) state.log?.splice(data.length);
+    if (isEvent(data, ...PROCESS_ENDS)) state.log = undefined;
+    if (!isEvent(data, "key-stored") || data.database !== undefined) return;
+    if (body === undefined && content?.gaps === undefined) state.items.delete(data.key);
+    else state.items.set(data.key, body);
+  }
+}
+
+function entriesIn(body: ContentValue | undefined, count: number): (ContentValue | undefined)[] {
+  const listed: readonly ContentValue[] = Array.isArray(body) ? body : [{ $omitted: count }];
+  return listed.flatMap((entry): (ContentValue | undefined)[] =>
+    isContentOmission(entry) ? Array.from({ length: entry.$omitted }) : [entry],
+  );
+}
+
+function applyToFiles(files: Map<string, HeldFile>, { index, data }: TraceRecord): void {
+  if (isEvent(data, "disk-wiped", "disk-restored")) files.clear();
+  if (isEvent(data, "disk-crashed")) for (const [path, file] of files) files.set(path, { ...file, unsyncedBytes: 0 });
+  if (isEvent(data, "file-unlinked", "disk-lost-name")) files.delete(data.path);
+  if (!isEvent(data, "file-written", "file-synced", "file-renamed", "disk-undid-rename")) return;
+  const file = files.get(data.path);
+  if (data.kind === "file-written") {
+    files.set(data.path, { lastWrite: index, unsyncedBytes: (file?.unsyncedBytes ?? 0) + data.bytes });
+  } else if (file !== undefined && data.kind === "file-synced") {
+    files.set(data.path, { ...file, unsyncedBytes: 0 });
+  } else if (file !== undefined) {
+    files.delete(data.path);
+    files.set(data.to ?? data.former ?? data.path, file);
+  }
+}
