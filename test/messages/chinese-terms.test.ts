@@ -23,7 +23,7 @@ const NAMES_FIELDS = /^(checkers|help|input-sentences)\.json$/;
 
 /** Returns the Chinese texts in the files of a folder, without their parameters. Summaries of scenarios are in no catalogue. */
 function textsIn(path: string): { readonly file: string; readonly text: string }[] {
-  const folder = new URL(`../../../${path}/`, import.meta.url);
+  const folder = new URL(`../../${path}/`, import.meta.url);
   return readdirSync(folder).flatMap((file) =>
     (readFileSync(new URL(file, folder), "utf8").match(/"(?:[^"\\\n]|\\.)*"/g) ?? [])
       .filter((text) => /\p{Script=Han}/u.test(text))

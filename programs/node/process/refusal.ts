@@ -6,7 +6,7 @@ import { originalPlaces } from "../loader/source-maps.ts";
 /** The folder of this module's files. In the package, they are one bundle. */
 const OWN_FOLDER = `${dirname(fileURLToPath(import.meta.url)).replace(/\/process$/, "")}/`;
 
-const SIMULATOR_FOLDER = OWN_FOLDER.replace(/library\/node\/$/, "sim/");
+const SIMULATOR_FOLDER = OWN_FOLDER.replace(/programs\/node\/$/, "sim/");
 
 const USUAL_REASON = "which is not simulated: turn that off in the test, or replace its module with the option modules";
 

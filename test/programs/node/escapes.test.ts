@@ -81,7 +81,7 @@ test("no real server is reached: 127.0.0.1 is the simulated machine, and other h
   ]) {
     const { message } = await failureOf(valueIn(reach));
     expect(message).toMatch(
-      /real hosts are out of reach: .* one of test\n +at test\/library\/node\/escapes.test.ts:\d+/,
+      /real hosts are out of reach: .* one of test\n +at test\/programs\/node\/escapes.test.ts:\d+/,
     );
   }
   expect(await visitors()).toBe(0);

@@ -44,7 +44,7 @@ test("a hang shows its line, what is open, and the bytes of any protocol", { tag
       { nodes: echo() },
     ),
   );
-  expect(message).toMatch(/\nIt waits at test\/library\/node\/failure.test.ts:\d+, and at .*\nAt the end:\n/);
+  expect(message).toMatch(/\nIt waits at test\/programs\/node\/failure.test.ts:\d+, and at .*\nAt the end:\n/);
   expect(message).toMatch(/the fault "pause a" has not ended\n {2}a connection from test to a:7: test sent last/);
   // Without the pause it would not hang.
   expect(message).toContain("Faults that matter (1 of 1)");

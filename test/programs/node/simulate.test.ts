@@ -27,7 +27,7 @@ test(
     const options = { nodes: careless() };
     const { message, seed, cause } = await failureOf(simulate(options, survivesFaults));
     expect(message).toMatch(
-      /^Seed \d+ fails: expected null to be 7.*\n +at test\/library\/node\/simulate.test.ts:\d+\n/,
+      /^Seed \d+ fails: expected null to be 7.*\n +at test\/programs\/node\/simulate.test.ts:\d+\n/,
     );
     expect(message).toMatch(/Faults that matter \(1 of 4\):\n +[\d.]+ ms {2}power loss of db\n\n/);
     expect(message).toMatch(

@@ -167,7 +167,7 @@ test.for<[string, Story]>([
 ])("a test fails if its code has %s after its end: %#", async ([deed, story]) => {
   const { message } = await failureOf(run(story));
   expect(message).toMatch(
-    /^Seed 1 fails: the test has ended, but[^]*test\/library\/node\/\S+\.ts:\d+[^]* test +returns\n/,
+    /^Seed 1 fails: the test has ended, but[^]*test\/programs\/node\/\S+\.ts:\d+[^]* test +returns\n/,
   );
   expect(message).toContain(` ${deed} afterwards`);
 });
