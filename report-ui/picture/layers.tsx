@@ -4,7 +4,7 @@ import type { MessageScene, Scene } from "../../explain/picture/scene.ts";
 import { besideOf, gapsBelow, locateTarget, type Mark } from "./marks.ts";
 import type { Network, Outline } from "./network.ts";
 import { ringsOf } from "./rings.ts";
-import { angleOn, dropOf, pathOf, pointOn, routeOf, type Route } from "./routes.ts";
+import { angleOn, dropOf, pathOf, pointOn, readingRouteOf, routeOf, type Route } from "./routes.ts";
 import { fitted, SMALL, widthOf, type Card, type Shape } from "./shapes.ts";
 import type { Stage } from "./stage.ts";
 import type { Words } from "./words.ts";
@@ -104,7 +104,7 @@ function Arrow({ route, look }: { readonly route: Route; readonly look: string }
       <path
         class="head"
         d="M-7,-4L0,0L-7,4Z"
-        transform={`translate(${route[3].join()}) rotate(${angleOn(route, 0.97)})`}
+        transform={`translate(${pointOn(route, 1).join()}) rotate(${angleOn(route, 0.97)})`}
       />
     </g>
   );
@@ -233,13 +233,8 @@ export function Reads({ scene, stage }: Omit<LayerProps, "words">) {
               locateTarget({ host, file: path }, stage.cards),
             ];
             if (from === undefined || to === undefined) return undefined;
-            const [start, leaving] = routeOf(from.card, to.card, stage);
-            const end = [to.box.x + to.box.width / 2, to.box.y] as const;
-            // The arrow first runs down the gap between the columns of nodes, so that it crosses no other node.
-            const arriving = [leaving[0], to.card.y - 10] as const;
-            return (
-              <Arrow key={reader} route={[start, leaving, arriving, end]} look={state === "gone" ? "fails" : "reads"} />
-            );
+            const route = readingRouteOf(from.card, to.card, to.box, stage);
+            return <Arrow key={reader} route={route} look={state === "gone" ? "fails" : "reads"} />;
           }),
         ),
       )}

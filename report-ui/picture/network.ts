@@ -1,6 +1,7 @@
 import { greatest, min, range } from "d3";
 import type { Scene, SideScene } from "../../explain/picture/scene.ts";
-import { angleOn, pointOn, routeOf, type Point, type Route } from "./routes.ts";
+import type { Point } from "./detour.ts";
+import { angleOn, pointOn, routeOf, type Route } from "./routes.ts";
 import type { Box, Card } from "./shapes.ts";
 import type { Stage } from "./stage.ts";
 
