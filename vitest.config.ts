@@ -23,7 +23,12 @@ export default defineConfig({
   },
   test: {
     include: ["test/**/*.test.ts"],
-    tags: [{ name: "slow", description: "Takes more than about half a second, so `npm test` leaves it to the gate." }],
+    tags: [
+      {
+        name: "slow",
+        description: "Takes more than about a quarter of a second, so `npm test` leaves it to the gate.",
+      },
+    ],
     setupFiles: ["test/support/property-seed.ts"],
     // Load modules once per worker rather than once per test file, which took a sixth of the time.
     isolate: false,
