@@ -55,7 +55,7 @@ export function printHunt(out: Terminal, outcome: HuntOutcome, verbose = false):
   const suggest = (id: MessageId, command: string): void => out.write(`${out.say(id)}\n  ${out.cyan(command)}\n`);
   const replay = ({ plan }: Attempt): string => seedReplay(plan.scenario, request.word, plan.seed);
   if (typeof found?.file === "string") {
-    suggest("hunt-next-replay", fileReplay(found.file));
+    suggest("hunt-next-replay", `${fileReplay(found.file)} --messages`);
     if (!found.minimal && planSize(found.plan) > SMALL_ENOUGH)
       suggest("hunt-next-shrink", `npx faultline shrink ${shellWord(found.file)} --out ${shellWord(found.file)}`);
     suggest("hunt-next-cases", `npx faultline run --cases ${shellWord(request.cases)}`);

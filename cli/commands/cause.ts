@@ -2,7 +2,8 @@ import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { describeCause, percentOf } from "../../explain/describe-cause.ts";
 import { formatMoment } from "../../messages/format.ts";
 import { faultName } from "../../messages/render.ts";
-import { timeline } from "../../explain/timeline/timeline.ts";
+import { causalGraph } from "../../explain/timeline/causality.ts";
+import { RunSequence } from "../../explain/timeline/run-sequence.ts";
 import {
   failingRun,
   failsAlike,
@@ -14,10 +15,10 @@ import {
   type TriedMoment as Moment,
 } from "../../runs/cause.ts";
 import type { FaultReport } from "../../runs/faults/fault-report.ts";
-import { disksOf, lanesOf } from "../../runs/machine-names.ts";
+import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { Finding } from "../../runs/scenario.ts";
-import { decisiveStep } from "../../explain/story/story.ts";
+import { decisiveStep, type Story } from "../../explain/story/story.ts";
 import { storyOfRun } from "../../explain/story/story-of-run.ts";
 import { printStory } from "../../terminal/print-story.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
@@ -25,7 +26,7 @@ import { RetainedTrace, type TraceRecord } from "../../sim/trace.ts";
 import { numberOfWorkers, wholeNumber } from "../../terminal/arguments.ts";
 import { ExitCode } from "../shell/exit-code.ts";
 import { databases } from "../workers/prepared-databases.ts";
-import { printTimeline } from "../reporters/print-timeline.ts";
+import { printSequence } from "../reporters/print-sequence.ts";
 import { Progress } from "../shell/progress.ts";
 import { wrap, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { TRACE_RUN_FORM } from "../../loading/trace-options.ts";
@@ -89,26 +90,26 @@ export const cause = defineCommand({
     });
     printCurve(out, found, report.faults);
     const { turn, cutShort } = found;
-    const causes = story?.steps.flatMap(({ record }) => [...trace.causalPast(trace.records[record]?.event ?? 0)]);
-    if (turn !== undefined) printWayTo(out, plan, trace.records, turn[1].at, new Set(causes));
+    if (turn !== undefined) printWayTo(out, plan, trace, story, turn[1].at);
     return cutShort ? ExitCode.INTERRUPTED : ExitCode.AS_EXPECTED;
   },
 });
 
 /** Prints the last events before a moment that were among the causes of the failure. */
-function printWayTo(
-  out: Terminal,
-  plan: Plan,
-  records: readonly TraceRecord[],
-  moment: number,
-  causes: ReadonlySet<number>,
-): void {
+function printWayTo(out: Terminal, plan: Plan, trace: RetainedTrace, story: Story | undefined, moment: number): void {
+  const { records } = trace;
+  const past = new Set(story?.steps.flatMap(({ record }) => [...trace.causalPast(records[record]?.event ?? 0)]));
   const topology = topologyOf(plan);
-  const [hosts, disks] = [lanesOf(topology, plan), disksOf(topology, plan)];
-  const shown = timeline(records, { hosts, disks, within: causes, to: moment, limit: EVENTS_SHOWN });
-  if (shown.rows.length === 0) return;
+  const machines = { nodes: lanesOf(topology, plan), disks: disksOf(topology, plan), clients: clientsOf(plan) };
+  const causes = causalGraph((records.at(-1)?.event ?? 0) + 1, (event) => trace.causesOf(event));
+  const run = new RunSequence({ records, machines, causes, story });
+  const isCause = ({ time, event, data }: TraceRecord): boolean =>
+    time <= moment && past.has(event) && !("packet" in data);
+  const rows = run.select({ level: "distinct", scope: isCause }).rows.filter((row) => row.kind === "event");
+  const last = new Set(rows.slice(-EVENTS_SHOWN).map(({ record }) => record));
+  if (last.size === 0) return;
   out.write(`\n${out.bold(out.say("cause-events"))}\n`);
-  printTimeline(out, shown, hosts);
+  printSequence(out, run, run.select({ level: "all", scope: ({ index }) => last.has(index) }));
 }
 
 /** Runs "futures" on worker threads: runs that equal the failing run up to some moment, and then vary at random. */

@@ -1,10 +1,9 @@
 import { replayAtCommit } from "../replay/at-commit.ts";
 import { ExitCode } from "../shell/exit-code.ts";
-import { parseMoment } from "../shell/duration.ts";
+import { chooseEvents } from "../replay/show-events.ts";
 import { checkOutputFolder } from "../../files/output-folder.ts";
 import { REPORT_PATH } from "../inputs/saved-report.ts";
 import { TRACE_RUN_FORM } from "../../loading/trace-options.ts";
-import { text, UsageError } from "../../terminal/usage-error.ts";
 import { SEED_OPTIONS } from "../../terminal/syntax.ts";
 import { defineCommand } from "../shell/command.ts";
 import { replayPlan, type View } from "../replay/replay-plan.ts";
@@ -25,6 +24,9 @@ export const replay = defineCommand({
       usage: "CODE",
       help: "help-replay-code",
       options: {
+        messages: { help: "help-replay-messages" },
+        follow: { value: "WHAT", help: "help-replay-follow" },
+        level: { value: "LEVEL", help: "help-replay-level" },
         all: { help: "help-replay-all" },
         host: { value: "NAME", help: "help-replay-host" },
         from: { value: "TIME", help: "help-replay-from" },
@@ -45,18 +47,14 @@ export const replay = defineCommand({
   maxWords: 1,
 
   async run(parsed, context) {
-    const { from, to, files, against, build: foundBy, "at-build": commit } = parsed.values;
+    const { files, against, build: foundBy, "at-build": commit } = parsed.values;
     if (commit !== undefined) return replayAtCommit(commit, parsed, context);
     const subject = await subjectOf("replay", parsed.words[0], parsed.values, context);
     const view: View = {
       ...parsed.values,
-      from: from === undefined ? undefined : parseMoment("from", from),
-      to: to === undefined ? undefined : parseMoment("to", to),
+      events: chooseEvents(parsed.values),
       against: against === undefined ? undefined : await chooseTwin(against, subject.plan.topology),
     };
-    if (view.from !== undefined && view.to !== undefined && view.from > view.to) {
-      throw new UsageError(text("error-moments-reversed"));
-    }
     if (parsed.values.plan === true) {
       context.out.write(`${JSON.stringify(subject.plan, undefined, 2)}\n`);
       return ExitCode.AS_EXPECTED;

@@ -4,13 +4,14 @@ import { gapMessage } from "../../explain/describe-tested.ts";
 import { render, type Language } from "../../messages/render.ts";
 import { storyJson } from "../../explain/story/story-json.ts";
 import type { Story } from "../../explain/story/story.ts";
-import type { Timeline } from "../../explain/timeline/timeline.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
 import { conclusionOf } from "../../runs/gaps.ts";
 import { UNJUDGED } from "../../runs/judge/data-outcome.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { build } from "../../files/build.ts";
+import { eventsJson } from "./events-json.ts";
+import type { ShownEvents } from "./show-events.ts";
 
 /** The version of the output of `faultline replay --json`, which docs/json.md describes. */
 const SCHEMA = "faultline-replay/1";
@@ -22,18 +23,23 @@ export interface Replayed {
   /** What happened to the data, or what led to the finding; undefined if there is nothing to explain. */
   readonly story: Story | undefined;
   /** The events that options have asked for; undefined if the story's steps are all that the replay would print. */
-  readonly timeline: Timeline | undefined;
+  readonly shown: ShownEvents | undefined;
   /** The comparison that `--against` has asked for. */
   readonly against?: object | undefined;
 }
 
 /** Formats a replay for programs. Times are in nanoseconds since the run began. */
-export function replayJson({ plan, report, story, timeline, against }: Replayed, language: Language): string {
+export function replayJson({ plan, report, story, shown, against }: Replayed, language: Language): string {
   const textOf = (message: Message): string => render(message, language);
   const { scenario, topology, seed } = plan;
   const { fingerprint, time, findings, undecided, faults, tested } = report;
   const { verdict, gaps } = conclusionOf(report);
-  const steps = (story?.steps ?? []).map((step) => ({ ...step, host: step.hosts[0], violation: step.wrong }));
+  const steps = (story?.steps ?? []).map((step) => ({
+    time: step.time,
+    host: step.hosts[0],
+    violation: step.wrong,
+    text: textOf(step.message),
+  }));
   return JSON.stringify(
     {
       schema: SCHEMA,
@@ -57,8 +63,9 @@ export function replayJson({ plan, report, story, timeline, against }: Replayed,
       })),
       story: story === undefined ? null : storyJson(story, language),
       explanation: story === undefined ? null : textOf(story.why),
-      events: eventsJson(timeline?.rows ?? steps, language),
-      earlierEvents: timeline?.omitted ?? 0,
+      events: steps,
+      earlierEvents: 0,
+      ...(shown && eventsJson(shown, language)),
       against,
     },
     undefined,
@@ -66,19 +73,12 @@ export function replayJson({ plan, report, story, timeline, against }: Replayed,
   );
 }
 
-export function eventsJson(
-  rows: readonly (Pick<Timeline["rows"][number], "time" | "message" | "violation"> & { host: string | undefined })[],
-  language: Language,
-): object[] {
-  return rows.map(({ time, host, message, violation }) => ({ time, host, violation, text: render(message, language) }));
-}
-
 /** Formats a run that could not be judged. */
 export function failureJson(
   { scenario, topology, seed }: Plan,
   reason: string,
   against?: object,
-  events?: object[],
+  events?: object,
 ): string {
   const failed = {
     schema: SCHEMA,
@@ -89,7 +89,7 @@ export function failureJson(
     data: UNJUDGED,
     verdict: "failed",
     error: { reason },
-    events,
+    ...events,
     against,
   };
   return JSON.stringify(failed, undefined, 2);

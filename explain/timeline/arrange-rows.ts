@@ -118,8 +118,7 @@ const BETWEEN_ROWS = -2;
  */
 function mergeRows(run: IndexedRun, { presence }: EventSelection, selected: readonly number[]): Int32Array {
   const merged = new Int32Array(run.records.length).fill(KEPT);
-  const canMerge = (record: number): boolean =>
-    presence[record] === Presence.SHOWN && merged[record] === KEPT && !run.reports.has(record);
+  const canMerge = (record: number): boolean => presence[record] === Presence.SHOWN && merged[record] === KEPT;
   const isPrompt = (first: number, last: number): boolean =>
     run.at(last).time - run.at(first).time <= MAX_PROMPT_DELIVERY;
   const lastActive = new Map<string, number>();

@@ -27,12 +27,6 @@ export function selectDistinct(run: IndexedRun, scope?: (record: TraceRecord) =>
       if (trigger !== undefined && run.packetAt(record) === undefined) selection.addExchange(trigger.sent);
     } else if (trigger !== undefined && news.has(trigger.sent)) selection.addExchange(record);
   }
-  for (const record of listNewReports(run)) {
-    selection.require(record);
-    selection.addExchange(record);
-    const trigger = run.triggerOf(record);
-    if (trigger !== undefined) selection.addExchange(trigger.sent);
-  }
   selection.addSteps();
   const shownAs = new Map<number, number>();
   for (const [record, before] of repeats) {
@@ -102,14 +96,4 @@ function describeMessage(run: IndexedRun, { sent }: Transmission): ContentValue 
     " ",
   );
   return [label + JSON.stringify(writes), body ?? Number(eventField(data, "bytes"))];
-}
-
-/** Returns the records after which a node reported more than the next value of a counter or a clock. */
-function listNewReports(run: IndexedRun): number[] {
-  const utterances = [...run.reports].map(([record, reports]): Utterance => {
-    const fields = reports.map((report) => report.fields);
-    return { record, type: run.at(record).host, said: null, result: fields };
-  });
-  const repeats = findRepeats(utterances);
-  return [...run.reports.keys()].filter((record) => !repeats.has(record));
 }

@@ -5,7 +5,6 @@ import type { PlainName } from "../story/story.ts";
 import { bookkeepingOf } from "./bookkeeping.ts";
 import { findOutages, findPrimaries } from "./lifetimes.ts";
 import type { Lifetime, SequenceSource } from "./sequence.ts";
-import { findStateReports, type StateReport } from "./state-reports.ts";
 import { findTransmissions, isControlPacket, type Transmission, type Transmissions } from "./transmissions.ts";
 
 /**
@@ -23,7 +22,6 @@ export class IndexedRun {
   readonly lifetimes: readonly Lifetime[];
   readonly clients: ReadonlySet<string>;
   readonly isBookkeeping: (record: TraceRecord) => boolean;
-  readonly reports: ReadonlyMap<number, readonly StateReport[]>;
   /** The numbers of the story's steps, counted from 1, by record. */
   readonly steps = new Map<number, number[]>();
   /** The records in which the harm or the failure shows. */
@@ -41,7 +39,6 @@ export class IndexedRun {
     this.lifetimes = [...findOutages(source.records), ...findPrimaries(source)];
     this.clients = new Set(source.machines.clients);
     this.isBookkeeping = bookkeepingOf(source.records, this.contents);
-    this.reports = findStateReports(source);
     this.arrivals = findArrivals(source);
     for (const [at, { record, wrong }] of (source.story?.steps ?? []).entries()) {
       if (this.records[record] === undefined) continue;

@@ -1,6 +1,6 @@
 import { eventField, isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import { EventSelection, Presence } from "./event-selection.ts";
+import { EventSelection } from "./event-selection.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { findNeighbours } from "./neighbours.ts";
 import type { Followable, Lifetime } from "./sequence.ts";
@@ -46,10 +46,7 @@ export function selectRelated(run: IndexedRun, trail: Trail, distinct: () => Eve
       break;
     case "key":
     case "node":
-      for (const { index } of found) {
-        if (distinct().presence[index] === Presence.OWN_ROW) selection.require(index);
-        else if (distinct().has(index)) selection.add(index);
-      }
+      for (const { index } of found) if (distinct().has(index)) selection.add(index);
       break;
     case undefined:
       if (run.steps.size === 0) addLandmarks(run, selection);

@@ -30,10 +30,6 @@ export function describeRecord(run: IndexedRun, record: TraceRecord, language: L
       sentence = printable(render({ id, params: { ...plain, event: AS_TRACED, "event.text": sentence } }, language));
     } else notes.push(renderPlainly(run, step.message, language));
   }
-  for (const report of run.reports.get(index) ?? []) {
-    const params = { host: record.host, fields: contentText(withPlainNames(run, report.fields)), time: report.time };
-    notes.push(printable(say(language, report.time === time ? "row-reports" : "row-reports-later", params)));
-  }
   const [call] = run.contents.of(index)?.calledAt ?? [];
   return {
     sentence,

@@ -6,7 +6,7 @@ import { OPERATOR, VERIFIER } from "../../runs/machine-names.ts";
 import { arrangeRows } from "./arrange-rows.ts";
 import { selectDistinct } from "./distinct-events.ts";
 import { EventSelection, Presence } from "./event-selection.ts";
-import { Followables, nameWrite, type FollowTarget } from "./follow.ts";
+import { Followables, nameWrite, parseWrite, type FollowTarget } from "./follow.ts";
 import { IndexedRun } from "./indexed-run.ts";
 import { findCopyLifetimes, findFileLifetimes, findPrimaries } from "./lifetimes.ts";
 import { findNeighbours } from "./neighbours.ts";
@@ -26,6 +26,7 @@ import type {
   SequenceOptions,
   SequenceSource,
 } from "./sequence.ts";
+import { findStoredCopies } from "./stored-copies.ts";
 import type { Transmission } from "./transmissions.ts";
 
 /** A run in which clients do no more than this, as in a shrunk case, can be read from its beginning to its end. */
@@ -170,12 +171,14 @@ export class RunSequence {
   }
 
   private findLifetimesOf({ followed, real }: FollowTarget): Lifetime[] {
-    const { records, story } = this.run.source;
+    const { records, story, insides } = this.run.source;
     if (followed?.kind === "file") return findFileLifetimes(records, real);
     if (followed?.kind !== "write") return [];
-    return story?.copies !== undefined && nameWrite(story.copies) === real
-      ? findCopyLifetimes(records, story.copies.changes)
-      : [];
+    if (story?.copies && nameWrite(story.copies) === real) return findCopyLifetimes(records, story.copies.changes);
+    const write = parseWrite(real);
+    return insides === undefined || write.value === null
+      ? []
+      : findCopyLifetimes(records, findStoredCopies(records, insides, write));
   }
 
   /** Almost every node of a sharded cluster leads some group, so only the groups of the related events count. */

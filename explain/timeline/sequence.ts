@@ -139,7 +139,7 @@ export interface RowText {
   readonly sentence: string;
   /** What was said or stored, on one line, or "". */
   readonly content: string;
-  /** What the story says at this event beyond the sentence, and the changes of state that the node then reported. */
+  /** What the story says at this event beyond the sentence. */
   readonly notes: readonly string[];
   /** The file and line of the user's call, or "". */
   readonly place: string;

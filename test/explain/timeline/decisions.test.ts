@@ -2,7 +2,6 @@ import { expect, test } from "vitest";
 import type { TraceEvent } from "../../../host/trace.ts";
 import { render } from "../../../messages/render.ts";
 import { messageOf } from "../../../explain/timeline/record-message.ts";
-import { timeline } from "../../../explain/timeline/timeline.ts";
 
 const decided = (decision: string, outcome: string, reasons = {}): TraceEvent => ({
   kind: "decided",
@@ -21,15 +20,6 @@ test("a user's decision needs no sentence, even if it has the name of one of our
   const own = messageOf(decided("vote", "refused", { key: "k1", ageNs: 2_100_000_000, leftNs: -30_000_000 }));
   expect(render(own)).toBe("decides vote: refused (key=k1, age=2.1 s, left=-30 ms)");
   expect(render(own, "zh-CN")).toContain("对 vote 作出决定：refused（key=k1");
-});
-
-test("a timeline shows the one refusal among a node's many equal decisions, and a routine one only for a story", () => {
-  const events = [...Array.from({ length: 20 }, () => decided("cache", "used")), decided("cache", "bypassed")];
-  const records = events.map((data, index) => ({ index, time: index, host: "n1", incarnation: 0, event: index, data }));
-  const times = (story?: never) => timeline(records, { hosts: ["n1"], story }).rows.map(({ time }) => time);
-  expect(times()).toEqual([20]);
-  expect(timeline(records, { hosts: ["n1"], all: true }).rows).toHaveLength(21);
-  expect(times({ steps: [{ record: 3 }] } as never)).toEqual([3, 20]);
 });
 
 test("a fault of a clock says how far it sets the clock", () => {

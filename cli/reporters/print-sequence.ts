@@ -1,0 +1,97 @@
+import { positionOf } from "../../explain/timeline/row-position.ts";
+import type { RunSequence } from "../../explain/timeline/run-sequence.ts";
+import type { EventRow, Sequence } from "../../explain/timeline/sequence.ts";
+import { formatMoment } from "../../messages/format.ts";
+import { wrap, type Paint, type Terminal } from "../../terminal/terminal.ts";
+
+/** The diagram is left out if it would leave less room than this for the sentences, which name their machines anyway. */
+const MIN_TEXT_WIDTH = 56;
+
+const TONE_MARKS = { plain: " ", followed: "*", fault: "!", harm: "✘" } as const;
+
+/** Prints one row for each event: its number, its time, its step of the story, a diagram, and what was said. */
+export function printSequence(out: Terminal, run: RunSequence, sequence: Sequence): void {
+  const { rows } = sequence;
+  const last = rows.findLast((row) => row.kind === "event");
+  if (last === undefined) return;
+  const numberWidth = `#${last.record}`.length;
+  const timeWidth = formatMoment(last.time).length;
+  const margin = " ".repeat(numberWidth + timeWidth + 4);
+  const hasDiagram =
+    sequence.lanes.length > 1 && out.width - margin.length - 2 * sequence.lanes.length >= MIN_TEXT_WIDTH;
+  const drawn = hasDiagram ? sequence : { ...sequence, lanes: [] };
+  const room = out.width - margin.length - 2 * drawn.lanes.length - 2;
+  const paints: Record<EventRow["tone"], Paint> = {
+    plain: String,
+    followed: out.cyan,
+    fault: out.yellow,
+    harm: out.red,
+  };
+  for (const [at, host] of drawn.lanes.entries())
+    out.write(`${margin}${out.dim(`${"│ ".repeat(at)}┌`)} ${run.nameOf(host)}\n`);
+  for (const [position, row] of rows.entries()) {
+    const below = margin + out.dim(drawLanes(drawn, position).join(""));
+    if (row.kind === "gap") {
+      for (const line of wrap(`… ${run.describeGap(row, out.language)}`, room, "  "))
+        out.write(`${below}  ${out.dim(line)}\n`);
+      continue;
+    }
+    const { sentence, content, notes, place } = run.describe(row.record, out.language);
+    const steps = row.steps.map((step) => `[${step}]`);
+    const remarks = listRemarks(out, run, sequence, row).map((remark) => `(${remark})`);
+    const text = [...steps, sentence, content, ...remarks, place && `@${place}`].filter(Boolean).join(" ");
+    const [first = "", ...rest] = [text, ...notes.map((note) => `↳ ${note}`)].flatMap((each) => wrap(each, room, "  "));
+    const paint = paints[row.tone];
+    const left = ` ${`#${row.record}`.padStart(numberWidth)} ${formatMoment(row.time).padStart(timeWidth)}  `;
+    out.write(`${out.dim(left)}${drawEvent(run, drawn, row, position)}${paint(`${TONE_MARKS[row.tone]} ${first}`)}\n`);
+    for (const line of rest) out.write(`${below}  ${paint(line)}\n`);
+  }
+}
+
+/** Text cannot slope an arrow, so the two rows of one message name each other. */
+function listRemarks(
+  out: Terminal,
+  run: RunSequence,
+  { rows, level }: Sequence,
+  { record, repeats }: EventRow,
+): string[] {
+  const remarks = repeats === undefined ? [] : [run.describeRepeats(repeats, out.language)];
+  const message = run.messageAt(record);
+  if (message === undefined) return remarks;
+  const { sent, ended, fate } = message;
+  if (ended === undefined) return [out.say("replay-row-under-way"), ...remarks];
+  const hasRow = (other: number): boolean => rows[positionOf(rows, other)]?.kind === "event";
+  if (record === ended && hasRow(sent)) remarks.unshift(out.say("replay-row-sent", { event: sent }));
+  if (record <= sent && level !== "all" && hasRow(ended)) {
+    remarks.unshift(out.say(fate === "lost" ? "replay-row-lost" : "replay-row-arrives", { event: ended }));
+  }
+  return remarks;
+}
+
+/** Returns two columns for each lane, as it is right after a row. */
+function drawLanes({ lanes, bars }: Sequence, position: number): string[] {
+  return lanes.map((lane) => {
+    const kinds = bars
+      .filter(({ host, start, end }) => host === lane && start <= position && position < end)
+      .map(({ kind }) => kind);
+    if (kinds.includes("down") || kinds.includes("paused")) return "· ";
+    return kinds.includes("primary") ? "┃ " : "│ ";
+  });
+}
+
+function drawEvent(run: RunSequence, sequence: Sequence, { record, host }: EventRow, position: number): string {
+  const message = run.messageAt(record);
+  const from = sequence.lanes.indexOf(message?.from ?? host);
+  const to = sequence.lanes.indexOf(message?.to ?? host);
+  const left = Math.min(from, to);
+  const right = Math.max(from, to);
+  const tip = from < to ? ">" : "<";
+  const cells = drawLanes(sequence, position).map((cell, lane) => {
+    if (left < 0 || lane < left || lane > right) return cell;
+    const line = lane === right ? " " : "─";
+    if (lane === from) return `●${line}`;
+    if (lane === to) return (message?.fate === "lost" ? "×" : tip) + line;
+    return "──";
+  });
+  return cells.join("");
+}
