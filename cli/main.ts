@@ -1,5 +1,6 @@
 import { ExitCode } from "./shell/exit-code.ts";
 import { languageOf } from "./shell/language.ts";
+import { redirectConsole } from "./shell/user-console.ts";
 import { runCommand } from "./run-command.ts";
 import { labelled, terminal } from "../terminal/terminal.ts";
 
@@ -18,6 +19,7 @@ function watchOutput(stream: NodeJS.WriteStream): void {
 
 watchOutput(process.stdout);
 watchOutput(process.stderr);
+redirectConsole();
 
 const interruption = new AbortController();
 process.on("SIGINT", () => {

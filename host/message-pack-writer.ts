@@ -56,6 +56,7 @@ export class MessagePackWriter {
       const prototype: unknown = Object.getPrototypeOf(value);
       if (prototype === Object.prototype || prototype === null) this.writeMap(value as Fields, depth);
       else if (prototype === Uint8Array.prototype) this.writeBytes(value as Uint8Array);
+      else if (value instanceof Promise) throw new CodecError("the value contains a promise; await it first");
       else throw notPlain("an instance of a class");
     }
   }

@@ -14,6 +14,9 @@ import { SERVICES, type OperatorAction, type Topology } from "../topologies/topo
 import { isOwnDesign } from "../topologies/family.ts";
 import { isMessageId, type MessageId } from "../messages/english.ts";
 import { didYouMean } from "../terminal/arguments.ts";
+import { GUARD } from "../runs/design-guard.ts";
+import { createGuard } from "./guard/create-guard.ts";
+import { prepareRealIo } from "./guard/real-io.ts";
 import { importSettings } from "./import-module.ts";
 import { loadProblem } from "./load-problem.ts";
 import { misspeltFields } from "./misspelt-fields.ts";
@@ -44,6 +47,7 @@ async function load(word: string): Promise<void> {
     throw refused(word, reason, text("scenario-looked-for", { path }));
   }
   const isProgram = /\.wasm$/i.test(path);
+  prepareRealIo();
   let exported: unknown;
   try {
     exported = isProgram ? wasiDesign(path) : (await importSettings(path))["default"];
@@ -78,6 +82,7 @@ export function checkedTopology(word: string, exported: unknown): Topology {
   warnOfShortDurations(word, topology);
   return Object.defineProperties(topology, {
     id: { value: word, enumerable: true },
+    [GUARD]: { value: createGuard(topology), enumerable: true },
     cores: { value: withHostCheck(word, topology), enumerable: true },
   });
 }

@@ -1,11 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { SourceMap, type SourceMapPayload } from "node:module";
-import { fileURLToPath } from "node:url";
+import { originOfError } from "../host/error-origin.ts";
 import type { Finding } from "../runs/scenario.ts";
 import type { NodeCrash } from "../sim/machine.ts";
-
-/** The folders of Faultline's own bundles. Stack frames in them are of no use to users. */
-const OWN = [".", "../lib/"].map((folder) => fileURLToPath(new URL(folder, import.meta.url)));
+import { ownerOfCode, pathOfScript } from "./code-owner.ts";
+import { connectInspector, type CodePlace } from "./inspector.ts";
 
 /**
  * Matches the place at the end of a stack's line: a URL in a module, or a path in a CommonJS file. Both may have
@@ -14,11 +13,16 @@ const OWN = [".", "../lib/"].map((folder) => fileURLToPath(new URL(folder, impor
 const PLACE = /^\s+at (?:async )?(?:.*? \()??((?:file:\/\/|[A-Z]:\\|\/).*?):(\d+):(\d+)\)?$/gm;
 
 /**
- * Returns the place in a user's own file from which an error was thrown, as FILE:LINE:COLUMN; undefined if there is
- * none.
+ * Returns the place in a user's own file that threw or caused an error, as FILE:LINE:COLUMN. Failing that, it is a
+ * place in a package, or undefined.
  */
 export function thrownAt(error: unknown): string | undefined {
-  const found = framesOf(error).find(({ path }) => !OWN.some((folder) => path.startsWith(folder)));
+  const origin = originOfError(error);
+  const ofOrigin = typeof origin === "function" ? (connectInspector()?.placeOf(origin) ?? []) : framesOf(origin);
+  const places = framesOf(error).concat(ofOrigin);
+  const found =
+    places.find(({ path }) => ownerOfCode(path) === "user") ??
+    places.find(({ path }) => ownerOfCode(path) === "package");
   return found && `${found.path}:${found.line}:${found.column}`;
 }
 
@@ -35,10 +39,10 @@ export function thrownInSources(error: unknown): string | undefined {
   return `${entry.originalSource.replace(/^(\.\.\/)+/, "")}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
 }
 
-function framesOf(error: unknown): { readonly path: string; readonly line: number; readonly column: number }[] {
+function framesOf(error: unknown): CodePlace[] {
   const stack = error instanceof Error ? (error.stack ?? "") : "";
   return [...stack.matchAll(PLACE)].map(([, file = "", line, column]) => ({
-    path: file.startsWith("file:") ? fileURLToPath(file) : file,
+    path: pathOfScript(file),
     line: Number(line),
     column: Number(column),
   }));

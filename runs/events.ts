@@ -26,6 +26,8 @@ export type HarnessEvent = Events<{
   "operator-done": { subject: string };
   "operator-refused": { subject: string; code: string; reason: string };
   "node-session-expired": { node: string };
+  /** At the end of a stalled run, a node of a user's design has been waiting at this FILE:LINE for a long time. */
+  "still-waiting": { place: string; waitedNs: number };
   "mark-reached": { mark: string };
   "key-stored": Stored & { caller?: string | undefined };
   "key-replayed": Stored;

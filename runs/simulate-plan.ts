@@ -1,12 +1,14 @@
 /** Builds the machines of a plan, runs them to the end, and keeps what `run.ts` needs to judge and measure the run. */
 import type { Drain } from "../host/drain.ts";
 import { describeError, UnhandledRejectionFailure, type FailurePlace } from "../sim/failure.ts";
+import type { Kernel } from "../sim/kernel.ts";
 import type { NodeCrash } from "../sim/machine.ts";
 import type { RunResult } from "../sim/simulation.ts";
 import type { StepLog } from "../sim/step-log.ts";
 import { ObservedTrace, type RetainedTrace, type TraceSink } from "../sim/trace.ts";
 import type { NodeState, ProgramRun, Topology } from "../topologies/topology.ts";
 import type { Cluster } from "./cluster.ts";
+import { guardOf, type SimulateWith } from "./design-guard.ts";
 import { EffectWatch } from "./effect-watch.ts";
 import type { FaultReport } from "./faults/fault-report.ts";
 import { definitionOf } from "./faults/fault-table.ts";
@@ -24,16 +26,16 @@ import { buildWorld, type StepListener, type World } from "./world.ts";
 export interface SimulatePlanOptions {
   readonly drain: Drain;
   /** A cache of the prefilled databases on which load tests start. Without it, each run fills its own database. */
-  readonly databases?: PreparedDatabases;
+  readonly databases?: PreparedDatabases | undefined;
   /** Keeps the whole trace, for a timeline. */
   readonly trace?: RetainedTrace;
   readonly steps?: StepLog;
   /** Events after which the run is cut short. */
   readonly maxEvents?: number;
   /** Events between two yields to the event loop. */
-  readonly batch?: number;
+  readonly batch?: number | undefined;
   /** Called before each event with the number carried out so far; must be cheap. */
-  readonly onEvent?: (events: number) => void;
+  readonly onEvent?: ((events: number) => void) | undefined;
   /** Called before each event while a database is being prefilled, with the number of events so far. */
   readonly onPrepare?: (events: number) => void;
   /**
@@ -60,6 +62,8 @@ export interface SimulatePlanOptions {
    * the report leaves out because they differ between JavaScript engines.
    */
   readonly onEnd?: (crashes: readonly NodeCrash[]) => void;
+  /** For a design's guard. Returns a function that is called before each event, and ends the run by returning true. */
+  readonly observe?: (kernel: Kernel) => () => boolean;
 }
 
 /** Why a run could not be judged: the harness or a node's code is at fault, not the design. */
@@ -84,7 +88,19 @@ export interface SimulatedRun extends EndedRun {
 }
 
 /** @param program the WASI program that the nodes run, if the design has one */
-export async function simulatePlan(
+export function simulatePlan(
+  topology: Topology,
+  plan: Plan,
+  options: SimulatePlanOptions,
+  program: ProgramRun | undefined,
+): Promise<SimulatedRun> {
+  const simulate: SimulateWith = (given) => simulateOnce(topology, plan, given, program);
+  // A WASI program gets new memory at each start anyway, and what was opened for it serves only one run.
+  const guard = program === undefined ? guardOf(topology) : undefined;
+  return guard?.supervise(simulate, options) ?? simulate(options);
+}
+
+async function simulateOnce(
   topology: Topology,
   plan: Plan,
   options: SimulatePlanOptions,
@@ -102,6 +118,7 @@ export async function simulatePlan(
   // In an unbounded plan, faults beyond the fault model may excuse a broken invariant, so the run must go on.
   const isCutShort = (): boolean =>
     options.untilBroken === true && invariants.broken.length > 0 && plan.unbounded !== true;
+  const isEnded = options.observe?.(kernel);
   const result = await simulation.run({
     drain: options.drain,
     until: () => {
@@ -111,7 +128,7 @@ export async function simulatePlan(
       storage.stepped(host);
       invariants.stepped(host, kernel.now, inspect);
       options.onStep?.(inspect, kernel.now, host);
-      return world.finished() || isCutShort() || program?.stopped !== undefined;
+      return isEnded?.() === true || world.finished() || isCutShort() || program?.stopped !== undefined;
     },
     deadline: plan.limit,
     ...(options.maxEvents === undefined ? {} : { maxEvents: options.maxEvents }),

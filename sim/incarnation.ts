@@ -60,7 +60,7 @@ export class Incarnation {
       this.deferred.push({ task, action });
       return;
     }
-    this.kernel.current = task;
+    this.kernel.enter(task);
     action();
   }
 

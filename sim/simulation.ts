@@ -61,6 +61,9 @@ export interface RunResult {
   readonly crashes: readonly NodeCrash[];
 }
 
+/** Replaces functions of the real machine when a run begins, and returns the function that puts them back. */
+export type Interceptor = () => () => void;
+
 /** Thrown if the name of a machine is empty, already taken or unknown. */
 export class MachineNameError extends Error {
   override readonly name = "MachineNameError";
@@ -70,6 +73,7 @@ export class MachineNameError extends Error {
 export class Simulation<Net extends NetworkDevice = NetworkDevice> {
   readonly kernel: Kernel;
   readonly network: Net;
+  interceptor: Interceptor | undefined;
   private readonly machines = new Map<string, Machine>();
   private readonly strict: boolean;
 
@@ -156,13 +160,17 @@ export class Simulation<Net extends NetworkDevice = NetworkDevice> {
 
     const strictMode = this.strict ? new StrictMode(kernel.guard) : undefined;
     let installed = false;
+    let endInterception: (() => void) | undefined;
     try {
       await options.drain.run(step, {
         batch,
         onBatch: (inside) => {
           // Install the guards with the first batch. A drain lets a second run on this thread wait until then, and
           // guards must not be nested.
-          if (!installed) strictMode?.install();
+          if (!installed) {
+            strictMode?.install();
+            endInterception = this.interceptor?.();
+          }
           installed = true;
           kernel.guard.active = inside;
           if (!inside) options.onBatch?.(kernel.event);
@@ -173,6 +181,7 @@ export class Simulation<Net extends NetworkDevice = NetworkDevice> {
       });
     } finally {
       kernel.guard.active = false;
+      endInterception?.();
       strictMode?.uninstall();
     }
     kernel.steps?.finish(kernel.fingerprint.lane);

@@ -1,13 +1,13 @@
 import { forbiddenMembers, type ForbiddenMember } from "./forbidden-members.ts";
 
-/** Thrown if simulated code uses the clock, timers, random functions or locale of the real machine. */
+const DIFFERS = "differs from run to run or from engine to engine; use the host's clock, random streams and traces";
+
+/** Thrown if simulated code uses a part of the real machine, such as its clock, random functions, locale or files. */
 export class StrictModeError extends Error {
   override readonly name = "StrictModeError";
 
-  constructor(what: string) {
-    super(
-      `simulated code used ${what}, which differs from run to run or from engine to engine; use the host's clock, random streams and traces`,
-    );
+  constructor(what: string, reason = DIFFERS) {
+    super(`simulated code used ${what}, which ${reason}`);
   }
 }
 

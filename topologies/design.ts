@@ -1,14 +1,17 @@
 /** The short form in which users write a design, and the defaults that make a topology of it. */
 
+import { withOrigin } from "../host/error-origin.ts";
 import type { Host, Recorder } from "../host/host.ts";
 import { SECOND, type Duration } from "../host/time.ts";
 import type { TraceValue } from "../host/trace.ts";
+import { completeReply } from "./check-reply.ts";
 import { NodeCaller } from "./cluster-client.ts";
 import { trace, type BlockEvent } from "./events.ts";
 import { COMMON_FAULTS, tolerates } from "./fault-model.ts";
 import type { CommonFields } from "./fields.ts";
 import { LeaderlessClient } from "./leaderless-client.ts";
 import { isReadOnly, type ClientOperation, type DataValue } from "./operation.ts";
+import { previewValue } from "./preview-value.ts";
 import type { ModePromise } from "./promises.ts";
 import type { ClientReply, RequestTerms } from "./protocol.ts";
 import { nodeNames, onLocalDisks } from "./replication/local-disks.ts";
@@ -150,15 +153,21 @@ function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: r
     inspect: () => ({ ready, role: ready ? role : "none", fields }),
     async run() {
       const answer = await design.serve?.(host, config, report);
-      if (typeof answer !== "function") throw new TypeError("'serve' must return the function that answers clients");
+      if (typeof answer !== "function") {
+        const problem = `'serve' must return the function that answers clients, not ${previewValue(answer)}`;
+        throw withOrigin(new TypeError(problem), Reflect.get(design, "serve"));
+      }
       ready = true;
       trace(host, { kind: "node-ready" });
       await serveClients(host, async (operation, terms) => {
-        const reply = await answer(operation, terms);
-        // No type checker protects a design in JavaScript from a forgotten `return`.
-        if ((reply as unknown) === undefined)
-          throw new TypeError(`the answer to '${operation.op}' is missing; return { ok: true, value } or failed(…)`);
-        return reply.ok ? { ok: true, value: reply.value ?? null, position: reply.position ?? null } : reply;
+        try {
+          return completeReply(operation, await answer(operation, terms), answer);
+        } catch (thrown) {
+          // Only an Error has a stack that names the user's line.
+          if (thrown instanceof Error) throw thrown;
+          const problem = `the answer to '${operation.op}' threw ${previewValue(thrown)}; return a refusal, or throw an Error`;
+          throw withOrigin(new TypeError(problem), answer);
+        }
       });
     },
   };

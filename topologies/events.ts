@@ -20,8 +20,8 @@ export type CommonEvent = Events<{
   "get-failed": { key: string; file: string | undefined; version: number | undefined; code: string };
   "control-refused": { reason: string };
   "message-dropped": { from: string; reason: string; detail: string | undefined };
-  /** A line that a WASI program printed on standard error. Only recorded runs have it. */
-  "program-logged": { line: string };
+  /** A line that a WASI program printed on standard error, or a design on its console. Only recorded runs have it. */
+  "program-logged": { line: string; level?: "warn" | "error" | undefined };
   /** A WASI program ended by itself. `status` is missing after a trap; `panic` is the first line of its panic. */
   "program-ended": { status: number | undefined; panic: string | undefined };
   /** An operator names either a `step` of a procedure, or a whole `action` with its `outcome`. */

@@ -1,5 +1,6 @@
 import type { Host } from "../host/host.ts";
 import type { Service } from "../host/network.ts";
+import { completeReply, isCompleteReply } from "./check-reply.ts";
 import { trace } from "./events.ts";
 import type { ClientOperation } from "./operation.ts";
 import {
@@ -42,7 +43,8 @@ export async function serveClients(
       trace(host, { kind: "control-refused", reason: error.message });
       return protocol.encode({ ok: false, outcome: "failed", code: "bad-request", message: error.message });
     }
-    return protocol.encode(await answer(request.operation, request.terms));
+    const reply = await answer(request.operation, request.terms);
+    return protocol.encode(isCompleteReply(reply) ? reply : completeReply(request.operation, reply, answer));
   });
   await host.stop.whenRequested;
   service.close();

@@ -9,7 +9,7 @@ import { failed } from "../../topologies/refusal.ts";
 import { sendRequest } from "../../topologies/send-request.ts";
 import { serveClients } from "../../topologies/serve.ts";
 import type { NodeState, Role, TopologyNode } from "../../topologies/topology.ts";
-import { ProgramStopped } from "./limits.ts";
+import { MalformedOutput, ProgramStopped } from "./limits.ts";
 import { CLIENT_ID, excerpt, parseMessage, SERVICES, type Body, type Message } from "./maelstrom.ts";
 import { WasiProcess } from "./process.ts";
 import { ProgramLog } from "./program-log.ts";
@@ -91,11 +91,17 @@ export class MaelstromNode implements TopologyNode {
     await serveClients(host, (operation) => this.stopOnMisuse(this.execute(operation)));
   }
 
-  /** Ends the whole run without a verdict if the program exceeds a limit or breaks the protocol. */
+  /**
+   * Ends the whole run without a verdict if the program exceeds a limit or does not know the protocol. A program that
+   * has answered a client properly does know it, so its malformed output is a bug, and crashes the node.
+   */
   private async stopOnMisuse<Result>(work: Promise<Result>): Promise<Result> {
     try {
       return await work;
     } catch (error) {
+      const { answered } = this.shared;
+      if (error instanceof MalformedOutput && (error.op === undefined ? answered.size > 0 : answered.has(error.op)))
+        throw new Error(`the program ${error.deed}`, { cause: error });
       if (error instanceof ProgramStopped) this.shared.stop(this.host.name, error.message);
       throw error;
     }

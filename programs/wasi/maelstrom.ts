@@ -7,7 +7,7 @@ import { fieldsOf } from "../../host/message-name.ts";
 import type { ClientOperation } from "../../topologies/operation.ts";
 import type { ClientReply } from "../../topologies/protocol.ts";
 import { failed, uncertain } from "../../topologies/refusal.ts";
-import { ProgramStopped } from "./limits.ts";
+import { MalformedOutput } from "./limits.ts";
 
 export type Body = Readonly<Record<string, unknown>>;
 
@@ -50,7 +50,7 @@ export function excerpt(text: string, length = 200): string {
   return text.length > length ? `${line}…` : line;
 }
 
-/** @throws ProgramStopped if the line is no message */
+/** @throws MalformedOutput if the line is no message */
 export function parseMessage(line: string): Message {
   let fields: Body;
   try {
@@ -61,8 +61,9 @@ export function parseMessage(line: string): Message {
   const { id, src, dest, body } = fields;
   if (typeof src === "string" && typeof dest === "string" && body !== undefined)
     return { id, src, dest, body: fieldsOf(body) };
-  throw new ProgramStopped(
-    `printed '${excerpt(line, 80)}', which is no message; print JSON with src, dest and body, and log to standard error`,
+  throw new MalformedOutput(
+    `printed '${excerpt(line, 80)}', which is no message`,
+    "print JSON with src, dest and body, and log to standard error",
   );
 }
 
@@ -110,7 +111,7 @@ export class LinKv {
     return { type: "cas", key: keys.encode(key), from: values.encode(from), to: values.encode(to) };
   }
 
-  /** @throws ProgramStopped if the reply is of the wrong type */
+  /** @throws MalformedOutput if the reply is of the wrong type */
   decodeReply(op: ClientOperation["op"], reply: Body): ClientReply {
     const { type, value = null, code = 0, text } = reply;
     if (type === `${op}_ok`) {
@@ -119,8 +120,10 @@ export class LinKv {
       return { ok: true, value: found, position: null };
     }
     if (type !== "error")
-      throw new ProgramStopped(
-        `answered a ${op} with ${excerpt(JSON.stringify(reply), 80)}; use the type ${op}_ok or error`,
+      throw new MalformedOutput(
+        `answered a ${op} with ${excerpt(JSON.stringify(reply), 80)}`,
+        `use the type ${op}_ok or error`,
+        op,
       );
     const message = typeof text === "string" ? excerpt(text) : "";
     if (op === "read" && code === KEY_DOES_NOT_EXIST) return { ok: true, value: null, position: null };

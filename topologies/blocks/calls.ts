@@ -1,4 +1,5 @@
 import { Codec } from "../../host/codec.ts";
+import { withOrigin } from "../../host/error-origin.ts";
 import type { Host } from "../../host/host.ts";
 import { fieldsOf } from "../../host/message-name.ts";
 import { isNetworkError } from "../../host/network-error.ts";
@@ -6,11 +7,15 @@ import { MAX_DATAGRAM_BYTES, type Endpoint } from "../../host/network.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
 import type { BlockEvent, CommonEvent } from "../events.ts";
 import { sendRequest } from "../send-request.ts";
+import { checkHost, createAwaitCheck, misuseError } from "./misuse.ts";
 
 const CALL_PORT = 7900;
 const MESSAGE_PORT = 7901;
 const LONG_MESSAGE_PORT = 7902;
 export const BLOCK_PORTS: readonly number[] = [CALL_PORT, MESSAGE_PORT, LONG_MESSAGE_PORT];
+
+const awaitedCall = createAwaitCheck("call");
+const awaitedQuorum = createAwaitCheck("call.quorum");
 
 /**
  * A node's handlers, keyed by the name of the call. Requests and replies are plain values that {@link Codec} can
@@ -54,8 +59,18 @@ export type Send<Handlers extends CallHandlers<Handlers>> = <Name extends keyof 
  * @returns the function that calls the same handlers on any node; its default timeout is a second
  */
 export function serveCalls<Handlers extends CallHandlers<Handlers>>(host: Host, handlers: Handlers): Caller<Handlers> {
-  const [codec, dispatch] = [new Codec(), createDispatcher("serveCalls", handlers)];
-  host.net.serve(CALL_PORT, async (bytes, from) => codec.encode(await dispatch(bytes, from)));
+  checkHost("serveCalls(host, handlers)", host);
+  const codec = new Codec();
+  const dispatch = createDispatcher("serveCalls", handlers);
+  host.net.serve(CALL_PORT, async (bytes, from) => {
+    const { handler, result } = dispatch(bytes, from);
+    const reply = await result;
+    try {
+      return codec.encode(reply);
+    } catch (error) {
+      throw withOrigin(error, handler);
+    }
+  });
   return createCaller(host);
 }
 
@@ -65,10 +80,12 @@ export function serveCalls<Handlers extends CallHandlers<Handlers>>(host: Host, 
  * @returns the function that sends a message to the same handlers on any node
  */
 export function serveMessages<Handlers extends CallHandlers<Handlers>>(host: Host, handlers: Handlers): Send<Handlers> {
-  const [codec, socket] = [new Codec(), host.net.bind(MESSAGE_PORT)];
+  checkHost("serveMessages(host, handlers)", host);
+  const codec = new Codec();
+  const socket = host.net.bind(MESSAGE_PORT);
   const dispatch = createDispatcher("serveMessages", handlers);
   const handle = (bytes: Uint8Array, from: Endpoint): void =>
-    void host.spawn("handle a message", async () => void (await dispatch(bytes, from)));
+    void host.spawn("handle a message", async () => void (await dispatch(bytes, from).result));
   host.spawn("receive messages", async () => {
     while (!host.stop.requested) {
       const { bytes, from } = await socket.receive();
@@ -81,6 +98,7 @@ export function serveMessages<Handlers extends CallHandlers<Handlers>>(host: Hos
     return Promise.resolve(codec.encode(null));
   });
   return (to, name, message) => {
+    checkName("send(node, name, message)", name);
     const bytes = encodeRequest(codec, name, message);
     if (bytes.length <= MAX_DATAGRAM_BYTES) return socket.send({ host: to, port: MESSAGE_PORT }, bytes);
     host.spawn(name, async () => void (await sendRequest(host, { host: to, port: LONG_MESSAGE_PORT }, bytes, SECOND)));
@@ -89,13 +107,19 @@ export function serveMessages<Handlers extends CallHandlers<Handlers>>(host: Hos
 
 function createDispatcher(block: string, handlers: CallHandlers<Record<string, unknown>>) {
   const codec = new Codec();
-  return (bytes: Uint8Array, from: Endpoint): unknown => {
+  const served = new Error("served here");
+  return (bytes: Uint8Array, from: Endpoint) => {
     const { type, request } = codec.decode(bytes) as { type: string; request: never };
     const handler = handlers[type];
-    if (handler === undefined)
-      throw new TypeError(`${from.host} calls '${type}', but ${block} has only ${Object.keys(handlers).join(", ")}`);
-    return handler.call(handlers, request, from.host);
+    if (typeof handler === "function") return { handler, result: handler.call(handlers, request, from.host) };
+    const known = Object.keys(handlers).filter((name) => name !== type);
+    throw withOrigin(new TypeError(`${from.host} calls '${type}', but ${block} has only ${known.join(", ")}`), served);
   };
+}
+
+function checkName(usage: string, name: unknown): void {
+  if (typeof name === "object" || name === undefined)
+    throw misuseError(usage, "the name of a handler after the node", name);
 }
 
 /** Encodes a request. The key is repeated at the top level, because timelines label a message by its type and key. */
@@ -132,7 +156,12 @@ export function createCaller<Handlers extends CallHandlers<Handlers>>(host: Host
     }
     return replies;
   };
-  return Object.assign(call, { quorum });
+  const checkedCall: Call<Handlers> = (to, name, request, timeout) => {
+    checkName("call(node, name, request)", name);
+    return awaitedCall(call(to, name, request, timeout));
+  };
+  const checkedQuorum: Caller<Handlers>["quorum"] = (...args) => awaitedQuorum(quorum(...args));
+  return Object.assign(checkedCall, { quorum: checkedQuorum });
 }
 
 function awaitReplies<Reply>(
@@ -141,6 +170,8 @@ function awaitReplies<Reply>(
   count: number,
   ask: (node: string) => Promise<Reply | undefined>,
 ): Promise<{ from: string; reply: Reply }[] | undefined> {
+  // Each call has a task of its own, whose stack does not lead back to the user's code.
+  const called = new Error("called here");
   return new Promise((resolve) => {
     const replies: { from: string; reply: Reply }[] = [];
     let possible = nodes.length;
@@ -151,9 +182,13 @@ function awaitReplies<Reply>(
     settle();
     for (const from of nodes) {
       host.spawn(`call ${from}`, async () => {
-        const reply = await ask(from);
-        if (reply === undefined) possible--;
-        else replies.push({ from, reply });
+        try {
+          const reply = await ask(from);
+          if (reply === undefined) possible--;
+          else replies.push({ from, reply });
+        } catch (error) {
+          throw withOrigin(error, called);
+        }
         settle();
       });
     }

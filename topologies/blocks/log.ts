@@ -1,4 +1,5 @@
 import { Mutex } from "../../engine/index.ts";
+import { checkKeys } from "../../host/check-keys.ts";
 import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import { decodeUtf8, encodeUtf8 } from "../../host/utf8.ts";
@@ -6,9 +7,12 @@ import type { BlockEvent, CommonEvent } from "../events.ts";
 import { ReplicatedLog } from "../replication/replicated-log.ts";
 import { decodeChanges, encodeStoredChanges, type StoredChange } from "../replication/stored-changes.ts";
 import { spaceKey } from "../stored-values.ts";
+import { checkHost, createAwaitCheck, misuseError } from "./misuse.ts";
 
 export const LOG_DIRECTORY = "/durable-log";
 const SEGMENT_BYTES = 1 << 20;
+
+const awaitedLog = createAwaitCheck("openLog");
 
 /** An entry of a {@link DurableLog}. It may have more fields, with plain values. */
 export interface KeyEntry {
@@ -32,7 +36,12 @@ export interface DurableLog<Entry extends KeyEntry = KeyEntry> {
 }
 
 /** Opens the node's log, which has the same implementation as in Raft and WAL streaming. Call it once per start. */
-export async function openLog<Entry extends KeyEntry = KeyEntry>(host: Host): Promise<DurableLog<Entry>> {
+export function openLog<Entry extends KeyEntry = KeyEntry>(host: Host): Promise<DurableLog<Entry>> {
+  checkHost("openLog(host)", host);
+  return awaitedLog(recoverLog(host));
+}
+
+async function recoverLog<Entry extends KeyEntry>(host: Host): Promise<DurableLog<Entry>> {
   const database = LOG_DIRECTORY;
   const log = await ReplicatedLog.open({
     host,
@@ -51,6 +60,7 @@ export async function openLog<Entry extends KeyEntry = KeyEntry>(host: Host): Pr
   }
 
   function read(key: string, length = entries.length): string | null {
+    if (typeof (key as unknown) === "object") throw misuseError("log.read(key)", "a string", key);
     return entries[indexesByKey.get(key)?.findLast((index) => index < length) ?? -1]?.value ?? null;
   }
 
@@ -71,7 +81,10 @@ export async function openLog<Entry extends KeyEntry = KeyEntry>(host: Host): Pr
   return {
     entries,
     read,
-    async append(added, { sync = true } = {}) {
+    async append(added, options = {}) {
+      checkEntries(added, entries.at(-1));
+      checkKeys("log.append", options, { sync: 0 });
+      const { sync = true } = options;
       const first = entries.length + 1;
       const stored = added.map((entry, at) => ({
         epoch: entry.epoch ?? 0,
@@ -103,6 +116,22 @@ export async function openLog<Entry extends KeyEntry = KeyEntry>(host: Host): Pr
       });
     },
   };
+}
+
+function checkEntries(added: unknown, last: KeyEntry | undefined): void {
+  const usage = "log.append([{ epoch, key, value }])";
+  if (!Array.isArray(added)) throw misuseError(usage, "an array of entries", added);
+  let previous = last?.epoch ?? 0;
+  for (const entry of added as unknown[]) {
+    if (typeof entry !== "object" || entry === null) throw misuseError(usage, "objects as entries", entry);
+    const epoch = (entry as KeyEntry).epoch ?? 0;
+    if (!Number.isSafeInteger(epoch) || epoch < 0) throw misuseError(usage, "a whole number as the epoch", epoch);
+    if (epoch < previous)
+      throw new RangeError(
+        `log.append got an entry of epoch ${epoch} after one of epoch ${previous}; epochs must never decrease along a log`,
+      );
+    previous = epoch;
+  }
 }
 
 function changesOf({ key, value }: KeyEntry): StoredChange[] {

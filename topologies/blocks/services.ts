@@ -2,11 +2,14 @@ import { checkKeys } from "../../host/check-keys.ts";
 import type { Host } from "../../host/host.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
 import type { ServiceName } from "../topology.ts";
-import { createCaller } from "./calls.ts";
+import { createCaller, type Call } from "./calls.ts";
+import { checkHost, createAwaitCheck } from "./misuse.ts";
 import { every } from "./tasks.ts";
 
 /** Unknown options are errors. If they were ignored, a design could rely on a condition that no service checks. */
 const STRICT = { strict: true };
+
+const awaitedCoordinator = createAwaitCheck("connectCoordinator");
 
 /** What a service has under a key. A key that does not exist has the value null and the version 0. */
 export interface Versioned<Value> {
@@ -58,10 +61,19 @@ export function connectObjectStore(host: Host): ServiceClient {
  *
  * @param options with `lateBy`, a session outlives its timeout by a random time of up to that length. Default 0
  */
-export async function connectCoordinator(
+export function connectCoordinator(
   host: Host,
   sessionTimeout: Duration = SECOND,
   options: { readonly lateBy?: Duration } = {},
+): Promise<Coordinator> {
+  checkHost("connectCoordinator(host)", host);
+  return awaitedCoordinator(openSession(host, sessionTimeout, options));
+}
+
+async function openSession(
+  host: Host,
+  sessionTimeout: Duration,
+  options: { readonly lateBy?: Duration },
 ): Promise<Coordinator> {
   checkKeys("connectCoordinator", options, { lateBy: 0 }, STRICT);
   const { lateBy } = options;
@@ -78,7 +90,9 @@ export async function connectCoordinator(
 }
 
 function connect(host: Host, service: ServiceName, session?: () => number): Coordinator {
-  const call = createCaller<ServiceCalls>(host);
+  const caller = createCaller<ServiceCalls>(host);
+  const awaited = createAwaitCheck(`each call of the ${service}`);
+  const call: Call<ServiceCalls> = (to, name, request) => awaited(caller(to, name, request));
   return {
     get<Value>(key: string, ...rest: unknown[]) {
       refuseOptions("get", rest);

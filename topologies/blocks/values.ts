@@ -3,6 +3,9 @@ import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import type { BlockEvent } from "../events.ts";
 import { beginSealed, finishSealed, openSealed, SealedFile, type Seal } from "../replication/sealed-file.ts";
+import { checkHost, createAwaitCheck, misuseError } from "./misuse.ts";
+
+const awaitedValues = createAwaitCheck("openValues");
 
 export const VALUES_SEAL: Seal = {
   magic: 0x534c4156,
@@ -25,7 +28,12 @@ export interface DurableValues<Values> {
  *
  * @param initial the defaults, which `get` returns for values that were never set
  */
-export async function openValues<Values extends object>(host: Host, initial: Values): Promise<DurableValues<Values>> {
+export function openValues<Values extends object>(host: Host, initial: Values): Promise<DurableValues<Values>> {
+  checkHost("openValues(host, initial)", host);
+  return awaitedValues(recoverValues(host, initial));
+}
+
+async function recoverValues<Values extends object>(host: Host, initial: Values): Promise<DurableValues<Values>> {
   const file = new ValuesFile(host.fs("local"), "/");
   // A killed process may have left a file whose name is not durable yet.
   if ((await file.load()) !== undefined) await host.fs("local").syncDirectory("/");
@@ -35,6 +43,7 @@ export async function openValues<Values extends object>(host: Host, initial: Val
   return {
     get: (name) => current()[name],
     set(changes) {
+      if (typeof (changes as unknown) !== "object") throw misuseError("set({ name: value })", "an object", changes);
       recorder?.trace({ kind: "values-saving" } satisfies BlockEvent, changes);
       return file.change(
         changes,

@@ -87,10 +87,18 @@ test("the trace has a program's role, its log without echoed messages, and its p
   expect(findings.map(({ kind }) => kind)).toContain("node-crashed");
 });
 
+test("garbage from a program that has answered properly is a finding", async () => {
+  const { verdict, findings } = await run(onWrite(print('{"type":"read_ok","value":,}\n')));
+  expect(verdict).toBe("violated");
+  expect(findings.find(({ kind }) => kind === "node-crashed")?.message.params["error"]).toBe(
+    `the program printed '{"type":"read_ok","value":,}', which is no message`,
+  );
+});
+
 describe("a run ends without a verdict if the program", () => {
   const forever = (code: string): StoreParts => ({ start: `(loop ${code} (br 0))` });
   const cases: [string, StoreParts, string, typeof SLOW?][] = [
-    ["prints a line that is no message", onWrite(print("hello\n")), "printed 'hello', which is no message"],
+    ["prints a line that is no message", { start: print("hello\n") }, "printed 'hello', which is no message"],
     ["calls a service", onWrite(send("seq-kv", { type: "read" })), "service seq-kv"],
     ["reports an unknown role", { start: send("faultline", { type: "report", role: "boss" }) }, "a role among"],
     ["answers with another type", onWrite('(call $reply «,"type":» (i32.const 1))'), "use the type write_ok"],

@@ -1,0 +1,115 @@
+/**
+ * Finds the lines at which a user's code awaits something, where no stack tells them. Following every promise is slow,
+ * so that is done in a repetition of the run, and only after a stall or a crash.
+ */
+import { relative } from "node:path";
+import { promiseHooks } from "node:v8";
+import { withOrigin } from "../../host/error-origin.ts";
+import { SECOND } from "../../host/time.ts";
+import type { SimulateWith } from "../../runs/design-guard.ts";
+import type { HarnessEvent } from "../../runs/events.ts";
+import type { SimulatedRun, SimulatePlanOptions } from "../../runs/simulate-plan.ts";
+import type { Incarnation } from "../../sim/incarnation.ts";
+import type { Kernel } from "../../sim/kernel.ts";
+import { connectInspector } from "../inspector.ts";
+import { thrownAt } from "../thrown-at.ts";
+import { callersOf, ownerOfSite } from "./call-sites.ts";
+import { repeatOptions } from "./repeat-options.ts";
+
+/** A shorter wait is probably a pause or a timeout that had not ended yet. */
+const LONG = 5 * SECOND;
+/** Enough frames to get from a promise through a lock to the user's call. */
+const FRAMES = 4;
+
+interface UserAwait {
+  readonly awaited: Promise<unknown>;
+  readonly incarnation: Incarnation;
+  readonly since: number;
+  /** Created where the wait began. Unlike a call site, its stack goes through a test runner's source maps. */
+  readonly site: Error;
+}
+
+interface FollowedRun {
+  readonly run: SimulatedRun;
+  /** The waits that had not ended, oldest first. */
+  readonly open: readonly UserAwait[];
+  /** The waits that ended in the last event, in order. */
+  readonly ended: readonly UserAwait[];
+}
+
+/** If a traced run has stalled, adds to its trace the lines at which the nodes have long been waiting. */
+export async function traceLongWaits(
+  { world, failure, result }: SimulatedRun,
+  simulate: SimulateWith,
+  options: SimulatePlanOptions,
+): Promise<void> {
+  const { kernel } = world.simulation;
+  const isUnrecovered = world.healedAt() !== undefined && world.verification?.recovered === undefined;
+  if (!kernel.tracing || failure !== undefined || (world.clientsFinished() && !isUnrecovered)) return;
+  const { open } = await followAwaits(simulate, options, [...world.cluster.machines.keys()], result.events);
+  const traced = new Set<string>();
+  for (const { incarnation, since, site } of open) {
+    const waitedNs = result.time - since;
+    const at = incarnation.alive && !incarnation.paused && waitedNs >= LONG ? thrownAt(site) : undefined;
+    if (at === undefined) continue;
+    const place = relative(".", at).replace(/:\d+$/, "");
+    if (traced.has(`${incarnation.host} ${place}`)) continue;
+    traced.add(`${incarnation.host} ${place}`);
+    kernel.traceWorld(incarnation.host, { kind: "still-waiting", place, waitedNs } satisfies HarnessEvent);
+  }
+}
+
+/**
+ * Gives the first crash of a run the line that awaited the failed call, if its stack has no line of the user. A disk,
+ * for example, creates its errors long after the call.
+ */
+export async function locateCrash(
+  { result, failure }: SimulatedRun,
+  simulate: SimulateWith,
+  options: SimulatePlanOptions,
+): Promise<void> {
+  const [crash] = result.crashes;
+  if (crash === undefined || failure !== undefined || thrownAt(crash.error) !== undefined) return;
+  const { run, ended } = await followAwaits(simulate, options, [crash.host], crash.event);
+  const [again] = run.result.crashes;
+  if (again === undefined) return;
+  const rejected = ended.find(
+    ({ awaited }) => connectInspector()?.readHidden(awaited, /^\[\[PromiseResult/)[0]?.[1] === again.error,
+  );
+  withOrigin(crash.error, rejected?.site);
+}
+
+async function followAwaits(
+  simulate: SimulateWith,
+  options: SimulatePlanOptions,
+  hosts: readonly string[],
+  lastEvent: number,
+): Promise<FollowedRun> {
+  const open = new Map<Promise<unknown>, UserAwait>();
+  const ended: UserAwait[] = [];
+  let running: Kernel | undefined;
+  const init = (promise: Promise<unknown>, awaited: Promise<unknown> | undefined): void => {
+    const incarnation = running?.current?.incarnation;
+    if (awaited === undefined || running?.guard.active !== true || incarnation === undefined) return;
+    if (hosts.includes(incarnation.host) && callersOf(init, FRAMES).some((site) => ownerOfSite(site) === "user"))
+      open.set(promise, { awaited, incarnation, since: running.now, site: new Error("awaited here") });
+  };
+  const close = (promise: Promise<unknown>): void => {
+    const wait = open.get(promise);
+    if (wait !== undefined && running?.event === lastEvent) ended.push(wait);
+    open.delete(promise);
+  };
+  const stop = promiseHooks.createHook({ init, before: close, settled: close }) as () => void;
+  try {
+    const run = await simulate({
+      ...repeatOptions(options),
+      observe(kernel) {
+        running = kernel;
+        return () => kernel.event >= lastEvent;
+      },
+    });
+    return { run, open: [...open.values()], ended };
+  } finally {
+    stop();
+  }
+}

@@ -1,0 +1,58 @@
+import { relative } from "node:path";
+import { Mutex } from "../../engine/index.ts";
+import type { DesignGuard, SimulateWith } from "../../runs/design-guard.ts";
+import type { SimulatedRun } from "../../runs/simulate-plan.ts";
+import { UnhandledRejectionFailure } from "../../sim/failure.ts";
+import type { Kernel } from "../../sim/kernel.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import { connectInspector } from "../inspector.ts";
+import { thrownAt } from "../thrown-at.ts";
+import { ConsoleEvents } from "./console-events.ts";
+import { locateCrash, traceLongWaits } from "./awaits.ts";
+import { refuseRealIo } from "./real-io.ts";
+import { SharedStateCheck } from "./shared-state.ts";
+
+/** V8's ten frames may all lie in the engine or in Node, and then an error has no line of the user. */
+const STACK_FRAMES = 30;
+
+/** Designs may share a module, so no other run may come between a run and its repetitions. */
+const turns = new Mutex();
+
+/** Creates the guard of a user's design. */
+export function createGuard(design: Topology): DesignGuard {
+  let state: SharedStateCheck | undefined;
+  return {
+    intercept: (kernel) => () => intercept(kernel),
+    supervise: (simulate, options) =>
+      turns.run(async () => {
+        const inspector = connectInspector();
+        state ??= inspector && new SharedStateCheck(inspector, design);
+        const run = await (state?.run(simulate, options) ?? simulate(options));
+        const repeat: SimulateWith = (given) => state?.runAndRestore(() => simulate(given)) ?? simulate(given);
+        await locateCrash(run, repeat, options);
+        await traceLongWaits(run, repeat, options);
+        return withPlaceOfFailure(run);
+      }),
+  };
+}
+
+function intercept(kernel: Kernel): () => void {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = Math.max(stackTraceLimit, STACK_FRAMES);
+  const undos = [...new ConsoleEvents(kernel).install(), ...refuseRealIo(kernel)];
+  return () => {
+    for (const undo of undos) undo();
+    Error.stackTraceLimit = stackTraceLimit;
+  };
+}
+
+/** Adds the user's line to an error that has ended the whole run, such as one in a client or in a forgotten promise. */
+function withPlaceOfFailure(run: SimulatedRun): SimulatedRun {
+  const { failure, result, world } = run;
+  if (failure === undefined) return run;
+  const ofClient = result.crashes.find(({ host }) => !world.cluster.machines.has(host));
+  const rejection = result.failure instanceof UnhandledRejectionFailure ? result.failure : undefined;
+  const place = thrownAt(ofClient?.error ?? rejection?.reason ?? result.failure?.cause);
+  if (place === undefined) return run;
+  return { ...run, failure: { ...failure, message: `${failure.message} (thrown at ${relative(".", place)})` } };
+}

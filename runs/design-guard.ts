@@ -1,0 +1,23 @@
+import type { Kernel } from "../sim/kernel.ts";
+import type { Interceptor } from "../sim/simulation.ts";
+import type { Topology } from "../topologies/topology.ts";
+import type { SimulatedRun, SimulatePlanOptions } from "./simulate-plan.ts";
+
+/** Carries out one particular plan on one design. */
+export type SimulateWith = (options: SimulatePlanOptions) => Promise<SimulatedRun>;
+
+/** Keeps the code of a user's design inside the simulation. That needs Node, so `loading/guard/` implements it. */
+export interface DesignGuard {
+  /** Returns what takes the place of the real machine's console, files and network in a simulation. */
+  intercept(kernel: Kernel): Interceptor;
+  /** Carries out a run. It may repeat the run to find a mistake, which then becomes the run's failure. */
+  supervise(simulate: SimulateWith, options: SimulatePlanOptions): Promise<SimulatedRun>;
+}
+
+/** The key of a design's guard. A symbol is copied with the design, and cannot collide with a field of the user. */
+export const GUARD = Symbol("guard");
+
+/** Returns undefined for a built-in design, whose code the linter checks instead. */
+export function guardOf(topology: Topology & { readonly [GUARD]?: DesignGuard }): DesignGuard | undefined {
+  return topology[GUARD];
+}

@@ -1,0 +1,75 @@
+/** No type checker protects a design in JavaScript, and a client would take a wrong reply for lost data. */
+import { withOrigin, type ErrorOrigin } from "../host/error-origin.ts";
+import type { ClientOperation, DataValue } from "./operation.ts";
+import { previewValue } from "./preview-value.ts";
+import type { ClientReply } from "./protocol.ts";
+
+const SHAPES = "return { ok: true, value }, failed(code, message), uncertain(code, message) or notPrimary()";
+
+type ReplyFields = Readonly<Partial<Record<"ok" | "value" | "position" | "outcome" | "code" | "message", unknown>>>;
+
+interface ValueRule {
+  readonly expected: string;
+  readonly fits: (value: unknown) => boolean;
+}
+
+const isListOfLists = (value: unknown): boolean => Array.isArray(value) && value.every((each) => Array.isArray(each));
+
+/** The operations whose answers have a value. */
+const VALUES: Readonly<Partial<Record<ClientOperation["op"], ValueRule>>> = {
+  read: { expected: "the string that was written, or null", fits: (value) => typeof value === "string" },
+  "read-counter": { expected: "a number", fits: (value) => typeof value === "number" },
+  "read-set": { expected: "an array of numbers", fits: (value) => Array.isArray(value) },
+  "read-accounts": { expected: "an object of balances", fits: (value) => typeof value === "object" },
+  scan: { expected: "an array of [key, value]", fits: isListOfLists },
+  txn: { expected: "an array of the steps", fits: isListOfLists },
+};
+
+/** Whether a client can decode a reply as it is. */
+export function isCompleteReply(reply: unknown): boolean {
+  const { ok, value, position, outcome, code, message } = (reply ?? {}) as ReplyFields;
+  if (ok === true) return value !== undefined && position !== undefined && !(value instanceof Promise);
+  const isRefusal = ok === false && (outcome === "failed" || outcome === "unknown");
+  return isRefusal && typeof code === "string" && typeof message === "string";
+}
+
+/**
+ * Gives a handler's reply its defaults.
+ *
+ * @throws TypeError that names the operation, the reply, and what is allowed
+ */
+export function completeReply({ op }: ClientOperation, reply: unknown, handler: ErrorOrigin): ClientReply {
+  const problem = findProblem(op, reply);
+  if (problem !== undefined) {
+    const shown = reply === undefined ? "missing" : previewValue(reply);
+    throw withOrigin(new TypeError(`the answer to '${op}' is ${shown}; ${problem}`), handler);
+  }
+  const { ok, value = null, position = null } = reply as ReplyFields;
+  return ok === false
+    ? (reply as ClientReply)
+    : { ok: true, value: value as DataValue, position: position as number | null };
+}
+
+function findProblem(op: ClientOperation["op"], reply: unknown): string | undefined {
+  if (typeof reply !== "object" || reply === null || Array.isArray(reply)) return SHAPES;
+  const { ok, value = null, position = null, outcome } = reply as ReplyFields;
+  if (ok === false) {
+    if (isCompleteReply(reply)) return undefined;
+    const isRefusal = outcome === "failed" || outcome === "unknown";
+    return isRefusal ? "failed(code, message) and uncertain(code, message) take two strings" : SHAPES;
+  }
+  if (!ok || ok instanceof Promise) return `'ok' must be true or false: ${SHAPES}`;
+  if (position !== null && typeof position !== "number") return "'position' must be a number";
+  const rule = VALUES[op];
+  // A further field is harmless, unless it has taken the place of the value.
+  const unknown = "value" in reply ? undefined : Object.keys(reply).find((key) => key !== "ok" && key !== "position");
+  if (rule !== undefined && unknown !== undefined) return `'${unknown}' is unknown, and 'value' is missing`;
+  if (value === null || (isPlain(value) && (rule?.fits(value) ?? true))) return undefined;
+  return `'value' must be ${rule?.expected ?? "null or left out"}`;
+}
+
+function isPlain(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return !["function", "bigint", "symbol"].includes(typeof value);
+  const isContainer = Array.isArray(value) || Object.prototype.toString.call(value) === "[object Object]";
+  return isContainer && Object.values(value).every(isPlain);
+}
