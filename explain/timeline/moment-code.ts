@@ -55,7 +55,9 @@ export function formatMomentCode(code: MomentCode): string {
 export function parseMomentCode(text: string): MomentCode {
   const code = text.trim();
   const start = code.indexOf("#");
-  const [head = "", ...rest] = code.slice(start + 1).split("/");
+  // A link may end with the settings of the timeline, which are not part of the code.
+  const [path = ""] = code.slice(start + 1).split("?", 1);
+  const [head = "", ...rest] = path.split("/");
   const [, version] = /^m(\d{1,4})$/.exec(head) ?? [];
   if (version === undefined || rest.length < 4 || rest.length > 8)
     throw new MomentCodeError("code-none", shortened(code));

@@ -1,12 +1,12 @@
-import type { ReadonlySignal } from "@preact/signals";
-import { useMemo } from "preact/hooks";
-import { checkedMessage } from "../../messages/english.ts";
-import type { Language } from "../../messages/render.ts";
+import { batch, type ReadonlySignal } from "@preact/signals";
+import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { causalGraph } from "../../explain/timeline/causality.ts";
-import { AS_TRACED } from "../../explain/timeline/record-message.ts";
+import { formatRowChoice, parseRowChoice } from "../shell/row-choice.ts";
 import type { ProgramTrace } from "../../explain/timeline/program-trace.ts";
-import { RunView } from "../timeline/run-view.ts";
+import type { Language } from "../../messages/render.ts";
 import { Timeline } from "../timeline/timeline.tsx";
+import { RunView } from "./run-view.ts";
+import { useAddress } from "./use-address.ts";
 import "./run.css";
 
 /** The whole page for a run of a user's own programs: its timeline. */
@@ -17,30 +17,42 @@ export function RecordedRunScreen({
   readonly run: ProgramTrace;
   readonly language: ReadonlySignal<Language>;
 }) {
-  const view = useMemo(() => viewOf(run, language), [run, language]);
+  const view = useMemo(() => {
+    const causes = causalGraph(run.causes.length, (event) => run.causes[event] ?? []);
+    return new RunView({ ...run, causes, failure: run.failure?.record }, language);
+  }, [run, language]);
+  useSelectionInAddress(view);
   return (
     <main id="main" class="recorded-run">
       <h1>{view.say("recorded-run-title", { seed: String(run.seed) })}</h1>
-      <Timeline view={view} titled />
+      {run.failure !== undefined && (
+        <p class="recorded-failure" role="note" tabIndex={0}>
+          <strong class="bad">✘ {view.say("recorded-run-failed")}</strong> {run.failure.text}
+        </p>
+      )}
+      <Timeline run={view} />
     </main>
   );
 }
 
-function viewOf({ records, machines, causes, failure }: ProgramTrace, language: ReadonlySignal<Language>): RunView {
-  const violation = records[failure?.record ?? -1];
-  const story = failure && {
-    title: checkedMessage("recorded-run-failed"),
-    message: { id: AS_TRACED, params: { text: failure.text } },
-    record: violation,
-    context: records.filter(({ data, index }) => data.kind === "fault-began" && index < failure.record),
-  };
-  const summary = { outage: undefined, oldest: undefined };
-  const graph = causalGraph(causes.length, (event) => causes[event] ?? []);
-  const view = new RunView({ records, machines, causes: graph, violation, states: [], story, summary }, language);
-  // Programs have no LSM tree.
-  view.toggle("lsm");
-  // Space events evenly. Programs wait for seconds and then exchange messages within a millisecond, which a time scale
-  // would draw as one line.
-  view.setScale("rank");
-  return view;
+/** This page has only one screen, so its address is just the settings, as in "#level=all&selected=12". */
+function useSelectionInAddress(view: RunView): void {
+  const [visit, setVisit] = useState<Event>();
+  useEffect(() => {
+    addEventListener("hashchange", setVisit);
+    return () => removeEventListener("hashchange", setVisit);
+  }, []);
+  useLayoutEffect(() => {
+    const given = new URLSearchParams(location.hash.slice(1));
+    const selected = given.get("selected") ?? "";
+    batch(() => {
+      if (/^\d+$/.test(selected)) view.moveTo(Number(selected));
+      view.choice.value = parseRowChoice(given);
+    });
+  }, [visit]);
+  useAddress(() => {
+    const settings = formatRowChoice(view.choice.value);
+    settings.set("selected", String(view.cursor.value));
+    return `#${settings.toString()}`;
+  }, [visit]);
 }

@@ -7,6 +7,8 @@ import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
 import { glyphLabel } from "../../explain/timeline/glyph-label.ts";
 import type { MessageId } from "../../messages/english.ts";
+import { buildLanes } from "../../explain/timeline/lanes.ts";
+import { messageOf } from "../../explain/timeline/record-message.ts";
 import { perfettoTrace } from "../../explain/timeline/perfetto.ts";
 import type { FaultFate, FaultReport } from "../../runs/faults/fault-report.ts";
 import { planSize } from "../../runs/shrink/items.ts";
@@ -62,8 +64,9 @@ export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonl
           <button
             type="button"
             onClick={() => {
-              const trace = perfettoTrace(view.records, view.model.lanes, (begin, end) => {
-                return glyphLabel(begin, view.language.value, end) || view.sentence(begin);
+              const lanes = buildLanes(view.records, view.source.machines);
+              const trace = perfettoTrace(view.records, lanes, (begin, end) => {
+                return glyphLabel(begin, view.language.value, end) || page.words(messageOf(begin.data));
               });
               download(`${fileStem({ scenario, topology, seed })}.perfetto.json`, JSON.stringify(trace));
             }}

@@ -61,7 +61,7 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
           </nav>
         )}
       </div>
-      {outcome !== undefined && told !== undefined && (
+      {screen === "story" && outcome !== undefined && told !== undefined && (
         <p>
           <span class="faint">{page.say("told-whole-run")}</span> <DataSentence data={outcome.data} />
         </p>
@@ -72,6 +72,11 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
           <b title={topology}>{fullName(topology, page.language.value)}</b> · {scenario} ·{" "}
           {opened.file ?? <span class="run-seed">{origin}</span>}
         </span>
+        {screen === "timeline" && outcome !== undefined && told !== undefined && (
+          <span class="run-whole">
+            {page.say("told-whole-run")} <DataSentence data={outcome.data} />
+          </span>
+        )}
         {others.length > 0 && (
           <span class="run-others">
             {page.say("told-also")}

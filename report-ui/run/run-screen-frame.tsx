@@ -1,4 +1,3 @@
-import { effect } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { isOwnDesign } from "../../topologies/family.ts";
 import { AskAnotherRun } from "../shell/ask-another-run.tsx";
@@ -9,6 +8,7 @@ import { Timeline } from "../timeline/timeline.tsx";
 import { NotRecorded } from "./own-design.tsx";
 import { RunHead } from "./run-head.tsx";
 import { nameOf, type OpenedRun, type RunState } from "./run-session.ts";
+import { useAddress } from "./use-address.ts";
 import "./run.css";
 
 /** Shows a run: its name, its result, and one of the screens about it. */
@@ -27,7 +27,7 @@ export function RunScreenFrame({
     document.title = opened === undefined ? "Faultline" : `${titleOf(opened)} · Faultline`;
     return () => void (document.title = "Faultline");
   }, [opened]);
-  useAddressOfMoment(screen);
+  useAddress(() => run.view && page.momentAddress(screen), [run.view, page.route.value]);
   if (opened === undefined) {
     return (
       <section class="notice">
@@ -50,37 +50,13 @@ export function RunScreenFrame({
         (screen === "story" ? (
           <StoryScreen key={state.view} view={state.view} outcome={state.outcome} />
         ) : (
-          <Timeline key={state.view} view={state.view} />
+          <Timeline key={state.view} run={state.view} storyAddress={page.addressOf("story")} />
         ))
       ) : (
         <RunProgress opened={opened} state={state} />
       )}
     </section>
   );
-}
-
-/** The debounce delay for URL updates, in milliseconds. Browsers limit how often a page may change its URL. */
-const SETTLE = 200;
-
-/** Keeps the current moment in the address, so that a reload or a bookmark returns to it. */
-function useAddressOfMoment(screen: RunScreen): void {
-  const page = usePage();
-  const { view } = page.run;
-  const route = page.route.value;
-  useEffect(() => {
-    if (view === undefined) return undefined;
-    let known = location.hash;
-    return effect(() => {
-      const address = page.momentAddress(screen);
-      const timer = setTimeout(() => {
-        // The reader may have followed a link that the browser has not reported yet.
-        if (location.hash !== known) return;
-        history.replaceState(null, "", address);
-        known = location.hash;
-      }, SETTLE);
-      return () => clearTimeout(timer);
-    });
-  }, [view, route]);
 }
 
 function titleOf({ file, subject }: OpenedRun): string {

@@ -3,8 +3,7 @@ import type { Language } from "../../messages/render.ts";
 import type { Engine, EngineAnswer } from "../engine-room/engine.ts";
 import type { RunOutcome, RunPhase } from "../../explain/recording/run-outcome.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
-import { runSourceOf } from "../timeline/run-source.ts";
-import { RunView } from "../timeline/run-view.ts";
+import { RunView } from "./run-view.ts";
 
 /** The known result of a run, and the build that produced it. */
 export interface KnownRun {
@@ -84,7 +83,6 @@ export class RunSession {
   async open(run: OpenedRun): Promise<void> {
     const turn = ++this.asked;
     batch(() => {
-      this.close();
       this.opened.value = run;
       this.state.value = { is: "running", events: 0, phase: "running" };
     });
@@ -107,14 +105,8 @@ export class RunSession {
     if (answer.type === "refused") return { is: "refused", reason: answer.reason };
     if (answer.type === "cancelled") return { is: "cancelled" };
     const { outcome } = answer;
-    const view =
-      outcome.recording === undefined ? undefined : new RunView(runSourceOf(outcome.recording), this.language);
+    const view = outcome.recording === undefined ? undefined : new RunView(outcome.recording, this.language);
     return { is: "done", outcome, view };
-  }
-
-  private close(): void {
-    const state = this.state.peek();
-    if (state.is === "done") state.view?.dispose();
   }
 }
 

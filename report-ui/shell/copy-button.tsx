@@ -7,6 +7,19 @@ const SHOWN = 2000;
 /** Copies a text to the clipboard and shows whether that succeeded. */
 export function CopyButton({ label, text }: { readonly label: string; readonly text: () => string }) {
   const page = usePage();
+  const { outcome, copy } = useCopy(text);
+  return (
+    <button type="button" onClick={copy}>
+      {label}
+      <span role="status" class="copied">
+        {outcome === undefined ? "" : page.say(`copy-${outcome}`)}
+      </span>
+    </button>
+  );
+}
+
+/** Returns a function that copies a text to the clipboard, and for a short time afterwards its outcome. */
+export function useCopy(text: () => string): { outcome: "done" | "failed" | undefined; copy: () => void } {
   const [outcome, setOutcome] = useState<"done" | "failed">();
   useEffect(() => {
     if (outcome === undefined) return undefined;
@@ -20,14 +33,7 @@ export function CopyButton({ label, text }: { readonly label: string; readonly t
     if (clipboard === undefined) bySelection();
     else clipboard.writeText(text()).then(() => setOutcome("done"), bySelection);
   };
-  return (
-    <button type="button" onClick={copy}>
-      {label}
-      <span role="status" class="copied">
-        {outcome === undefined ? "" : page.say(`copy-${outcome}`)}
-      </span>
-    </button>
-  );
+  return { outcome, copy };
 }
 
 /** Copies a text without the clipboard API, which some browsers deny to pages opened from files. */

@@ -144,9 +144,12 @@ export class Page {
     const opened = this.run.opened.value;
     if (opened === undefined) return formatRoute({ at: "open-run", screen });
     const { subject, file, finding } = opened;
+    // A link to another finding opens another story, which has its own subject to follow.
+    const choice = this.run.tells(moment.finding ?? finding) ? this.run.view?.choice.value : undefined;
+    const shown = { finding, ...choice, ...moment };
     return "plan" in subject
-      ? formatRoute({ at: "open-run", screen, run: { plan: subject.plan, file, finding, ...moment } })
-      : formatRoute({ at: "moment-code", code: { build: this.build, screen, ...nameOf(subject), finding, ...moment } });
+      ? formatRoute({ at: "open-run", screen, run: { plan: subject.plan, file, ...shown } })
+      : formatRoute({ at: "moment-code", code: { build: this.build, screen, ...nameOf(subject), ...shown } });
   }
 
   /**
@@ -158,8 +161,8 @@ export class Page {
     if (view === undefined) return this.addressOf(screen);
     const state = this.run.state.value;
     const finding = state.is === "done" ? topicOf(state.outcome) : undefined;
-    // Several records can have the same time. The picture shows exactly one of them, whether it is selected or not.
-    const selected = screen === "story" ? view.cursor.value : view.selected.value;
+    // Several records can have the same time, so the time alone does not name the moment.
+    const selected = view.cursor.value;
     return this.addressOf(screen, { time: timeOf(view.moment, view.records), selected, finding });
   }
 
@@ -173,7 +176,8 @@ export class Page {
     const fragment = this.momentAddress(screen);
     const { protocol, hostname } = location;
     const isPublic = protocol.startsWith("http") && !["127.0.0.1", "localhost"].includes(hostname);
-    return isPublic ? this.momentLink(screen) : fragment.slice(1);
+    // A code is pasted into a shell, which would interpret the "?" and "&" of the timeline's settings.
+    return isPublic ? this.momentLink(screen) : fragment.slice(1).replace(/^(m\d+\/.*)\?.*/, "$1");
   }
 
   private drop(event: DragEvent): void {
@@ -209,15 +213,15 @@ export class Page {
     const { view } = this.run;
     const moment = route.at === "moment-code" ? route.code : route.at === "open-run" ? route.run : undefined;
     if (moment === undefined || view === undefined) return;
-    const { time, selected } = moment;
+    const { time, selected, follow, level, origin } = moment;
     untracked(() => {
+      view.choice.value = { follow, level, origin };
       // Without a moment, the run opens at its finding.
       if (time === undefined && selected === undefined) return;
-      if (selected === undefined) view.clear();
-      else view.select(selected);
+      if (selected !== undefined) view.moveTo(selected);
       // Several records can have the same time: the selected one is then the exact moment.
       if (time === undefined || view.records[view.cursor.peek()]?.time === time) return;
-      view.moveToMoment(momentAtTime(time, view.records));
+      view.moveTo(momentAtTime(time, view.records));
     });
   }
 }

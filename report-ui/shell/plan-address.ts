@@ -1,9 +1,10 @@
 import { MomentCodeError } from "../../explain/timeline/moment-code.ts";
 import { packPlan, unpackPlan } from "../../explain/plan-code.ts";
 import type { Plan } from "../../runs/plan.ts";
+import { formatRowChoice, parseRowChoice, type RowChoice } from "./row-choice.ts";
 
 /** A run with a plan of its own, as an address contains it. */
-export interface PlanAddress {
+export interface PlanAddress extends RowChoice {
   readonly plan: Plan;
   /** The name of the file that the plan comes from. */
   readonly file?: string | undefined;
@@ -27,9 +28,9 @@ export function codeOf(plan: Plan): string {
 }
 
 /** Returns the settings of an address; "" if the plan is too long for one. */
-export function formatPlanAddress({ plan, file, time, selected, finding }: PlanAddress): string {
+export function formatPlanAddress({ plan, file, time, selected, finding, ...choice }: PlanAddress): string {
   if (codeOf(plan).length > LONGEST) return "";
-  const settings = new URLSearchParams();
+  const settings = formatRowChoice(choice);
   const add = (name: string, value: string | number | undefined): void => {
     if (value !== undefined) settings.set(name, String(value));
   };
@@ -58,6 +59,7 @@ export function parsePlanAddress(settings: string): PlanAddress | undefined {
     time: natural(given.get("time")),
     selected: natural(given.get("selected")),
     finding: given.get("finding") ?? undefined,
+    ...parseRowChoice(given),
   };
 }
 

@@ -7,6 +7,7 @@ import {
   type RunScreen,
 } from "../../explain/timeline/moment-code.ts";
 import { formatPlanAddress, parsePlanAddress, type PlanAddress } from "./plan-address.ts";
+import { formatRowChoice, parseRowChoice, type RowChoice } from "./row-choice.ts";
 
 /** The screens about the whole report. */
 const SCREENS = ["comparison", "needs", "figures", "playground", "lesson", "document", "verdicts"] as const;
@@ -21,7 +22,7 @@ export type ScreenSettings = Readonly<Record<string, string>>;
 export type Route =
   | { readonly at: ScreenName; readonly settings?: ScreenSettings }
   /** A run that can be reproduced from its seed. */
-  | { readonly at: "moment-code"; readonly code: MomentCode }
+  | { readonly at: "moment-code"; readonly code: MomentCode & RowChoice }
   /** A run that has a plan of its own, because it comes from a file or was changed. */
   | { readonly at: "open-run"; readonly screen: RunScreen; readonly run?: PlanAddress | undefined }
   /** An invalid address, and what is wrong with it. */
@@ -43,7 +44,7 @@ export function parseRoute(fragment: string): Route {
   const screen = runScreenNamed(/^run\/(.*)$/.exec(name)?.[1] ?? "");
   try {
     if (screen !== undefined) return { at: "open-run", screen, run: parsePlanAddress(settings) };
-    return { at: "moment-code", code: parseMomentCode(text) };
+    return { at: "moment-code", code: { ...parseMomentCode(text), ...parseRowChoice(new URLSearchParams(settings)) } };
   } catch (error) {
     if (error instanceof MomentCodeError) return { at: "nowhere", error };
     throw error;
@@ -54,7 +55,7 @@ export function parseRoute(fragment: string): Route {
 export function formatRoute(route: Exclude<Route, { readonly at: "nowhere" }>): string {
   switch (route.at) {
     case "moment-code":
-      return `#${formatMomentCode(route.code)}`;
+      return withSettings(`#${formatMomentCode(route.code)}`, formatRowChoice(route.code).toString());
     case "open-run":
       return withSettings(`#run/${route.screen}`, route.run === undefined ? "" : formatPlanAddress(route.run));
     default:

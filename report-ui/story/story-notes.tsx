@@ -8,7 +8,7 @@ import type { RunSubject } from "../engine-room/messages.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { claimAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
-import type { RunView } from "../timeline/run-view.ts";
+import type { RunView } from "../run/run-view.ts";
 import { nameOfAgain } from "./same-again.tsx";
 
 /** What stands below the steps: why it happened and what helps, or else what was checked. */
@@ -86,7 +86,7 @@ const STEPS = ["operator-done", "operator-step"] as const;
 
 /** Says what clients noticed of a run without a violation. Each statement leads to the moment that shows it. */
 function CalmNote({ view }: { readonly view: RunView }) {
-  const { outage, oldest } = view.source.summary;
+  const { outage, oldest } = view.source.summary ?? {};
   const steps = view.records.filter(({ data }) => isEvent(data, ...STEPS) && data.step !== "waits");
   const outageAt = outage === undefined ? undefined : view.records.findIndex(({ time }) => time >= outage.from);
   const remark = (text: string, at: number | undefined) => (
@@ -94,7 +94,7 @@ function CalmNote({ view }: { readonly view: RunView }) {
       {at === undefined ? (
         text
       ) : (
-        <button type="button" class="link" onClick={() => view.focus(at)}>
+        <button type="button" class="link" onClick={() => view.moveTo(at)}>
           {text}
         </button>
       )}

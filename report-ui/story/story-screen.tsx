@@ -15,7 +15,7 @@ import { severityOfStory } from "../../report/severity.ts";
 import { Picture } from "../picture/picture.tsx";
 import { Playback } from "../picture/playback.ts";
 import { usePage } from "../shell/page.ts";
-import type { RunView } from "../timeline/run-view.ts";
+import type { RunView } from "../run/run-view.ts";
 import { LifelineHeading, Lifelines } from "./lifelines.tsx";
 import { SameAgain } from "./same-again.tsx";
 import { marksOf, openingStep, wordsOf } from "./story-marks.ts";
@@ -69,7 +69,6 @@ export function StoryScreen({
     const step = steps[place];
     if (step === undefined) return;
     chosen.value = place;
-    view.selected.value = step.record;
     playback.travelTo(step.record);
   };
   const goBy = (by: 1 | -1): void => {
@@ -182,6 +181,9 @@ export function StoryScreen({
         />
         <p class="story-now" role="status">
           {step && <span class="step-number">{current + 1}</span>} {step && page.words(step.message)}
+          {step && !isEmbedded && (
+            <a href={page.addressOf("timeline", { selected: step.record })}>{page.say("timeline-from-step")}</a>
+          )}
         </p>
       </div>
       <div class="story-side">
@@ -253,7 +255,7 @@ function Clock({ playback }: { readonly playback: Playback }) {
 /** Keeps the picture and the run's other screens at the same moment. @returns a function that ends this */
 function followEachOther(view: RunView, playback: Playback): () => void {
   const stops = [
-    effect(() => view.moveToMoment(playback.goal.value)),
+    effect(() => view.moveTo(playback.goal.value)),
     effect(() => {
       const { moment } = view;
       untracked(() => moment !== playback.goal.value && playback.jumpTo(moment));

@@ -1,161 +1,159 @@
-import { brushX, select, type BrushBehavior, type D3BrushEvent } from "d3";
-import { effect } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
-import { Weight } from "../../explain/timeline/glyph.ts";
-import { paletteOf } from "./palette.ts";
-import { lengthOf, panned, type Range } from "./range.ts";
-import type { RunView } from "./run-view.ts";
-import type { ScaleKind } from "./scales.ts";
-import { onThemeChange } from "./theme-change.ts";
+import { least, scaleLinear, type ScaleLinear } from "d3";
+import { useMemo, useRef } from "preact/hooks";
+import { momentAtTime } from "../../explain/picture/history.ts";
+import type { EventRow } from "../../explain/timeline/sequence.ts";
+import { formatMoment, formatTime } from "../../messages/format.ts";
 import { useSize } from "../shell/use-size.ts";
-import { fromPixel, pixelsPerUnit, toPixel, type View } from "./view.ts";
+import { onKey } from "./keys.ts";
+import { findOverviewSpans, joinSpans, OVERVIEW_KINDS, type OverviewKind } from "./overview-spans.ts";
+import type { OverviewSpan } from "./overview-spans.ts";
+import { fitLabel } from "./rows/fit-label.ts";
+import type { TimelineView } from "./timeline-view.ts";
 
-const HEIGHT = 36;
-const BIN = 2;
-/** The minimum width of the brush. A narrower one would be hard to grab. */
-const MIN_BRUSH = 3;
+const NAMES_WIDTH = 68;
+const LANE_HEIGHT = 11;
+const AXIS_HEIGHT = 24;
+const TICK_DISTANCE = 80;
+/** A click within this many pixels of an event that has a row selects that event, and not a hidden one. */
+const SNAP = 6;
+const PAGE_ROWS = 10;
 
-/** Shows the activity over the whole run, with a brush that selects the visible window. */
-export function Overview({ view }: { readonly view: RunView }) {
+/** Each kind has its own height and side of the lane's line, so that colour is not needed to tell them apart. */
+const SHAPES: Readonly<Record<OverviewKind, { readonly shift: number; readonly thickness: number }>> = {
+  down: { shift: 0, thickness: 9 },
+  fault: { shift: -4, thickness: 1.5 },
+  primary: { shift: 0, thickness: 3 },
+  flush: { shift: -2.5, thickness: 4 },
+  compaction: { shift: 2.5, thickness: 4 },
+};
+
+/** The whole run to scale, with a thin lane for each node. A click or a drag selects the event at that time. */
+export function Overview({ view }: { readonly view: TimelineView }) {
+  const { run, model } = view;
+  const { records, machines } = run.source;
   const frame = useRef<HTMLDivElement>(null);
-  const canvas = useRef<HTMLCanvasElement>(null);
-  const handle = useRef<SVGGElement>(null);
-  const width = useSize(frame, "clientWidth");
-  const scale = view.scale.value;
-
-  useEffect(() => {
-    const target = canvas.current;
-    if (target === null || width === 0) return undefined;
-    paint(target, view, width, scale);
-    return onThemeChange(() => paint(target, view, width, scale));
-  }, [view, width, scale]);
-
-  useEffect(() => {
-    const group = handle.current;
-    if (group === null || width === 0) return undefined;
-    const whole: View = { scale, range: view.whole, width };
-    /**
-     * The visible range and the brush at the start of a drag. Set only if the range is so short that the brush was
-     * widened to MIN_BRUSH.
-     */
-    let short: { readonly range: Range; readonly brush: readonly [from: number, to: number] } | undefined;
-    const brush: BrushBehavior<unknown> = brushX<unknown>()
-      .extent([
-        [0, 0],
-        [width, HEIGHT],
-      ])
-      .on("start", ({ sourceEvent, selection }: D3BrushEvent<unknown>) => {
-        if (sourceEvent === undefined || sourceEvent === null) return;
-        const range = view.range.peek();
-        // A new brush begins with two equal ends.
-        const [from, to] = (selection ?? [0, 0]) as [number, number];
-        short =
-          from < to && lengthOf(range) * pixelsPerUnit(whole) < MIN_BRUSH ? { range, brush: [from, to] } : undefined;
-      })
-      .on("brush end", ({ sourceEvent, selection, mode }: D3BrushEvent<unknown>) => {
-        // Ignore movements that the reader did not make: they follow a change of the window.
-        if (sourceEvent === undefined || sourceEvent === null) return;
-        if (selection === null) {
-          view.fit();
-          return;
-        }
-        const [from, to] = selection as [number, number];
-        if (short !== undefined) {
-          // A brush of minimum width can be grabbed only by its handles, so dragging a handle pans instead of resizing.
-          const shift = (from + to - short.brush[0] - short.brush[1]) / (mode === "handle" ? 1 : 2);
-          view.setRange(panned(short.range, whole.range, shift / pixelsPerUnit(whole)));
-          return;
-        }
-        view.setRange({ from: fromPixel(whole, from), to: fromPixel(whole, to) });
-      });
-    const brushed = select<SVGGElement, unknown>(group).call(brush);
-    const stop = effect(() => {
-      const { from, to } = view.range.value;
-      const [left, right] = [toPixel(whole, from), toPixel(whole, to)];
-      const thin = Math.max(0, MIN_BRUSH - (right - left)) / 2;
-      const all = left <= 1 && right >= width - 1;
-      // Hide the brush if it covers everything, because it would leave no room to draw a new one.
-      brushed.call(brush.move.bind(brush), all ? null : [Math.max(0, left - thin), Math.min(width, right + thin)]);
-    });
-    return () => {
-      stop();
-      brushed.on(".brush", null).selectAll("*").remove();
-    };
-  }, [view, width, scale]);
-
+  const width = useSize(frame, "clientWidth", 600);
+  const { rows } = view.sequence.value;
+  const events = useMemo(() => rows.filter((row) => row.kind === "event"), [rows]);
+  const spans = useMemo(() => findOverviewSpans(run.source, model.lifetimes), [model]);
+  const kinds = useMemo(() => OVERVIEW_KINDS.filter((kind) => spans.some((span) => span.kind === kind)), [spans]);
+  const hosts = useMemo(() => {
+    const active = new Set(records.map(({ host }) => host));
+    return [...machines.nodes, ...machines.disks].filter((host) => active.has(host));
+  }, [records]);
+  const end = records.at(-1)?.time ?? 0;
+  const scale = useMemo(() => scaleLinear([0, end], [NAMES_WIDTH, width - 14]).clamp(true), [end, width]);
+  const axis = hosts.length * LANE_HEIGHT + 7;
+  const lanes = useMemo(() => <NodeLanes hosts={hosts} spans={spans} scale={scale} />, [spans, scale]);
+  const times = useMemo(() => <Axis events={events} scale={scale} y={axis} width={width} />, [events, scale]);
+  const time = records[run.cursor.value]?.time ?? 0;
+  const point = ({ buttons, clientX }: PointerEvent): void => {
+    if (buttons !== 1 || frame.current === null) return;
+    const x = clientX - frame.current.getBoundingClientRect().left;
+    const wanted = scale.invert(x);
+    const nearest = least(events, (event) => Math.abs(event.time - wanted));
+    const isNear = nearest !== undefined && Math.abs(scale(nearest.time) - x) <= SNAP;
+    view.glanceAt(isNear ? nearest.record : Math.floor(momentAtTime(wanted, records)));
+  };
   return (
     <div class="overview">
-      <div class="overview-space" aria-hidden="true" />
-      <div ref={frame} class="overview-frame" title={view.say("timeline-overview")}>
-        <canvas ref={canvas} class="overview-canvas" style={{ height: `${HEIGHT}px` }} aria-hidden="true" />
-        <svg class="overview-brush" width={width} height={HEIGHT} aria-hidden="true">
-          <g ref={handle} />
+      <div
+        ref={frame}
+        role="slider"
+        tabIndex={0}
+        aria-label={view.say("timeline-overview")}
+        aria-valuemin={0}
+        aria-valuemax={end}
+        aria-valuenow={time}
+        aria-valuetext={formatMoment(time)}
+        onKeyDown={(event) => onKey(event, view, PAGE_ROWS)}
+        onPointerDown={point}
+        onPointerMove={point}
+      >
+        <svg width="100%" height={hosts.length * LANE_HEIGHT + AXIS_HEIGHT} aria-hidden="true">
+          {lanes}
+          {times}
+          <path class="overview-cursor" d={`M${scale(time)} ${axis}V0l-3-4h6l-3 4`} />
         </svg>
       </div>
+      <ul class="overview-key">
+        {kinds.map((kind) => (
+          <li key={kind}>
+            <svg width="14" height="10" aria-hidden="true">
+              <path class="overview-line" d="M0 5.5h14" />
+              <Spans
+                kind={kind}
+                y={5.5}
+                ranges={[{ left: 4, right: kind === "flush" || kind === "compaction" ? 6 : 14 }]}
+              />
+            </svg>
+            {view.say(`overview-${kind}`)}
+          </li>
+        ))}
+      </ul>
     </div>
   );
 }
 
-/** Draws the number of records, and of failures among them, in each column of pixels. */
-function paint(target: HTMLCanvasElement, view: RunView, width: number, scale: ScaleKind): void {
-  const context = target.getContext("2d");
-  if (context === null) return;
-  const density = Math.min(devicePixelRatio, 2);
-  target.width = Math.round(width * density);
-  target.height = Math.round(HEIGHT * density);
-  context.setTransform(density, 0, 0, density, 0, 0);
-  context.clearRect(0, 0, width, HEIGHT);
-  const palette = paletteOf(target);
-  const { scales, lanes } = view.model;
-  const whole: View = { scale, range: view.whole, width };
-  const bins = Math.ceil(width / BIN);
-  const all = new Float64Array(bins);
-  const wrong = new Float64Array(bins);
-  const binOf = (place: number): number => Math.min(bins - 1, Math.max(0, Math.floor(toPixel(whole, place) / BIN)));
-  for (const { index } of view.records) {
-    const bin = binOf(scales.placeOf(index, scale));
-    all[bin] = (all[bin] as number) + 1;
-    if (view.weightOf(index) >= Weight.WRONG) wrong[bin] = (wrong[bin] as number) + 1;
-  }
-  // Draw faults as bars at the bottom, because their duration matters and not their number of records.
-  const faults = lanes.lanes.find(({ kind }) => kind === "faults")?.marks;
-  const [begins, ends] = scale === "time" ? [faults?.start, faults?.end] : [faults?.startRank, faults?.endRank];
-  context.fillStyle = palette.marks.fault;
-  for (let mark = 0; mark < (faults?.count ?? 0); mark++) {
-    const x = toPixel(whole, begins?.[mark] ?? 0);
-    context.fillRect(
-      x,
-      HEIGHT - 3,
-      Math.max(2, ((ends?.[mark] ?? 0) - (begins?.[mark] ?? 0)) * (width / lengthOf(whole.range))),
-      3,
+interface NodeLanesProps {
+  readonly hosts: readonly string[];
+  readonly spans: readonly OverviewSpan[];
+  readonly scale: ScaleLinear<number, number>;
+}
+
+function NodeLanes({ hosts, spans, scale }: NodeLanesProps) {
+  return hosts.map((host, lane) => {
+    const y = (lane + 0.5) * LANE_HEIGHT;
+    return (
+      <g key={host}>
+        <text x={NAMES_WIDTH - 8} y={y + 3} text-anchor="end">
+          {fitLabel(host, NAMES_WIDTH + 8)}
+        </text>
+        <path class="overview-line" d={`M${NAMES_WIDTH} ${y}H${scale.range()[1]}`} />
+        {OVERVIEW_KINDS.map((kind) => {
+          const own = spans.filter((span) => span.host === host && span.kind === kind);
+          return <Spans key={kind} kind={kind} y={y} ranges={joinSpans(own, scale)} />;
+        })}
+      </g>
     );
-  }
-  const max = all.reduce((greatest, count) => Math.max(greatest, count), 1);
-  const room = HEIGHT - 9;
-  for (let bin = 0; bin < bins; bin++) {
-    const count = all[bin] as number;
-    if (count === 0) continue;
-    const height = 1 + (room - 1) * Math.sqrt(count / max);
-    context.fillStyle = palette.message;
-    context.fillRect(bin * BIN, HEIGHT - 4 - height, BIN - 0.5, height);
-    const bad = wrong[bin] as number;
-    if (bad === 0) continue;
-    context.fillStyle = palette.wrong;
-    context.fillRect(
-      bin * BIN,
-      HEIGHT - 4 - Math.max(3, height * (bad / count)),
-      BIN - 0.5,
-      Math.max(3, height * (bad / count)),
-    );
-  }
-  const { violation } = view.source;
-  if (violation === undefined) return;
-  const x = toPixel(whole, scales.placeOf(violation.index, scale));
-  context.fillStyle = palette.wrong;
-  context.fillRect(x - 0.75, 0, 1.5, HEIGHT);
-  context.beginPath();
-  context.moveTo(x - 4, 0);
-  context.lineTo(x + 4, 0);
-  context.lineTo(x, 5);
-  context.fill();
+  });
+}
+
+interface SpansProps {
+  readonly kind: OverviewKind;
+  readonly y: number;
+  readonly ranges: ReturnType<typeof joinSpans>;
+}
+
+function Spans({ kind, y, ranges }: SpansProps) {
+  const { shift, thickness } = SHAPES[kind];
+  const path = ranges.map(({ left, right }) => `M${left} ${y + shift}H${right}`).join("");
+  return <path class={`overview-${kind}`} stroke-width={thickness} d={path} />;
+}
+
+interface AxisProps {
+  readonly events: readonly EventRow[];
+  readonly scale: ScaleLinear<number, number>;
+  readonly y: number;
+  readonly width: number;
+}
+
+/** The times, with a dot for each step of the story and each followed event, and a cross for the harm. */
+function Axis({ events, scale, y, width }: AxisProps) {
+  const pixelsOf = (isWanted: (event: EventRow) => boolean): number[] => [
+    ...new Set(events.filter(isWanted).map(({ time }) => Math.round(scale(time)))),
+  ];
+  const dots = pixelsOf(({ tone, steps }) => tone === "followed" || (tone !== "harm" && steps.length > 0));
+  const crosses = pixelsOf(({ tone }) => tone === "harm");
+  return (
+    <g>
+      {scale.ticks(width / TICK_DISTANCE).map((time) => (
+        <text key={time} x={scale(time)} y={y + 15} text-anchor="middle">
+          {time === 0 ? "0" : formatTime(time)}
+        </text>
+      ))}
+      <path class="overview-events" d={dots.map((x) => `M${x} ${y}h0`).join("")} />
+      <path class="overview-harm" d={crosses.map((x) => `M${x - 3} ${y - 3}l6 6m0-6l-6 6`).join("")} />
+    </g>
+  );
 }

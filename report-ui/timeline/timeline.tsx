@@ -1,42 +1,62 @@
-import { useMemo } from "preact/hooks";
-import type { LaneKind } from "../../explain/timeline/lanes.ts";
-import { Legend } from "./legend.tsx";
+import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { legendOf } from "../../explain/describe-story.ts";
+import { render } from "../../messages/render.ts";
+import type { RunView } from "../run/run-view.ts";
+import { Inspector } from "./inspector/inspector.tsx";
 import { Overview } from "./overview.tsx";
-import { Plot } from "./plot.tsx";
-import type { RunView } from "./run-view.ts";
-import { SelectionPanel } from "./selection-panel.tsx";
+import { RowList } from "./rows/row-list.tsx";
+import { TimelineView } from "./timeline-view.ts";
 import { Toolbar } from "./toolbar.tsx";
-import { ViolationNote } from "./violation-note.tsx";
-import { layOut } from "./layout.ts";
 import "./timeline.css";
 
-/**
- * The timeline of a run: an overview, lanes with marks, messages between them, and details of the selection.
- *
- * @param titled whether to name the finding, because no headline does
- */
-export function Timeline({ view, titled = false }: { readonly view: RunView; readonly titled?: boolean }) {
-  const { hidden } = view;
-  const shown = hidden.value;
-  const folded = view.folded.value;
-  const layout = useMemo(() => {
-    const { lanes, lags } = view.model;
-    const shows = (kind: LaneKind): boolean => kind === "node" || kind === "disk" || !shown.has(kind);
-    return layOut(lanes.lanes, shows, lags, folded);
-  }, [view, shown, folded]);
-  if (view.records.length === 0) return <p class="run-empty">{view.say("timeline-nothing")}</p>;
+/** The events of a run as a sequence diagram, with an overview and an inspector of the selected event. */
+export function Timeline({ run, storyAddress }: { readonly run: RunView; readonly storyAddress?: string }) {
+  const view = useMemo(() => new TimelineView(run), [run]);
+  const panes = useRef<HTMLDivElement>(null);
+  // The panes fill the rest of the window, however many lines the title and the warnings above them take.
+  useLayoutEffect(() => {
+    const measure = (): void => {
+      const top = (panes.current?.getBoundingClientRect().top ?? 0) + scrollY;
+      panes.current?.style.setProperty("--top", `${Math.round(top)}px`);
+    };
+    measure();
+    addEventListener("resize", measure);
+    return () => removeEventListener("resize", measure);
+  }, [view.language]);
+  if (run.records.length === 0) return <p class="faint">{view.say("timeline-nothing")}</p>;
   return (
     <section class="timeline" aria-label={view.say("timeline-title")}>
-      <ViolationNote view={view} titled={titled} />
-      <Toolbar view={view} />
-      <div class="run-body">
-        <div class="timeline-main">
-          <Overview view={view} />
-          <Plot view={view} layout={layout} />
-          <Legend view={view} />
+      <div class="timeline-top">
+        <Toolbar view={view} />
+        <Overview view={view} />
+      </div>
+      <div ref={panes} class="timeline-panes">
+        <div class="timeline-sequence">
+          <RowList view={view} storyAddress={storyAddress} />
+          <Footer view={view} />
         </div>
-        <SelectionPanel view={view} />
+        <Inspector view={view} storyAddress={storyAddress} />
       </div>
     </section>
+  );
+}
+
+function Footer({ view }: { readonly view: TimelineView }) {
+  const { story } = view.run.source;
+  const names = story && legendOf(story);
+  return (
+    <div class="timeline-foot">
+      <p>{names && render(names, view.language)}</p>
+      {view.isUnfolded && (
+        <button type="button" class="timeline-link" onClick={() => view.fold()}>
+          {view.say("timeline-fold")}
+        </button>
+      )}
+      <span class="timeline-keys" title={view.say("timeline-describe")}>
+        <kbd>↑ ↓</kbd> {view.say("timeline-key-step")}
+        <kbd>←</kbd> {view.say("timeline-key-cause")}
+        <kbd>→</kbd> {view.say("timeline-key-effect")}
+      </span>
+    </div>
   );
 }

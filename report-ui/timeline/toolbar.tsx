@@ -1,103 +1,80 @@
-import { useSignal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
-import { lengthOf } from "./range.ts";
-import { LAYERS, type RunView } from "./run-view.ts";
-import { SearchBox } from "./search/search-box.tsx";
-import type { ScaleKind } from "./scales.ts";
+import { useId, useMemo, useState } from "preact/hooks";
+import { SEQUENCE_LEVELS } from "../../explain/timeline/sequence.ts";
+import type { TimelineView } from "./timeline-view.ts";
 
-const SCALES: readonly ScaleKind[] = ["time", "rank"];
-
-/** Controls for the scale, the zoom, the search and the visible lanes. */
-export function Toolbar({ view }: { readonly view: RunView }) {
-  const scale = view.scale.value;
-  const hidden = view.hidden.value;
+/** Chooses the rows: what to follow, and how much else to show. */
+export function Toolbar({ view }: { readonly view: TimelineView }) {
+  const { problems, matches } = view.sequence.value;
+  const { follow, origin } = view.run.choice.value;
+  const counts = useMemo(() => SEQUENCE_LEVELS.map((level) => view.model.count(level, follow)), [view, follow, origin]);
   return (
-    <div class="run-toolbar">
-      <fieldset class="segments">
-        <legend class="hidden-text">{view.say("timeline-scale")}</legend>
-        {SCALES.map((kind) => (
-          <label key={kind} class={kind === scale ? "segment chosen" : "segment"}>
-            <input type="radio" name="timeline-scale" checked={kind === scale} onChange={() => view.setScale(kind)} />
-            {view.say(`timeline-scale-${kind}`)}
+    <div class="timeline-tools">
+      <FollowBox view={view} />
+      <fieldset class="timeline-levels" aria-label={view.say("timeline-levels")}>
+        {SEQUENCE_LEVELS.map((level, place) => (
+          <label key={level} class={level === view.level.value ? "chosen" : undefined}>
+            <input
+              type="radio"
+              name="timeline-level"
+              value={level}
+              checked={level === view.level.value}
+              onChange={() => view.setLevel(level)}
+            />
+            {view.say(`timeline-level-${level}`, { count: counts[place] ?? 0 })}
           </label>
         ))}
       </fieldset>
-      <div class="buttons">
-        <button type="button" aria-label={view.say("timeline-zoom-out")} onClick={() => view.zoom(2)}>
-          −
-        </button>
-        <button type="button" aria-label={view.say("timeline-zoom-in")} onClick={() => view.zoom(0.5)}>
-          +
-        </button>
-        <button type="button" onClick={() => view.fit()}>
-          {view.say("timeline-fit")}
-        </button>
-      </div>
-      <Play view={view} />
-      <SearchBox view={view} />
-      <fieldset class="layers">
-        <legend class="hidden-text">{view.say("timeline-layers")}</legend>
-        {LAYERS.map((layer) => (
-          <label key={layer} class="layer">
-            <input type="checkbox" checked={!hidden.has(layer)} onChange={() => view.toggle(layer)} />
-            {view.say(`timeline-layer-${layer}`)}
-          </label>
-        ))}
-      </fieldset>
+      <p class="timeline-problems" role="status">
+        {problems.map(({ id, text }) => view.say(id, { text })).join(" · ")}
+        {problems.length === 0 && follow !== undefined && matches === 0 && view.say("timeline-no-match", { follow })}
+      </p>
     </div>
   );
 }
 
-/** The choices for how long it takes to play the visible part of the run, in seconds. */
-const PACES = [10, 30, 60, 120];
-
-/** Plays the visible part of a run: what has not happened yet is covered. */
-function Play({ view }: { readonly view: RunView }) {
-  const playing = useSignal(false);
-  const pace = useSignal(30);
-  const isPlaying = playing.value;
-  useEffect(() => {
-    if (!isPlaying) return undefined;
-    let before = performance.now();
-    const next = (now: number): void => {
-      const share = Math.max(0, now - before) / 1000 / pace.peek();
-      before = now;
-      if (advance(view, share)) frame = requestAnimationFrame(next);
-      else playing.value = false;
-    };
-    let frame = requestAnimationFrame(next);
-    return () => {
-      cancelAnimationFrame(frame);
-      view.playhead.value = undefined;
-    };
-  }, [isPlaying, view]);
+function FollowBox({ view }: { readonly view: TimelineView }) {
+  const { model, language } = view;
+  const list = useId();
+  const [text, setText] = useState("");
+  const suggestions = useMemo(() => model.suggestions(), [model]);
+  const { followed } = view.sequence.value;
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    if (text.trim() === "") view.goToMatch(1);
+    else view.follow(text.trim());
+    setText("");
+  };
   return (
-    <div class="player">
-      <button type="button" aria-pressed={isPlaying} onClick={() => (playing.value = !isPlaying)}>
-        <span aria-hidden="true">{isPlaying ? "‖" : "▶"}</span> {view.say(isPlaying ? "play-pause" : "play")}
-      </button>
-      <select
-        aria-label={view.say("play-pace")}
-        value={pace.value}
-        onChange={({ currentTarget }) => (pace.value = Number(currentTarget.value))}
-      >
-        {PACES.map((seconds) => (
-          <option key={seconds} value={seconds}>
-            {view.say("play-part", { seconds })}
-          </option>
+    <form class="timeline-follow" role="search" onSubmit={submit}>
+      {followed && (
+        <span class="timeline-followed">
+          <button type="button" title={view.say("timeline-edit-query")} onClick={() => setText(followed.query)}>
+            {model.describeFollowed(followed, language)}
+          </button>
+          {view.run.choice.value.follow !== undefined && (
+            <button type="button" aria-label={view.say("timeline-unfollow")} onClick={() => view.follow(undefined)}>
+              ×
+            </button>
+          )}
+        </span>
+      )}
+      <input
+        type="search"
+        list={list}
+        value={text}
+        placeholder={view.say("timeline-follow-hint")}
+        aria-label={view.say("timeline-follow-hint")}
+        title={view.say("search-help")}
+        spellcheck={false}
+        autocomplete="off"
+        autocapitalize="off"
+        onInput={({ currentTarget }) => setText(currentTarget.value)}
+      />
+      <datalist id={list}>
+        {suggestions.map((each) => (
+          <option key={each.query} value={each.query} label={model.describeFollowed(each, language)} />
         ))}
-      </select>
-    </div>
+      </datalist>
+    </form>
   );
-}
-
-/** Plays on by a share of the visible part. @returns false at its end */
-function advance(view: RunView, share: number): boolean {
-  const { from, to } = view.range.peek();
-  const before = view.playhead.peek();
-  // Continue from the cursor, and at the end start again.
-  const start = before ?? (view.place > from && view.place < to - lengthOf({ from, to }) * 0.05 ? view.place : from);
-  const place = start + share * lengthOf({ from, to });
-  view.playTo(Math.min(place, to));
-  return place < to;
 }

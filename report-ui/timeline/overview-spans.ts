@@ -1,0 +1,53 @@
+import { GLYPH_KINDS } from "../../explain/timeline/glyph.ts";
+import { buildLanes } from "../../explain/timeline/lanes.ts";
+import type { Lifetime, SequenceSource } from "../../explain/timeline/sequence.ts";
+
+/** What the overview shows on a machine's lane, in the order of drawing. */
+export const OVERVIEW_KINDS = ["down", "fault", "primary", "flush", "compaction"] as const;
+
+export type OverviewKind = (typeof OVERVIEW_KINDS)[number];
+
+export interface OverviewSpan {
+  readonly kind: OverviewKind;
+  readonly host: string;
+  /** True times in nanoseconds. */
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Returns the roles, outages, faults, flushes and compactions of a run, in the order of their beginnings. */
+export function findOverviewSpans(source: SequenceSource, lifetimes: readonly Lifetime[]): OverviewSpan[] {
+  const { records, machines } = source;
+  const timeOf = (record = -1): number => records.at(record)?.time ?? 0;
+  const spans = lifetimes.map(({ kind, host, first, last }): OverviewSpan => ({
+    kind: kind === "primary" ? "primary" : "down",
+    host,
+    from: timeOf(first),
+    to: timeOf(last),
+  }));
+  for (const { marks } of buildLanes(records, machines).lanes) {
+    for (const [mark, code] of marks.kind.entries()) {
+      const kind = GLYPH_KINDS[code];
+      if (kind !== "fault" && kind !== "flush" && kind !== "compaction") continue;
+      const first = records[marks.startRank[mark] as number];
+      if (first !== undefined) spans.push({ kind, host: first.host, from: first.time, to: marks.end[mark] as number });
+    }
+  }
+  return spans.sort((one, other) => one.from - other.from);
+}
+
+/** Converts spans to ranges of whole pixels, and joins those that touch, so that a long run needs few shapes. */
+export function joinSpans(
+  spans: readonly Pick<OverviewSpan, "from" | "to">[],
+  toPixel: (time: number) => number,
+): { left: number; right: number }[] {
+  const ranges: { left: number; right: number }[] = [];
+  for (const { from, to } of spans) {
+    const left = Math.round(toPixel(from));
+    const right = Math.max(left + 1, Math.round(toPixel(to)));
+    const last = ranges.at(-1);
+    if (last !== undefined && left <= last.right) last.right = Math.max(last.right, right);
+    else ranges.push({ left, right });
+  }
+  return ranges;
+}

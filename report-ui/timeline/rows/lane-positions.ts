@@ -1,0 +1,47 @@
+import type { Sequence } from "../../../explain/timeline/sequence.ts";
+
+/** The vertical line of a machine, or the bar of one of its files. */
+export interface LaneColumn {
+  readonly host: string;
+  readonly file: string | undefined;
+  readonly x: number;
+  readonly width: number;
+}
+
+/** In a narrower list, the arrows have no labels, which leaves the room to the sentences. */
+const COMPACT_BELOW = 620;
+const ROOMY = { laneWidth: 132, share: 0.5 };
+const COMPACT = { laneWidth: 30, share: 0.38 };
+/** The width of a file's column, as a share of a machine's. */
+const FILE_SHARE = 0.6;
+const MAX_FILES = 4;
+
+/** The horizontal positions in the diagram. Its lanes always fit, so that no arrow leads out of view. */
+export class LanePositions {
+  readonly columns: LaneColumn[] = [];
+  readonly width: number;
+  readonly isCompact: boolean;
+
+  /** @param listWidth the width of the sentences and the diagram together */
+  constructor({ lanes, bars }: Pick<Sequence, "lanes" | "bars">, listWidth: number) {
+    this.isCompact = listWidth < COMPACT_BELOW;
+    const { laneWidth, share } = this.isCompact ? COMPACT : ROOMY;
+    const parts = lanes.flatMap((host) => {
+      const files = new Set(bars.flatMap((bar) => (bar.host === host ? (bar.file ?? []) : [])));
+      const ofFiles = [...files].slice(0, MAX_FILES).map((file) => ({ host, file, size: FILE_SHARE }));
+      return [{ host, file: undefined, size: 1 }, ...ofFiles];
+    });
+    const total = parts.reduce((sum, { size }) => sum + size, 0);
+    this.width = Math.round(Math.min(total * laneWidth, listWidth * share));
+    let left = 0;
+    for (const { host, file, size } of parts) {
+      const width = (this.width * size) / total;
+      this.columns.push({ host, file, width, x: Math.round(left + width / 2) });
+      left += width;
+    }
+  }
+
+  find(host: string, file?: string): LaneColumn | undefined {
+    return this.columns.find((column) => column.host === host && column.file === file);
+  }
+}

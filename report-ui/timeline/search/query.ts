@@ -1,1 +1,0 @@
-export * from "../../../explain/timeline/query.ts";
