@@ -9,7 +9,7 @@ import { expectedText, openText, verdictWord } from "./describe-claim.ts";
 import { dataRows } from "../explain/describe-data.ts";
 import { counted, subjectOf } from "../explain/describe-problem.ts";
 import { render, say, wordFor, type Language } from "../messages/render.ts";
-import type { SuiteReport, SuiteReportEntry } from "./suite-report.ts";
+import type { SuiteReport, SuiteReportEntry, UnexpectedRun } from "./suite-report.ts";
 
 /** Returns "holds" or, for example, "violates SD-2". */
 export function expectationText(expectation: Expectation, language: Language = "en"): string {
@@ -87,8 +87,18 @@ export function entryName({
 /** Returns the seed of an entry to replay first, or undefined if none broke a promise or came to harm. */
 export function worstSeed(entry: SuiteReportEntry): number | undefined {
   const failed = entry.unexpected.find(({ verdict }) => verdict === "failed");
-  const violating = worstFinding(entry.counts, entry.expectation) ?? entry.data?.harms[0];
+  const finding = worstFinding(entry.counts, entry.expectation);
+  const [harm] = entry.data?.harms ?? [];
+  // One kind of finding, such as "not linearizable", may be a stale read in one run and a lost write in another.
+  const worse = entry.unexpected.find(({ seed }) => harm?.allowed === false && seed === harm.smallestSeed);
+  const violating = finding === undefined || worse?.findings.some(({ kind }) => kind === finding.kind) ? harm : finding;
   return entry.nondeterministic[0]?.seed ?? failed?.seed ?? violating?.smallestSeed;
+}
+
+/** Returns the unexpected runs of an entry, beginning with that of {@link worstSeed}. */
+export function listUnexpected(entry: SuiteReportEntry): UnexpectedRun[] {
+  const worst = worstSeed(entry);
+  return entry.unexpected.toSorted((a, b) => Number(b.seed === worst) - Number(a.seed === worst));
 }
 
 /** Says that the time limit expired before these entries had run all requested seeds. Otherwise returns no lines. */

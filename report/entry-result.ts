@@ -1,12 +1,14 @@
-/** Decides how the page lists each entry of a report, and which of its runs the page shows. */
+/** Decides how the terminal, JUnit and the page count and order the entries of a report, and which runs they offer. */
 
 import type { Agreement } from "../runs/agreement.ts";
+import { propertiesOf } from "../runs/finding-table.ts";
+import { HARMS } from "../runs/judge/data-outcome.ts";
 import { worstFinding } from "../runs/tally.ts";
-import { dataLabel } from "../explain/describe-data.ts";
+import { dataLabel, nameHarm } from "../explain/describe-data.ts";
 import { entryName, worstSeed } from "./describe-entry.ts";
 import { harmOf, hasUnjudgedRuns, summarize, type Severity } from "./hazard-table.ts";
 import type { MessageId } from "../messages/english.ts";
-import type { SuiteReportEntry } from "./suite-report.ts";
+import type { SuiteReport, SuiteReportEntry } from "./suite-report.ts";
 
 export interface EntryResult {
   readonly entry: SuiteReportEntry;
@@ -50,6 +52,45 @@ export function resultOf(entry: SuiteReportEntry): EntryResult {
     runs: data === undefined ? counts.seeds : cell.showing,
     ...(agreement === "missed" ? violation : { seed: cell.run?.seed ?? firstSeed, finding: cell.harm }),
   };
+}
+
+/** Returns the results that people are shown: the failures, the worst first, and then the others in their own order. */
+export function listResults(report: SuiteReport): EntryResult[] {
+  const results = report.entries.filter((entry) => !isSavedAsCase(entry, report)).map(resultOf);
+  const failures = results
+    .filter(({ agreement }) => agreement === "missed")
+    .sort((a, b) => rankFailure(a.entry) - rankFailure(b.entry));
+  return [...failures, ...results.filter(({ agreement }) => agreement !== "missed")];
+}
+
+/** Returns the entries that failed, the worst first. */
+export function listFailures(report: SuiteReport): EntryResult[] {
+  return listResults(report).filter(({ agreement }) => agreement === "missed");
+}
+
+/** The worst first. Runs that cannot be judged, and crashes, lead because the other failures may only follow from them. */
+const FAILURES = ["unjudged", "crash", "lost-all", ...HARMS, "other-finding", "no-finding"] as const;
+
+function rankFailure(entry: SuiteReportEntry): number {
+  return FAILURES.indexOf(classifyFailure(entry));
+}
+
+function classifyFailure(entry: SuiteReportEntry): (typeof FAILURES)[number] {
+  if (hasUnjudgedRuns(entry)) return "unjudged";
+  const finding = worstFinding(entry.counts, entry.expectation);
+  if (finding === undefined || entry.unexpected.length === 0) return "no-finding";
+  const { severity, harms = [] } = propertiesOf(finding.kind);
+  if (severity === "crash") return "crash";
+  const harm = entry.data?.harms.find(({ allowed }) => !allowed);
+  // An older report does not say what happened to the data.
+  return harm === undefined ? (harms[0] ?? "other-finding") : nameHarm(harm);
+}
+
+/** A hunt reports a finding twice: in the scenario that found it, and as the shrunk case. Only the case counts. */
+function isSavedAsCase(entry: SuiteReportEntry, { suite, entries }: SuiteReport): boolean {
+  if (suite !== "hunt" || entry.case !== null || entry.unexpected.length === 0) return false;
+  const saved = entries.find((each) => each.case !== null && each.scenario === entry.scenario);
+  return entry.unexpected.every(({ seed }) => seed === saved?.firstSeed);
 }
 
 /** These names appear in the page's URLs, so renaming one breaks links. */

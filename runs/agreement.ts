@@ -1,4 +1,5 @@
 import type { FaultActivation } from "./faults/fault-report.ts";
+import { compareSeverity } from "./finding-table.ts";
 import { gapsOf, type Gap } from "./gaps.ts";
 import { isForeseen, type Expectation, type FindingKind } from "./scenario.ts";
 import { ALMOST_CERTAIN, shareInterval } from "./metrics/interval.ts";
@@ -93,7 +94,7 @@ export function untestedFaults({ faults }: Pick<Counts, "faults">): FaultActivat
 function unforeseen(counts: Counts, expectation: Expectation): ExpectationProblem[] {
   const { failed } = counts.verdicts;
   const problems: ExpectationProblem[] = failed === 0 ? [] : [{ kind: "failed-runs", runs: failed }];
-  for (const { kind, claim, seeds, smallestSeed } of counts.findings) {
+  for (const { kind, claim, seeds, smallestSeed } of counts.findings.toSorted(compareSeverity)) {
     if (isForeseen(expectation, kind)) continue;
     problems.push({ kind: "unforeseen-finding", finding: kind, claim, seeds, smallestSeed });
   }

@@ -11,12 +11,14 @@ import type { Terminal } from "../../terminal/terminal.ts";
 import { againstCommand } from "./against-command.ts";
 import { storyLines } from "../../terminal/print-story.ts";
 import type { ExplainedSeed, Reporter, ReportExtras } from "./reporter.ts";
+import { listResults } from "../../report/entry-result.ts";
 import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
 import {
   agreementText,
   claimText,
   dataTexts,
   entryName,
+  listUnexpected,
   markProblems,
   outOfTimeTexts,
   untestedTexts,
@@ -52,7 +54,7 @@ export class GitHubReporter implements Reporter {
 
   end(report: SuiteReport, { explained = [] }: ReportExtras = {}): void {
     const all = [
-      ...report.entries.flatMap((entry) => annotationsOf(report, entry, explained, this.out)),
+      ...listResults(report).flatMap(({ entry }) => annotationsOf(report, entry, explained, this.out)),
       ...report.claims.flatMap((claim) => annotationsOfClaim(report, claim, this.out)),
       ...markProblems(report, this.out.language).map((message): Annotation => ({
         level: "error",
@@ -97,7 +99,7 @@ function annotationsOf(
   out: Terminal,
 ): Annotation[] {
   const { language, colon } = out;
-  const { scenario, topology, agreement, problems, unexpected, nondeterministic } = entry;
+  const { scenario, topology, agreement, problems, nondeterministic } = entry;
   const title = out.say("github-entry", { scenario, topology });
   const level = agreement === "undecided" ? "warning" : "error";
   return [
@@ -118,7 +120,7 @@ function annotationsOf(
       title,
       message: out.say("github-untested", { text }),
     })),
-    ...unexpected.map(({ seed, findings, message }): Annotation => {
+    ...listUnexpected(entry).map(({ seed, findings, message }): Annotation => {
       const what = message ?? findings.map(({ kind, claim }) => findingTitle(kind, claim, language)).join("; ");
       const story = explained.find((each) => each.entry === entry && each.seed === seed)?.story;
       return {
@@ -178,7 +180,7 @@ function summary(report: SuiteReport, rest: readonly Annotation[], out: Terminal
     "",
     row(["", ...heads]),
     "|---|---|---|---|---|---|---|",
-    ...report.entries.map((entry) => {
+    ...listResults(report).map(({ entry }) => {
       const found = entry.counts.findings.map(({ kind, claim, seeds, smallestSeed: smallest }) => {
         const title = findingTitle(kind, claim, language);
         return out.say("why-finding", { title, seeds: counted("seed", seeds, out.language), smallest });

@@ -8,11 +8,14 @@ import type { Terminal } from "../../terminal/terminal.ts";
 import { againstCommand } from "./against-command.ts";
 import { junitDocument, type JunitResult, type TestCase } from "./junit-document.ts";
 import type { Reporter } from "./reporter.ts";
+import { compareSeverity } from "../../runs/finding-table.ts";
+import { listResults } from "../../report/entry-result.ts";
 import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
 import {
   claimText,
   dataTexts,
   expectationText,
+  listUnexpected,
   markProblems,
   outOfTimeTexts,
   worstSeed,
@@ -22,7 +25,7 @@ import { retestTexts } from "../../report/describe-retest.ts";
 
 /**
  * Writes JUnit XML that Jenkins and most other tools accept. There is one test case for each scenario on each topology
- * (its class), for each unexpected seed, and for each judged claim. Undecided results count as skipped. A test case
+ * (its class), the worst failure first, and for each judged claim. Undecided results count as skipped. A test case
  * passes if it is as expected, also with harm to the data, so its output begins with what happened to the data.
  */
 export class JUnitReporter implements Reporter {
@@ -35,10 +38,9 @@ export class JUnitReporter implements Reporter {
   end(report: SuiteReport): void {
     const { timings } = report;
     const name = report.suite ?? report.options.scenario ?? "faultline";
-    const cases = report.entries.flatMap((entry, index) => [
-      modeCase(report, entry, timings.entrySeconds[index] ?? 0),
-      ...entry.unexpected.map((run) => seedCase(report, entry, run)),
-    ]);
+    const cases = listResults(report).map(({ entry }) =>
+      modeCase(report, entry, timings.entrySeconds[report.entries.indexOf(entry)] ?? 0),
+    );
     // Claims are judged only after merging all shards.
     if (report.shard === null) cases.push(...report.claims.map(claimCase));
     if (report.marks !== undefined && report.marks.withinSeeds !== null)
@@ -67,24 +69,27 @@ function modeCase(report: SuiteReport, entry: SuiteReportEntry, time: number): T
     classname: classOf(topology),
     name: file === null ? scenario : `${scenario} case ${file}`,
     time,
-    outcome: modeOutcome(entry),
+    outcome: modeOutcome(report, entry),
     output: output.length === 0 ? undefined : output.join("\n"),
   };
 }
 
-function modeOutcome(entry: SuiteReportEntry): JunitResult | undefined {
+function modeOutcome(report: SuiteReport, entry: SuiteReportEntry): JunitResult | undefined {
   const { agreement, problems, nondeterministic, counts, expectation } = entry;
   const drifting = nondeterministic.map(
     ({ seed, fingerprints, divergence }) =>
       `seed ${seed} is nondeterministic: ${fingerprints.join(", then ")}${divergence === null ? "" : `; ${divergence}`}`,
   );
   if (agreement === "met" && drifting.length === 0) return undefined;
-  const found = counts.findings.map(
-    ({ kind, claim, seeds, smallestSeed }) =>
-      `${findingTitle(kind, claim)}: ${counted("seed", seeds, "en")}, smallest ${smallestSeed}`,
-  );
+  const found = counts.findings
+    .toSorted(compareSeverity)
+    .map(
+      ({ kind, claim, seeds, smallestSeed }) =>
+        `${findingTitle(kind, claim)}: ${counted("seed", seeds, "en")}, smallest ${smallestSeed}`,
+    );
   const reasons = [...drifting, ...problems.map((problem) => problemText(problem))];
-  const text = [`expected: ${expectationText(expectation)}`, ...reasons, ...found].join("\n");
+  const seeds = listUnexpected(entry).flatMap((run) => describeSeed(report, entry, run));
+  const text = [`expected: ${expectationText(expectation)}`, ...reasons, ...found, ...seeds].join("\n");
   const message = reasons.join("; ");
   if (drifting.length > 0 || counts.verdicts.failed > 0) {
     return { element: "error", type: drifting.length > 0 ? "nondeterministic" : "failed", message, text };
@@ -93,20 +98,18 @@ function modeOutcome(entry: SuiteReportEntry): JunitResult | undefined {
   return { element: "failure", type: "unexpected", message, text };
 }
 
-function seedCase(report: SuiteReport, entry: SuiteReportEntry, run: UnexpectedRun): TestCase {
-  const { seed, verdict, findings, fingerprint, message } = run;
-  const titles = findings.map(({ kind, claim }) => findingTitle(kind, claim)).join("; ");
-  const what = message ?? titles;
+/** Says what went wrong with a seed, and how to replay it. */
+function describeSeed(report: SuiteReport, entry: SuiteReportEntry, run: UnexpectedRun): string[] {
+  const { seed, findings, fingerprint, message } = run;
+  const titles = findings.toSorted(compareSeverity).map(({ kind, claim }) => findingTitle(kind, claim));
   const against = againstCommand(report, entry, seed);
-  const hint = against === undefined ? "" : `\n${english["twin-hint"]} ${against}`;
-  const text = `${what}\nfingerprint ${fingerprint === "" ? "none" : fingerprint}${hint}`;
-  return {
-    classname: classOf(entry.topology),
-    name: entry.case === null ? `${entry.scenario} seed ${seed}` : `${entry.scenario} case ${entry.case} seed ${seed}`,
-    time: 0,
-    outcome: { element: verdict === "failed" ? "error" : "failure", type: verdict, message: what, text },
-    output: replayOf(report, entry, seed),
-  };
+  return [
+    "",
+    `seed ${seed}: ${message ?? titles.join("; ")}`,
+    `fingerprint ${fingerprint === "" ? "none" : fingerprint}`,
+    replayOf(report, entry, seed),
+    ...(against === undefined ? [] : [`${english["twin-hint"]} ${against}`]),
+  ];
 }
 
 /** Jenkins takes what follows the last dot for the class, so every design from a file would be the class "mjs". */

@@ -14,16 +14,20 @@ import { formatRate } from "../shell/progress.ts";
 import { displayWidth, wrap, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
 import type { Reporter, RunTitle } from "./reporter.ts";
+import { compareSeverity } from "../../runs/finding-table.ts";
+import { listFailures, listResults } from "../../report/entry-result.ts";
 import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
 import {
   agreementText,
   crashTexts,
   entryName,
+  listUnexpected,
   markProblems,
   outOfTimeTexts,
   untestedTexts,
+  worstSeed,
 } from "../../report/describe-entry.ts";
-import { markedState, nextCommand, verdictText } from "./wording.ts";
+import { markedState, nextCommand, replayOf, verdictText } from "./wording.ts";
 import { retestTexts } from "../../report/describe-retest.ts";
 
 const FAILURES_SHOWN = 3;
@@ -59,7 +63,7 @@ export class ListReporter implements Reporter {
     const [only] = report.entries;
     const alone = report.entries.length === 1 && only !== undefined;
     const printEntries = (agreement: SuiteReportEntry["agreement"]): void => {
-      for (const entry of report.entries) if (entry.agreement === agreement) this.entry(entry, report);
+      for (const result of listResults(report)) if (result.agreement === agreement) this.entry(result.entry, report);
     };
     if (alone) this.counts(only, "  ");
     else printEntries("met");
@@ -76,8 +80,8 @@ export class ListReporter implements Reporter {
     if (!alone) this.overview(report);
     out.write(`${alone ? `  ${this.single(report, only)}` : this.summary(report)}   ${this.speed(report)}\n`);
     if (alone && report.ended !== "interrupted") this.problems(only, "    ");
-    const missed = report.entries.find(({ unexpected }) => unexpected.length > 0);
-    const against = missed && againstCommand(report, missed, missed.unexpected[0]?.seed ?? 0);
+    const missed = listFailures(report).find(({ entry }) => entry.unexpected.length > 0);
+    const against = missed && againstCommand(report, missed.entry, listUnexpected(missed.entry)[0]?.seed ?? 0);
     if (against !== undefined) out.write(`\n${out.say("twin-hint")}\n  ${out.cyan(against)}\n`);
     const next = nextCommand(report);
     if (next !== undefined) out.write(`\n${out.say("console-replay")}\n  ${out.cyan(next)}\n`);
@@ -176,7 +180,8 @@ export class ListReporter implements Reporter {
     }
   }
 
-  private entry(entry: SuiteReportEntry, { ended, suite }: SuiteReport): void {
+  private entry(entry: SuiteReportEntry, report: SuiteReport): void {
+    const { ended, suite } = report;
     const { out } = this;
     const cutShort = ended === "interrupted" && entry.agreement !== "missed";
     if (cutShort && entry.counts.seeds === 0) return;
@@ -185,6 +190,8 @@ export class ListReporter implements Reporter {
     out.write(`${isBrief ? "" : "\n"}${this.headline(entry, [[entryName(entry), out.bold]])}\n`);
     if (!isBrief) this.counts(entry, "    ");
     if (!cutShort) this.problems(entry, "    ");
+    const seed = entry.unexpected.length > 0 ? worstSeed(entry) : undefined;
+    if (seed !== undefined) out.write(`    ${out.dim(replayOf(report, entry, seed))}\n`);
   }
 
   /**
@@ -217,7 +224,7 @@ export class ListReporter implements Reporter {
         out.write(`${paint(line.trimEnd())}\n`);
     };
     printDataOfEntry(out, entry, indent);
-    for (const [at, { kind, claim, seeds, smallestSeed }] of counts.findings.entries()) {
+    for (const [at, { kind, claim, seeds, smallestSeed }] of counts.findings.toSorted(compareSeverity).entries()) {
       const paint = isForeseen(expectation, kind) ? out.yellow : out.red;
       const title = findingTitle(kind, claim, out.language);
       print(at === 0 ? out.say("run-is-violated") : "", seeds, paint, title, smallestSeed);
@@ -274,11 +281,14 @@ export class ListReporter implements Reporter {
    * Summarises the data outcomes of all entries, and names the unexpected entries, since expected violations show ✘
    * too.
    */
-  private overview({ entries }: SuiteReport): void {
+  private overview(report: SuiteReport): void {
     const { out } = this;
     out.write("\n");
-    printDataOfSuite(out, entries);
-    const missed = entries.filter(({ agreement }) => agreement === "missed");
+    printDataOfSuite(
+      out,
+      listResults(report).map(({ entry }) => entry),
+    );
+    const missed = listFailures(report).map(({ entry }) => entry);
     if (missed.length === 0) return;
     const text = out.say("run-not-met", { names: this.someOf(missed) });
     printWrapped(out, text, "  ", out.red);
@@ -295,12 +305,14 @@ export class ListReporter implements Reporter {
   private summary(report: SuiteReport): string {
     const { out } = this;
     if (report.ended === "interrupted") return this.interruption(report);
-    const met = report.entries.filter(({ agreement }) => agreement === "met").length;
+    const results = listResults(report);
+    const failed = listFailures(report).length;
+    const met = results.filter(({ agreement }) => agreement === "met").length;
     const paint = { "as-expected": out.bold, undecided: out.yellow, unexpected: out.red, failed: out.red };
     const bailed = report.ended === "bail" ? [out.say("run-bailed")] : [];
     const cut = outOfTimeTexts(report, report.entries, out.language);
     const verdict = paint[report.verdict]([...bailed, ...cut, verdictText(report, out.language)].join(" · "));
-    return `${verdict} · ${out.say("run-met", { met, all: report.entries.length })}`;
+    return `${verdict} · ${out.say(failed > 0 ? "run-failed-entries" : "run-met", { met, failed, all: results.length })}`;
   }
 
   private interruption({ entries }: SuiteReport): string {

@@ -1,6 +1,7 @@
 import { problemText as crashProblemText } from "../crash/crash-failure.ts";
 import { stateOf } from "../../explain/describe-data.ts";
 import { worstSeed } from "../../report/describe-entry.ts";
+import { listResults } from "../../report/entry-result.ts";
 import { counted } from "../../explain/describe-problem.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
@@ -45,11 +46,9 @@ export function replayOf(report: SuiteReport, entry: SuiteReportEntry, seed: num
 
 /** Returns the command to continue with, or undefined if no seed needs attention. */
 export function nextCommand(report: SuiteReport): string | undefined {
-  const rank = ({ agreement, nondeterministic, counts }: SuiteReportEntry): number =>
-    nondeterministic.length > 0 ? 0 : agreement === "missed" ? 1 : counts.findings.length > 0 ? 2 : 3;
-  for (const entry of [...report.entries].sort((a, b) => rank(a) - rank(b))) {
+  for (const { entry } of listResults(report)) {
     // Harm that the design allows needs no attention.
-    const seed = rank(entry) < 3 || entry.unexpected.length > 0 ? worstSeed(entry) : undefined;
+    const seed = markedState(entry) === "broken" || entry.counts.findings.length > 0 ? worstSeed(entry) : undefined;
     if (seed !== undefined) return replayOf(report, entry, seed);
   }
   return undefined;

@@ -1,5 +1,7 @@
 import type { Story } from "../../explain/story/story.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
+import { listUnexpected } from "../../report/describe-entry.ts";
+import { listFailures } from "../../report/entry-result.ts";
 import { ownPlans } from "../reporters/own-plans.ts";
 import { recordUserDesignRuns } from "../reporters/own-runs.ts";
 import type { OwnParts } from "../../files/report-page.ts";
@@ -34,8 +36,8 @@ export async function ownParts(report: SuiteReport, context: CommandContext, pat
 /** Replays an unexpected violation of each entry, and returns what `faultline replay` prints. */
 async function explainViolations(report: SuiteReport, context: CommandContext): Promise<ExplainedSeed[]> {
   const explained: ExplainedSeed[] = [];
-  for (const entry of report.entries) {
-    const violation = entry.unexpected.find(({ verdict }) => verdict === "violated");
+  for (const { entry } of listFailures(report)) {
+    const violation = listUnexpected(entry).find(({ verdict }) => verdict === "violated");
     if (violation === undefined || entry.nondeterministic.length > 0) continue;
     if (explained.length === MAX_EXPLAINED || context.interrupted.aborted) break;
     const { seed } = violation;

@@ -36,9 +36,10 @@ export function ReportVerdict({
   }, [word]);
   const counts = useMemo(() => {
     const tally = new Tally();
-    for (const entry of entries) tally.merge(entry.counts);
+    // The case of a hunt is no further run of its search.
+    for (const entry of entries) if (suite !== "hunt" || entry.case === null) tally.merge(entry.counts);
     return tally.counts;
-  }, [entries]);
+  }, [entries, suite]);
   const count = results.filter((result) => result.agreement === agreement).length;
   const [toHunt] = agreement === "met" && suite !== "hunt" ? ownDesignsOf(report) : [];
   const facts = [
@@ -64,8 +65,7 @@ export function ReportVerdict({
   return (
     <header class="report-verdict" data-agreement={agreement}>
       <h1>
-        <b>{word}</b>{" "}
-        {count > 0 && page.say("results-share", { count, all: counted("entry", entries.length, language) })}
+        <b>{word}</b> {describeShare(report, count, counts.seeds, language)}
       </h1>
       <p>{facts.filter(Boolean).join(" · ")}</p>
       <Sentences texts={describeLimits(report, language)} />
@@ -89,6 +89,20 @@ export function ReportVerdict({
       </Fold>
     </header>
   );
+}
+
+/** Says how many entries have the report's verdict. Nobody has chosen the entries of a hunt, so it counts its runs. */
+function describeShare(
+  { suite, verdict, entries }: SuiteReport,
+  count: number,
+  seeds: number,
+  language: Language,
+): string {
+  const all = counted("entry", entries.length, language);
+  if (suite !== "hunt") return count === 0 ? "" : say(language, "results-share", { count, all });
+  const runs = counted("run", seeds, language);
+  if (verdict !== "unexpected") return say(language, "results-hunt-runs", { runs });
+  return say(language, count === 1 ? "results-hunt-findings-one" : "results-hunt-findings", { count, runs });
 }
 
 /** Says what the verdict does not cover. An entry can pass although its data came to harm, or was never tested. */

@@ -1,5 +1,5 @@
 import { useMemo } from "preact/hooks";
-import { filterResults, RESULT_FILTERS, resultOf, type EntryResult } from "../../report/entry-result.ts";
+import { filterResults, listResults, RESULT_FILTERS, type EntryResult } from "../../report/entry-result.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { Fold } from "../shell/fold.tsx";
 import { isAboutRuns } from "../shell/header.tsx";
@@ -16,7 +16,7 @@ export function VerdictsScreen({ report }: { readonly report: SuiteReport }) {
   const page = usePage();
   const { show, text = "", entry: chosen } = page.settings;
   const filter = RESULT_FILTERS.find((each) => each === show) ?? "all";
-  const all = useMemo(() => report.entries.map(resultOf), [report]);
+  const all = useMemo(() => listResults(report), [report]);
   const found = filterResults(all, filter, text);
   const failed = found.filter(({ agreement }) => agreement === "missed");
   // The page executes one run at a time, so one entry is open. A run that could not be judged may never end, so only a
@@ -24,11 +24,11 @@ export function VerdictsScreen({ report }: { readonly report: SuiteReport }) {
   const open =
     chosen === undefined
       ? failed.find((result) => result.finding !== undefined && runOfResult(page, result) !== undefined)
-      : all[Number(chosen)];
+      : all.find(({ entry }) => entry === report.entries[Number(chosen)]);
   const list = (results: readonly EntryResult[]) => (
     <ul class="results">
       {results.map((result) => {
-        const place = String(all.indexOf(result));
+        const place = String(report.entries.indexOf(result.entry));
         const toggle = (): void => page.set({ entry: result === open ? "none" : place });
         return <ResultRow key={place} report={report} result={result} isOpen={result === open} onToggle={toggle} />;
       })}

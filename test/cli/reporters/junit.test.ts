@@ -35,24 +35,22 @@ test("the document is well-formed and matches the schema of Jenkins and Surefire
   expect(await problems(xmlOf(report).replace(' classname="', ' class="'))).not.toEqual([]);
 });
 
-test("a JUnit parser finds a case for each mode and each unexpected seed, with the command to replay it", async () => {
+test("a JUnit parser finds one case for each entry, with the commands that replay its unexpected seeds", async () => {
   const suites = await parse(xmlOf(report));
   const [suite] = suites !== null && suites !== undefined && "testsuite" in suites ? (suites.testsuite ?? []) : [];
-  expect(suite).toMatchObject({ name: "ci", tests: 6, failures: 1, errors: 2, skipped: 1 });
+  expect(suite).toMatchObject({ name: "ci", tests: 4, failures: 0, errors: 1, skipped: 1 });
   const cases = suite?.testcase ?? [];
   expect(cases.map(({ classname, name }) => [classname, name])).toEqual([
     ["single", "compaction-race"],
-    ["single", "compaction-race seed 2"],
-    ["single", "compaction-race seed 3"],
     ["shared-disk:as-written", "compaction-race"],
     ["shared-disk:as-written", "stale-manifest"],
     ["single", "other"],
   ]);
-  const [mode, failed, violated, met, undecided, valid] = cases;
+  const [mode, met, undecided, valid] = cases;
   expect(mode?.error).toHaveLength(1);
-  expect(failed?.error?.[0]?.message).toContain("漢字 😀");
-  expect(violated?.failure?.[0]?.inner).toContain("fingerprint print-3");
-  expect(violated?.["system-out"]?.[0]).toMatch(/^npx faultline replay compaction-race --design single --seed 3/);
+  expect(mode?.error?.[0]?.inner).toContain("漢字 😀");
+  expect(mode?.error?.[0]?.inner).toContain("fingerprint print-3");
+  expect(mode?.error?.[0]?.inner).toMatch(/\nnpx faultline replay compaction-race --design single --seed 3/);
   expect([met?.failure, met?.error, met?.skipped]).toEqual([undefined, undefined, undefined]);
   expect(met?.["system-out"]?.[0]).toContain("--seed 4");
   expect(undecided?.skipped).toHaveLength(1);
@@ -69,5 +67,5 @@ test("characters that XML does not allow are shown as codes, and all others are 
 test("the class of a design from a file has no dot, at which Jenkins would split it", () => {
   const entries = report.entries.slice(0, 1).map((entry) => ({ ...entry, topology: "./designs/v1.2.mjs:fast" }));
   const classes = xmlOf({ ...report, entries }).match(/(?<=classname=")[^"]*/g);
-  expect(classes).toEqual(Array.from({ length: 3 }, () => "designs/v1_2_mjs:fast"));
+  expect(classes).toEqual(["designs/v1_2_mjs:fast"]);
 });

@@ -44,7 +44,7 @@ test("no line is wider than 100 columns, and the last line is the command to run
   for (const line of buffer.text.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
   expect(buffer.text).toContain("✘ compaction-race · single · breaks a promise · not as expected · expected: holds");
   expect(buffer.text).toContain("faults        0   struck, from 0 of 6 kinds; never: bit-rot,");
-  expect(buffer.text).toContain("some runs could not be judged · 0 of 2 expectations met");
+  expect(buffer.text).toContain("some runs could not be judged · 2 of 2 entries failed");
   expect(buffer.text).toMatch(
     /replay:\n {2}npx faultline replay compaction-race --design single --seed 2 --build \S+\n$/,
   );
