@@ -1,4 +1,4 @@
-import type { HistoryEntry, Operation } from "../checkers/history.ts";
+import type { HistoryEntry, HistoryValue, Operation } from "../checkers/history.ts";
 import { isReadOnly } from "../topologies/operation.ts";
 import type { ReadTarget, SyncMode } from "../topologies/topology.ts";
 import type { ClientStep, PlannedOperation, WorkloadKind } from "./plan.ts";
@@ -25,6 +25,8 @@ export interface RecordedOperation extends Operation {
   readonly bytes?: number | undefined;
   /** An account or a step that was asked for, and is missing in the answer. */
   readonly lacks?: string | undefined;
+  /** For a final read that lacked a write: the other values that it returned when it was repeated after the run. */
+  readonly laterValues?: readonly HistoryValue[];
   /** Whose acknowledgement a change waits for, where its client chose. */
   readonly sync: SyncMode | undefined;
   /**

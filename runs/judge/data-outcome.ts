@@ -10,7 +10,7 @@ import type { Finding } from "../scenario.ts";
 /**
  * The worst first.
  *
- * - `lost-writes`: an acknowledged change is missing when everything is read at the end.
+ * - `lost-writes`: an acknowledged change is missing when everything is read at the end, and when it is read again.
  * - `diverged-replicas`: two nodes hold different data at the same position, or still answer differently in the end.
  * - `wrong-answers`: a value that nobody wrote or that was taken back, or answers that no order explains.
  * - `failed-reads`: a read failed on a missing or damaged file, or a working node failed it although no fault explains

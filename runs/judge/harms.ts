@@ -1,7 +1,6 @@
 /** Finds what happened to the data of a run, by checks that do not depend on what its mode promises. */
 
 import { describeValue } from "../../checkers/support/describe-value.ts";
-import { lostWrites } from "../../checkers/final-reads.ts";
 import type { Operation } from "../../checkers/history.ts";
 import { harmOfDisorder, MISSING_DATA, type ReadFlaw } from "../../checkers/register-flaws.ts";
 import type { RecordedOperation } from "../operation-log.ts";
@@ -11,12 +10,12 @@ import { HARMS, type FoundHarm, type Harm } from "./data-outcome.ts";
 import type { Evidence } from "./evidence.ts";
 import { findFailedReads } from "./failed-reads.ts";
 import { findingOf } from "./findings.ts";
-import { divergedReplicas, lostChanges, undoneReads } from "./healed-cluster.ts";
+import { divergedReplicas, findLostWrites, lostChanges, undoneReads } from "./healed-cluster.ts";
 import { findOfflineKeys } from "./offline.ts";
 import { isBinding } from "./promise-status.ts";
 import { readFlaws } from "./read-flaws.ts";
 import { refusedRead } from "./refused-reads.ts";
-import { describeChange, registerHistory } from "./registers.ts";
+import { describeChange } from "./registers.ts";
 import { propertiesOf, UNORDERED } from "../finding-table.ts";
 
 /** A loss counts as total only if this many keys from before the faults are gone. Fewer may be just the newest. */
@@ -112,7 +111,7 @@ function shownByReads(evidence: Evidence, registers: readonly Operation[]): Inst
     .filter(({ operation = -1 }) => !tooHigh.has(operation))
     .map((finding) => withErrorOfRead(finding, operations))
     .map((finding) => instanceOf(finding, operations, finding.related?.[0]));
-  const undone = (isEndFlawed ? undoneReads(registers, "async", evidence) : [])
+  const undone = (isEndFlawed ? undoneReads("async", evidence) : [])
     .map((finding) => instanceOf(finding, operations, finding.related?.[0]))
     .filter(({ write = -1 }) => operations[write]?.outcome !== "ok");
   const provesLoss = new Set(lost.map(({ read }) => read));
@@ -182,11 +181,9 @@ function findingOfFlaw(flaw: ReadFlaw, operations: readonly RecordedOperation[])
  */
 function measureLoss(lost: readonly Instance[], evidence: Evidence): Pick<FoundHarm, "count" | "all"> {
   const { operations, healing } = evidence;
-  const registers = registerHistory(withUnreadableAsMissing(evidence));
-  const settled = registers.filter(({ index, f }) => f !== "read" || operations[index]?.by === "verifier");
   const others = lost.filter(({ read = -1 }) => operations[read]?.workload !== "register");
   const changes = new Set(others.map(({ read = -1, write }) => write ?? operations[read]?.key));
-  const writes = lostWrites(settled, { since: healing?.at });
+  const writes = findLostWrites(withUnreadableAsMissing(evidence), healing?.at);
   return { count: writes.length + changes.size, ...(isTotalLoss(writes, evidence) && { all: true }) };
 }
 
@@ -250,8 +247,12 @@ function provenBy({ kind, operation, message }: Finding, registers: readonly Ope
 function isTotalLoss(lost: readonly Operation[], { operations, calmUntil }: Evidence): boolean {
   const isOld = ({ completed }: Operation): boolean => completed < calmUntil;
   if (new Set(lost.filter(isOld).map(({ key }) => key)).size < MIN_OLD_KEYS) return false;
-  const left = new Map(operations.filter(isFinalRead).map(({ key, value }) => [key, value]));
-  return !operations.some((each) => each.op === "write" && isOld(each) && left.get(each.key) === each.value);
+  const left = new Map(
+    operations.filter(isFinalRead).map(({ key, value, laterValues = [] }) => [key, [value, ...laterValues]]),
+  );
+  return !operations.some(
+    (each) => each.op === "write" && isOld(each) && left.get(each.key)?.includes(each.value) === true,
+  );
 }
 
 /**

@@ -1,9 +1,10 @@
 import { describeValue } from "../../checkers/support/describe-value.ts";
 import { checkDurability } from "../../checkers/durability.ts";
-import { dirtyReads } from "../../checkers/final-reads.ts";
+import { dirtyReads, lostWrites, type DirtyRead } from "../../checkers/final-reads.ts";
 import type { Operation } from "../../checkers/history.ts";
 import type { Message } from "../../host/text/message.ts";
 import { checkSet } from "../../checkers/set.ts";
+import type { Violation } from "../../checkers/verdict.ts";
 import type { Duration } from "../../host/time.ts";
 import { epochOf, placeOf } from "../../topologies/position.ts";
 import type { SyncMode } from "../../topologies/topology.ts";
@@ -13,6 +14,7 @@ import type { Evidence } from "./evidence.ts";
 import { findingAt, findingFrom, findingOf } from "./findings.ts";
 import { lostAppends, lostIncrements, lostTransfers } from "./lost-changes.ts";
 import { registerHistory } from "./registers.ts";
+import { findStillMissing } from "./still-missing.ts";
 import { asksForLess, withReads } from "./views.ts";
 
 /**
@@ -27,17 +29,53 @@ import { asksForLess, withReads } from "./views.ts";
 export function lostChanges(covered: readonly RecordedOperation[], { operations, healing }: Evidence): Finding[] {
   // Reads of nodes that have not converged do not show the final state.
   if (healing === undefined || healing.reads?.differing !== undefined) return [];
-  // Only the verifier reads the final state: a client may still be reading from a replica that lags.
-  const settled = withReads(covered, ({ by }) => by === "verifier");
+  const violations = findStillMissing(
+    withFinalReads(covered),
+    (settled) => checkFinalReads(settled, healing.at),
+    ({ operations: shown, message }) => [...shown, message.params["account"]].join(),
+  );
+  return violations.map((violation) => findingFrom(violation.kind as FindingKind, violation, operations));
+}
+
+function checkFinalReads(settled: readonly RecordedOperation[], since: number): Violation[] {
   const of = (workload: RecordedOperation["workload"]) =>
     settled.filter((operation) => operation.workload === workload);
+  // The violations of two answers can be compared only if neither list is cut off.
+  const keep = settled.some(({ laterValues }) => laterValues !== undefined) ? Infinity : undefined;
   return [
-    ...checkDurability(registerHistory(settled), { since: healing.at }).violations,
+    ...checkDurability(registerHistory(settled), { since, keep }).violations,
     ...lostTransfers(of("bank")),
     ...lostIncrements(of("counter")),
     ...lostAppends(of("list-append")),
-    ...checkSet(of("set")).violations.filter(({ kind }) => kind === "lost-element"),
-  ].map((violation) => findingFrom(violation.kind as FindingKind, violation, operations));
+    ...checkSet(of("set"), { keep }).violations.filter(({ kind }) => kind === "lost-element"),
+  ];
+}
+
+/** Returns all lost changes of registers, whereas {@link lostChanges} has one finding for each register. */
+export function findLostWrites(operations: readonly RecordedOperation[], since?: number): readonly Operation[] {
+  const check = (settled: readonly RecordedOperation[]): Operation[] => lostWrites(registerHistory(settled), { since });
+  return findStillMissing(withFinalReads(operations), check, ({ index }) => index);
+}
+
+/** Returns the elements that were added to a set and are missing at the end. */
+export function findLostElements(operations: readonly RecordedOperation[]): readonly unknown[] {
+  const sets = withFinalReads(operations.filter(({ workload }) => workload === "set"));
+  return findStillMissing(
+    sets,
+    (settled) => checkSet(settled).lost,
+    (element) => JSON.stringify(element),
+  );
+}
+
+/** Returns the reads of a value that was not acknowledged yet, and is missing at the end. */
+export function findDirtyReads(operations: readonly RecordedOperation[], since: number): readonly DirtyRead[] {
+  const check = (all: readonly RecordedOperation[]): DirtyRead[] => dirtyReads(registerHistory(all), { since });
+  return findStillMissing(operations, check, ({ read, change }) => `${read.index} ${change.index}`);
+}
+
+/** Only the verifier reads the final state: a client may still be reading from a replica that lags. */
+function withFinalReads(operations: readonly RecordedOperation[]): RecordedOperation[] {
+  return withReads(operations, ({ by }) => by === "verifier");
 }
 
 /**
@@ -45,13 +83,9 @@ export function lostChanges(covered: readonly RecordedOperation[], { operations,
  *
  * @param sync ignores changes that asked for less acknowledgement
  */
-export function undoneReads(
-  registers: readonly Operation[],
-  sync: SyncMode,
-  { operations, healing }: Evidence,
-): Finding[] {
+export function undoneReads(sync: SyncMode, { operations, healing }: Evidence): Finding[] {
   if (healing === undefined || healing.reads?.differing !== undefined) return [];
-  return dirtyReads(registers, { since: healing.at })
+  return findDirtyReads(operations, healing.at)
     .filter(({ change }) => !asksForLess(operations[change.index] as RecordedOperation, sync))
     .map(({ read, change }) => ({
       ...findingOf("dirty-read", read, operations, { value: describeValue(read.value) }),

@@ -173,7 +173,7 @@ function brokenPromise(
     case "loss-bounded":
       return lossesBeyondBound(promise, evidence);
     case "no-dirty-reads":
-      return undoneReads(registers, promise.sync, evidence);
+      return undoneReads(promise.sync, evidence);
     case "session-reads": {
       const session = registerHistory(withReads(operations, ({ fresh }) => fresh === "session"));
       const guarantees = ["read-your-writes", "monotonic-reads"] as const;

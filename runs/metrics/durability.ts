@@ -1,5 +1,4 @@
-import { dirtyReads, lostWrites } from "../../checkers/final-reads.ts";
-import { checkSet } from "../../checkers/set.ts";
+import { findDirtyReads, findLostElements, findLostWrites } from "../judge/healed-cluster.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { MetricGroup } from "./metric.ts";
 
@@ -22,19 +21,14 @@ export const durability: MetricGroup = {
     // Reads of a value that was not acknowledged yet, and is missing at the end.
     { name: "dirty-reads", unit: "count", better: "lower" },
   ],
-  measure({ all, registers, strikes: [strike], healedAt, load }, add) {
+  measure({ all, strikes: [strike], healedAt, load }, add) {
     if (healedAt === undefined) return;
     // If nothing could be read at the end, a comparison must not count that as "nothing was lost".
     const isFinalRead = ({ by, readOnly, outcome }: RecordedOperation): boolean =>
       by === "verifier" && readOnly && outcome === "ok";
     if (load !== undefined && !all.some(isFinalRead)) return;
-    // Only the verifier reads the final state: a client may still be reading from a replica that lags.
-    const isSettled = ({ by, readOnly }: RecordedOperation): boolean => by === "verifier" || !readOnly;
-    const settled = registers.filter(({ index }) => isSettled(all[index] as RecordedOperation));
-    const sets = all.filter((operation) => operation.workload === "set" && isSettled(operation));
-    const lost = lostWrites(settled, { since: healedAt });
-    const elements = checkSet(sets).lost.length;
-    add("lost-writes", lost.length + elements);
+    const lost = findLostWrites(all, healedAt);
+    add("lost-writes", lost.length + findLostElements(all).length);
     // Use `reduce`, because a load may lose more writes than `Math.min(...)` accepts as arguments.
     const oldest = lost.reduce((min, { completed }) => Math.min(min, completed), Infinity);
     const newest = lost.reduce((max, { completed }) => Math.max(max, completed), -Infinity);
@@ -48,6 +42,6 @@ export const durability: MetricGroup = {
       if (level !== undefined) levels.set(level, (levels.get(level) ?? 0) + 1);
     }
     for (const [level, count] of levels) add(`lost-writes/${level}`, count);
-    add("dirty-reads", dirtyReads(registers, { since: healedAt }).length);
+    add("dirty-reads", findDirtyReads(all, healedAt).length);
   },
 };

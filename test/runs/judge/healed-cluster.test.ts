@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
 import type { HistoryEntry } from "../../../checkers/history.ts";
-import { operationsOf } from "../../../checkers/history.ts";
 import type { Evidence } from "../../../runs/judge/evidence.ts";
 import { undoneReads } from "../../../runs/judge/healed-cluster.ts";
 import { walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
@@ -37,7 +36,7 @@ function judged(final: string | null, asked?: SyncMode) {
     time: 110,
     limit: 1000,
   };
-  return undoneReads(operationsOf(entries), "semi", evidence);
+  return undoneReads("semi", evidence);
 }
 
 describe("a read of a write that was never acknowledged", () => {
