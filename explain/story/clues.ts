@@ -4,7 +4,6 @@ import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { CopyRecord } from "../copies/copy-record.ts";
 import type { IdAfter } from "../../messages/english.ts";
 import { statesTheSame } from "../../messages/shown-values.ts";
-import { isRoutineMessage } from "../timeline/message-name.ts";
 import { messageOf } from "../timeline/record-message.ts";
 import { isDown, type StoryRecord } from "./events.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
@@ -101,24 +100,6 @@ export function endOf(run: ToldRun, operation: RecordedOperation): StoryRecord |
   return (
     traceOfAnswer({ ...operation, completed: returned?.time ?? Infinity }, records) ?? traceOfCall(operation, records)
   );
-}
-
-/**
- * Finds a dropped or delayed message, or a failed connection, from the host of `first` to the node `to`. The trace does
- * not say which values a message carried, so the step says that it may not concern the write.
- */
-export function lostMessage(run: ToldRun, first: StoryRecord, to: string, until: number): Clue[] {
-  const lost = recordsIn(run, first.time, until).filter((record) => {
-    const { kind, from, to: receiver, peer } = record.data;
-    if (kind === "connection-refused" || kind === "connection-reset") return record.host === first.host && peer === to;
-    const isStopped = kind === "message-dropped" || kind === "message-held";
-    const group = record.data.aboutGroup;
-    const isOfOthers = group !== undefined && ![group, undefined].includes(first.data.group);
-    return isStopped && from === first.host && receiver === to && !isRoutineMessage(record) && !isOfOthers;
-  });
-  // Prefer the first message with log entries, because it is the most likely to have carried the write.
-  const shown = lost.find((record) => (record.data.aboutEntries ?? 0) > 0) ?? lost[0];
-  return clueAt(shown, Weight.IMPORTANT, shown && storyMessage("maybe-unrelated", {}, { event: eventAt(shown) }));
 }
 
 /**

@@ -34,3 +34,13 @@ export function isDown(record: StoryRecord): boolean {
 export function isTakeover(record: StoryRecord): boolean {
   return is(record, "became-leader", "epoch-began") && record.data.part === undefined;
 }
+
+/** Whether a record is about a message, and not about a packet that only opens, closes or resets a connection. */
+export function hasPayload({ data: { packet } }: StoryRecord): boolean {
+  return packet === "data" || packet === "datagram" || packet === "raw";
+}
+
+/** Whether a node gets a message. */
+export function isHeard(record: StoryRecord): record is RecordOf<"message-delivered"> {
+  return is(record, "message-delivered") && hasPayload(record);
+}

@@ -2,9 +2,9 @@ import type { Message } from "../../host/text/message.ts";
 import { isOfEngine } from "../../engine/base/events.ts";
 import type { TraceValue } from "../../host/trace.ts";
 import type { Finding } from "../../runs/scenario.ts";
-import { isHandshake, isRoutineMessage, nameMessageOf } from "../timeline/message-name.ts";
+import { isRoutineMessage, nameMessageOf } from "../timeline/message-name.ts";
 import { clueAt, eventAt, listOf, readsTheSame, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
-import { isDown, isTakeover, beginsWith, type StoryRecord } from "./events.ts";
+import { isDown, isTakeover, beginsWith, isHeard, type StoryRecord } from "./events.ts";
 import type { FieldChange, StatePath } from "./field-history.ts";
 import { latestKinds } from "./state-events.ts";
 import { describeAbsence } from "./state-steps.ts";
@@ -184,13 +184,8 @@ function loopOf(run: ToldRun, repetition: Repetition): Message | undefined {
   const name = nameMessageOf(record.data);
   const params = { host, to, count, firstRecord, eventRecord: record.index };
   // Say that the node asks in vain only if the peer sent it nothing, since an answer may not have been recognized.
-  const hasHeard = ({ host: own, index, data }: StoryRecord): boolean =>
-    own === host &&
-    index > firstRecord &&
-    data.kind === "message-delivered" &&
-    data.from === to &&
-    !isHandshake(data) &&
-    data.packet !== "rst";
+  const hasHeard = (each: StoryRecord): boolean =>
+    each.host === host && each.index > firstRecord && isHeard(each) && each.data.from === to;
   if (answer === undefined)
     return run.trace.records.some(hasHeard) ? timesOf(repetition) : storyMessage("asks-in-vain", params, { name });
   if (answer.data.outcome !== "refused") return undefined;

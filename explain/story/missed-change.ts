@@ -1,13 +1,15 @@
 import type { Message } from "../../host/text/message.ts";
 import { isUnreadable, NOTHING } from "../../runs/describe-stored.ts";
 import { LOG_DIRECTORY } from "../../topologies/blocks/log.ts";
-import { clueAt, eventAt, lostMessage, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
+import { clueAt, eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
 import { is, isTakeover, type StoryRecord } from "./events.ts";
 import { type Lineage, ancestorsOf, includes, isOn, replicaOf, type Holding, type Version } from "./lineage.ts";
 import type { Miss, StoredMiss } from "./miss.ts";
 import { missedInMove } from "./missed-in-move.ts";
 import { changeClues, commandsIn, namesKey } from "./shard-steps.ts";
 import { holdingClue, storeClue, valueOfVersion } from "./value-clues.ts";
+import { writtenBy } from "./copies/follow-copies.ts";
+import { findStoppedMessages, stoppedClue } from "./stopped-messages.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
 import { fromFiles } from "./shared-disk/missed-in-files.ts";
 
@@ -115,7 +117,7 @@ function explainTakeover(miss: StoredMiss): Trail | undefined {
     clues: [
       ...without,
       ...lossClue(miss, lost, kind === "all-lost" ? Weight.ESSENTIAL : Weight.HELPFUL),
-      ...lostMessage(run, first, successor, takeover.time),
+      ...stoppedOnTheWay(miss, successor, takeover.time),
       ...dataEvents(run, successor, first.time, takeover.time),
     ],
     why: storyMessage(`why-${kind}`, about),
@@ -189,6 +191,12 @@ function explainOtherValue({ run, lineage, change, first, host, at, params }: St
   };
 }
 
+/** Returns a step for a message that did not get from the node that stored the change first to another node. */
+function stoppedOnTheWay({ run, first, lineage, change }: StoredMiss, to: string, until: number): Clue[] {
+  const sought = { key: lineage.place.key, value: writtenBy(change) };
+  return stoppedClue(run, findStoppedMessages(run, first, to, until), sought);
+}
+
 /** The change had not reached the node yet, or never did. */
 function explainDelay(miss: StoredMiss): Trail {
   const { run, lineage, change, first, source, at, since } = miss;
@@ -199,7 +207,7 @@ function explainDelay(miss: StoredMiss): Trail {
   const holders = holdersOf(miss, recordsIn(run, 0, Math.max(since, first.time)).at(-1)?.index ?? 0);
   const params = { ...miss.params, host, holders: holders.join(", ") };
   const until = Math.min(arrival?.record.time ?? Infinity, at.time);
-  const obstacles = [...lostMessage(run, first, host, until), ...dataEvents(run, host, first.time, until)];
+  const obstacles = [...stoppedOnTheWay(miss, host, until), ...dataEvents(run, host, first.time, until)];
   if (at.data.kind !== "client-answered") {
     const seen = storyMessage("why-never-arrived", params);
     if (arrival !== undefined && arrival.record.index <= at.index)

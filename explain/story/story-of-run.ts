@@ -6,6 +6,8 @@ import type { Finding } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import type { RetainedTrace } from "../../sim/trace.ts";
 import type { Topology } from "../../topologies/topology.ts";
+import { ContentIndex } from "../contents/content-index.ts";
+import { RunRecorder } from "../recording/run-recorder.ts";
 import { CopyRecorder } from "../copies/copy-recorder.ts";
 import { plainNamesOf } from "../describe-story.ts";
 import { familyOf } from "../../topologies/family.ts";
@@ -25,6 +27,7 @@ export interface TracedRun {
   readonly topology: Topology;
   readonly plan: Plan;
   readonly report: RunReport;
+  /** If this is a `RunRecorder`, the story also uses the contents of messages. */
   readonly trace: RetainedTrace;
   /** If the story is about a crash, the place that threw the error. */
   readonly thrownAt?: string | undefined;
@@ -74,6 +77,7 @@ export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
   let left = runner.searchEvents ?? SEARCH_EVENTS;
   const { topology, plan, report, trace } = traced;
   const disks = disksOf(topology, plan);
+  let contents: ContentIndex | undefined;
   const runAgain = async (changed: Plan): Promise<RunReport | undefined> => {
     if (left < report.events) return undefined;
     const maxEvents = left;
@@ -92,6 +96,10 @@ export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
       clients: clientsOf(plan),
     },
     faults: report.faults,
+    contentOf({ index }) {
+      contents ??= new ContentIndex(trace.records, trace instanceof RunRecorder ? trace.contentsOf(report) : []);
+      return contents.of(index);
+    },
     fieldsUntil: (event, only) => fieldsUntil(traced, Math.min(event, report.events), runner, only),
     async recordCopies(write, last) {
       const again = new InsidesRecorder([], familyOf(plan.topology) === "other" ? storedDescriber(plan) : undefined);

@@ -1,3 +1,4 @@
+import type { RecordContent } from "../contents/contents.ts";
 import type { CopyChange } from "../copies/copy-record.ts";
 import type { SoughtWrite } from "../copies/copy-recorder.ts";
 import type { Insides } from "../picture/insides.ts";
@@ -20,6 +21,8 @@ export interface ToldRun {
   /** Whether the nodes run a compiled program, whose stores and decisions the trace does not show. */
   readonly isCompiled: boolean;
   readonly faults: readonly FaultReport[];
+  /** Returns what a record said or stored; undefined if that was not recorded. */
+  contentOf(record: StoryRecord): RecordContent | undefined;
   /** Repeats the run, and returns how the nodes' states changed up to a kernel event. Roles alone take much less time. */
   fieldsUntil(event: number, only?: "roles"): Promise<readonly FieldChange[]>;
   /** Repeats the run up to a kernel event, and returns what became of the copies of a value in one group. */

@@ -1,8 +1,17 @@
 /**
  * Why a packet did not reach its receiver: random loss, a rule, a full link queue, a host without power, an unknown
- * host, a closed port, or a full receive buffer.
+ * host, a closed port, a full receive buffer, or a connection that the receiver no longer has.
  */
-export const dropCauses = ["loss", "rule", "queue-full", "host-down", "no-host", "port-closed", "buffer-full"] as const;
+export const dropCauses = [
+  "loss",
+  "rule",
+  "queue-full",
+  "host-down",
+  "no-host",
+  "port-closed",
+  "buffer-full",
+  "no-connection",
+] as const;
 
 export type DropCause = (typeof dropCauses)[number];
 
@@ -29,6 +38,7 @@ export class LinkCounters {
     "no-host": 0,
     "port-closed": 0,
     "buffer-full": 0,
+    "no-connection": 0,
   };
 
   /** The number of packets in flight or held by a clog. */

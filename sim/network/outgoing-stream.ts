@@ -115,7 +115,8 @@ export class OutgoingStream {
       this.missed(segment);
       return;
     }
-    segment.link.delivered(segment);
+    if (segment.kind === "data" && receiver.refuses(segment)) segment.link.refused(segment);
+    else segment.link.delivered(segment);
     if (receiver.refuses(segment)) {
       receiver.answerWithReset(segment);
       return;

@@ -5,7 +5,7 @@ import { copyAt, hasCopy, type CopyChange, type CopyRecord } from "../../copies/
 import { termAt } from "../../picture/log-history.ts";
 import { nameMessageOf } from "../../timeline/message-name.ts";
 import { listOf, storyMessage } from "../clues.ts";
-import { is, type StoryRecord } from "../events.ts";
+import { is, isHeard, type StoryRecord } from "../events.ts";
 import type { ToldRun } from "../told-run.ts";
 import { resumesEpoch, type Exchange, type FollowedCopies } from "./follow-copies.ts";
 
@@ -129,15 +129,13 @@ function explainTakeover(
   if (2 * lacking.length > record.nodes.length)
     return [storyMessage("copies-no-majority", { host: promise.node, lacking: lacking.join(", ") })];
   if (record.changes.some((each) => each.host === host && each.event < takeover.event && hasCopy(each))) return [];
-  const packets = run.trace.records.slice(0, index).filter(({ data }) => data.packet === "data");
+  const past = run.trace.records.slice(0, index);
   const fromHolders = new Set(
-    packets
+    past
       .filter((each) => is(each, "message-sent") && hasCopy(copyAt(record, each.host, each.event)))
       .map(({ data }) => data.number),
   );
-  const received = packets
-    .filter((each) => is(each, "message-delivered"))
-    .filter((each) => each.host === host && fromHolders.has(each.data.number));
+  const received = past.filter(isHeard).filter((each) => each.host === host && fromHolders.has(each.data.number));
   // The trace does not say which message offered the copy, so naming only one sender could blame the wrong node.
   const messages = record.nodes.flatMap((from) => {
     const last = received.findLast(({ data }) => data.from === from);
@@ -184,7 +182,7 @@ export function listSenders({ trace, machines }: ToldRun, { node: host, arrival,
   const others = [...machines.nodes, ...machines.disks].filter((each) => each !== host);
   const arrivals = trace.records
     .slice(arrival.index, reply.index)
-    .filter((each) => each.host === host && is(each, "message-delivered"));
+    .filter((each) => each.host === host && isHeard(each));
   const senders = others.filter((other) => arrivals.some(({ data }) => data.from === other)).join(", ");
   return others.length === 0
     ? []

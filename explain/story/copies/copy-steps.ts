@@ -5,8 +5,9 @@ import { copyAt, hasCopy, type CopyChange, type CopyRecord } from "../../copies/
 import { nameMessageOf } from "../../timeline/message-name.ts";
 import { routineDecisionsOf } from "../../timeline/routine-decisions.ts";
 import { causesOf } from "../behind-steps.ts";
-import { clueAt, eventAt, lostMessage, storyMessage, Weight, type Clue } from "../clues.ts";
+import { clueAt, eventAt, storyMessage, Weight, type Clue } from "../clues.ts";
 import { is, type StoryRecord } from "../events.ts";
+import { findStoppedMessages, stoppedClue } from "../stopped-messages.ts";
 import { recordsIn, type ToldRun } from "../told-run.ts";
 import { nameWrite } from "./copy-facts.ts";
 import { resumesEpoch, type FollowedCopies } from "./follow-copies.ts";
@@ -64,7 +65,11 @@ export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
     ...others.map((each) => stated(each, describeTakeover(each), each === former ? Weight.ESSENTIAL : weigh(each))),
     ...(record.changes.some((each) => each.host === lacking && each.event <= last && hasCopy(each))
       ? []
-      : lostMessage(run, promise.arrival, lacking, (takeover ?? answer.arrival).time)),
+      : stoppedClue(
+          run,
+          findStoppedMessages(run, promise.arrival, lacking, (takeover ?? answer.arrival).time),
+          record,
+        )),
   ];
 }
 

@@ -110,7 +110,7 @@ export function resumesOldEpoch(takeover: StoryRecord, takeovers: readonly Story
 }
 
 /** Returns the value that an operation gives a register; undefined for other operations. */
-function writtenBy({ op, input }: RecordedOperation): string | null | undefined {
+export function writtenBy({ op, input }: RecordedOperation): string | null | undefined {
   if (op === "delete") return null;
   const value: unknown = op === "cas" && Array.isArray(input) ? input[1] : op === "write" ? input : undefined;
   return typeof value === "string" ? value : undefined;

@@ -4,6 +4,8 @@ import { readsTheSame } from "../clues.ts";
 import type { StoryRecord } from "../events.ts";
 import { TOGETHER } from "../follow-stores.ts";
 import { lossesAt } from "../lost-files.ts";
+import { NOTHING } from "../../../runs/describe-stored.ts";
+import { findBearing } from "../stopped-messages.ts";
 import { messageBehind } from "../told-run.ts";
 import { DOWN, TAKEOVER, type Evidence, type Proof, type Proofs } from "./evidence.ts";
 
@@ -16,6 +18,10 @@ export const EVENT_PROOFS: Proofs = {
   "story-none": joins,
   "story-list": joins,
   "story-maybe-unrelated": joins,
+  "story-message-carries": (t) => t.that(bearingOf(t) === "carries"),
+  "story-message-carries-deletion": (t) => t.that(bearingOf(t) === "carries"),
+  "story-message-names-key": (t) => t.that(bearingOf(t) === "names-key"),
+  "story-message-lacks": (t) => t.that(bearingOf(t) === "lacks"),
   "story-host": joins,
   "story-host-in-group": joins,
   "story-event": event,
@@ -122,4 +128,10 @@ function stoppedClock(t: Evidence): void {
 function crash(t: Evidence): void {
   const [from, to] = [t.indexAt(t.at.time - 1) + 1, t.indexAt(t.at.time)];
   t.find({ host: t.text("host"), kind: DOWN, task: t.text("task"), error: t.text("error") }, from, to);
+}
+
+/** Compares the message of a step with the change that its sentence names. */
+function bearingOf(t: Evidence): ReturnType<typeof findBearing> {
+  const value = t.message.params["value"]?.toString();
+  return findBearing(t.sources, t.at, { key: t.text("key"), value: value === NOTHING ? null : value });
 }

@@ -22,7 +22,10 @@ export type Proof = (evidence: Evidence) => void;
 export type Proofs = Readonly<Record<string, Proof>>;
 
 /** What sentences are checked against. */
-export interface Sources extends Pick<ToldRun, "trace" | "operations" | "machines" | "faults"> {
+export interface Sources extends Pick<
+  ToldRun,
+  "trace" | "operations" | "machines" | "faults" | "contentOf" | "isCompiled"
+> {
   readonly fields: readonly FieldChange[];
   /** What a checker has found, or a scenario has pointed out. */
   readonly reported: Message | undefined;

@@ -1,10 +1,11 @@
 import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/operation-log.ts";
-import { clueAt, endOf, eventAt, faultClues, lostMessage, storyMessage, Weight, type Clue } from "../clues.ts";
+import { clueAt, endOf, eventAt, faultClues, storyMessage, Weight, type Clue } from "../clues.ts";
 import { isTakeover, type StoryRecord } from "../events.ts";
 import { stillLeads } from "../leaders.ts";
 import { ancestorsOf, includes, replicaOf } from "../lineage.ts";
 import { observationsOf } from "../observations.ts";
+import { findStoppedMessages } from "../stopped-messages.ts";
 import { recordsIn } from "../told-run.ts";
 import { holdingClue, operationClue, valueOfVersion } from "../value-clues.ts";
 import { isOutage, MAX_TRIED, type Protection, type SafeRun } from "./protection.ts";
@@ -43,15 +44,15 @@ export function heldBackWrite(run: SafeRun, outages: readonly StoryRecord[]): Pr
     const [group] = lineage.holdings.filter((each) => each.host === host).map((each) => each.group);
     const takeover = recordsIn(run, time, Infinity).find((each) => isTakeover(each) && each.data.group === group);
     if (takeover === undefined || takeover.host === host || !stillLeads(run, { host, group }, time)) continue;
-    const lost = lostMessage(run, arrival, takeover.host, takeover.time);
-    if (lost.length === 0) continue;
+    const [lost] = findStoppedMessages(run, arrival, takeover.host, takeover.time);
+    if (lost === undefined) continue;
     return {
       titles: ["write-held-back"],
       clues: [
         ...faultClues(run, [host], time, time, Weight.ESSENTIAL).slice(0, 1),
         ...clueAt(arrival, Weight.ESSENTIAL),
-        // This step shows that the leader was cut off, whatever the message carried, so it needs no caveat.
-        ...lost.map(({ record, weight }) => ({ record, weight, protects: reply === undefined })),
+        // This step shows that the leader was cut off, whatever the message carried.
+        { record: lost, weight: Weight.IMPORTANT, protects: reply === undefined },
         ...clueAt(takeover, Weight.ESSENTIAL),
         ...clueAt(reply, Weight.IMPORTANT).map((clue) => ({ ...clue, protects: true })),
         ...clueAt(endOf(run, operation), Weight.ESSENTIAL),

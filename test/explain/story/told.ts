@@ -11,6 +11,7 @@ import { runPlanOn } from "../../../runs/run.ts";
 import { huntInDesign } from "../../../scenarios/bugs/hunt-design.ts";
 import { plainScenarios, scenarios, topologyNamed } from "../../../scenarios/catalogue.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
+import { RunRecorder } from "../../../explain/recording/run-recorder.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { findSeed } from "../../support/find-seed.ts";
 import { untruths } from "./untruths.ts";
@@ -45,6 +46,13 @@ export function withOwnTimeout(plan: Plan): Plan {
  */
 export async function told(plan: Plan, kind?: string | null, topology = topologyOf(plan)) {
   return tell(await traceRun(plan, kind, topology));
+}
+
+/** Tells a run again with the contents of its messages, as a replay does. A search for a seed is faster without them. */
+export async function toldWithContents(run: Run) {
+  const trace = new RunRecorder(run.topology, run.plan);
+  await runPlanOn(run.topology, run.plan, { drain: new NodeDrain(), trace });
+  return tell({ ...run, trace });
 }
 
 export type Run = Awaited<ReturnType<typeof traceRun>>;

@@ -1,0 +1,68 @@
+import { expect, test } from "vitest";
+import { listSenders } from "../../../explain/story/copies/copy-facts.ts";
+import type { Exchange } from "../../../explain/story/copies/follow-copies.ts";
+import { isHeard, type StoryRecord } from "../../../explain/story/events.ts";
+import { stoppedClue } from "../../../explain/story/stopped-messages.ts";
+import type { ToldRun } from "../../../explain/story/told-run.ts";
+import { render } from "../../../messages/render.ts";
+import { firstRun, plainPlansOf, plansOf, toldWithContents } from "./told.ts";
+
+const carrying = (value: string | null) => ({ keys: ["x"], writes: [{ key: "x", value }] });
+
+/** Returns the step that is chosen from lost messages with these contents. */
+function stepFor(contents: readonly unknown[], value: string | null | undefined, isCompiled = false): string {
+  const lost = { kind: "message-dropped", from: "a", to: "b", packet: "data", cause: "loss" };
+  const records: unknown = contents.map((_, index) => ({ index, host: "b", data: { ...lost, name: `m${index}` } }));
+  const run: unknown = { isCompiled, contentOf: ({ index }: StoryRecord) => contents[index] };
+  return render(stoppedClue(run as ToldRun, records as StoryRecord[], { key: "x", value })[0].message);
+}
+
+test.each([
+  [/m2 .*it carries x = 1/, "1", [carrying("0"), undefined, carrying("1")]],
+  [/it carries a deletion of x/, null, [carrying(null)]],
+  [/m1 .*it is about x/, undefined, [{}, carrying("+5")]],
+  [/it does not carry this write/, "1", [carrying("0")]],
+  [/m1 .*may not concern this write/, "1", [{}, { gaps: ["undecoded"] }]],
+])("the step for a lost message matches %s", (text, value, contents) => {
+  expect(stepFor(contents, value)).toMatch(text);
+});
+
+test("no message of a compiled program is said to lack a write", () => {
+  expect(stepFor([{}], "1", true)).toContain("may not concern this write");
+});
+
+test.each(["wal-stream:semi:as-written", "raft:as-written"])(
+  "the story of a write that %s lost in a partition has no doubt about its messages",
+  { tags: ["slow"] },
+  async (design) => {
+    const run = await firstRun(plainPlansOf("primary-partition", design), { kind: "lost-writes" });
+    const { text } = await toldWithContents(run);
+    expect(text).toMatch(/is lost: the link is cut \(it /);
+    expect(text).not.toContain("may not concern");
+  },
+);
+
+test("a message that a restarted machine answers with a reset is not heard", { tags: ["slow"] }, async () => {
+  const findRefused = (records: readonly StoryRecord[]) =>
+    records.filter(({ data, event, index }) => {
+      const next = records[index + 1];
+      return data.packet === "data" && data.to === next?.host && next.event === event && next.data.packet === "rst";
+    });
+  const { trace } = await firstRun(plansOf("primary-crash", "raft:read-index"), {
+    kind: null,
+    where: (run) => findRefused(run.trace.records as StoryRecord[]).length > 0,
+  });
+  expect(findRefused(trace.records as StoryRecord[]).filter(isHeard)).toEqual([]);
+});
+
+test.each([
+  ["data", "heard from b"],
+  ["datagram", "heard from b"],
+  ["rst", "heard from no other server"],
+  ["syn", "heard from no other server"],
+])("a node that gets a packet of the kind %s has %s", (packet, fact) => {
+  const records = [{ host: "a", data: { kind: "message-delivered", from: "b", packet } }];
+  const run: unknown = { trace: { records }, machines: { nodes: ["a", "b"], disks: [] } };
+  const read: unknown = { node: "a", arrival: { index: 0 }, reply: { index: 1 } };
+  expect(render(listSenders(run as ToldRun, read as Exchange)[0])).toContain(fact);
+});
