@@ -1,0 +1,60 @@
+import { expect, test } from "vitest";
+import { printVerdict, type VerdictView } from "../../../cli/replay/print-verdict.ts";
+import { languages, type Language } from "../../../messages/render.ts";
+import { HARMS } from "../../../runs/judge/data-outcome.ts";
+import type { RunReport } from "../../../runs/run.ts";
+import { textTerminal } from "../../../terminal/terminal.ts";
+import { answered, clientDoing, planOf, read, registers, runOn, scripted, write } from "../../runs/support/scripted.ts";
+import { answer } from "../support/faultline.ts";
+
+const plan = planOf([clientDoing("client", [write("k", "a"), read("k")])]);
+
+function linesOf(report: RunReport, view: Partial<VerdictView> = {}, language: Language = "en"): string[] {
+  const out = textTerminal(language);
+  printVerdict(out, report, { finding: report.findings[0], isCase: false, verbose: false, ...view });
+  return out.text.trim().split(/\n */);
+}
+
+test("a safe run says how much it tested and what it did not, and lists its promises only on request", async () => {
+  const report = await runOn(scripted(registers), plan);
+  expect(linesOf(report)).toEqual([
+    "✔ safe: no acknowledged write was lost, and every answer was current and right",
+    "Tested: 2 of 2 operations succeeded; 0 faults; 3 promises (--verbose lists them)",
+    "Not tested: the promise progress, a power loss, a partition, a lost disk",
+    `verdict holds · fingerprint ${report.fingerprint}`,
+  ]);
+  expect(linesOf(report, { verbose: true }).join()).toContain("judged: linearizable, reads-answered, values-written");
+  expect(linesOf(report, { isCase: true }).join()).toContain("One passing run does not prove a repair");
+});
+
+test.each(languages)("in %s, any harms and many kinds of findings fit into five lines", async (language) => {
+  const report = await runOn(
+    scripted(() => answered()),
+    plan,
+  );
+  const findings = Array.from({ length: 30 }, (_, at) => ({ ...report.findings[0], kind: `kind-${at}` }));
+  for (const standing of [{ allowed: false }, { allowed: true }, { allowed: true, beyondModel: true }]) {
+    const all = HARMS.map((harm) => ({ ...report.data.harms[0], ...standing, harm, count: 123 }));
+    for (const harms of all.flatMap((_, from) => [all.slice(from), all.slice(from, from + 2)])) {
+      const harmed: unknown = { ...report, findings, data: { state: "broken", harms } };
+      expect(linesOf(harmed as RunReport, {}, language).slice(5)).toEqual([]);
+    }
+  }
+});
+
+test("an allowed loss is a lower bound, and is not followed by 'durable' or 'holds'", { tags: ["slow"] }, async () => {
+  const { code, out } = await answer("replay D4");
+  const verdict = out.split("\n\n").at(-1);
+  expect(code).toBe(0);
+  expect(verdict).toMatch(/at least \d+ acknowledged writes were lost, which this design allows/);
+  expect(verdict).not.toMatch(/durable|holds/);
+  expect(out).toContain("(it carries x = 1)");
+});
+
+test("a hunt without a finding has five lines at most, and its lists on request", { tags: ["slow"] }, async () => {
+  const hunt = "hunt shared-disk --seed 1 --runs 2 --workers 1";
+  const [, verdict] = (await answer(hunt)).out.split("\n\n");
+  expect(verdict).toMatch(/Tested: .*\n.*Not tested: .*a lost disk.*\n.*Nothing found in 2 runs/);
+  expect(verdict.split("\n").slice(5)).toEqual([]);
+  expect((await answer(`${hunt} --verbose`)).out).toMatch(/judged: durable[^]*Not tried/);
+});
