@@ -15,6 +15,7 @@ import { keptCases } from "../scenarios/kept-cases.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 import { isOwnDesign } from "../topologies/family.ts";
 import type { Topology } from "../topologies/topology.ts";
+import { expandDesignName } from "../scenarios/short-names.ts";
 
 export const JSON_FILE = /\.json$/i;
 
@@ -50,7 +51,7 @@ export function listCases(folder: string): string[] | undefined {
  */
 export async function loadCase(path: string, other?: string): Promise<LoadedCase> {
   const { saved, plan: written } = parseFile(path);
-  const topology = other ?? topologyFound(written.topology, path);
+  const topology = other ?? expandDesignName(topologyFound(written.topology, path));
   if (other === undefined && isOwnDesign(topology) && !existsSync(topology))
     throw fileError("case", path, text("case-design-missing", { topology }));
   try {
@@ -68,7 +69,7 @@ export async function loadCase(path: string, other?: string): Promise<LoadedCase
 
 /** Returns the design that a case or plan names, without loading that design. @throws UsageError */
 export function readDesignOfCase(path: string): string {
-  return topologyFound(parseFile(path).plan.topology, path);
+  return expandDesignName(topologyFound(parseFile(path).plan.topology, path));
 }
 
 function parseFile(path: string): ParsedFile {

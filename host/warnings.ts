@@ -1,9 +1,9 @@
-/** Something that a user wrote which is legal, but probably a slip. */
+/** Something that a user wrote which is legal, but may not mean what the user thinks. */
 export interface Warning {
-  readonly kind: "ignored-key" | "short-duration" | "unknown-host" | "memory-only";
+  readonly kind: "ignored-key" | "short-duration" | "unknown-host" | "short-name" | "memory-only";
   /** The file, field or function that was given it. */
   readonly where: string;
-  /** The key, the number of nanoseconds or the host. */
+  /** The key, the number of nanoseconds, the host, or the mode that a short name means. */
   readonly key: string;
   /** The valid keys or hosts. */
   readonly known?: readonly string[];
@@ -35,6 +35,7 @@ function printToConsole({ kind, where, key, known = [] }: Warning): void {
     "ignored-key": `ignores '${key}'; it knows ${known.join(", ")}`,
     "short-duration": `is ${key} nanoseconds; for milliseconds, write ${key} * MILLISECOND`,
     "unknown-host": `names '${key}', which is no host; the hosts are ${known.join(", ")}`,
+    "short-name": `means ${key}`,
     "memory-only": `writes no file, so a crash loses its data; to test it without crashes, use wasiDesign(FILE, { disk: "none" })`,
   }[kind];
   // oxlint-disable-next-line determinism/globals -- every platform has a console, and no run depends on what it shows

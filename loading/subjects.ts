@@ -10,6 +10,7 @@ import { findTopology } from "./find-topology.ts";
 import { checkedScenario, loadScenario } from "./load-scenario.ts";
 import { checkedTopology, loadTopology } from "./load-topology.ts";
 import { oneOf } from "../terminal/arguments.ts";
+import { expandDesignName } from "../scenarios/short-names.ts";
 
 /** The designs that tests have given as objects. A plan is plain data, so it names its design by an id. */
 const designs = new Map<string, Topology>();
@@ -19,7 +20,8 @@ const files = new Map<string, string>();
 
 /** Returns the id under which plans name a design. @throws UsageError if an object is no design */
 export function registered(given: string | Design): string {
-  if (typeof given === "string") return given;
+  // A test's own design may have the id "raft".
+  if (typeof given === "string") return designs.has(given) ? given : expandDesignName(given);
   const known = ids.get(given);
   if (known !== undefined) return known;
   const name = (given as Partial<Topology> | null)?.id ?? "design";
@@ -37,7 +39,7 @@ export async function designNamed(id: string): Promise<Topology> {
   const given = designs.get(id);
   if (given !== undefined) return given;
   await loadTopology(id);
-  return findTopology(id);
+  return findTopology(expandDesignName(id));
 }
 
 /** Returns what the command line knows a design by: its name or its file; undefined if the file is not known. */

@@ -11,6 +11,7 @@ import { DEFAULT_LIMIT } from "./define-scenario.ts";
 import { drawCluster } from "./drawn-cluster.ts";
 import { machines } from "./machines.ts";
 import { registerClients } from "./workloads/register.ts";
+import { expandDesignName } from "./short-names.ts";
 
 /** A scenario as users write it. Everything has a default; {@link completeScenario} fills it in. */
 export interface ScenarioFile {
@@ -95,12 +96,13 @@ function planOf(file: ScenarioFile, random: (purpose: string) => RandomStream): 
 }
 
 function expectationsOf(given: ScenarioFile["expectations"] = DESIGNS): [string, Expectation][] {
-  if (Array.isArray(given)) return (given as readonly string[]).map((topology) => [topology, { kind: "holds" }]);
+  if (Array.isArray(given))
+    return (given as readonly string[]).map((topology) => [expandDesignName(topology), { kind: "holds" }]);
   const drafts: Iterable<[string, ExpectationDraft]> =
     given instanceof Map
       ? (given as ReadonlyMap<string, ExpectationDraft>)
       : Object.entries(given as Readonly<Record<string, ExpectationDraft>>);
-  return [...drafts].map(([topology, draft]) => [topology, expectationOf(draft)]);
+  return [...drafts].map(([topology, draft]) => [expandDesignName(topology), expectationOf(draft)]);
 }
 
 function expectationOf(draft: ExpectationDraft): Expectation {

@@ -67,6 +67,7 @@ export {
   type RegisterWeights,
   type WriterOptions,
 } from "./workloads/register.ts";
+import { expandDesignName } from "./short-names.ts";
 export { scanClients, type ScanOptions } from "./workloads/scan.ts";
 export { setClients, type SetOptions } from "./workloads/set.ts";
 export { ycsbClients, type YcsbOptions, type YcsbWorkload } from "./workloads/ycsb.ts";
@@ -77,5 +78,5 @@ export { ycsbClients, type YcsbOptions, type YcsbWorkload } from "./workloads/yc
  */
 export function planArbitrary(scenario: ScenarioFile, topology: string): Arbitrary<Plan> {
   checkKeys("the scenario", scenario, { name: 0, summary: 0, claims: 0, expectations: 0, plan: 0, illustrate: 0 });
-  return planArbitraryOf(completeScenario(scenario), topology);
+  return planArbitraryOf(completeScenario(scenario), expandDesignName(topology));
 }

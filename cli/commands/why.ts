@@ -17,6 +17,7 @@ import { text, UsageError } from "../../terminal/usage-error.ts";
 import { DESIGN_ARGUMENT } from "../../terminal/syntax.ts";
 import { defineCommand } from "../shell/command.ts";
 import { printRow, nameWidth } from "../shell/rows.ts";
+import { expandDesignName } from "../../scenarios/short-names.ts";
 
 type MetricName = ColumnId | "consistency";
 
@@ -55,7 +56,7 @@ export const why = defineCommand({
     if (extra !== undefined) throw new UsageError(text("error-extra-word", { command: "why", word: extra }));
     if (mode === undefined)
       throw new UsageError(text("error-which-mode"), text("error-valid", { names: [...modes.keys()].join(", ") }));
-    const compared = oneOf("topology", mode, modes);
+    const compared = oneOf("topology", expandDesignName(mode), modes);
     const figure = METRICS.get(metric ?? "");
     if (figure === undefined) {
       const names = [...METRICS.keys()];

@@ -13,6 +13,7 @@ import type { CommandContext } from "../shell/command.ts";
 import { measureInto, type MeasuringRequest } from "./measure-designs.ts";
 import { measureForChoice } from "./measure-for-choice.ts";
 import { findMeasurements, openMeasurements } from "./saved-measurements.ts";
+import { expandDesignName } from "../../scenarios/short-names.ts";
 
 /**
  * Loads the designs that a command names, each once. A file gets one name however its path is spelt, because its
@@ -27,7 +28,7 @@ export async function loadDesigns(words: readonly string[]): Promise<Topology[]>
 }
 
 export function nameOfDesign(word: string): string {
-  if (!isOwnDesign(word)) return word;
+  if (!isOwnDesign(word)) return expandDesignName(word);
   const path = relative(process.cwd(), resolve(word)).replaceAll(sep, "/");
   return path.startsWith("../") ? word : `./${path}`.replace(/^\.\/(?=[A-Z]:)/i, "");
 }

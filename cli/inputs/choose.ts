@@ -17,6 +17,7 @@ import { loadScenario } from "../../loading/load-scenario.ts";
 import { isDataFile, isScenarioModule } from "../../loading/scenario-word.ts";
 import { TRACE_OPTIONS, withTraceOptions } from "../../loading/trace-options.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
+import { expandDesignName } from "../../scenarios/short-names.ts";
 
 /** The largest seed: short enough to read out, and exactly representable as a number. */
 export const MAX_SEED = 999_999_999_999;
@@ -42,7 +43,12 @@ export async function chooseAny(
   topology: string | undefined,
   traceOptions: Values = {},
 ): Promise<Choice> {
-  const [first] = await chooseAll(command, nameOrPath, topology === undefined ? [] : [topology], traceOptions);
+  const [first] = await chooseAll(
+    command,
+    nameOrPath,
+    topology === undefined ? [] : [expandDesignName(topology)],
+    traceOptions,
+  );
   return { ...first, scenario: await fitWatched(first.scenario, first.topology) };
 }
 

@@ -10,6 +10,7 @@ import { isOwnDesign } from "../../topologies/family.ts";
 import { fileError, readTextFile } from "../../files/read-text-file.ts";
 import { isScenarioFile } from "../../loading/scenario-word.ts";
 import { pathBeside } from "../../files/user-file.ts";
+import { expandDesignName } from "../../scenarios/short-names.ts";
 
 /** A scenario of a user's suite, and how to run it. Paths are relative to the working directory. */
 export interface OwnEntry {
@@ -76,7 +77,7 @@ export async function loadSuite(path: string): Promise<OwnEntry[]> {
   return scenarios.map((entry) => ({
     scenario: isScenarioFile(entry.scenario) ? near(entry.scenario) : entry.scenario,
     topologies: (designsOf(entry) ?? designsOf(parsed.output) ?? []).map((word) =>
-      isOwnDesign(word) ? near(word) : word,
+      isOwnDesign(word) ? near(word) : expandDesignName(word),
     ),
     seeds: entry.seeds ?? seeds,
   }));

@@ -14,6 +14,7 @@ import { wordsOf, type Sentence } from "../../terminal/usage-error.ts";
 import { isCellAddress } from "./cell-run.ts";
 import { checkOut } from "./check-out.ts";
 import { MERGED_PREFIX, mergeFolders } from "./merge-folders.ts";
+import { expandDesignName } from "../../scenarios/short-names.ts";
 
 /**
  * Runs `faultline replay` with the sources and packages of an earlier commit. Files that the commit does not have are
@@ -42,6 +43,8 @@ export async function replayAtCommit(
   };
   const placed = (option: string, value: string): string => {
     if (option === "history" || option === "files") return resolve(value);
+    // An older commit knows only the full names of designs.
+    if (option === "topology" && !isOwnDesign(value)) return expandDesignName(value);
     const isDesign = (option === "topology" || option === "against") && isOwnDesign(value);
     return isDesign || option === "report" ? input(value) : value;
   };

@@ -17,6 +17,7 @@ import { labelled } from "../../terminal/terminal.ts";
 import { chooseAny, MAX_SEED } from "../inputs/choose.ts";
 import type { CommandContext } from "../shell/command.ts";
 import type { Subject } from "./replay-plan.ts";
+import { expandDesignName } from "../../scenarios/short-names.ts";
 
 /**
  * Finds the run that the arguments of a command name: a seed, a saved case or plan, a cell of the table of hazards, or
@@ -59,7 +60,7 @@ export async function subjectOf(
   }
   if (word !== undefined && isCaseFile(word)) {
     if (seed !== undefined) throw new UsageError(text("error-case-option", { option: "seed" }));
-    const subject = await readSubject(word, topology);
+    const subject = await readSubject(word, topology && expandDesignName(topology));
     if (subject.build !== undefined) noteOtherBuild(subject.build, "replay-case-build", context);
     noteOtherProgram(subject.program, topologyOf(subject.plan).wasiProgram?.hash, context);
     return variant === undefined ? subject : variantSubject(subject, wholeNumber("variant", variant, 1, MAX_SEED));

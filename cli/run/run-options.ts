@@ -25,6 +25,7 @@ import { TRACE_OPTIONS } from "../../loading/trace-options.ts";
 import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
 import { listCases } from "../../cases/read-case.ts";
 import { DEFAULT_VARIANTS } from "../../runs/variants.ts";
+import { expandDesignName } from "../../scenarios/short-names.ts";
 
 /** The maximum number of seeds per mode in one run. */
 export const MAX_SEEDS = 1_000_000_000;
@@ -46,7 +47,7 @@ export interface RunOptions {
 export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions> {
   const { bail, ...values } = parsed.values;
   const { suite, seed, shard, cases } = values;
-  const chosen = parsed.lists.topology;
+  const chosen = parsed.lists.topology.map(expandDesignName);
   const files = parsed.words.filter(isSavedCase);
   const words = parsed.words.filter((word) => !files.includes(word));
   const [scenario] = words;

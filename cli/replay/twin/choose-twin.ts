@@ -10,6 +10,7 @@ import { text, UsageError, type Sentence } from "../../../terminal/usage-error.t
 import { GitError } from "../../project/git.ts";
 import { Repository, type Commit } from "../../project/repository.ts";
 import { sourceOf, type Source } from "./source.ts";
+import { expandDesignName, SHORT_NAMES } from "../../../scenarios/short-names.ts";
 
 /** What `--against` names. */
 export type Twin =
@@ -26,7 +27,9 @@ export async function chooseTwin(name: string, topology: string): Promise<Twin> 
   const source = sourceOf(topology);
   const commit = source?.repository.commit(name);
   const isAlsoCommit = commit !== undefined;
-  if (isMode(name)) return { is: "mode", name, isAlsoCommit };
+  // A branch may well be called "raft", and the mode has a full name by which to ask for it.
+  const isBranch = isAlsoCommit && SHORT_NAMES.has(name);
+  if (isMode(name) && !isBranch) return { is: "mode", name: expandDesignName(name), isAlsoCommit };
   if (/\.([cm]?[jt]s|wasm)$/i.test(name) && (existsSync(name) || !isAlsoCommit)) {
     await loadTopology(name);
     return { is: "file", name, isAlsoCommit };

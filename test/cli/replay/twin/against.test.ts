@@ -165,6 +165,12 @@ test(
   },
 );
 
+test("a branch with the short name of a design stays a branch", SLOW, () => {
+  const { git, against, first } = project();
+  git("branch", "raft");
+  expect(against("raft")).toMatchObject({ kind: "commit", commit: first });
+});
+
 test("a branch with the name of a mode is pointed out, with a way to name it", SLOW, () => {
   const { git, replay, against, first } = project();
   git("branch", "single");
