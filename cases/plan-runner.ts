@@ -1,6 +1,6 @@
 /** How searches run plans: the command line on watched threads, and "faultline/test" on the test's own thread. */
 import { NodeDrain } from "../host/nodejs/drain.ts";
-import { thrownAt } from "../loading/thrown-at.ts";
+import { thrownAtWithCaller } from "../loading/thrown-at.ts";
 import type { EntryRun } from "../report/entry-record.ts";
 import { countedData } from "../runs/data-tally.ts";
 import { activationsOf } from "../runs/faults/fault-report.ts";
@@ -49,7 +49,7 @@ export function summarizeRun(plan: Plan, report: RunReport, crashes: readonly No
   const identities = findings.map((finding) => {
     const isCrash = finding.kind === "node-crashed";
     const crash = crashes.find(({ host, time }) => isCrash && host === finding.host && time === finding.time);
-    return { ...identityOf(finding), place: thrownAt(crash?.error) };
+    return { ...identityOf(finding), place: crash && thrownAtWithCaller(crash.error) };
   });
   return {
     seed: plan.seed,

@@ -17,13 +17,21 @@ const PLACE = /^\s+at (?:async )?(?:.*? \()??((?:file:\/\/|[A-Z]:\\|\/).*?):(\d+
  * place in a package, or undefined.
  */
 export function thrownAt(error: unknown): string | undefined {
+  return listPlaces(error)[0];
+}
+
+/** Like {@link thrownAt}, but adds the caller of that place, because all calls of an `assert` throw at one place. */
+export function thrownAtWithCaller(error: unknown): string | undefined {
+  return listPlaces(error).slice(0, 2).join(" ") || undefined;
+}
+
+function listPlaces(error: unknown): string[] {
   const origin = originOfError(error);
   const ofOrigin = typeof origin === "function" ? (connectInspector()?.placeOf(origin) ?? []) : framesOf(origin);
   const places = framesOf(error).concat(ofOrigin);
-  const found =
-    places.find(({ path }) => ownerOfCode(path) === "user") ??
-    places.find(({ path }) => ownerOfCode(path) === "package");
-  return found && `${found.path}:${found.line}:${found.column}`;
+  const ofUser = places.filter(({ path }) => ownerOfCode(path) === "user");
+  const found = ofUser.length > 0 ? ofUser : places.filter(({ path }) => ownerOfCode(path) === "package");
+  return found.map(({ path, line, column }) => `${path}:${line}:${column}`);
 }
 
 /**

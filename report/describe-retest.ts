@@ -15,6 +15,7 @@ export function describeRetest(
   hasFailed: boolean,
   language: Language,
 ): string[] {
+  if (variants === 0) return [];
   if (hasFailed && run !== undefined && "variant" in run) return [say(language, "case-variant-failed", run)];
   const texts = [say(language, "case-variants-passed", { variants: counted("variant", variants, language) })];
   if (search === undefined) return texts;

@@ -2,6 +2,7 @@ import type { Duration } from "../host/time.ts";
 import type { Plan } from "./plan.ts";
 import type { RunReport } from "./run.ts";
 import type { Finding } from "./scenario.ts";
+import { identityOf, isSameFinding, type FindingIdentity } from "./finding-identity.ts";
 
 /**
  * Finds the moment at which a failure became likely. The run is repeated up to a moment, and then continued with other
@@ -82,15 +83,12 @@ export async function failingRun<Report extends Pick<RunReport, "shownBy">>(
   return shownBy === undefined ? { plan, report } : { plan: shownBy, report: await run(shownBy) };
 }
 
-/** What identifies a broken promise in any run. */
-export type Broken = Pick<Finding, "kind" | "claim">;
-
-/** Returns whether another future breaks the same promise as the failing run. */
+/** Returns whether another future has the same finding as the failing run. */
 export function failsAlike(
-  { verdict, findings }: Pick<RunReport, "verdict"> & { readonly findings: readonly Broken[] },
-  { kind, claim }: Broken,
+  { verdict, identities = [] }: Pick<RunReport, "verdict"> & { readonly identities?: readonly FindingIdentity[] },
+  finding: Finding,
 ): boolean {
-  return verdict === "violated" && findings.some((each) => each.kind === kind && each.claim === claim);
+  return verdict === "violated" && identities.some((each) => isSameFinding(each, identityOf(finding)));
 }
 
 /** Tries other futures of a failing run. @param plan the plan of the failing run */

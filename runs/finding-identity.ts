@@ -26,8 +26,8 @@ function withoutValues(error: string): string {
   return error.replaceAll(/[\w.|/-]+/g, (word) => (/\d/.test(word) ? "#" : word));
 }
 
-/** Whether a finding is the wanted one. An older case lacks the detail, and then any detail matches. */
+/** Whether a finding is the wanted one, at any place. An older case lacks the detail, and then any detail matches. */
 export function isSameFinding(found: FindingIdentity, wanted: FindingIdentity): boolean {
-  const { kind, claim, detail = found.detail, place = found.place } = wanted;
-  return found.kind === kind && found.claim === claim && found.detail === detail && found.place === place;
+  const { kind, claim, detail = found.detail } = wanted;
+  return found.kind === kind && found.claim === claim && found.detail === detail;
 }

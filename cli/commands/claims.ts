@@ -13,7 +13,7 @@ import { dayOf, renewClaims, writePages } from "../run/renew-claims.ts";
 import { changesOf, OUTCOMES_FILE, readOutcomes, recordOutcomes, withRecorded } from "../run/review-outcomes.ts";
 import { fileError } from "../../files/read-text-file.ts";
 import { readSavedReport } from "../inputs/saved-report.ts";
-import { seedsToRun, type SuiteRequest } from "../run/suite-runner.ts";
+import { seedsToRun, type SuiteRequest } from "../run/suite-request.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import { defineCommand, type CommandContext } from "../shell/command.ts";
 import { REPORTER_OPTIONS, WORKERS_OPTION } from "../../terminal/syntax.ts";

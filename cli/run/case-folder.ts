@@ -10,7 +10,7 @@ import { isSameTopology } from "../../loading/find-topology.ts";
 import { readTextFile } from "../../files/read-text-file.ts";
 import { looksLikePlan } from "../../loading/scenario-word.ts";
 import { text, type Sentence } from "../../terminal/usage-error.ts";
-import type { RequestedMode, SuiteRequest } from "./suite-runner.ts";
+import type { RequestedMode, SuiteRequest } from "./suite-request.ts";
 
 type Modes = readonly RequestedMode[];
 type Note = (said: Sentence) => void;

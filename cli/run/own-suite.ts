@@ -15,7 +15,7 @@ import { loadTopology } from "../../loading/load-topology.ts";
 import { isScenarioFile } from "../../loading/scenario-word.ts";
 import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
 import { sourcesOf } from "../../loading/sources.ts";
-import type { RequestedMode, SuiteRequest } from "./suite-runner.ts";
+import type { RequestedMode, SuiteRequest } from "./suite-request.ts";
 
 /** The seeds of a scenario on a topology, unless the user or a suite says otherwise. */
 const DEFAULT_SEEDS = 100;

@@ -14,7 +14,7 @@ import { extrasFor } from "./report-extras.ts";
 import { changesOf, hasRecord, OUTCOMES_FILE, readOutcomes, recordOutcomes } from "./review-outcomes.ts";
 import { conclude, runSuite } from "./run-and-report.ts";
 import { RunFile } from "./saved-run.ts";
-import type { SuiteRequest } from "./suite-runner.ts";
+import type { SuiteRequest } from "./suite-request.ts";
 
 /** The report of the last renewal, from which changed outcomes are examined and recorded. */
 const REPORT_FILE = "out/claims.json";

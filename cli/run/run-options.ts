@@ -20,7 +20,7 @@ import { generalEntries, requestMode, requestOwnSuite } from "./own-suite.ts";
 import { parseShard } from "./shard.ts";
 import { sweepModes } from "./sweep-modes.ts";
 import { sourcesOf } from "../../loading/sources.ts";
-import { seedsToRun, type SuiteRequest } from "./suite-runner.ts";
+import { seedsToRun, type SuiteRequest } from "./suite-request.ts";
 import { TRACE_OPTIONS } from "../../loading/trace-options.ts";
 import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
 import { listCases } from "../../cases/read-case.ts";

@@ -11,7 +11,7 @@ import type { Plan } from "../../runs/plan.ts";
 import { isForeseen, type Expectation } from "../../runs/scenario.ts";
 import { topologyOf } from "../../scenarios/run-plan.ts";
 import { subjectOfEntry } from "../replay/entry-subject.ts";
-import type { SuiteRequest } from "./suite-runner.ts";
+import type { SuiteRequest } from "./suite-request.ts";
 import { surveyFailedModes } from "./sweep-modes.ts";
 
 interface SaveOptions extends Shrinking {

@@ -7,7 +7,7 @@ import { isOwnDesign } from "../../topologies/family.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
 import { fitWatched } from "../workers/watched-survey.ts";
 import { requestMode } from "./own-suite.ts";
-import type { RequestedMode } from "./suite-runner.ts";
+import type { RequestedMode } from "./suite-request.ts";
 
 /**
  * Returns the modes of a suite's sweep. If the suite gives their number of seeds, the surveys are left to the worker

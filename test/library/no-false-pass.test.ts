@@ -44,6 +44,7 @@ const ONE = "--seeds 1 --workers 1";
 const SMALL = { seeds: 1, tries: 0, cases: at("unread") };
 const planOf = (scenario: object): testing.Plan =>
   fc.sample(testing.planArbitrary(scenario, design), { numRuns: 1, seed: 1 })[0];
+const savedPlan = (): string => file("saved-plan.json", JSON.stringify(planOf(kills())));
 
 // The broken history reads a value after it was overwritten.
 const STALE = [
@@ -285,6 +286,14 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     ["no runs", () => testing.hunt(design, { runs: 0 }), /at least 1/],
     ["no promises", () => testing.hunt({ ...design, promises: [] }, { runs: 2 }), /Undecided/],
     ["two designs", command(`hunt single --design ${broken}`), /exactly one design/],
+  ],
+  assertCases: [
+    [AS_INTENDED, () => testing.assertCases(savedPlan(), { design }), LOSS],
+    ["a misspelt option", () => testing.assertCases(savedPlan(), slip({ variant: 3 })), /did you mean 'variants'/],
+    ["a misspelt folder", () => testing.assertCases(at("csaes")), /csaes/],
+    ["a folder without cases", () => testing.assertCases(at("calm")), /nothing was tested/],
+    ["a plan instead of its file", () => testing.assertCases(slip(planOf(kills()))), /takes the path/],
+    ["a missing await", unawaited(() => testing.assertCases(savedPlan(), { design })), STILL_RUNNING],
   ],
   assertHolds: [
     [AS_INTENDED, () => testing.assertHolds(kills(), { design, ...SMALL }), LOSS],

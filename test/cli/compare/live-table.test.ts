@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { LiveTable } from "../../../cli/compare/live-table.ts";
 import { optionsWithSeeds, requestSuite } from "../../../cli/run/run-options.ts";
-import { subjectsOf } from "../../../cli/run/suite-runner.ts";
+import { subjectsOf } from "../../../cli/run/suite-request.ts";
 import { comparedBy } from "../../../evaluation/saved/shipped.ts";
 import { languages } from "../../../messages/render.ts";
 import { comparison } from "../../../scenarios/comparison-suite.ts";

@@ -95,9 +95,14 @@ describe("a saved case", { tags: ["slow"] }, () => {
   test.each([
     ["its design is missing", () => save("./gone.mjs"), 254],
     ["its design lacks its operations", () => save(design(`operations: ["txn"]`)), 2],
-    ["its fault cannot strike", () => save(design(), `{ faults: [{ fault: "pause", on: "leader" }] }`), 2],
   ])("is no pass if %s", async (_, kept, code) => {
     expect((await answer(`run --cases ${await kept()}`)).code).toBe(code);
+  });
+
+  test("whose fault cannot strike is no pass without a new search", async () => {
+    const words = `run --cases ${await save(design(), `{ faults: [{ fault: "pause", on: "leader" }] }`)} --workers 1`;
+    expect((await answer(`${words} --variants 0`)).code).toBe(2);
+    expect((await answer(`${words} --variants 1`)).out).toMatch(/does not fit the design.*So /s);
   });
 });
 

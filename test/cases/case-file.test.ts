@@ -1,0 +1,33 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { saveCase } from "../../cases/case-file.ts";
+import { parseCase, type Case } from "../../runs/case.ts";
+import released from "../hunt/fixtures/kafka-1.0.0.json" with { type: "json" };
+
+const home = mkdtempSync(join(tmpdir(), "faultline-case-file-"));
+afterAll(() => rmSync(home, { recursive: true }));
+
+const first = parseCase(released);
+const otherFinding: Case = { ...first, shows: { finding: "invariant-broken", detail: "deep" } };
+const read = (path: string): unknown => JSON.parse(readFileSync(path, "utf8"));
+
+test("cases of one seed with another finding or plan all stay, and saving them again adds no file", () => {
+  const folder = join(home, "several");
+  const all = [first, otherFinding, { ...first, plan: { ...first.plan, faults: [] } }, first.plan];
+  const paths = all.map((each) => saveCase(each, { folder }));
+  expect(paths.map(read)).toEqual(all);
+  expect(all.map((each) => saveCase(each, { folder }))).toEqual(paths);
+  expect(saveCase({ ...first, build: "later", fingerprint: "other" }, { folder })).toBe(paths[0]);
+});
+
+test("a file that is no case is replaced only if the user names it", () => {
+  const folder = join(home, "foreign");
+  const file = saveCase(first, { folder });
+  writeFileSync(file, "notes");
+  saveCase(first, { folder });
+  expect(readFileSync(file, "utf8")).toBe("notes");
+  saveCase(otherFinding, { file });
+  expect(read(file)).toEqual(otherFinding);
+});

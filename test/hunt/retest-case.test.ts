@@ -1,0 +1,112 @@
+// @module-tag slow
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { changeSource } from "../../bench/flaws/designs.ts";
+import { assertCases } from "../../library/test/index.ts";
+import { readSuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
+import { parseCase, type Case } from "../../runs/case.ts";
+import type { Plan } from "../../runs/plan.ts";
+import { answer, bundled, faultline } from "../cli/support/faultline.ts";
+import fixture from "./fixtures/kafka-1.0.0.json" with { type: "json" };
+
+const VOLATILE = "./test/cli/fixtures/volatile-design.mjs";
+const released = parseCase(fixture);
+const home = mkdtempSync(join(tmpdir(), "faultline-retest-"));
+beforeAll(bundled, 120_000);
+afterAll(() => rmSync(home, { recursive: true }));
+
+function write(name: string, content: string): string {
+  const path = join(home, name);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, content);
+  return path;
+}
+
+const writeCase = (name: string, plan: Partial<Plan>, more: Partial<Case> = {}): string =>
+  write(`${name}/case.json`, JSON.stringify({ ...released, ...more, plan: { ...released.plan, ...plan } }));
+
+async function report(words: string, command = answer as typeof faultline | typeof answer) {
+  const path = join(home, "report.json");
+  const { code, out } = await command(`${words} --reporter list --reporter json=${path}`);
+  const entry = readSuiteReport(JSON.parse(readFileSync(path, "utf8"))).entries[0] as SuiteReportEntry;
+  const replay = [...out.matchAll(/npx faultline (replay .*)/g)].at(-1)?.[1] ?? "";
+  return { code, entry, replay, text: out.replaceAll(/\s+/g, " ") };
+}
+
+describe("after Kafka's timer has changed, a released case", () => {
+  const slower = ["200 * MILLI", "240 * MILLI"] as const;
+  const flaw = ['kafka("leader-epoch")', 'kafka("high-watermark")'] as const;
+
+  test("fails by the same variant with any number of workers, and its replay repeats that run", async () => {
+    const file = writeCase("flawed", { topology: write("flawed.ts", changeSource("kafka", [slower, flaw])) });
+    const { code, entry, replay, text } = await report(`run ${file} --workers 1`, faultline);
+    expect(code).toBe(1);
+    expect(text).toContain("The case itself no longer fails, but its variant");
+    expect((await report(`run ${file} --workers 2`, faultline)).entry).toEqual(entry);
+    const replayed: unknown = JSON.parse((await faultline(`${replay} --json`)).out);
+    expect(replayed).toMatchObject({ verdict: "violated", fingerprint: entry.unexpected[0]?.fingerprint });
+  });
+
+  test("passes on the repaired design, and says how much was tried", async () => {
+    const file = writeCase("repaired", { topology: write("repaired.ts", changeSource("kafka", [slower])) });
+    const { code, entry, text } = await report(`run ${file} --workers 1 --variants 8`, faultline);
+    expect([code, entry.retest]).toEqual([0, { variants: 8, problems: [] }]);
+    expect(text).toContain("its 8 variants");
+  });
+});
+
+describe("a case whose faults wait for a message that is gone", () => {
+  const trigger = { step: { message: "Join", edge: "sent" }, nth: 1 } as const;
+  const outdated = { scenario: "primary-crash", faults: released.plan.faults.map((fault) => ({ ...fault, trigger })) };
+  const flawed = { ...outdated, topology: VOLATILE };
+  const repaired = { ...outdated, topology: "single" };
+
+  test("fails by a seed of its scenario, which becomes a new case once", async () => {
+    const folder = dirname(writeCase("renamed", flawed));
+    const words = `run --cases ${folder} --workers 1 --variants 2`;
+    const { code, entry, replay, text } = await report(words);
+    expect([code, entry.retest?.search?.scenario]).toEqual([1, "primary-crash"]);
+    expect(text).toContain("it waits for 'Join'");
+    expect((await answer(replay)).out).toContain(entry.unexpected[0]?.fingerprint);
+    await answer(words);
+    expect(readdirSync(folder)).toHaveLength(2);
+  });
+
+  test("passes if the bug is gone too, also through a merge of shards", async () => {
+    const words = `run ${writeCase("removed", repaired)} --workers 1 --variants 2`;
+    for (const shard of [1, 2]) await answer(`${words} --shard ${shard}/2 --blob ${home}/${shard}.blob`);
+    const { code, text } = await report(`merge ${home}/1.blob ${home}/2.blob`);
+    expect([code, text]).toEqual([0, expect.stringContaining("found nothing in 4 runs")]);
+  });
+
+  test("searches the user's scenario that it names", async () => {
+    const scenarioFile = write("kills.mjs", `export default { plan: { faults: [{ fault: "kill" }] } };`);
+    const failing = assertCases(writeCase("own", flawed, { scenarioFile }), { variants: 2 });
+    await expect(failing).rejects.toThrow(`replay ${scenarioFile} --design ${VOLATILE} --seed`);
+  });
+
+  test.each([
+    ["is gone", join(home, "gone.mjs")],
+    ["is outdated too", write("old.mjs", `export default ${JSON.stringify({ plan: { faults: outdated.faults } })};`)],
+  ])("hunts if its scenario %s", async (_, scenarioFile) => {
+    const failing = assertCases(writeCase("hunted", flawed, { scenarioFile }), { variants: 3 });
+    await expect(failing).rejects.toThrow(
+      /So new plans were searched.*Replay it: npx faultline replay [a-z-]+ --design/s,
+    );
+  });
+
+  test("is undecided without variants", async () => {
+    await expect(assertCases(writeCase("exact", repaired), { variants: 0 })).rejects.toThrow("is undecided");
+  });
+
+  test("needs no search for a fault that did not strike when the case was saved", async () => {
+    const plan = { ...repaired, faults: [...outdated.faults, ...released.plan.faults.slice(0, 1)] };
+    const idleFaults = [...outdated.faults.keys()];
+    expect(await assertCases(writeCase("idle", plan, { idleFaults }), { variants: 1 })).toMatchObject([
+      { searched: 0 },
+    ]);
+    expect(await assertCases(writeCase("idle", plan), { variants: 1 })).toMatchObject([{ searched: 2 }]);
+  });
+});
