@@ -5,6 +5,7 @@ import choice from "./zh-CN/choice.json" with { type: "json" };
 import claims from "./zh-CN/claims.json" with { type: "json" };
 import commands from "./zh-CN/commands.json" with { type: "json" };
 import comparison from "./zh-CN/comparison.json" with { type: "json" };
+import debugging from "./zh-CN/debugging.json" with { type: "json" };
 import help from "./zh-CN/help.json" with { type: "json" };
 import hunt from "./zh-CN/hunt.json" with { type: "json" };
 import input from "./zh-CN/input.json" with { type: "json" };
@@ -31,6 +32,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...claims,
   ...commands,
   ...comparison,
+  ...debugging,
   ...help,
   ...hunt,
   ...input,

@@ -6,6 +6,7 @@ import choice from "./en/choice.json" with { type: "json" };
 import claims from "./en/claims.json" with { type: "json" };
 import commands from "./en/commands.json" with { type: "json" };
 import comparison from "./en/comparison.json" with { type: "json" };
+import debugging from "./en/debugging.json" with { type: "json" };
 import help from "./en/help.json" with { type: "json" };
 import hunt from "./en/hunt.json" with { type: "json" };
 import input from "./en/input.json" with { type: "json" };
@@ -33,6 +34,7 @@ const messages = {
   ...claims,
   ...commands,
   ...comparison,
+  ...debugging,
   ...help,
   ...hunt,
   ...input,

@@ -55,6 +55,8 @@ export interface SimulatePlanOptions {
    * takes half the time if its attempts are not judged.
    */
   readonly answersOnly?: boolean;
+  /** Leaves out every check that repeats the run, because a debugger would stop in each repetition. */
+  readonly runsOnce?: boolean;
   /** Ends the run at the first broken invariant, for a caller that only asks whether there is any finding. */
   readonly untilBroken?: boolean;
   /**
@@ -96,7 +98,7 @@ export function simulatePlan(
 ): Promise<SimulatedRun> {
   const simulate: SimulateWith = (given) => simulateOnce(topology, plan, given, program);
   // A WASI program gets new memory at each start anyway, and what was opened for it serves only one run.
-  const guard = program === undefined ? guardOf(topology) : undefined;
+  const guard = program === undefined && options.runsOnce !== true ? guardOf(topology) : undefined;
   return guard?.supervise(simulate, options) ?? simulate(options);
 }
 

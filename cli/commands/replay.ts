@@ -1,4 +1,6 @@
 import { replayAtCommit } from "../replay/at-commit.ts";
+import { isDebugged } from "../../host/nodejs/debugger.ts";
+import { chooseBreak } from "../replay/debug/choose-break.ts";
 import { ExitCode } from "../shell/exit-code.ts";
 import { chooseEvents } from "../replay/show-events.ts";
 import { checkOutputFolder } from "../../files/output-folder.ts";
@@ -31,6 +33,7 @@ export const replay = defineCommand({
         host: { value: "NAME", help: "help-replay-host" },
         from: { value: "TIME", help: "help-replay-from" },
         to: { value: "TIME", help: "help-replay-to" },
+        "break-at": { value: "EVENT", help: "help-replay-break-at" },
         finding: { value: "KIND", help: "help-replay-finding" },
         against: { value: "X", help: "help-replay-against" },
         verbose: { help: "help-verbose" },
@@ -47,12 +50,14 @@ export const replay = defineCommand({
   maxWords: 1,
 
   async run(parsed, context) {
-    const { files, against, build: foundBy, "at-build": commit } = parsed.values;
+    const { files, against, build: foundBy, "at-build": commit, "break-at": row } = parsed.values;
     if (commit !== undefined) return replayAtCommit(commit, parsed, context);
     const subject = await subjectOf("replay", parsed.words[0], parsed.values, context);
     const view: View = {
       ...parsed.values,
       events: chooseEvents(parsed.values),
+      isDebugged: isDebugged(),
+      breakAt: row === undefined ? undefined : chooseBreak(row, subject.plan, context.err),
       against: against === undefined ? undefined : await chooseTwin(against, subject.plan.topology),
     };
     if (parsed.values.plan === true) {

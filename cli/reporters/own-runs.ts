@@ -18,6 +18,7 @@ import { topologyFound } from "../../loading/found-again.ts";
 import { packForPage } from "../../files/pack-for-page.js";
 import { subjectOfEntry } from "../replay/entry-subject.ts";
 import { placeOfCrash } from "../../loading/thrown-at.ts";
+import { callLocatorOf } from "../../loading/user-frames.ts";
 
 /** Limits on the recordings in one page, so that it is made in seconds and can be sent by mail. */
 const MAX_RUNS = 24;
@@ -118,7 +119,8 @@ async function planOf(report: SuiteReport, { entry, seed }: WantedRun, path: str
 }
 
 async function savedRun(plan: Plan): Promise<SavedRun> {
-  const { outcome, tell } = await recordRun(plan, "recording", { ...SURROUNDINGS, drain: new NodeDrain() });
+  const around = { ...SURROUNDINGS, drain: new NodeDrain(), locateCall: callLocatorOf(plan.topology) };
+  const { outcome, tell } = await recordRun(plan, "recording", around);
   const topics = new Set([...outcome.findings.map(({ kind }) => kind), ...outcome.data.harms.map(({ harm }) => harm)]);
   const stories: SavedRun["stories"][number][] = [];
   for (const topic of topics) stories.push([topic, await tell(topic)]);

@@ -5,6 +5,11 @@ import { ownerOfCode } from "../code-owner.ts";
  * none while a stack is being formatted, which is when test runners read their source maps.
  */
 export function callersOf(running: (...args: never[]) => unknown, limit: number): NodeJS.CallSite[] {
+  return framesBelow(running, limit).filter((site) => !site.isAsync());
+}
+
+/** Like {@link callersOf}, but includes the functions that await the running one. */
+export function framesBelow(running: (...args: never[]) => unknown, limit: number): NodeJS.CallSite[] {
   const { stackTraceLimit } = Error;
   const prepare: unknown = Reflect.get(Error, "prepareStackTrace");
   const holder: { stack?: NodeJS.CallSite[] | string } = {};
@@ -12,7 +17,7 @@ export function callersOf(running: (...args: never[]) => unknown, limit: number)
   Error.prepareStackTrace = (_, sites) => sites;
   try {
     Error.captureStackTrace(holder, running);
-    return Array.isArray(holder.stack) ? holder.stack.filter((site) => !site.isAsync()) : [];
+    return Array.isArray(holder.stack) ? holder.stack : [];
   } finally {
     Object.assign(Error, { stackTraceLimit, prepareStackTrace: prepare });
   }

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { wasiThreadProgram } from "../../files/worker-program.ts";
+import { isDebugged } from "../../host/nodejs/debugger.ts";
 import { MAX_BUSY_SECONDS, MAX_BUSY_SECONDS_AGAIN, ProgramStopped } from "./limits.ts";
 import { TURN, type Reply, type Request, type ThreadData } from "./turns.ts";
 import type { CompiledModule } from "./webassembly.ts";
@@ -49,7 +50,7 @@ export class ProgramThread {
     const limit = hungBefore.has(module) ? MAX_BUSY_SECONDS_AGAIN : MAX_BUSY_SECONDS;
     // Count one-second timeouts instead of reading a clock, so that suspending this process does not look like a hang.
     for (let seconds = 0; Atomics.load(turn, 0) === TURN.PROGRAM;) {
-      if (sleep(turn, 0, TURN.PROGRAM, 1000) !== "timed-out" || ++seconds < limit) continue;
+      if (sleep(turn, 0, TURN.PROGRAM, 1000) !== "timed-out" || ++seconds < limit || isDebugged()) continue;
       this.isHung = true;
       hungBefore.add(module);
       throw new ProgramStopped(

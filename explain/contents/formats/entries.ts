@@ -10,7 +10,8 @@ import { attempt } from "./attempt.ts";
 
 /** Decodes an entry of a replicated log, which Raft, WAL streaming or `openLog` has written. */
 export function readLogEntry({ epoch, lsn, payload }: LogEntry): object {
-  const changes = readChanges(payload);
+  // Most entries of Raft begin with a zero, which no list of changes does. An error for each would take much time.
+  const changes = payload[0] === 0 ? undefined : readChanges(payload);
   if (changes !== undefined) return { epoch, lsn, changes };
   const kind = kindOfNumber(payload[0]);
   if (kind === undefined) return { epoch, lsn, payload };

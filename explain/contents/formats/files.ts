@@ -49,18 +49,14 @@ export function readFilePart(path: string, position: number, bytes: Uint8Array):
 
 /** Decodes writes to one file. Those that follow each other count as one, because a record may span several. */
 export function readWrites(writes: readonly ObservedWrite[]): unknown {
-  const stretches: { readonly first: ObservedWrite; readonly writes: ObservedWrite[]; end: number }[] = [];
+  const stretches: { readonly first: ObservedWrite; readonly pieces: Uint8Array[] }[] = [];
+  let end: number | undefined;
   for (const write of writes) {
-    let stretch = stretches.at(-1);
-    if (stretch?.end !== write.position) stretches.push((stretch = { first: write, writes: [], end: 0 }));
-    stretch.writes.push(write);
-    stretch.end = write.position + write.bytes.length;
+    if (write.position !== end) stretches.push({ first: write, pieces: [] });
+    stretches.at(-1)?.pieces.push(write.bytes);
+    end = write.position + write.bytes.length;
   }
-  const parts = stretches.flatMap(({ first, writes: adjacent, end }) => {
-    const joined = new Uint8Array(end - first.position);
-    for (const { bytes, position } of adjacent) joined.set(bytes, position - first.position);
-    return readFilePart(first.path, first.position, joined);
-  });
+  const parts = stretches.flatMap(({ first, pieces }) => readFilePart(first.path, first.position, join(pieces)));
   return parts.length === 1 ? parts[0] : parts;
 }
 
@@ -80,18 +76,43 @@ export function readDiskReply(path: string, { operation }: FileServerRequest, re
 function readRecords(bytes: Uint8Array, position: number, read: RecordReader): unknown[] {
   const parts: unknown[][] = [];
   let decodedTo = 0;
-  for (let at = 0; at + LOG_HEADER_BYTES <= bytes.length; at = Math.max(at + 1, decodedTo)) {
-    const length = fragmentLength(bytes, at);
-    const end = at + LOG_HEADER_BYTES + length;
-    if (fragmentType(bytes, at) !== FragmentType.FULL || end > bytes.length) continue;
-    if (getFixed32(bytes, at) !== fragmentChecksum(bytes, at, length, position + at)) continue;
+  for (let at = 0; at < bytes.length; at = Math.max(at + 1, decodedTo)) {
+    const found = recordAt(bytes, at, position);
+    if (found === undefined) continue;
+    const { record, end } = found;
     if (at > decodedTo) parts.push([bytes.subarray(decodedTo, at)]);
-    const record = bytes.subarray(at + LOG_HEADER_BYTES, end);
-    if (length > 0) parts.push(attempt(() => read(record, position + at)) ?? [record]);
+    if (record.length > 0) parts.push(attempt(() => read(record, position + at)) ?? [record]);
     decodedTo = end;
   }
   if (decodedTo < bytes.length) parts.push([bytes.subarray(decodedTo)]);
   return parts.flat();
+}
+
+/** Returns the whole record that begins at `start`, if any. A record has a fragment in each block that it touches. */
+function recordAt(bytes: Uint8Array, start: number, position: number): { record: Uint8Array; end: number } | undefined {
+  const fragments: Uint8Array[] = [];
+  for (let at = start; at + LOG_HEADER_BYTES <= bytes.length;) {
+    const type = fragmentType(bytes, at);
+    const length = fragmentLength(bytes, at);
+    const end = at + LOG_HEADER_BYTES + length;
+    const begins = type === FragmentType.FULL || type === FragmentType.FIRST;
+    if (begins !== (at === start) || end > bytes.length) return undefined;
+    if (getFixed32(bytes, at) !== fragmentChecksum(bytes, at, length, position + at)) return undefined;
+    fragments.push(bytes.subarray(at + LOG_HEADER_BYTES, end));
+    if (type === FragmentType.FULL || type === FragmentType.LAST) return { record: join(fragments), end };
+    at = end;
+  }
+  return undefined;
+}
+
+function join(pieces: readonly Uint8Array[]): Uint8Array {
+  const joined = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const piece of pieces) {
+    joined.set(piece, at);
+    at += piece.length;
+  }
+  return joined;
 }
 
 function readEdit(record: Uint8Array): unknown[] {

@@ -1,0 +1,26 @@
+import { relative } from "node:path";
+import { isDebugged } from "../../../host/nodejs/debugger.ts";
+import type { Plan } from "../../../runs/plan.ts";
+import { topologyOf } from "../../../scenarios/run-plan.ts";
+import { wholeNumber } from "../../../terminal/arguments.ts";
+import type { Terminal } from "../../../terminal/terminal.ts";
+import { text, UsageError } from "../../../terminal/usage-error.ts";
+import { isOwnDesign } from "../../../topologies/family.ts";
+
+/** Returns the record that `--break-at` names. @throws UsageError if no debugger could stop there */
+export function chooseBreak(given: string, plan: Plan, err: Terminal): number {
+  const row = wholeNumber("break-at", given.replace(/^#/, ""), 0);
+  if (!isOwnDesign(plan.topology) || topologyOf(plan).wasiProgram !== undefined)
+    throw new UsageError(text("break-at-no-script", { design: plan.topology }), text("break-at-see-messages"));
+  if (!isDebugged()) throw new UsageError(text("break-at-no-debugger"), text("break-at-start", { command: command() }));
+  const flags = [...process.execArgv, process.env["NODE_OPTIONS"] ?? ""].join(" ");
+  if (/--inspect(=|\s|$)/.test(flags)) err.write(`${err.yellow(err.say("break-at-no-wait"))}\n`);
+  return row;
+}
+
+/** Returns the current command in a form that waits for a debugger. With npx, the debugger would attach to npx. */
+function command(): string {
+  const [program = "", ...words] = process.argv.slice(1);
+  const quoted = [relative(".", program), ...words].map((word) => (/^[\w./\\:=@+-]+$/.test(word) ? word : `"${word}"`));
+  return `node --inspect-brk ${quoted.join(" ")}`;
+}
