@@ -18,6 +18,7 @@ import { describeDivergence } from "./replay/describe-divergence.ts";
 import { loadScenario } from "../loading/load-scenario.ts";
 import { loadTopology } from "../loading/load-topology.ts";
 import { placeOfCrash } from "../loading/thrown-at.ts";
+import { redirectConsole } from "./shell/user-console.ts";
 import { databases } from "./workers/prepared-databases.ts";
 import { serveSeeds, type Watched } from "./workers/serve-seeds.ts";
 import type { SeedJob, SeedResult } from "./workers/worker-messages.ts";
@@ -94,4 +95,5 @@ function describeCrash({ findings }: RunReport, crashes: readonly NodeCrash[]): 
   return checkedMessage("story-why-threw-at", { ...finding.message.params, place: relative(".", place) });
 }
 
+redirectConsole();
 serveSeeds(runSeed);

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 /** The folders whose code runs during a simulation, if Faultline runs from its sources and not from its bundles. */
 const SOURCES = ["host", "engine", "sim", "topologies", "runs", "scenarios", "explain", "programs", "dist/lib"];
 
-const OWN = [".", ...(import.meta.url.endsWith(".ts") ? SOURCES : ["lib"]).map((folder) => `../${folder}/`)].map(
+const OWN = [".", "../lib/", ...(import.meta.url.endsWith(".ts") ? SOURCES : []).map((folder) => `../${folder}/`)].map(
   (folder) => fileURLToPath(new URL(folder, import.meta.url)),
 );
 

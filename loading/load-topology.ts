@@ -15,7 +15,7 @@ import { isOwnDesign } from "../topologies/family.ts";
 import { isMessageId, type MessageId } from "../messages/english.ts";
 import { didYouMean } from "../terminal/arguments.ts";
 import { GUARD } from "../runs/design-guard.ts";
-import { createGuard } from "./guard/create-guard.ts";
+import { UserDesignGuard } from "./guard/user-design-guard.ts";
 import { prepareRealIo } from "./guard/real-io.ts";
 import { importSettings } from "./import-module.ts";
 import { loadProblem } from "./load-problem.ts";
@@ -82,7 +82,7 @@ export function checkedTopology(word: string, exported: unknown): Topology {
   warnOfShortDurations(word, topology);
   return Object.defineProperties(topology, {
     id: { value: word, enumerable: true },
-    [GUARD]: { value: createGuard(topology), enumerable: true },
+    [GUARD]: { value: new UserDesignGuard(topology), enumerable: true },
     cores: { value: withHostCheck(word, topology), enumerable: true },
   });
 }

@@ -1,5 +1,4 @@
 import type { Kernel } from "../sim/kernel.ts";
-import type { Interceptor } from "../sim/simulation.ts";
 import type { Topology } from "../topologies/topology.ts";
 import type { SimulatedRun, SimulatePlanOptions } from "./simulate-plan.ts";
 
@@ -8,8 +7,8 @@ export type SimulateWith = (options: SimulatePlanOptions) => Promise<SimulatedRu
 
 /** Keeps the code of a user's design inside the simulation. That needs Node, so `loading/guard/` implements it. */
 export interface DesignGuard {
-  /** Returns what takes the place of the real machine's console, files and network in a simulation. */
-  intercept(kernel: Kernel): Interceptor;
+  /** Replaces the real machine's console, files and network for a simulation. @returns the function that undoes this */
+  intercept(kernel: Kernel): () => void;
   /** Carries out a run. It may repeat the run to find a mistake, which then becomes the run's failure. */
   supervise(simulate: SimulateWith, options: SimulatePlanOptions): Promise<SimulatedRun>;
 }

@@ -61,9 +61,6 @@ export interface RunResult {
   readonly crashes: readonly NodeCrash[];
 }
 
-/** Replaces functions of the real machine when a run begins, and returns the function that puts them back. */
-export type Interceptor = () => () => void;
-
 /** Thrown if the name of a machine is empty, already taken or unknown. */
 export class MachineNameError extends Error {
   override readonly name = "MachineNameError";
@@ -73,7 +70,8 @@ export class MachineNameError extends Error {
 export class Simulation<Net extends NetworkDevice = NetworkDevice> {
   readonly kernel: Kernel;
   readonly network: Net;
-  interceptor: Interceptor | undefined;
+  /** Replaces functions of the real machine when a run begins, and returns the function that puts them back. */
+  intercept: (() => (() => void) | undefined) | undefined;
   private readonly machines = new Map<string, Machine>();
   private readonly strict: boolean;
 
@@ -169,7 +167,7 @@ export class Simulation<Net extends NetworkDevice = NetworkDevice> {
           // guards must not be nested.
           if (!installed) {
             strictMode?.install();
-            endInterception = this.interceptor?.();
+            endInterception = this.intercept?.();
           }
           installed = true;
           kernel.guard.active = inside;

@@ -28,8 +28,14 @@ const MAX_SUSPECTS = 12;
 /** A run's fingerprint at regular points, and at its end if it got there. */
 type Checkpoints = number[];
 
+interface RepeatedRun {
+  readonly checkpoints: Checkpoints;
+  /** What the shared cells held at the end. */
+  readonly left: CellContents;
+}
+
 /** Repeats a run, in which the nodes share the given cells with the given contents, and no other changed cell. */
-type RepeatSharing = (shared?: CellContents) => Promise<Checkpoints>;
+type RepeatSharing = (shared?: CellContents) => Promise<RepeatedRun>;
 
 /** Finds the state outside the nodes of one design that changes what they do. */
 export class SharedStateCheck {
@@ -61,15 +67,12 @@ export class SharedStateCheck {
       },
     });
     checkpoints.push(run.world.simulation.kernel.fingerprint.lane);
-    const before = this.takeChanges();
-    for (const [cell, content] of before) {
-      if (this.initial.has(cell)) continue;
-      this.initial.set(cell, content);
-      this.runs = { restarted: 0, other: 0 };
-    }
+    const before = this.recordRunChanges();
+    const isFirst = this.runs.restarted + this.runs.other === 0;
     if (this.mistake === undefined && this.isDue(run, options)) {
       const repeat: RepeatSharing = (shared = new Map()) => this.repeat(simulate, options, run, shared);
-      const culprits = await this.findCulprits(repeat, checkpoints, before);
+      let culprits = await this.findCulprits(repeat, checkpoints, before);
+      if (culprits.size === 0 && isFirst) culprits = await this.findLeftovers(repeat, checkpoints);
       if (culprits.size > 0) this.mistake = describeSharedState(culprits, [...this.inventory.files]);
     }
     if (this.mistake === undefined) return run;
@@ -94,13 +97,24 @@ export class SharedStateCheck {
   }
 
   /** Accepts what a test has changed between two runs, such as a switch or a counter, as the new initial state. */
-  private adoptChanges(): void {
+  adoptChanges(): void {
     for (const cell of this.takeChanges().keys()) {
       this.mistake = undefined;
       this.runs = { restarted: 0, other: 0 };
       if (this.initial.has(cell)) this.initial.set(cell, cell.read());
       for (const added of this.inventory.explore(cell.read(), cell.name)) this.latest.set(added, added.read());
     }
+  }
+
+  /** Call this after simulated code has run. Returns the cells that it changed, with what they held before. */
+  recordRunChanges(): CellContents {
+    const before = this.takeChanges();
+    for (const [cell, content] of before) {
+      if (this.initial.has(cell)) continue;
+      this.initial.set(cell, content);
+      this.runs = { restarted: 0, other: 0 };
+    }
+    return before;
   }
 
   /** Returns the cells that have changed since the last call, with what they held then. */
@@ -127,27 +141,40 @@ export class SharedStateCheck {
   /** Returns the cells whose sharing changes the run, with their initial contents. */
   private async findCulprits(repeat: RepeatSharing, real: Checkpoints, before: CellContents): Promise<CellContents> {
     const culprits = new Map<StateCell, CellContent>();
-    if (agree(await repeat(), real)) return culprits;
+    if (agree((await repeat()).checkpoints, real)) return culprits;
     // The first repetition may have used a variable before it could be assigned. If the next two differ as well, the
     // cause is not in the cells, and the comparison of fingerprints in hunts and replays reports it.
-    const separate = await repeat();
-    if (agree(separate, real) || !agree(separate, await repeat())) return culprits;
+    const separate = (await repeat()).checkpoints;
+    if (agree(separate, real) || !agree(separate, (await repeat()).checkpoints)) return culprits;
+    const all = new Map([...readCells(this.initial.keys()), ...before]);
+    // Nor is it in the cells if sharing them makes no difference, as with a test's mock that fails only once.
+    if (agree(separate, (await repeat(all)).checkpoints)) return culprits;
     if (this.initial.size === 1) return this.initial;
     for (const [cell, initial] of [...this.initial].slice(0, MAX_SUSPECTS)) {
-      const shared = new Map([[cell, before.get(cell) ?? cell.read()]]);
-      if (!agree(separate, await repeat(shared))) culprits.set(cell, initial);
+      const shared = new Map([[cell, all.get(cell) ?? initial]]);
+      if (!agree(separate, (await repeat(shared)).checkpoints)) culprits.set(cell, initial);
     }
     return culprits.size > 0 ? culprits : this.initial;
   }
 
-  private async repeat(
+  /**
+   * Returns the cells through which a run would change the next one. A replay has no earlier run, so without this it
+   * would call a run safe that has failed among others.
+   */
+  private async findLeftovers(repeat: RepeatSharing, real: Checkpoints): Promise<CellContents> {
+    const { left } = await repeat(this.initial);
+    const { checkpoints } = await repeat(left);
+    return agree(checkpoints, real) ? new Map() : this.findCulprits(repeat, checkpoints, left);
+  }
+
+  private repeat(
     simulate: SimulateWith,
     options: SimulatePlanOptions,
     { result }: SimulatedRun,
     shared: CellContents,
-  ): Promise<Checkpoints> {
+  ): Promise<RepeatedRun> {
     const checkpoints: Checkpoints = [];
-    await this.runAndRestore(async () => {
+    return this.runAndRestore(async () => {
       writeCells(this.initial);
       writeCells(shared);
       let state: SeparateState | undefined;
@@ -164,8 +191,8 @@ export class SharedStateCheck {
         },
       });
       if (!isTooSlow()) checkpoints.push(world.simulation.kernel.fingerprint.lane);
+      return { checkpoints, left: readCells(shared.keys()) };
     });
-    return checkpoints;
   }
 }
 

@@ -1,6 +1,7 @@
 import { Module } from "node:module";
 import { Stream } from "node:stream";
 import { types } from "node:util";
+import { GUARD } from "../../runs/design-guard.ts";
 import { ownerOfCode } from "../code-owner.ts";
 import type { ThreadInspector } from "../inspector.ts";
 import { createElementsCell, FieldsCell, HiddenCell, HiddenValues, isSameContent } from "./state-cells.ts";
@@ -79,6 +80,7 @@ export class StateInventory {
     const isNamespace = types.isModuleNamespaceObject(object);
     if (!isNamespace) this.found.push(new FieldsCell(object, name));
     for (const key of Reflect.ownKeys(object).slice(0, MAX_OBJECTS)) {
+      if (key === GUARD) continue;
       const field = String(key);
       const inner = isNamespace ? { variable: field, path: name.path } : { field, ...name };
       for (const part of Object.values(Object.getOwnPropertyDescriptor(object, key) ?? {})) this.enqueue(part, inner);
@@ -99,6 +101,8 @@ export class StateInventory {
     const location = this.inspector.locate(code);
     if (location === undefined) this.visitWrapped(code, name);
     const path = location === undefined ? "" : this.inspector.pathOf(location);
+    // The spies of Vitest and Jest keep their calls in this field, and must not count the repetitions of a run.
+    if (Object.hasOwn(code, "mock")) this.enqueue(Reflect.get(code, "mock"), name);
     if (ownerOfCode(path) !== "user") return false;
     this.files.add(path);
     const source = sourceOf(code);

@@ -41,9 +41,9 @@ test("Ctrl-C after a finding still saves it", async () => {
   expect(casesIn("stopped")).toHaveLength(1);
 });
 
-test("a design that keeps its data in a variable of its module is not deterministic", async () => {
+test("a design that keeps its data in a variable of its module is told which", async () => {
   const shared = "const data = new Map();";
   writeFileSync(`${home}/shared.mjs`, shared + readFileSync(VOLATILE, "utf8").replace(shared, ""));
   const { code, out } = await answer(`hunt ${home}/shared.mjs --seed 1 --runs 40 --workers 1 --cases ${home}/none`);
-  expect([code, out]).toEqual([255, expect.stringContaining("not deterministic")]);
+  expect([code, out]).toEqual([255, expect.stringMatching(/outside\s+its\s+nodes,\s+in\s+'data'/)]);
 });

@@ -1,7 +1,7 @@
 import { relative } from "node:path";
 import { Mutex } from "../../engine/index.ts";
 import type { DesignGuard, SimulateWith } from "../../runs/design-guard.ts";
-import type { SimulatedRun } from "../../runs/simulate-plan.ts";
+import type { SimulatedRun, SimulatePlanOptions } from "../../runs/simulate-plan.ts";
 import { UnhandledRejectionFailure } from "../../sim/failure.ts";
 import type { Kernel } from "../../sim/kernel.ts";
 import type { Topology } from "../../topologies/topology.ts";
@@ -18,32 +18,47 @@ const STACK_FRAMES = 30;
 /** Designs may share a module, so no other run may come between a run and its repetitions. */
 const turns = new Mutex();
 
-/** Creates the guard of a user's design. */
-export function createGuard(design: Topology): DesignGuard {
-  let state: SharedStateCheck | undefined;
-  return {
-    intercept: (kernel) => () => intercept(kernel),
-    supervise: (simulate, options) =>
-      turns.run(async () => {
-        const inspector = connectInspector();
-        state ??= inspector && new SharedStateCheck(inspector, design);
+/** The guard of a user's design. */
+export class UserDesignGuard implements DesignGuard {
+  private readonly design: Topology;
+  /** Created at the first run, because a command's main thread may never run the design. */
+  private state: SharedStateCheck | undefined;
+  private isSupervising = false;
+
+  constructor(design: Topology) {
+    this.design = design;
+  }
+
+  intercept(kernel: Kernel): () => void {
+    // The judge may let a simulation go on after its run. What the nodes change then is no change by a test.
+    const unsupervised = this.isSupervising ? undefined : this.state;
+    unsupervised?.adoptChanges();
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = Math.max(stackTraceLimit, STACK_FRAMES);
+    const undos = [...new ConsoleEvents(kernel).install(), ...refuseRealIo(kernel)];
+    return () => {
+      for (const undo of undos) undo();
+      Error.stackTraceLimit = stackTraceLimit;
+      unsupervised?.recordRunChanges();
+    };
+  }
+
+  supervise(simulate: SimulateWith, options: SimulatePlanOptions): Promise<SimulatedRun> {
+    return turns.run(async () => {
+      const inspector = connectInspector();
+      const state = (this.state ??= inspector && new SharedStateCheck(inspector, this.design));
+      const repeat: SimulateWith = (given) => state?.runAndRestore(() => simulate(given)) ?? simulate(given);
+      this.isSupervising = true;
+      try {
         const run = await (state?.run(simulate, options) ?? simulate(options));
-        const repeat: SimulateWith = (given) => state?.runAndRestore(() => simulate(given)) ?? simulate(given);
         await locateCrash(run, repeat, options);
         await traceLongWaits(run, repeat, options);
         return withPlaceOfFailure(run);
-      }),
-  };
-}
-
-function intercept(kernel: Kernel): () => void {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = Math.max(stackTraceLimit, STACK_FRAMES);
-  const undos = [...new ConsoleEvents(kernel).install(), ...refuseRealIo(kernel)];
-  return () => {
-    for (const undo of undos) undo();
-    Error.stackTraceLimit = stackTraceLimit;
-  };
+      } finally {
+        this.isSupervising = false;
+      }
+    });
+  }
 }
 
 /** Adds the user's line to an error that has ended the whole run, such as one in a client or in a forgotten promise. */
