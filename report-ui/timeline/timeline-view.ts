@@ -1,4 +1,5 @@
 import { batch, computed, signal, type ReadonlySignal } from "@preact/signals";
+import { ContentIndex } from "../../explain/contents/content-index.ts";
 import type { Pair } from "../../explain/picture/insides.ts";
 import { nameWrite, parseWrite } from "../../explain/timeline/follow.ts";
 import { parseQuery } from "../../explain/timeline/query.ts";
@@ -23,6 +24,7 @@ import type { RunView } from "../run/run-view.ts";
 export class TimelineView {
   readonly run: RunView;
   readonly model: RunSequence;
+  readonly contents: ContentIndex;
   readonly level: ReadonlySignal<SequenceLevel> = computed(
     () => this.run.choice.value.level ?? this.model.defaultLevel,
   );
@@ -51,6 +53,7 @@ export class TimelineView {
   constructor(run: RunView) {
     this.run = run;
     this.model = run.sequence;
+    this.contents = new ContentIndex(run.records, run.source.contents);
   }
 
   get language(): Language {
@@ -74,6 +77,12 @@ export class TimelineView {
   /** Whether the reader has added rows to those of the level. */
   get isUnfolded(): boolean {
     return this.opened.value.length > 0 || this.pinned.value.length > 0;
+  }
+
+  /** Whether a write is the followed one, or one of the followed key. */
+  follows({ key, value }: Pair): boolean {
+    const { subject } = this;
+    return subject.file === undefined && key === subject.key && (subject.value === undefined || value === subject.value);
   }
 
   say(id: MessageId, params: Message["params"] = {}): string {

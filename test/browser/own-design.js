@@ -66,11 +66,11 @@ export async function readOwnDesign({ check, checkAccess, open }, folder) {
   });
   await checkAccess(page, "the recorded story");
   await page.locator(".run-tabs a").nth(1).click();
-  await page.waitForSelector(".timeline canvas");
+  await page.waitForSelector(".row-event");
   const note = (await page.textContent(".run-recorded")) ?? "";
   check("the run says what needs the code", note.includes("--design ./mine.mjs"), note);
-  await page.getByRole("searchbox").fill("onerror");
-  await page.locator(".run-search button").last().click();
+  await page.getByRole("search").locator("input").fill("onerror");
+  await page.keyboard.press("Enter");
   await page.getByText(MARKUP).first().waitFor();
   check("the design's text stays text", (await page.locator("main img, main script").count()) === 0);
 

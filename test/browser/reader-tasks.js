@@ -110,13 +110,13 @@ export async function doReaderTasks({ check, say, open, address }) {
 
   // Follow an older link to the list of events.
   await start("#m1/0/failover/wal-stream:semi/1/events");
-  await page.waitForSelector(".plot-canvas");
+  await page.waitForSelector(".row-event");
   await inEachLanguage(page, async (language) => {
-    const lane = await page.locator(".gutter-node").nth(2).boundingBox();
+    const row = await page.locator('.row-event[aria-selected="true"]').boundingBox();
     check(
-      `${language}: the timeline opens with three nodes in view`,
-      lane !== null && lane.y + lane.height <= 800,
-      lane,
+      `${language}: the timeline opens with its selected row in view`,
+      row !== null && row.y + row.height <= 800,
+      row,
     );
   });
 

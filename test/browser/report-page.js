@@ -22,6 +22,7 @@ import { takeLessons } from "./lessons.js";
 import { readOwnDesign } from "./own-design.js";
 import { usePlayground } from "./playground.js";
 import { doReaderTasks } from "./reader-tasks.js";
+import { useTimeline } from "./timeline.js";
 
 /** @typedef {import("playwright-core").Page} Page */
 /** @typedef {import("playwright-core").BrowserContext} Context */
@@ -533,6 +534,7 @@ try {
       await openOtherReport(context, folder, report);
       await playOwnScenario(context, folder);
       const tools = { check, checkAccess, say: textOf, open: () => openPage(context), address };
+      await useTimeline(tools);
       await readHazardTable(tools);
       await doReaderTasks(tools);
       await visitSmall(browser, address);

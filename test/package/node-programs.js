@@ -121,13 +121,13 @@ async function checkPage(path) {
     const page = await browser.newPage();
     page.setDefaultTimeout(TIMEOUT);
     await page.goto(pathToFileURL(path).href);
-    await page.waitForSelector(".timeline canvas");
-    const search = page.getByRole("searchbox");
-    await search.fill("receives GET /balance");
+    await page.waitForSelector(".row-event");
+    const search = page.getByRole("search").locator("input");
+    await search.fill("GET /balance");
     await search.press("Enter");
-    await page.locator(".run-search-count", { hasText: /\d/ }).waitFor();
+    await page.locator(".timeline-followed").waitFor();
     const text = await page.innerText("main");
-    const isShown = text.includes("expected 2 to be 1") && text.includes("receives GET /balance from test");
+    const isShown = text.includes("expected 2 to be 1") && text.includes("test sends GET /balance");
     check("the option page draws the failing run", isShown, text);
   } finally {
     await browser.close();

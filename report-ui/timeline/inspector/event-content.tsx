@@ -1,5 +1,3 @@
-import { useMemo } from "preact/hooks";
-import { ContentIndex } from "../../../explain/contents/content-index.ts";
 import type { ContentValue } from "../../../explain/contents/contents.ts";
 import { withoutAbout } from "../../../explain/timeline/message-name.ts";
 import { printable } from "../../../messages/printable.ts";
@@ -10,11 +8,11 @@ import { contentLines } from "./content-lines.ts";
 
 /** Shows what an event said or stored, the user's calls that led to it, and the fields of its trace record. */
 export function EventContent({ view, record }: { readonly view: TimelineView; readonly record: number }) {
-  const { records, contents } = view.run.source;
-  const index = useMemo(() => new ContentIndex(records, contents), [records]);
+  const { contents, run } = view;
   const message = view.model.messageAt(record);
-  const { body, gaps = [], calledAt = [], answers } = index.of(message?.sent ?? record) ?? index.of(record) ?? {};
-  const traced = Object.entries(withoutAbout((records[record] as TraceRecord).data));
+  const { body, gaps = [], calledAt = [], writes = [], answers } = { ...contents.of(record), ...contents.of(message?.sent ?? record) };
+  const followed = writes.find((write) => view.follows(write));
+  const traced = Object.entries(withoutAbout((run.records[record] as TraceRecord).data));
   const fields = Object.fromEntries(traced.filter(([, value]) => value !== undefined)) as ContentValue;
   const shown = body === undefined ? fields : body;
   const { outcome, copy } = useCopy(() => JSON.stringify(shown, undefined, 2));
@@ -37,7 +35,7 @@ export function EventContent({ view, record }: { readonly view: TimelineView; re
       {message !== undefined && body === undefined && gaps.length === 0 && (
         <p class="faint">{view.say("inspector-no-content")}</p>
       )}
-      <ContentTable value={shown} />
+      <ContentTable value={shown} marked={followed?.value} />
       {body !== undefined && (
         <details>
           <summary>{view.say("inspector-record")}</summary>
@@ -58,13 +56,15 @@ export function EventContent({ view, record }: { readonly view: TimelineView; re
   );
 }
 
-function ContentTable({ value }: { readonly value: ContentValue }) {
+function ContentTable({ value, marked }: { readonly value: ContentValue; readonly marked?: string | null | undefined }) {
+  // A number could also be an epoch or an index, so only a value that is a word is pointed out.
+  const mark = (word: string) => (word === marked && /\D/.test(word) ? <mark>{word}</mark> : word);
   return (
     <dl class="inspector-content">
       {contentLines(value).map(({ name, depth, text }, place) => (
         <div key={place}>
           <dt style={{ paddingLeft: `${depth * 2}ch` }}>{name}</dt>
-          <dd>{text}</dd>
+          <dd>{text.split(/([\s:,[\]{}"])/).map(mark)}</dd>
         </div>
       ))}
     </dl>

@@ -1,24 +1,27 @@
 import { useMemo, useRef, useState } from "preact/hooks";
+import { HeldData, type HeldState } from "../../../explain/contents/held-data.ts";
 import { timeOf } from "../../../explain/picture/history.ts";
 import type { NodeScene, Power, Scene } from "../../../explain/picture/scene.ts";
 import { printable } from "../../../messages/printable.ts";
 import { useSize } from "../../shell/use-size.ts";
 import type { TimelineView } from "../timeline-view.ts";
+import { HeldLines } from "./held-lines.tsx";
 import { picturedRunOf, StateFilm } from "./state-film.ts";
 import { FileChips, StateLine, StoreState } from "./store-state.tsx";
 
 /** The width that a line of state needs for its name and margins; see inspector.css. */
 const LINE_MARGINS = 100;
-/** A node that reports at most this many fields always shows them. */
+/** A node that reports at most this many fields always shows them, as does a node of a user's design. */
 const FEW_FIELDS = 4;
 
-/** Shows every machine as it is after the step of the selected event. Those with a lane come first. */
+/** Shows every machine as it is after the step of the selected event. Those of the story come first. */
 export function NodeStates({ view }: { readonly view: TimelineView }) {
   const { source, records, cursor } = view.run;
   const list = useRef<HTMLDivElement>(null);
   const room = useSize(list, "clientWidth", 420) - LINE_MARGINS;
-  const [showsFields, setShowsFields] = useState(false);
-  const { lanes } = view.sequence.value;
+  const [showsAll, setShowsAll] = useState(false);
+  const told = source.story?.machines ?? source.machines.nodes;
+  const held = useMemo(() => new HeldData(records, view.contents), [view]);
   const { key } = view.subject;
   const run = useMemo(() => picturedRunOf(source), [source]);
   const film = useMemo(() => new StateFilm(run, { keys: key === undefined ? [] : [key], operations: [] }), [run, key]);
@@ -26,26 +29,27 @@ export function NodeStates({ view }: { readonly view: TimelineView }) {
   const scene = film.at(record);
   const shared = { view, film, scene, record };
   const drawNode = (node: NodeScene) => (
-    <NodeState key={node.host} {...shared} node={node} room={room} showsFields={showsFields} />
+    <NodeState key={node.host} {...shared} node={node} held={held.at(node.host, record)} room={room} showsAll={showsAll} />
   );
   const title = view.say("inspector-nodes", { time: records[record]?.time ?? 0 });
   return (
     <>
       <div class="states-heading">
         <h2>{title}</h2>
-        <button type="button" class="timeline-link" onClick={() => setShowsFields(!showsFields)}>
-          {view.say(showsFields ? "inspector-fewer-fields" : "inspector-all-fields")}
+        <button type="button" class="timeline-link" onClick={() => setShowsAll(!showsAll)}>
+          {view.say(showsAll ? "inspector-fewer-fields" : "inspector-all-fields")}
         </button>
       </div>
       <div ref={list} class="states" role="group" aria-label={title} tabIndex={0}>
-        {scene.nodes.filter(({ host }) => lanes.includes(host)).map(drawNode)}
+<Shards {...shared} showsAll={showsAll} />
+        {scene.nodes.filter(({ host }) => told.includes(host)).map(drawNode)}
         {scene.disks.map((disk) => (
           <section key={disk.host} class="state" data-host={disk.host}>
             <MachineHeading {...shared} machine={disk} standing="" />
             <FileChips view={view} files={disk.files} />
           </section>
         ))}
-        {scene.nodes.filter(({ host }) => !lanes.includes(host)).map(drawNode)}
+        {scene.nodes.filter(({ host }) => !told.includes(host)).map(drawNode)}
       </div>
     </>
   );
@@ -60,19 +64,21 @@ interface MomentProps {
 
 interface NodeStateProps extends MomentProps {
   readonly node: NodeScene;
+  readonly held: HeldState;
   readonly room: number;
-  readonly showsFields: boolean;
+  readonly showsAll: boolean;
 }
 
-function NodeState({ node, room, showsFields, ...shared }: NodeStateProps) {
+function NodeState({ node, held, room, showsAll, ...shared }: NodeStateProps) {
   const { view, film, scene, record } = shared;
   const { host, stores, fields } = node;
   const changed = film.changedFields(host, record);
-  const isDetailed = showsFields || stores.length === 0;
+  const folded = showsAll ? [] : stores.filter(({ group }) => !mayHoldFollowedKey(group, shared));
+  const isDetailed = showsAll || stores.length === 0;
   return (
     <section class="state" data-host={host}>
       <MachineHeading {...shared} machine={node} standing={standingOf(node, shared)} />
-      {stores.map((store) => (
+      {stores.filter((store) => !folded.includes(store)).map((store) => (
         <StoreState
           key={store.group}
           view={view}
@@ -81,11 +87,13 @@ function NodeState({ node, room, showsFields, ...shared }: NodeStateProps) {
           store={store}
           hasDatabase={film.hasDatabase(host)}
           room={room}
-          showsAll={showsFields}
+          showsAll={showsAll}
         />
       ))}
-      {isDetailed && <FileChips view={view} files={film.index.files.get(host)?.at(record, record) ?? []} />}
-      {fields.length > 0 && (isDetailed || fields.length <= FEW_FIELDS) && (
+      {folded.length > 0 && <p class="state-note">{view.say("inspector-other-groups", { groups: folded.map(({ group }) => group).join(", ") })}</p>}
+      <HeldLines view={view} held={held} showsAll={showsAll} />
+      {(isDetailed || held.files.size > 0) && <FileChips view={view} held={held.files} files={film.index.files.get(host)?.at(record, record) ?? []} />}
+      {fields.length > 0 && (isDetailed || (fields.length <= FEW_FIELDS && folded.length === 0) || view.run.source.hasUnrelatedLogs === true) && (
         <StateLine name={view.say("inspector-fields")}>
           {fields.map(([name, value]) => (
             <code key={name} class={changed.includes(name) ? "state-field is-changed" : "state-field"}>
@@ -94,6 +102,30 @@ function NodeState({ node, room, showsFields, ...shared }: NodeStateProps) {
           ))}
         </StateLine>
       )}
+    </section>
+  );
+}
+
+/** While a key's range moves, both groups may hold it. If no key is followed, every group matters. */
+function mayHoldFollowedKey(group: number | undefined, { view, scene }: MomentProps): boolean {
+  const range = scene.ranges.find(({ keys }) => keys.some((key) => key === view.subject.key));
+  return group === undefined || range === undefined || [range.group, range.move?.from, range.move?.to].includes(group);
+}
+
+/** Shows which group owns the followed key and the ranges that are moving, according to the coordinator. */
+function Shards({ view, scene, showsAll }: MomentProps & { readonly showsAll: boolean }) {
+  const words = view.words.value;
+  const ranges = scene.ranges.filter(({ keys, move }) => showsAll || move !== undefined || keys.some((key) => key === view.subject.key));
+  if (ranges.length === 0) return null;
+  return (
+    <section class="state">
+      <h3>{view.say("inspector-shards")}</h3>
+      {ranges.map(({ from, to = "", group, move, isOrdered, keys }) => (
+        <StateLine key={from} name={view.say("picture-group", { group })}>
+          <code class="state-field">{printable(isOrdered ? `[${from}, ${to})` : keys.join(" "))}</code>
+          {move && view.say("inspector-moves", { ...move, phase: words.word("move", move.phase) })}
+        </StateLine>
+      ))}
     </section>
   );
 }
@@ -142,7 +174,7 @@ function MachineHeading({
           {host}
         </button>
       </h3>
-      <span class="faint">{standing}</span>
+      <span class="faint">{standing !== host && standing}</span>
       <span class="warn">{troubles.join(" · ")}</span>
     </div>
   );

@@ -1,5 +1,6 @@
 import { groups } from "d3";
 import { Fragment, type ComponentChildren } from "preact";
+import type { HeldState } from "../../../explain/contents/held-data.ts";
 import type { Pair } from "../../../explain/picture/insides.ts";
 import { isRunning } from "../../../explain/picture/run-index.ts";
 import type { CellScene, FileScene, NodeScene, Scene, StoreScene, TableScene } from "../../../explain/picture/scene.ts";
@@ -73,7 +74,7 @@ function LogLine({ view, scene, store, room, log }: StoreStateProps & { readonly
   const hasSeveralTerms = new Set(logs.flat().flatMap(({ term }) => term ?? [])).size > 1;
   const termOf = ({ term }: CellScene): string => (hasSeveralTerms ? String(term ?? "") : "");
   const writeOf = ({ pairs }: CellScene): string => {
-    const pair = pairs.find((each) => isFollowed(view, each));
+    const pair = pairs.find((each) => view.follows(each));
     return pair === undefined ? "" : `: ${printable(words.pair(pair))}`;
   };
   const columns = fitLogColumns(logs, (cell) => `${cell.index}${termOf(cell)}${writeOf(cell)}`, room);
@@ -85,7 +86,7 @@ function LogLine({ view, scene, store, room, log }: StoreStateProps & { readonly
   const drawCell = (cell: CellScene) => {
     if (cell.state === "absent") return <i title={view.say("picture-legend-absent")} />;
     if (cell.state === "trimmed") return <i title={view.say("picture-legend-trimmed")}>·</i>;
-    const followed = cell.pairs.find((each) => isFollowed(view, each));
+    const followed = cell.pairs.find((each) => view.follows(each));
     const pair = followed ?? cell.pairs[0];
     return (
       <Chip
@@ -127,7 +128,7 @@ function PairChips({ view, pairs }: { readonly view: TimelineView; readonly pair
       {pairs.slice(0, MAX_KEYS).map((pair) => (
         <Chip
           key={pair.key}
-          isFollowed={isFollowed(view, pair)}
+          isFollowed={view.follows(pair)}
           title={words.pair(pair)}
           onClick={() => view.followWrite(pair)}
         >
@@ -164,14 +165,14 @@ function TableChips({ view, tables, limit }: TableChipsProps) {
 }
 
 function isFollowedTable(view: TimelineView, { path, values }: TableScene): boolean {
-  return baseName(path) === view.subject.file || values.some((pair) => isFollowed(view, pair));
+  return baseName(path) === view.subject.file || values.some((pair) => view.follows(pair));
 }
 
 function TableChip({ view, table }: { readonly view: TimelineView; readonly table: TableScene }) {
   const { number, path, state, values, keyCount = 0 } = table;
   const words = view.words.value;
   const file = baseName(path);
-  const held = values.find((pair) => isFollowed(view, pair)) ?? table.answers[0];
+  const held = values.find((pair) => view.follows(pair)) ?? table.answers[0];
   const note = state === "live" ? held && printable(words.pair(held)) : view.say(`picture-table-${state}`);
   return (
     <Chip
@@ -188,12 +189,17 @@ function TableChip({ view, table }: { readonly view: TimelineView; readonly tabl
 interface FileChipsProps {
   readonly view: TimelineView;
   readonly files: readonly Pick<FileScene, "path" | "state">[];
+  readonly held?: HeldState["files"];
 }
 
 /** Lists the files that exist on a disk. */
-export function FileChips({ view, files }: FileChipsProps) {
+export function FileChips({ view, files, held }: FileChipsProps) {
   const present = files.filter(({ state }) => state !== "gone");
   if (present.length === 0) return null;
+  const noteOf = (path: string): string => {
+    const bytes = held?.get(path)?.unsyncedBytes ?? 0;
+    return bytes === 0 ? "" : ` · ${view.say("inspector-unsynced", { bytes })}`;
+  };
   return (
     <StateLine name={view.say("inspector-files")}>
       {present.slice(0, MAX_FILES).map(({ path }) => (
@@ -204,6 +210,7 @@ export function FileChips({ view, files }: FileChipsProps) {
           onClick={() => view.followName("file", baseName(path))}
         >
           {printable(baseName(path).replace(/^0+(?=\d+\.sst$)/, ""))}
+{noteOf(path)}
         </Chip>
       ))}
       {present.length > MAX_FILES && `+${present.length - MAX_FILES}`}
@@ -220,11 +227,7 @@ interface ChipProps {
   readonly children: ComponentChildren;
 }
 
-function Chip({ state, isFollowed: isMarked, title, onClick, children }: ChipProps) {
-  const props = { class: isMarked ? "state-chip is-followed" : "state-chip", "data-state": state, title, children };
+function Chip({ state, isFollowed, title, onClick, children }: ChipProps) {
+  const props = { class: isFollowed ? "state-chip is-followed" : "state-chip", "data-state": state, title, children };
   return onClick === undefined ? <span {...props} /> : <button type="button" {...props} onClick={onClick} />;
-}
-
-function isFollowed({ subject }: TimelineView, { key, value }: Pair): boolean {
-  return subject.file === undefined && key === subject.key && (subject.value === undefined || value === subject.value);
 }

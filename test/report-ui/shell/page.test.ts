@@ -89,6 +89,15 @@ describe("the page", () => {
     expect(page.settings).toEqual({ name: "choose", from: "7" });
   });
 
+  test("keeps the timeline's query and level in links, except in those to another finding and in a code", async () => {
+    const page = open("#m1/abc/failover/single/1/timeline/-/12?follow=file%3Aa%2Fb%3F+%23&level=all");
+    await expect.poll(() => page.run.view?.choice.value).toEqual({ follow: "file:a/b? #", level: "all" });
+    expect(page.addressOf("story", { finding: "stale-reads" })).not.toContain("?");
+    expect(page.momentCode("timeline")).toMatch(/\/12$/);
+    const other = open(page.momentAddress("timeline"));
+    await expect.poll(() => other.run.view?.choice.value).toEqual(page.run.view?.choice.value);
+  });
+
   test("gives each state of a run a code that leads back to it, even if others have the same time", async () => {
     const page = open("#m1/abc/failover/single/1/moment");
     await expect.poll(() => page.run.view).toBeDefined();
