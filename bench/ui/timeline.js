@@ -98,7 +98,9 @@ async function measureTimeline(page) {
   for (const level of ["all", "distinct", "related"]) {
     const choose = `document.querySelector(".timeline-levels [value=${level}]").click()`;
     const follow = `document.querySelector(".state h3 button").click()`;
-    print(level === "related" ? "follow a node" : `choose ${level}`, [await time(level === "related" ? follow : choose)]);
+    print(level === "related" ? "follow a node" : `choose ${level}`, [
+      await time(level === "related" ? follow : choose),
+    ]);
     for (const [name, input] of Object.entries(INPUTS)) {
       const samples = [];
       const views = new Set();

@@ -11,7 +11,7 @@ import { fitLabel } from "./rows/fit-label.ts";
 import type { TimelineView } from "./timeline-view.ts";
 
 const NAMES_WIDTH = 68;
-const LANE_HEIGHT = 11;
+const LANE_HEIGHT = 13;
 const AXIS_HEIGHT = 24;
 const TICK_DISTANCE = 80;
 /** A click within this many pixels of an event that has a row selects that event, and not a hidden one. */
@@ -21,7 +21,7 @@ const PAGE_ROWS = 10;
 /** Each kind has its own height and side of the lane's line, so that colour is not needed to tell them apart. */
 const SHAPES: Readonly<Record<OverviewKind, { readonly shift: number; readonly thickness: number }>> = {
   down: { shift: 0, thickness: 9 },
-  fault: { shift: -4, thickness: 1.5 },
+  fault: { shift: -3.5, thickness: 1.5 },
   primary: { shift: 0, thickness: 3 },
   flush: { shift: -2.5, thickness: 4 },
   compaction: { shift: 2.5, thickness: 4 },

@@ -82,7 +82,9 @@ export class TimelineView {
   /** Whether a write is the followed one, or one of the followed key. */
   follows({ key, value }: Pair): boolean {
     const { subject } = this;
-    return subject.file === undefined && key === subject.key && (subject.value === undefined || value === subject.value);
+    return (
+      subject.file === undefined && key === subject.key && (subject.value === undefined || value === subject.value)
+    );
   }
 
   say(id: MessageId, params: Message["params"] = {}): string {
@@ -169,8 +171,9 @@ export class TimelineView {
     });
   }
 
-  followName(field: "write" | "file" | "node" | "kind", name: string): void {
-    this.follow(/[\s,]/.test(name) ? `${field}:"${name}"` : `${field}:${name}`);
+  followName(field: "write" | "file" | "node" | "kind", ...names: readonly string[]): void {
+    const value = names.length === 1 && /[\s,]/.test(names.join()) ? `"${names.join()}"` : names.join();
+    this.follow(`${field}:${value}`);
   }
 
   followWrite(write: Pair): void {

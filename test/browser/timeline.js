@@ -40,7 +40,10 @@ async function switchScreens(page, { check }) {
  * @param {Tools} tools
  */
 async function inspect(page, { check, checkAccess }) {
-  await page.locator(".row-event", { hasText: /WAL \d+ .*is lost/ }).first().click();
+  await page
+    .locator(".row-event", { hasText: /WAL \d+ .*is lost/ })
+    .first()
+    .click();
   check("the lost message shows the followed value", await page.isVisible(".inspector-content mark"));
   check("only one log has the write", (await page.locator(".state-log .is-followed").count()) === 1);
   const index = await page.getAttribute(".state-log > :has(.is-followed)", "data-index");
@@ -74,7 +77,10 @@ async function useKeys(page, { check }) {
   const last = await page.locator(SELECTED).boundingBox();
   const isLast = Number(await page.getAttribute(SELECTED, "aria-posinset")) === (await countRows());
   check("End shows the last of all events", isLast && last !== null && last.y + last.height <= 900, last);
-  check("only the rows in view are drawn", (await page.locator(".row-event").count()) < 60 && (await countRows()) > 1000);
+  check(
+    "only the rows in view are drawn",
+    (await page.locator(".row-event").count()) < 60 && (await countRows()) > 1000,
+  );
   await page.getByRole("slider").click({ position: { x: 10, y: 10 } });
   check("the overview leads to the start", (await page.textContent(`${SELECTED} time`)) === "0.000");
 }
@@ -93,7 +99,11 @@ async function follow(page, { check }) {
   await page.check('.timeline-levels [value="distinct"]');
   await page.waitForURL(/level=distinct/);
   const look = async () =>
-    [await followed(), await page.textContent(".timeline-levels .chosen"), await page.getAttribute(SELECTED, "id")].join();
+    [
+      await followed(),
+      await page.textContent(".timeline-levels .chosen"),
+      await page.getAttribute(SELECTED, "id"),
+    ].join();
   const before = await look();
   await page.reload();
   check("a reload keeps the query, the level and the selection", (await look()) === before, [before, await look()]);

@@ -10,7 +10,13 @@ import { contentLines } from "./content-lines.ts";
 export function EventContent({ view, record }: { readonly view: TimelineView; readonly record: number }) {
   const { contents, run } = view;
   const message = view.model.messageAt(record);
-  const { body, gaps = [], calledAt = [], writes = [], answers } = { ...contents.of(record), ...contents.of(message?.sent ?? record) };
+  const {
+    body,
+    gaps = [],
+    calledAt = [],
+    writes = [],
+    answers,
+  } = { ...contents.of(record), ...contents.of(message?.sent ?? record) };
   const followed = writes.find((write) => view.follows(write));
   const traced = Object.entries(withoutAbout((run.records[record] as TraceRecord).data));
   const fields = Object.fromEntries(traced.filter(([, value]) => value !== undefined)) as ContentValue;
@@ -56,7 +62,13 @@ export function EventContent({ view, record }: { readonly view: TimelineView; re
   );
 }
 
-function ContentTable({ value, marked }: { readonly value: ContentValue; readonly marked?: string | null | undefined }) {
+function ContentTable({
+  value,
+  marked,
+}: {
+  readonly value: ContentValue;
+  readonly marked?: string | null | undefined;
+}) {
   // A number could also be an epoch or an index, so only a value that is a word is pointed out.
   const mark = (word: string) => (word === marked && /\D/.test(word) ? <mark>{word}</mark> : word);
   return (

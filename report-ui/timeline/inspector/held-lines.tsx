@@ -31,7 +31,11 @@ export function HeldLines({ view, held: { values, log = [], items }, showsAll }:
     );
   return (
     <>
-      {showsAll && drawList(view.say("inspector-entries"), log.map((entry, offset) => [`[${offset}]`, entry]))}
+      {showsAll &&
+        drawList(
+          view.say("inspector-entries"),
+          log.map((entry, offset) => [`[${offset}]`, entry]),
+        )}
       {values !== undefined && drawList(view.say("inspector-saved"), [["", values]])}
       {drawList(view.say("picture-keys"), [...items])}
     </>

@@ -53,7 +53,9 @@ export function Inspector({ view, storyAddress }: InspectorProps) {
           {view.say("inspector-follow")}
           {model.followablesOf(record).map((each) => (
             <button key={each.query} type="button" class="state-chip" onClick={() => view.follow(each.query)}>
-              {model.describeFollowed(each, view.language)}
+              {each.kind === "message"
+                ? view.say("inspector-this-message")
+                : model.describeFollowed(each, view.language)}
             </button>
           ))}
         </p>

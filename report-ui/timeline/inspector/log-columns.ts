@@ -43,3 +43,10 @@ export function fitLogColumns(
   }
   return fitting;
 }
+
+/** Writes ascending indexes with a dash for each unbroken range: "1–4, 9". */
+export function formatIndexes(indexes: readonly number[]): string {
+  const firsts = indexes.filter((index) => !indexes.includes(index - 1));
+  const lasts = indexes.filter((index) => !indexes.includes(index + 1));
+  return firsts.map((first, place) => (first === lasts[place] ? first : `${first}–${lasts[place]}`)).join(", ");
+}

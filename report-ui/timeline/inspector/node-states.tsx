@@ -1,6 +1,7 @@
 import { useMemo, useRef, useState } from "preact/hooks";
 import { HeldData, type HeldState } from "../../../explain/contents/held-data.ts";
 import { timeOf } from "../../../explain/picture/history.ts";
+import { isRunning } from "../../../explain/picture/run-index.ts";
 import type { NodeScene, Power, Scene } from "../../../explain/picture/scene.ts";
 import { printable } from "../../../messages/printable.ts";
 import { useSize } from "../../shell/use-size.ts";
@@ -20,7 +21,7 @@ export function NodeStates({ view }: { readonly view: TimelineView }) {
   const list = useRef<HTMLDivElement>(null);
   const room = useSize(list, "clientWidth", 420) - LINE_MARGINS;
   const [showsAll, setShowsAll] = useState(false);
-  const told = source.story?.machines ?? source.machines.nodes;
+  const told = source.story?.steps.flatMap(({ hosts }) => hosts.slice(0, 1)) ?? source.machines.nodes;
   const held = useMemo(() => new HeldData(records, view.contents), [view]);
   const { key } = view.subject;
   const run = useMemo(() => picturedRunOf(source), [source]);
@@ -29,7 +30,14 @@ export function NodeStates({ view }: { readonly view: TimelineView }) {
   const scene = film.at(record);
   const shared = { view, film, scene, record };
   const drawNode = (node: NodeScene) => (
-    <NodeState key={node.host} {...shared} node={node} held={held.at(node.host, record)} room={room} showsAll={showsAll} />
+    <NodeState
+      key={node.host}
+      {...shared}
+      node={node}
+      held={held.at(node.host, record)}
+      room={room}
+      showsAll={showsAll}
+    />
   );
   const title = view.say("inspector-nodes", { time: records[record]?.time ?? 0 });
   return (
@@ -41,7 +49,7 @@ export function NodeStates({ view }: { readonly view: TimelineView }) {
         </button>
       </div>
       <div ref={list} class="states" role="group" aria-label={title} tabIndex={0}>
-<Shards {...shared} showsAll={showsAll} />
+        <Shards {...shared} showsAll={showsAll} />
         {scene.nodes.filter(({ host }) => told.includes(host)).map(drawNode)}
         {scene.disks.map((disk) => (
           <section key={disk.host} class="state" data-host={disk.host}>
@@ -78,30 +86,41 @@ function NodeState({ node, held, room, showsAll, ...shared }: NodeStateProps) {
   return (
     <section class="state" data-host={host}>
       <MachineHeading {...shared} machine={node} standing={standingOf(node, shared)} />
-      {stores.filter((store) => !folded.includes(store)).map((store) => (
-        <StoreState
-          key={store.group}
-          view={view}
-          scene={scene}
-          node={node}
-          store={store}
-          hasDatabase={film.hasDatabase(host)}
-          room={room}
-          showsAll={showsAll}
-        />
-      ))}
-      {folded.length > 0 && <p class="state-note">{view.say("inspector-other-groups", { groups: folded.map(({ group }) => group).join(", ") })}</p>}
-      <HeldLines view={view} held={held} showsAll={showsAll} />
-      {(isDetailed || held.files.size > 0) && <FileChips view={view} held={held.files} files={film.index.files.get(host)?.at(record, record) ?? []} />}
-      {fields.length > 0 && (isDetailed || (fields.length <= FEW_FIELDS && folded.length === 0) || view.run.source.hasUnrelatedLogs === true) && (
-        <StateLine name={view.say("inspector-fields")}>
-          {fields.map(([name, value]) => (
-            <code key={name} class={changed.includes(name) ? "state-field is-changed" : "state-field"}>
-              <span class="faint">{printable(name)}</span> {printable(value)}
-            </code>
-          ))}
-        </StateLine>
+      {stores
+        .filter((store) => !folded.includes(store))
+        .map((store) => (
+          <StoreState
+            key={store.group}
+            view={view}
+            scene={scene}
+            node={node}
+            store={store}
+            hasDatabase={film.hasDatabase(host)}
+            room={room}
+            showsAll={showsAll}
+          />
+        ))}
+      {folded.length > 0 && (
+        <p class="state-note">
+          {view.say("inspector-other-groups", { groups: folded.map(({ group }) => group).join(", ") })}
+        </p>
       )}
+      <HeldLines view={view} held={held} showsAll={showsAll} />
+      {(isDetailed || held.files.size > 0) && (
+        <FileChips view={view} held={held.files} files={film.index.files.get(host)?.at(record, record) ?? []} />
+      )}
+      {fields.length > 0 &&
+        (isDetailed ||
+          (fields.length <= FEW_FIELDS && folded.length === 0) ||
+          view.run.source.hasUnrelatedLogs === true) && (
+          <StateLine name={view.say("inspector-fields")}>
+            {fields.map(([name, value]) => (
+              <code key={name} class={changed.includes(name) ? "state-field is-changed" : "state-field"}>
+                <span class="faint">{printable(name)}</span> {printable(value)}
+              </code>
+            ))}
+          </StateLine>
+        )}
     </section>
   );
 }
@@ -115,7 +134,9 @@ function mayHoldFollowedKey(group: number | undefined, { view, scene }: MomentPr
 /** Shows which group owns the followed key and the ranges that are moving, according to the coordinator. */
 function Shards({ view, scene, showsAll }: MomentProps & { readonly showsAll: boolean }) {
   const words = view.words.value;
-  const ranges = scene.ranges.filter(({ keys, move }) => showsAll || move !== undefined || keys.some((key) => key === view.subject.key));
+  const ranges = scene.ranges.filter(
+    ({ keys, move }) => showsAll || move !== undefined || keys.some((key) => key === view.subject.key),
+  );
   if (ranges.length === 0) return null;
   return (
     <section class="state">
@@ -135,7 +156,12 @@ function standingOf(node: NodeScene, { view, film, record }: MomentProps): strin
   const words = view.words.value;
   const last = film.index.states.get(node.host)?.lastKnown(record);
   if (last === undefined) return "";
-  if (node.power === "on" || node.power === "paused") return words.standing({ ...node, power: "on" });
+  if (isRunning(node.power)) {
+    // A user's design has its own word for a term, which its fields show.
+    return view.run.source.hasUnrelatedLogs === true
+      ? words.word("role", node.role)
+      : words.standing({ ...node, power: "on" });
+  }
   const hasOneRole = last.role !== "none" && node.stores[0]?.group === undefined;
   return hasOneRole ? view.say("inspector-was", { role: words.word("role", last.role) }) : "";
 }

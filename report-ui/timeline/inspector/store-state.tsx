@@ -6,8 +6,9 @@ import { isRunning } from "../../../explain/picture/run-index.ts";
 import type { CellScene, FileScene, NodeScene, Scene, StoreScene, TableScene } from "../../../explain/picture/scene.ts";
 import { baseName } from "../../../explain/timeline/mentions.ts";
 import { printable } from "../../../messages/printable.ts";
+import { shortFileName } from "../rows/fit-label.ts";
 import type { TimelineView } from "../timeline-view.ts";
-import { fitLogColumns, isEntry } from "./log-columns.ts";
+import { fitLogColumns, formatIndexes, isEntry } from "./log-columns.ts";
 
 /** The most keys of a memtable, and the most tables or files of a line, that get a chip. */
 const MAX_KEYS = 5;
@@ -81,7 +82,7 @@ function LogLine({ view, scene, store, room, log }: StoreStateProps & { readonly
   const cells = columns.map(({ index }) => log.find((cell) => cell.index === index) as CellScene);
   const notes = (["unsynced", "uncertain", "lost", "stranded"] as const).flatMap((state) => {
     const indexes = cells.filter((cell) => cell.state === state).map(({ index }) => index);
-    return indexes.length === 0 ? [] : `${indexes.join(", ")}: ${view.say(`picture-cell-${state}`)}`;
+    return indexes.length === 0 ? [] : `${formatIndexes(indexes)}: ${view.say(`picture-cell-${state}`)}`;
   });
   const drawCell = (cell: CellScene) => {
     if (cell.state === "absent") return <i title={view.say("picture-legend-absent")} />;
@@ -109,7 +110,7 @@ function LogLine({ view, scene, store, room, log }: StoreStateProps & { readonly
       <div class="state-log">
         {columns.map(({ index, width, skips }, place) => (
           <Fragment key={index}>
-            {skips && <b title={view.say("picture-legend-skip")}>…</b>}
+            {skips && <b title={view.say("picture-legend-skip")}>{cells[place]?.state !== "absent" && "…"}</b>}
             <span data-index={index} style={{ width: `${width}px` }}>
               {drawCell(cells[place] as CellScene)}
             </span>
@@ -209,8 +210,8 @@ export function FileChips({ view, files, held }: FileChipsProps) {
           title={path}
           onClick={() => view.followName("file", baseName(path))}
         >
-          {printable(baseName(path).replace(/^0+(?=\d+\.sst$)/, ""))}
-{noteOf(path)}
+          {printable(shortFileName(baseName(path)))}
+          {noteOf(path)}
         </Chip>
       ))}
       {present.length > MAX_FILES && `+${present.length - MAX_FILES}`}

@@ -64,6 +64,8 @@ const BARS: Readonly<Record<LifetimeBar["kind"], { readonly width: number; reado
 const COPY_SHIFT = 16;
 /** Arrows lie this far below the middle of their row, so that their labels fit into the same row. */
 const DROP = 4;
+/** A bar is named in one of its first rows, so that its label does not wander as the reader scrolls. */
+const LABEL_ROWS = 4;
 
 /** Computes the shapes that reach into a window of rows. */
 export function layOutDiagram(shown: DiagramWindow, texts: DiagramTexts): DiagramShapes {
@@ -85,18 +87,22 @@ export function layOutDiagram(shown: DiagramWindow, texts: DiagramTexts): Diagra
   for (const mark of marks) placer.avoidLine(mark, mark);
   for (const { from, to } of arrows) if (from.y === to.y) placer.avoidLine(from, to);
   for (const { arrow, from, to } of arrows) placer.placeAlong(texts.ofRecord(arrow.sent), arrow.tone, from, to);
-  for (const mark of marks) placer.placeBeside(texts.ofRecord(mark.record), mark.tone, [mark]);
+  for (const mark of marks) placer.placeBeside(texts.ofRecord(mark.record), mark.tone, mark);
   for (const { bar, x, bottom, askedUntil } of bars) {
-    if (bar.isLost === true) placer.placeBeside(texts.lost, "harm", [{ x, y: bottom + 3 }]);
-    if (askedUntil !== undefined) placer.placeBeside(texts.deleted, "harm", [{ x, y: bottom + 18 }]);
+    if (bar.isLost === true) placer.placeBeside(texts.lost, "harm", { x, y: bottom + 3 });
+    if (askedUntil !== undefined) placer.placeBeside(texts.deleted, "harm", { x, y: bottom + 18 });
     // A file is named above its column, and an outage or a role by the event with which it begins.
     const isNamed = marks.some(({ record }) => record === bar.first && texts.ofRecord(record) !== "");
     if (bar.kind === "file" || (isNamed && bar.kind !== "copy")) continue;
-    const points: DiagramPoint[] = [];
-    for (let row = Math.max(first, Math.ceil(bar.start)); row < Math.min(end, bar.end); row++) {
-      if (sequence.rows[row]?.kind === "event") points.push({ x, y: yOf(row, shown) });
+    const last = Math.min(end, bar.end, bar.start + LABEL_ROWS);
+    for (let index = Math.max(first, Math.ceil(bar.start)); index < last; index++) {
+      const row = sequence.rows[index];
+      if (row?.kind !== "event") continue;
+      // Next to the event of another machine, the label would seem to be about that machine.
+      const other = row.host === bar.host ? undefined : lanes.find(row.host);
+      const sides = other === undefined ? [-1, 1] : [Math.sign(x - other.x)];
+      if (placer.placeBeside(texts.ofBar(bar), BARS[bar.kind].tone, { x, y: yOf(index, shown) }, sides)) break;
     }
-    placer.placeBeside(texts.ofBar(bar), BARS[bar.kind].tone, points, [-1, 1]);
   }
   return { height, bars, arrows, marks, labels: placer.labels };
 }
@@ -138,7 +144,9 @@ function shapeArrow(arrow: SequenceArrow, shown: DiagramWindow): ArrowShape | un
   const target = lanes.find(arrow.to, arrow.file) ?? lanes.find(arrow.to);
   // A message from a machine to itself has no direction, so its rows get marks.
   if (source === undefined || target === undefined || source === target) return undefined;
-  const edge = target.file === undefined ? 0 : (Math.sign(source.x - target.x) * BARS.file.width) / 2;
+  // A lost message stops short of its target, but nearer to it than to any other lane.
+  const shortfall = arrow.fate === "lost" ? Math.min(BARS.down.width, target.width / 6) : 0;
+  const edge = Math.sign(source.x - target.x) * (shortfall + (target.file === undefined ? 0 : BARS.file.width / 2));
   const from = { x: source.x, y: yOf(arrow.start, shown) };
   const to = { x: target.x + edge, y: yOf(arrow.end, shown) };
   const length = Math.hypot(to.x - from.x, to.y - from.y);

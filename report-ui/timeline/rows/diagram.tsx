@@ -67,9 +67,9 @@ function drawArrow({ arrow, from, length, angle }: ArrowShape, isSelected: boole
       transform={`translate(${from.x} ${from.y}) rotate(${angle})`}
     >
       <circle r="3" />
-      <line x2={length - (arrow.fate === "lost" ? 14 : 8)} />
+      <line x2={arrow.fate === "lost" ? length : length - 8} />
       {arrow.fate === "delivered" && <polygon points={`${length - 2},0 ${length - 11},-4 ${length - 11},4`} />}
-      {arrow.fate === "lost" && <Cross x={length - 14} y={0} />}
+      {arrow.fate === "lost" && <Cross x={length} y={0} />}
     </g>
   );
 }

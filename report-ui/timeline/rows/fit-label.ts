@@ -22,3 +22,8 @@ export function fitLabel(text: string, room: number): string {
   }
   return kept === "" ? "" : `${kept}…`;
 }
+
+/** Leaves out the zeros before the number of an SSTable, as the story's picture does. */
+export function shortFileName(name: string): string {
+  return name.replace(/^0+(?=\d+\.sst$)/, "");
+}

@@ -57,7 +57,10 @@ export class LabelPlacer {
   placeAlong(whole: string, tone: RowTone, from: DiagramPoint, to: DiagramPoint): void {
     const slope = (to.y - from.y) / (to.x - from.x);
     const angle = (Math.atan(slope) * 180) / Math.PI;
-    if (Math.abs(angle) > MAX_ANGLE) return this.placeBeside(whole, tone, [{ x: from.x, y: from.y - 4 }]);
+    if (Math.abs(angle) > MAX_ANGLE) {
+      this.placeBeside(whole, tone, { x: from.x, y: from.y - 4 });
+      return;
+    }
     const span = Math.abs(to.x - from.x);
     const direction = Math.sign(to.x - from.x);
     const text = fitLabel(whole, Math.max(MAX_WIDTH, span - 2 * MARGIN));
@@ -73,24 +76,27 @@ export class LabelPlacer {
     this.placeFirst([...choices, above(span / 2), behind]);
   }
 
-  /** Places a label beside the first of some points that has room. @param sides 1 for right and -1 for left, best first */
-  placeBeside(whole: string, tone: RowTone, points: readonly DiagramPoint[], sides = [1, -1]): void {
+  /**
+   * Places a label beside a point, and returns whether there was room.
+   *
+   * @param sides 1 for the right and -1 for the left, the better one first
+   */
+  placeBeside(whole: string, tone: RowTone, { x, y }: DiagramPoint, sides = [1, -1]): boolean {
     const text = fitLabel(whole, MAX_WIDTH);
     const distance = labelWidth(text) / 2 + MARGIN;
-    this.placeFirst(
-      points.flatMap(({ x, y }) => sides.map((side) => ({ text, tone, angle: 0, x: x + side * distance, y }))),
-    );
+    return this.placeFirst(sides.map((side) => ({ text, tone, angle: 0, x: x + side * distance, y })));
   }
 
-  private placeFirst(choices: readonly DiagramLabel[]): void {
+  private placeFirst(choices: readonly DiagramLabel[]): boolean {
     const free = choices
       .map((label) => ({ label, area: areaOf(label) }))
       .filter(({ area: { x, width } }) => width > 0 && x >= width / 2 && x + width / 2 <= this.width)
       .filter(({ area }) => !this.taken.some((other) => overlap(area, other)));
     const best = free.find(({ area }) => !this.bars.some((bar) => overlap(area, bar))) ?? free[0];
-    if (best === undefined) return;
+    if (best === undefined) return false;
     this.labels.push(best.label);
     this.taken.push(best.area);
+    return true;
   }
 }
 

@@ -10,10 +10,11 @@ export interface LaneColumn {
 
 /** In a narrower list, the arrows have no labels, which leaves the room to the sentences. */
 const COMPACT_BELOW = 620;
-const ROOMY = { laneWidth: 132, share: 0.5 };
+const ROOMY = { laneWidth: 170, share: 0.5 };
 const COMPACT = { laneWidth: 30, share: 0.38 };
 /** The width of a file's column, as a share of a machine's. */
 const FILE_SHARE = 0.6;
+const MAX_SEPARATE_LANES = 6;
 const MAX_FILES = 4;
 
 /** The horizontal positions in the diagram. Its lanes always fit, so that no arrow leads out of view. */
@@ -21,12 +22,20 @@ export class LanePositions {
   readonly columns: LaneColumn[] = [];
   readonly width: number;
   readonly isCompact: boolean;
+  /** The clients that share a lane, which is the column of the first of them. */
+  readonly sharing: readonly string[];
 
-  /** @param listWidth the width of the sentences and the diagram together */
-  constructor({ lanes, bars }: Pick<Sequence, "lanes" | "bars">, listWidth: number) {
+  /**
+   * @param listWidth the width of the sentences and the diagram together
+   * @param minor the clients that may share one lane, because the sentences name them anyway
+   */
+  constructor({ lanes, bars }: Pick<Sequence, "lanes" | "bars">, listWidth: number, minor: readonly string[] = []) {
+    const sharing = lanes.filter((host) => minor.includes(host));
+    this.sharing = lanes.length > MAX_SEPARATE_LANES && sharing.length > 1 ? sharing : [];
     this.isCompact = listWidth < COMPACT_BELOW;
     const { laneWidth, share } = this.isCompact ? COMPACT : ROOMY;
     const parts = lanes.flatMap((host) => {
+      if (this.sharing.indexOf(host) > 0) return [];
       const files = new Set(bars.flatMap((bar) => (bar.host === host ? (bar.file ?? []) : [])));
       const ofFiles = [...files].slice(0, MAX_FILES).map((file) => ({ host, file, size: FILE_SHARE }));
       return [{ host, file: undefined, size: 1 }, ...ofFiles];
@@ -42,6 +51,7 @@ export class LanePositions {
   }
 
   find(host: string, file?: string): LaneColumn | undefined {
-    return this.columns.find((column) => column.host === host && column.file === file);
+    const owner = this.sharing.includes(host) ? this.sharing[0] : host;
+    return this.columns.find((column) => column.host === owner && column.file === file);
   }
 }

@@ -1,3 +1,4 @@
+import { baseName } from "../../../explain/timeline/mentions.ts";
 import type { EventRow } from "../../../explain/timeline/sequence.ts";
 import type { TimelineView } from "../timeline-view.ts";
 import { labelWidth } from "./fit-label.ts";
@@ -8,6 +9,8 @@ import { RowPositions } from "./row-positions.ts";
 export interface RowParagraph {
   readonly kind: "sentence" | "note" | "content";
   readonly text: string;
+  /** The file and line of the user's call. */
+  readonly place?: string | undefined;
   readonly lines: number;
 }
 
@@ -51,11 +54,15 @@ export class RowLines {
     const { view, room } = this;
     const { sentence, notes, content, place } = view.describe(row.record);
     const repeats = row.repeats === undefined ? "" : ` · ${view.model.describeRepeats(row.repeats, view.language)}`;
-    const paragraphs = [this.wrap("sentence", `${row.tone === "harm" ? "✘ " : ""}${sentence}${repeats}`)];
-    const detail = [content, place && `@${place.slice(place.lastIndexOf("/") + 1)}`].join(" ").trim();
-    if (this.showsContents && detail !== "") {
-      const lines = Math.min(MAX_CONTENT_LINES, Math.ceil((detail.length * CODE_CHARACTER_WIDTH) / room));
-      paragraphs.push({ kind: "content", text: detail, lines });
+    const text = `${row.tone === "harm" ? "✘ " : ""}${sentence}${repeats}`;
+    const call = baseName(place);
+    const paragraphs: RowParagraph[] = [
+      { ...this.wrap("sentence", `${text} ${call}`.trim()), text, place: call || undefined },
+    ];
+    if (this.showsContents && content !== "") {
+      // A content that would be cut off anyway gets one line, and is read in the inspector.
+      const lines = Math.ceil((content.length * CODE_CHARACTER_WIDTH) / room);
+      paragraphs.push({ kind: "content", text: content, lines: lines > MAX_CONTENT_LINES ? 1 : lines });
     }
     for (const note of notes) paragraphs.push(this.wrap("note", note));
     if (this.isFitted(row)) return paragraphs;

@@ -6,7 +6,7 @@ import { useSize } from "../../shell/use-size.ts";
 import { onKey } from "../keys.ts";
 import type { TimelineView } from "../timeline-view.ts";
 import { Diagram } from "./diagram.tsx";
-import { labelWidth } from "./fit-label.ts";
+import { labelWidth, shortFileName } from "./fit-label.ts";
 import { LanePositions } from "./lane-positions.ts";
 import { RowLines } from "./row-lines.ts";
 import "./rows.css";
@@ -29,7 +29,7 @@ export function RowList({ view, storyAddress }: RowListProps) {
   const { rows } = sequence;
   const active = view.activeRow.value;
   const selected = view.run.cursor.value;
-  const lanes = useMemo(() => new LanePositions(sequence, width), [sequence, width]);
+  const lanes = useMemo(() => new LanePositions(sequence, width, minorClientsOf(view)), [sequence, width]);
   const lines = useMemo(() => new RowLines(view, lanes, width), [lanes, view.language]);
   const { positions } = lines;
   const speed = positions.speed(viewport);
@@ -93,6 +93,12 @@ export function RowList({ view, storyAddress }: RowListProps) {
   );
 }
 
+/** Returns the clients that the story does not name. */
+function minorClientsOf(view: TimelineView): string[] {
+  const { machines, story } = view.run.source;
+  return machines.clients.filter((client) => story?.machines.includes(client) !== true);
+}
+
 function idOf(row: SequenceRow): string {
   return row.kind === "gap" ? `gap-${row.first}` : `event-${row.record}`;
 }
@@ -118,9 +124,10 @@ function EventCells({ view, row, lines, storyAddress }: EventCellsProps) {
         </span>
       )}
       <span class="row-words">
-        {lines.paragraphsOf(row).map(({ kind, text, lines: count }, place) => (
-          <span key={place} class={`row-${kind}`} style={{ "--lines": count }}>
+        {lines.paragraphsOf(row).map(({ kind, text, place, lines: count }, index) => (
+          <span key={index} class={`row-${kind}`} style={{ "--lines": count }}>
             {text}
+            {place !== undefined && <small> {place}</small>}
           </span>
         ))}
       </span>
@@ -136,23 +143,25 @@ interface HeadingProps {
 
 function Heading({ view, lanes, width }: HeadingProps) {
   const { machines, story } = view.run.source;
-  const columns = lanes.columns.map((column) => ({
-    ...column,
-    name: column.file?.replace(/^0+(?=\d)/, "") ?? view.model.nameOf(column.host),
-  }));
+  const columns = lanes.columns.map((column) => {
+    const { host, file } = column;
+    if (file !== undefined) return { ...column, name: shortFileName(file), names: [file] };
+    if (lanes.sharing.includes(host)) return { ...column, name: view.say("timeline-clients"), names: lanes.sharing };
+    return { ...column, name: view.model.nameOf(host), names: [host] };
+  });
   const isCrowded = columns.some((column) => labelWidth(column.name) > column.width);
   return (
     <div class={isCrowded ? "row-heading is-crowded" : "row-heading"} style={{ width: `${width}px` }}>
       <span>ms</span>
       <span>{view.say(story === undefined || lanes.isCompact ? "timeline-event" : "timeline-event-numbered")}</span>
-      {columns.map(({ host, file, name, width: room }) => (
+      {columns.map(({ host, file, name, names, width: room }) => (
         <button
           key={`${host} ${file}`}
           type="button"
           data-lane={file !== undefined ? "file" : machines.clients.includes(host) ? "client" : "node"}
           style={{ width: `${room}px` }}
           title={view.say("timeline-follow-it", { name })}
-          onClick={() => view.followName(file === undefined ? "node" : "file", file ?? host)}
+          onClick={() => view.followName(file === undefined ? "node" : "file", ...names)}
         >
           <span>{name}</span>
         </button>

@@ -66,7 +66,9 @@ describe("the rows", () => {
     const before = recordsOf(view);
     const gap = gapOf(view);
     view.activate(gap);
-    expect(recordsOf(view).filter((each) => each >= gap.first && each <= gap.last)).toHaveLength(gap.last - gap.first + 1);
+    expect(recordsOf(view).filter((each) => each >= gap.first && each <= gap.last)).toHaveLength(
+      gap.last - gap.first + 1,
+    );
     view.fold();
     expect(recordsOf(view)).toEqual(before);
   });
@@ -106,7 +108,9 @@ describe("the rows", () => {
 describe("the inspector", () => {
   test("shows the write in its node's log at the acknowledgement, and nowhere before the request", () => {
     const view = openTimeline(lostWrite);
-    const [invoked, answered] = lostWrite.records.filter(({ data }) => data.kind.startsWith("client-") && data["value"] === view.subject.value);
+    const [invoked, answered] = lostWrite.records.filter(
+      ({ data }) => data.kind.startsWith("client-") && data["value"] === view.subject.value,
+    );
     view.select(invoked?.index);
     expect(inspect(view).all(".is-followed")).toEqual([]);
     view.select(answered?.index);
@@ -137,15 +141,21 @@ describe("the inspector", () => {
     const view = openTimeline({ ...lostWrite, contents });
     view.select(sent);
     const { text } = inspect(view);
-    for (const part of [String.raw`<b>\u202e"<img src=x>\n"`, "src/store.ts:7", "cut off"]) expect(text).toContain(part);
+    for (const part of [String.raw`<b>\u202e"<img src=x>\n"`, "src/store.ts:7", "cut off"])
+      expect(text).toContain(part);
   });
 });
 
 test("the overview has a span for each flush, fault and power loss of the trace", () => {
   const spans = findOverviewSpans(lostWrite, openTimeline(lostWrite).model.lifetimes);
-  for (const [event, kind] of Object.entries({ "flush-started": "flush", "fault-began": "fault", "host-lost-power": "down" })) {
+  for (const [event, kind] of Object.entries({
+    "flush-started": "flush",
+    "fault-began": "fault",
+    "host-lost-power": "down",
+  })) {
     const begun = lostWrite.records.filter(({ data }) => data.kind === event);
     expect(begun).not.toEqual([]);
-    for (const { host, time } of begun) expect(spans).toContainEqual(expect.objectContaining({ kind, host, from: time }));
+    for (const { host, time } of begun)
+      expect(spans).toContainEqual(expect.objectContaining({ kind, host, from: time }));
   }
 });

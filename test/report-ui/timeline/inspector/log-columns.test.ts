@@ -1,11 +1,13 @@
 import { expect, test } from "vitest";
 import type { CellScene } from "../../../../explain/picture/scene.ts";
-import { fitLogColumns } from "../../../../report-ui/timeline/inspector/log-columns.ts";
+import { fitLogColumns, formatIndexes } from "../../../../report-ui/timeline/inspector/log-columns.ts";
 
 const BY_IMPORTANCE = [12, 30, 29, 28, 27];
 
 const logOf = (first: number, last: number) =>
-  BY_IMPORTANCE.map((index) => ({ index, state: index < first ? "trimmed" : index > last ? "absent" : "durable" }) as CellScene);
+  BY_IMPORTANCE.map(
+    (index) => ({ index, state: index < first ? "trimmed" : index > last ? "absent" : "durable" }) as CellScene,
+  );
 
 function fit(logs: CellScene[][], room: number): string {
   const columns = fitLogColumns(logs, ({ index }) => String(index), room);
@@ -14,6 +16,10 @@ function fit(logs: CellScene[][], room: number): string {
 
 test("a narrow row keeps the most important indexes, and shows where others are left out", () => {
   expect(fit([logOf(1, 30)], 100)).toBe("12 … 29 30");
+});
+
+test("a range never includes an index that was not given", () => {
+  expect(formatIndexes([1, 2, 3, 5, 8, 9])).toBe("1–3, 5, 8–9");
 });
 
 test("an index that no log has takes no room", () => {

@@ -19,16 +19,27 @@ function layOut(parts: object, first = 0, label = "") {
 }
 
 test("an arrow is level within one row, and slopes past the events that happen while it travels", () => {
-  const { arrows, marks, lanes, positions } = layOut({ arrows: [{ ...CALL, start: 0, end: 0 }, { ...CALL, start: 1, end: 2.5 }] });
+  const { arrows, marks, lanes, positions } = layOut({
+    arrows: [
+      { ...CALL, start: 0, end: 0 },
+      { ...CALL, start: 1, end: 2.5 },
+    ],
+  });
   expect(arrows[0]).toMatchObject({ angle: 0, from: { x: lanes.find("node")?.x }, to: { x: lanes.find("disk")?.x } });
   expect(arrows[1]?.to.y).toBe(positions.top(3));
   expect(marks[0]?.record).toBe(2);
 });
 
 test("arrows and bars that cross the window are drawn, although both of their ends are out of view", () => {
-  const spans = [{ start: 1, end: 90 }, { start: 1, end: 20 }];
+  const spans = [
+    { start: 1, end: 90 },
+    { start: 1, end: 20 },
+  ];
   const { arrows, bars, height } = layOut(
-    { arrows: spans.map((span) => ({ ...CALL, ...span })), bars: spans.map((span) => ({ kind: "down", host: "node", ...span })) },
+    {
+      arrows: spans.map((span) => ({ ...CALL, ...span })),
+      bars: spans.map((span) => ({ kind: "down", host: "node", ...span })),
+    },
     50,
   );
   expect(arrows).toHaveLength(1);
@@ -43,8 +54,11 @@ test("a file is drawn as deleted only if a call for it arrives after its end, an
   expect(labelsOf(6, [FILE, { ...FILE, start: 5, end: 9 }])).toEqual([]);
 });
 
-test.each(["a long name of a message ".repeat(9), "很长的消息名称".repeat(9)])("long label %# stays inside the diagram", (label) => {
-  const { labels, lanes } = layOut({ arrows: [{ ...CALL, start: 0, end: 0 }] }, 0, label);
-  expect(labels[0]?.text).toMatch(/…$/);
-  for (const { x, text } of labels) expect(Math.min(x, lanes.width - x)).toBeGreaterThanOrEqual(labelWidth(text) / 2);
-});
+test.each(["a long name of a message ".repeat(9), "很长的消息名称".repeat(9)])(
+  "long label %# stays inside the diagram",
+  (label) => {
+    const { labels, lanes } = layOut({ arrows: [{ ...CALL, start: 0, end: 0 }] }, 0, label);
+    expect(labels[0]?.text).toMatch(/…$/);
+    for (const { x, text } of labels) expect(Math.min(x, lanes.width - x)).toBeGreaterThanOrEqual(labelWidth(text) / 2);
+  },
+);
