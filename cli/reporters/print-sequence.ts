@@ -39,13 +39,26 @@ export function printSequence(out: Terminal, run: RunSequence, sequence: Sequenc
     const { sentence, content, notes, place } = run.describe(row.record, out.language);
     const steps = row.steps.map((step) => `[${step}]`);
     const remarks = listRemarks(out, run, sequence, row).map((remark) => `(${remark})`);
-    const text = [...steps, sentence, content, ...remarks, place && `@${place}`].filter(Boolean).join(" ");
+    // The row of the sending has already shown the content.
+    const parts =
+      findSending(run, rows, row.record) === undefined ? [content, ...remarks, place && `@${place}`] : remarks;
+    const text = [...steps, sentence, ...parts].filter(Boolean).join(" ");
     const [first = "", ...rest] = [text, ...notes.map((note) => `↳ ${note}`)].flatMap((each) => wrap(each, room, "  "));
     const paint = paints[row.tone];
     const left = ` ${`#${row.record}`.padStart(numberWidth)} ${formatMoment(row.time).padStart(timeWidth)}  `;
     out.write(`${out.dim(left)}${drawEvent(run, drawn, row, position)}${paint(`${TONE_MARKS[row.tone]} ${first}`)}\n`);
     for (const line of rest) out.write(`${below}  ${paint(line)}\n`);
   }
+}
+
+function hasRow(rows: Sequence["rows"], record: number): boolean {
+  return rows[positionOf(rows, record)]?.kind === "event";
+}
+
+/** For the arrival or loss of a message, returns the record of its sending, if that has a row. */
+function findSending(run: RunSequence, rows: Sequence["rows"], record: number): number | undefined {
+  const message = run.messageAt(record);
+  return message?.ended === record && hasRow(rows, message.sent) ? message.sent : undefined;
 }
 
 /** Text cannot slope an arrow, so the two rows of one message name each other. */
@@ -60,9 +73,8 @@ function listRemarks(
   if (message === undefined) return remarks;
   const { sent, ended, fate } = message;
   if (ended === undefined) return [out.say("replay-row-under-way"), ...remarks];
-  const hasRow = (other: number): boolean => rows[positionOf(rows, other)]?.kind === "event";
-  if (record === ended && hasRow(sent)) remarks.unshift(out.say("replay-row-sent", { event: sent }));
-  if (record <= sent && level !== "all" && hasRow(ended)) {
+  if (findSending(run, rows, record) !== undefined) remarks.unshift(out.say("replay-row-sent", { event: sent }));
+  if (record <= sent && level !== "all" && hasRow(rows, ended)) {
     remarks.unshift(out.say(fate === "lost" ? "replay-row-lost" : "replay-row-arrives", { event: ended }));
   }
   return remarks;

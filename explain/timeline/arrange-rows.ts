@@ -1,6 +1,7 @@
 import { MILLISECOND } from "../../host/time.ts";
 import { type EventOf, type TraceKind } from "../../runs/events.ts";
 import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
+import { isService } from "./bookkeeping.ts";
 import { Presence, type EventSelection } from "./event-selection.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { positionOf } from "./row-position.ts";
@@ -85,6 +86,8 @@ export function arrangeRows(
   for (const { from, to, sent, ended, fate, answered } of run.messages.all) {
     const last = ended ?? sent;
     if (!selection.has(sent) && !selection.has(last)) continue;
+    // The row of a service's answer has room for only one arrow.
+    if (run.messages.byRecord[rowRecordOf(sent)]?.sent !== sent) continue;
     const isHarm = run.harms.has(sent) || run.harms.has(answered ?? last);
     const tone = isHarm ? "harm" : toneOf(run, sent, found);
     const file = (run.at(sent).data as EventOf<"message-sent">).aboutFile;
@@ -112,7 +115,8 @@ const BETWEEN_ROWS = -2;
 
 /**
  * Lets the records of one message share a row wherever that hides nothing of the order. An arrival keeps its row if the
- * receiver did or heard something else while the message travelled.
+ * receiver did or heard something else while the message travelled. A prompt call of a service has only the row of
+ * its answer, which is when it takes effect.
  *
  * @returns for each record, the record whose row it shares, KEPT or BETWEEN_ROWS
  */
@@ -128,6 +132,16 @@ function mergeRows(run: IndexedRun, { presence }: EventSelection, selected: read
     const message = run.messages.byRecord[record];
     const before = selected[at - 1] ?? -1;
     let active = record;
+    const answer = message !== undefined && isService(message.to) ? run.replyTo(message)?.sent : undefined;
+    if (
+      message !== undefined &&
+      answer !== undefined &&
+      presence[answer] !== Presence.HIDDEN &&
+      isPrompt(message.sent, answer)
+    ) {
+      if (canMerge(record)) merged[record] = answer;
+      continue;
+    }
     if (message?.sent === record) {
       if (before === message.invoked && canMerge(record) && isPrompt(before, record)) merged[record] = before;
     } else if (message?.ended === record) {

@@ -1,5 +1,6 @@
-import { eventField, isEvent, type TraceKind } from "../../runs/events.ts";
+import { asDeclared, isEvent, type TraceKind } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
+import { SERVICES } from "../../topologies/topology.ts";
 import type { ContentIndex } from "../contents/content-index.ts";
 import { isControlPacket } from "./transmissions.ts";
 
@@ -31,6 +32,11 @@ const FILE_CALLS = /^(file-(created|linked|renamed|unlinked|truncated|synced)|di
 /** The faults whose beginning and end the machine traces too. */
 const OUTAGES: ReadonlySet<unknown> = new Set(["kill", "power-loss", "pause"]);
 
+/** Whether a machine is one of Faultline's services, which do nothing but answer requests. */
+export function isService(host: unknown): boolean {
+  return SERVICES.some((service) => service === host);
+}
+
 /**
  * Returns a test for the events that only say again, on a lower level, what other events say: the packets of a
  * handshake, or the file calls of the engine. The file calls of a program that manages its own files are not among them.
@@ -39,17 +45,48 @@ export function bookkeepingOf(
   records: readonly TraceRecord[],
   contents: ContentIndex,
 ): (record: TraceRecord) => boolean {
-  const managed = new Set<string>();
-  for (const { host, data } of records) if (/^(database|log|values)-opened$/.test(data.kind)) managed.add(host);
-  return ({ index, host, data }) => {
+  const withDatabase = new Set<string>();
+  const withLog = new Set<string>();
+  const ownPaths = new Set<unknown>();
+  for (const { host, data } of records) {
+    if (isEvent(data, "database-opened", "values-opened")) withDatabase.add(host);
+    if (isEvent(data, "log-opened")) withLog.add(host);
+    if (isEvent(data, "file-written"))
+      ownPaths.add(data.path).add(String(data.path).replace(/(?<=.)\/[^/]*$|[^/]*$/, ""));
+  }
+  return ({ index, host, incarnation, data: traced }) => {
+    const data = asDeclared(traced);
     if (IMPLIED.has(data.kind) || isControlPacket(data)) return true;
-    if (isEvent(data, "fault-began", "fault-ended")) return OUTAGES.has(data.fault);
-    if (isEvent(data, "host-started")) return eventField(data, "incarnation") === 1;
-    if (isEvent(data, "decided")) return data.decision === "file" && data.outcome === "obsolete";
-    const isProbe =
-      eventField(data, "injected") === false && /^(ENOENT|EEXIST)$/.test(String(eventField(data, "code")));
-    if (!managed.has(host) || !(isProbe || FILE_CALLS.test(data.kind))) return false;
-    const content = contents.of(index);
-    return content?.body === undefined && content?.writes === undefined;
+    switch (data.kind) {
+      case "message-sent":
+      case "message-delivered":
+      case "message-dropped":
+        // The coordinator traces the end of a session itself.
+        return data.aboutType === "KeepAlive" && (isService(data.from) || isService(data.to));
+      case "fault-began":
+      case "fault-ended":
+        return OUTAGES.has(data.fault);
+      case "host-started":
+        return data.incarnation === 1;
+      case "log-opened":
+      case "values-opened":
+        return incarnation === 1;
+      case "log-appended":
+        return data.entries === 0;
+      case "decided":
+        return data.decision === "file" && data.outcome === "obsolete";
+      case "database-opened":
+      case "key-stored":
+      case "key-replayed":
+      case "log-truncated":
+        return isService(host) ? data.caller !== undefined : withLog.has(host) && data.database === undefined;
+      default: {
+        const isProbe = data.injected === false && (data.code === "ENOENT" || data.code === "EEXIST");
+        if (!withDatabase.has(host) || ownPaths.has(data.path) || !(isProbe || FILE_CALLS.test(data.kind)))
+          return false;
+        const content = data.kind === "file-synced" ? contents.of(index) : undefined;
+        return (content?.writes ?? content?.calledAt) === undefined;
+      }
+    }
   };
 }

@@ -8,7 +8,7 @@ import type { Transmission } from "./transmissions.ts";
 
 /** These events change something each time that they happen. */
 const NEVER_REPEATS =
-  /^(client-|host-|fault-|disk-|became-|key-stored|flush-|compaction-|version-|log-(appended|shortened|truncated)|file-(created|renamed|unlinked))/;
+  /^(client-|epoch-|host-|fault-|disk-|became-|key-stored|flush-|compaction-|version-|log-(appended|shortened|truncated)|file-(written|created|renamed|unlinked))/;
 
 /**
  * Selects all events without repeats. A request and its reply count as one event. A repeated message stays if its
@@ -18,14 +18,24 @@ export function selectDistinct(run: IndexedRun, scope?: (record: TraceRecord) =>
   const records = scope === undefined ? run.records : run.records.filter(scope);
   const utterances = listUtterances(run, records);
   const repeats = findRepeats(utterances);
-  const news = new Set(utterances.map(({ record }) => record).filter((record) => !repeats.has(record)));
   const selection = new EventSelection(run);
+  const newRequests = new Set<Transmission | undefined>();
+  const effective = new Set<Transmission | undefined>();
   for (const { record } of utterances) {
+    const request = run.packetAt(record);
     const trigger = run.triggerOf(record);
-    if (news.has(record)) {
+    if (!repeats.has(record)) {
       selection.addExchange(record);
-      if (trigger !== undefined && run.packetAt(record) === undefined) selection.addExchange(trigger.sent);
-    } else if (trigger !== undefined && news.has(trigger.sent)) selection.addExchange(record);
+      if (request !== undefined) newRequests.add(request);
+      else if (trigger !== undefined && !run.isBookkeeping(run.at(trigger.sent))) {
+        selection.addExchange(trigger.sent);
+        effective.add(trigger);
+      }
+    } else if (trigger !== undefined) {
+      // The next round of a loop follows every reply, so a new reply alone does not make a request new.
+      const followsNewReply = request === undefined && newRequests.has(run.requestOf(trigger));
+      if (newRequests.has(trigger) || effective.has(trigger) || followsNewReply) selection.addExchange(record);
+    }
   }
   selection.addSteps();
   const shownAs = new Map<number, number>();
@@ -58,7 +68,8 @@ function listUtterances(run: IndexedRun, records: readonly TraceRecord[]): Utter
     const reply = run.replyTo(request);
     utterances.push({
       record: request.sent,
-      type: `${request.from} ${request.to}`,
+      type: String(eventField(run.at(request.sent).data, "aboutType")),
+      speaker: `${request.from} ${request.to}`,
       said: describeMessage(run, request),
       result: [
         beginnings.get(request.from) ?? "",
@@ -71,19 +82,17 @@ function listUtterances(run: IndexedRun, records: readonly TraceRecord[]): Utter
 }
 
 function describeEvent(run: IndexedRun, { index, host, data }: TraceRecord, beginning: string): Utterance {
-  if (NEVER_REPEATS.test(data.kind)) return { record: index, type: String(index), said: null, result: null };
+  if (NEVER_REPEATS.test(data.kind))
+    return { record: index, type: String(index), speaker: host, said: null, result: null };
   const said: Record<string, ContentValue> = {};
   for (const [name, value] of Object.entries(data)) said[name] = typeof value === "number" ? value : String(value);
   // Each connection has a port of its own.
   if (data.kind.startsWith("connection-")) Object.assign(said, { local: "", peer: String(data["peer"]).split(":")[0] });
   const content = run.contents.of(index);
-  // Stored numbers are compared as text, because a stored counter is news each time.
-  return {
-    record: index,
-    type: host,
-    said,
-    result: [beginning, JSON.stringify(content?.body ?? content?.writes ?? null)],
-  };
+  const body = content?.body ?? null;
+  // A reported state may hold a clock. What a node stores is compared as text, because a stored counter is news each time.
+  const result = data.kind === "state-reported" ? body : JSON.stringify(body);
+  return { record: index, type: data.kind, speaker: host, said, result: [beginning, result] };
 }
 
 function describeMessage(run: IndexedRun, { sent }: Transmission): ContentValue {

@@ -2,7 +2,7 @@ import { MILLISECOND } from "../../host/time.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { ContentIndex } from "../contents/content-index.ts";
 import type { PlainName } from "../story/story.ts";
-import { bookkeepingOf } from "./bookkeeping.ts";
+import { bookkeepingOf, isService } from "./bookkeeping.ts";
 import { findOutages, findPrimaries } from "./lifetimes.ts";
 import type { Lifetime, SequenceSource } from "./sequence.ts";
 import { findTransmissions, isControlPacket, type Transmission, type Transmissions } from "./transmissions.ts";
@@ -74,6 +74,12 @@ export class IndexedRun {
 
   replyTo(request: Transmission): Transmission | undefined {
     return this.replies.get(request.sent);
+  }
+
+  /** Returns the request that a service answers in this record. The row of the answer shows that request too. */
+  serviceRequestAt(record: number): Transmission | undefined {
+    const reply = this.packetAt(record);
+    return reply !== undefined && isService(reply.from) ? this.requestOf(reply) : undefined;
   }
 
   plainName(of: PlainName["of"], real: string): string {

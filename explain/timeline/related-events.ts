@@ -40,6 +40,7 @@ export function selectRelated(run: IndexedRun, trail: Trail, distinct: () => Eve
       return selection;
     case "write":
       addWrite(run, selection, found);
+      addOwnFiles(run, selection, trail.found);
       break;
     case "file":
       addFile(run, selection, found);
@@ -67,6 +68,7 @@ function addCausesOfSteps(run: IndexedRun, selection: EventSelection, steps: rea
     if (invoked !== undefined) selection.add(invoked);
     const trigger = run.packetAt(step) ?? run.triggerOf(step);
     if (trigger === undefined || confirmsChange(run, trigger)) continue;
+    if (run.isBookkeeping(run.at(trigger.sent))) continue;
     selection.add(trigger.sent);
     selection.add(run.requestOf(trigger)?.sent);
   }
@@ -94,6 +96,17 @@ function addWrite(run: IndexedRun, selection: EventSelection, found: readonly Tr
     } else if (run.clients.has(host)) {
       if (eventField(data, "op") !== "read") selection.addExchange(index);
     } else if (!run.isBookkeeping(record) && isFirst(host, data.kind, eventField(data, "group"))) selection.add(index);
+  }
+}
+
+/** The format of a program's files is unknown, so this adds what a node wrote when it received the write. */
+function addOwnFiles(run: IndexedRun, selection: EventSelection, found: Uint8Array): void {
+  const written = new Set<string>();
+  for (const { index, host, data } of run.records) {
+    const trigger = isEvent(data, "file-written", "file-synced") ? run.triggerOf(index) : undefined;
+    if (trigger === undefined || found[trigger.sent] !== 1 || !selection.has(trigger.sent)) continue;
+    if (data.kind === "file-written") written.add(host);
+    if (written.has(host)) selection.add(index);
   }
 }
 

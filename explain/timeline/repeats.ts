@@ -9,68 +9,69 @@ const MIN_CHANGES = 0.75;
 /** An event, as far as it is compared with earlier ones. */
 export interface Utterance {
   readonly record: number;
-  /** Events of one type have the same fields: for example, the heartbeats from one node to another. */
+  /** Events of one type have the same fields, as all heartbeats do. */
   readonly type: string;
+  /** The machine, or the two ends of a message. */
+  readonly speaker: string;
   /** What is said. Its texts tell apart the requests of a loop that asks for several things in turn. */
   readonly said: ContentValue;
   /** What came of it, such as the reply. */
   readonly result: ContentValue;
 }
 
-interface Flattened {
+interface Flattened extends Pick<Utterance, "record" | "type"> {
   texts: string;
   readonly numbers: Map<string, number>;
 }
 
+/** Two events that differ at most in their numbers. */
+interface Successive {
+  readonly before: Flattened;
+  readonly event: Flattened;
+}
+
 /**
- * Finds the events that say the same as the last one of their type and have the same result. Numbers that change in
+ * Finds the events that say the same as the last one of their speaker and type and have the same result. Numbers that change in
  * almost every event, such as the id of a request or the time of a heartbeat, are not compared.
  *
  * @returns for the record of each repeat, the record of the event before it
  */
 export function findRepeats(utterances: readonly Utterance[]): Map<number, number> {
-  const series = new Map<string, (Flattened & { readonly record: number })[]>();
-  for (const { record, type, said, result } of utterances) {
-    const flat = { record, texts: type, numbers: new Map<string, number>() };
-    flatten(said, "", flat);
-    if (!series.has(flat.texts)) series.set(flat.texts, []);
-    series.get(flat.texts)?.push(flat);
-    flat.texts = "";
-    flatten(result, "result", flat);
+  const latest = new Map<string, Flattened>();
+  const pairs: Successive[] = [];
+  for (const { record, type, speaker, said, result } of utterances) {
+    const event = { record, type, texts: `${speaker} ${type}`, numbers: new Map<string, number>() };
+    flatten(said, "", event);
+    const before = latest.get(event.texts);
+    latest.set(event.texts, event);
+    event.texts = "";
+    flatten(result, "result", event);
+    if (before?.texts === event.texts && before.numbers.size === event.numbers.size) pairs.push({ before, event });
   }
-  const repeats = new Map<number, number>();
-  for (const events of series.values()) {
-    const counters = findCounters(events);
-    for (const [at, { record, texts, numbers }] of events.entries()) {
-      const before = events[at - 1];
-      if (before?.texts !== texts || before.numbers.size !== numbers.size) continue;
-      const isSame = [...numbers].every(([path, number]) => {
-        const earlier = before.numbers.get(path) ?? Infinity;
-        // A counter that goes back is news, because its owner has forgotten something.
-        return number === earlier || (counters.has(path) && number > earlier);
-      });
-      if (isSame) repeats.set(record, before.record);
-    }
-  }
-  return repeats;
+  const counters = findCounters(pairs);
+  const isSame = ({ before, event }: Successive): boolean =>
+    [...event.numbers].every(([path, number]) => {
+      const earlier = before.numbers.get(path) ?? Infinity;
+      // A counter that goes back is news, because its owner has forgotten something.
+      return number === earlier || (number > earlier && counters.has(event.type + path));
+    });
+  return new Map(pairs.filter(isSame).map(({ before, event }) => [event.record, before.record]));
 }
 
-function findCounters(events: readonly Flattened[]): Set<string> {
-  if (events.length < MIN_EVENTS) return new Set();
-  const fields = new Map<string, { last: number; count: number; changes: number }>();
-  for (const { numbers } of events) {
-    for (const [path, number] of numbers) {
-      const field = fields.get(path) ?? { last: NaN, count: 0, changes: 0 };
-      fields.set(path, field);
+function findCounters(pairs: readonly Successive[]): Set<string> {
+  const fields = new Map<string, { count: number; changes: number }>();
+  for (const { before, event } of pairs) {
+    for (const [path, number] of event.numbers) {
+      const field = fields.get(event.type + path) ?? { count: 0, changes: 0 };
+      fields.set(event.type + path, field);
       field.count++;
-      if (number !== field.last) field.changes++;
-      field.last = number;
+      if (number !== before.numbers.get(path)) field.changes++;
     }
   }
   const counters = [...fields].filter(
     ([, { count, changes }]) => count >= MIN_EVENTS && changes >= MIN_CHANGES * count,
   );
-  return new Set(counters.map(([path]) => path));
+  return new Set(counters.map(([name]) => name));
 }
 
 function flatten(value: ContentValue, path: string, into: Flattened): void {

@@ -2,6 +2,7 @@ import type { Message } from "../../host/text/message.ts";
 import { checkedMessage, english, isMessageId } from "../../messages/english.ts";
 import { printable } from "../../messages/printable.ts";
 import { faultName, render, say, type Language } from "../../messages/render.ts";
+import { NOTHING } from "../../runs/describe-stored.ts";
 import { eventField, isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { contentText } from "../contents/content-text.ts";
@@ -16,6 +17,9 @@ import type { RowText } from "./sequence.ts";
 /** Matches the templates of events that continue a sentence whose subject is the machine. Others follow a colon. */
 const BEGINS_WITH_VERB = /^(?!its )([a-z]+s|cannot|could|would|will|no longer)( |$)/;
 
+/** The events of which a step of the story says all that their own sentence does. */
+const RETOLD = /^(node-ready|full-sync-installed|disk-(lost|undid)-\w+)$/;
+
 export function describeRecord(run: IndexedRun, record: TraceRecord, language: Language): RowText {
   const { index, time } = record;
   let sentence = renderPlainly(run, sentenceOf(run, record), language);
@@ -28,9 +32,11 @@ export function describeRecord(run: IndexedRun, record: TraceRecord, language: L
     if (isHere && isPlainEvent(params["event"])) {
       const plain = plainMessage(run.source.story ?? {}, step.message).params;
       sentence = printable(render({ id, params: { ...plain, event: AS_TRACED, "event.text": sentence } }, language));
+    } else if (isHere && run.contents.of(index)?.body === undefined && RETOLD.test(record.data.kind)) {
+      sentence = renderPlainly(run, step.message, language);
     } else notes.push(renderPlainly(run, step.message, language));
   }
-  const [call] = run.contents.of(index)?.calledAt ?? [];
+  const [call] = run.contents.of(run.serviceRequestAt(index)?.sent ?? index)?.calledAt ?? [];
   return {
     sentence,
     content: printable(describeContent(run, record, language)),
@@ -58,6 +64,9 @@ export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
   };
   const request = run.messages.byRecord[record.index];
   if (request?.invoked === record.index) params["node"] = request.to;
+  const [write, ...more] = isEvent(data, "file-synced") ? (run.contents.of(record.index)?.writes ?? []) : [];
+  if (write !== undefined && more.length === 0)
+    return checkedMessage("row-write-synced", { ...params, key: write.key, value: write.value ?? NOTHING });
   const own = fitting(
     formsOf(data).map((form) => `row-${form}`),
     params,
@@ -109,9 +118,20 @@ export function labelOf(run: IndexedRun, { index, data }: TraceRecord, language:
 function describeContent(run: IndexedRun, { index, data }: TraceRecord, language: Language): string {
   if (isEvent(data, "decided")) {
     const { id, params } = plainMessage(run.source.story ?? {}, messageOf(data));
-    return id === "decided-with-reasons" ? String(params["reasons"]) : "";
+    return id === "decided-with-reasons" ? `(${params["reasons"]})` : "";
   }
-  const { body, gaps = [] } = run.contents.of(index) ?? {};
+  const message = run.messages.byRecord[index];
+  // The sentences of these events already have the key and the value.
+  if (data.kind.startsWith("client-") || isEvent(data, "key-stored", "key-replayed")) return "";
+  if (isEvent(data, "file-synced") && run.contents.of(index)?.writes?.length === 1) return "";
+  const request = run.serviceRequestAt(index);
+  const asked = request === undefined ? "" : `${describeBody(run, request.sent, language)} `;
+  const said = describeBody(run, index, language);
+  return message !== undefined && said !== "" && "outcome" in data ? `${asked}⇒ ${said}` : said;
+}
+
+function describeBody(run: IndexedRun, record: number, language: Language): string {
+  const { body, gaps = [] } = run.contents.of(record) ?? {};
   const parts = gaps.map((gap) => say(language, `row-content-${gap}`));
   if (body !== undefined) parts.unshift(contentText(withPlainNames(run, body)));
   return parts.join(" ");
