@@ -1,4 +1,4 @@
-import { asDeclared, isEvent, type TraceKind } from "../../runs/events.ts";
+import { isEvent, type Padded, type RunEvent, type TraceKind } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { SERVICES } from "../../topologies/topology.ts";
 import type { ContentIndex } from "../contents/content-index.ts";
@@ -46,16 +46,18 @@ export function bookkeepingOf(
   contents: ContentIndex,
 ): (record: TraceRecord) => boolean {
   const withDatabase = new Set<string>();
-  const withLog = new Set<string>();
+  const logDirectories = new Set<unknown>();
+  const restarts = new Map<string, number>();
   const ownPaths = new Set<unknown>();
-  for (const { host, data } of records) {
+  for (const { index, host, data } of records) {
     if (isEvent(data, "database-opened", "values-opened")) withDatabase.add(host);
-    if (isEvent(data, "log-opened")) withLog.add(host);
+    if (isEvent(data, "log-opened")) logDirectories.add(records[index - 1]?.data["database"]).add(undefined);
+    if (isEvent(data, "host-started") && data.incarnation === 2) restarts.set(host, index);
     if (isEvent(data, "file-written"))
       ownPaths.add(data.path).add(String(data.path).replace(/(?<=.)\/[^/]*$|[^/]*$/, ""));
   }
-  return ({ index, host, incarnation, data: traced }) => {
-    const data = asDeclared(traced);
+  return ({ index, host, data: traced }) => {
+    const data = traced as Padded<RunEvent>;
     if (IMPLIED.has(data.kind) || isControlPacket(data)) return true;
     switch (data.kind) {
       case "message-sent":
@@ -70,16 +72,19 @@ export function bookkeepingOf(
         return data.incarnation === 1;
       case "log-opened":
       case "values-opened":
-        return incarnation === 1;
+        return index < (restarts.get(host) ?? Infinity);
       case "log-appended":
         return data.entries === 0;
+      case "connection-reset":
+        // The designs and the building blocks trace what a broken connection means to them.
+        return withDatabase.size > 0;
       case "decided":
         return data.decision === "file" && data.outcome === "obsolete";
       case "database-opened":
       case "key-stored":
       case "key-replayed":
       case "log-truncated":
-        return isService(host) ? data.caller !== undefined : withLog.has(host) && data.database === undefined;
+        return isService(host) ? data.caller !== undefined : logDirectories.has(data.database);
       default: {
         const isProbe = data.injected === false && (data.code === "ENOENT" || data.code === "EEXIST");
         if (!withDatabase.has(host) || ownPaths.has(data.path) || !(isProbe || FILE_CALLS.test(data.kind)))

@@ -33,8 +33,8 @@ export function selectDistinct(run: IndexedRun, scope?: (record: TraceRecord) =>
       }
     } else if (trigger !== undefined) {
       // The next round of a loop follows every reply, so a new reply alone does not make a request new.
-      const followsNewReply = request === undefined && newRequests.has(run.requestOf(trigger));
-      if (newRequests.has(trigger) || effective.has(trigger) || followsNewReply) selection.addExchange(record);
+      const followsShown = request === undefined && selection.has(trigger.sent);
+      if (newRequests.has(trigger) || effective.has(trigger) || followsShown) selection.addExchange(record);
     }
   }
   selection.addSteps();
@@ -62,7 +62,7 @@ function listUtterances(run: IndexedRun, records: readonly TraceRecord[]): Utter
       utterances.push(describeEvent(run, record, beginnings.get(host) ?? ""));
       continue;
     }
-    const request = run.requestOf(packet) ?? packet;
+    const request = run.requestOf(packet) ?? run.originalOf(packet);
     if (listed.has(request.sent)) continue;
     listed.add(request.sent);
     const reply = run.replyTo(request);

@@ -33,6 +33,7 @@ export class EventSelection {
     const message = this.run.messages.byRecord[record];
     if (message === undefined) return;
     for (const each of [message.invoked, message.sent, message.ended, message.answered]) this.add(each);
+    this.add(this.run.retransmissions.get(message.sent));
     for (const duplicate of this.run.messages.duplicates.get(message.sent) ?? []) this.add(duplicate);
   }
 

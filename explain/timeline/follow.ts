@@ -1,11 +1,13 @@
 import { printable } from "../../messages/printable.ts";
+import { render } from "../../messages/render.ts";
 import { eventField } from "../../runs/events.ts";
+import { plainMessage } from "../describe-story.ts";
 import type { Pair } from "../picture/insides.ts";
 import { decisiveStep } from "../story/story.ts";
 import type { IndexedRun } from "./indexed-run.ts";
+import { nameMessageOf } from "./message-name.ts";
 import { baseName, filesIn, fullFileName, keysIn, writesIn } from "./mentions.ts";
 import { parseQuery, type Query, type Token } from "./query.ts";
-import { labelOf } from "./row-text.ts";
 import type { Followable } from "./sequence.ts";
 
 const KINDS = ["write", "key", "file", "node", "message"] as const;
@@ -124,10 +126,12 @@ export class Followables {
       case "node":
         return run.plainName("client", real);
       case "file":
-        return real;
+        return run.withPlainFiles(real);
       case "message": {
         const message = run.messages.byRecord[Number(real)];
-        return message === undefined ? real : labelOf(run, run.at(message.sent), "en");
+        return message === undefined
+          ? real
+          : render(plainMessage(run.source.story ?? {}, nameMessageOf(run.at(message.sent).data)));
       }
     }
   }

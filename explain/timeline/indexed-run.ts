@@ -26,6 +26,8 @@ export class IndexedRun {
   readonly steps = new Map<number, number[]>();
   /** The records in which the harm or the failure shows. */
   readonly harms = new Set<number>();
+  /** For the sending of a lost message, the first retransmission that arrived. */
+  readonly retransmissions = new Map<number, number>();
   /** For each event of the kernel, the record of the last arrival among the events that scheduled it, or -1. */
   private readonly arrivals: Int32Array;
   private readonly requests = new Map<number, Transmission>();
@@ -46,7 +48,8 @@ export class IndexedRun {
       if (wrong) this.harms.add(record);
     }
     if (source.failure !== undefined && source.failure in this.records) this.harms.add(source.failure);
-    for (const message of this.messages.all) this.pairWithRequest(message);
+    for (const message of this.messages.all) this.readContentOf(message);
+    for (const message of this.messages.all) this.inferRequestOf(message);
   }
 
   at(record: number): TraceRecord {
@@ -69,11 +72,11 @@ export class IndexedRun {
   }
 
   requestOf(reply: Transmission): Transmission | undefined {
-    return this.requests.get(reply.sent);
+    return this.requests.get(this.originalOf(reply).sent);
   }
 
   replyTo(request: Transmission): Transmission | undefined {
-    return this.replies.get(request.sent);
+    return this.replies.get(this.originalOf(request).sent);
   }
 
   /** Returns the request that a service answers in this record. The row of the answer shows that request too. */
@@ -86,26 +89,51 @@ export class IndexedRun {
     return this.source.story?.names?.find((name) => name.of === of && name.real === real)?.plain ?? real;
   }
 
+  /** Where a story has plain names, the engine's "000006.sst" is "6.sst", as in its pictures. */
+  withPlainFiles(text: string): string {
+    const { story, hasUnrelatedLogs: isOwnDesign = false } = this.source;
+    return isOwnDesign || (story?.names ?? []).length === 0 ? text : text.replaceAll(/\b0+(?=\d+\.sst\b)/g, "");
+  }
+
   realName(of: PlainName["of"], plain: string): string {
     const sought = plain.toLowerCase();
     const names = this.source.story?.names ?? [];
     return names.find((name) => name.of === of && name.plain.toLowerCase() === sought)?.real ?? plain;
   }
 
-  /** Where the recording does not name a request, the first reaction that goes back to a sender counts as the reply. */
-  private pairWithRequest(reply: Transmission): void {
-    const { data } = this.at(reply.sent);
-    if (isControlPacket(data)) return;
-    const answers = this.contents.of(reply.sent)?.answers;
-    const request = answers === undefined ? this.triggerOf(reply.sent) : this.packetAt(answers);
-    if (request?.from !== reply.to) return;
-    const isAnswered = this.replies.has(request.sent);
-    if (answers === undefined) {
-      const followsReply = this.requests.has(request.sent) || "outcome" in this.at(request.sent).data;
-      if (isAnswered || followsReply || this.clients.has(reply.from)) return;
+  /** Returns the first transmission of a message that TCP sent again. */
+  originalOf(message: Transmission): Transmission {
+    return this.packetAt(this.contents.of(message.sent)?.repeats ?? message.sent) ?? message;
+  }
+
+  private readContentOf(message: Transmission): void {
+    const original = this.originalOf(message);
+    if (original !== message) {
+      const isNeeded =
+        original.fate !== "delivered" && message.fate === "delivered" && !this.retransmissions.has(original.sent);
+      if (isNeeded) this.retransmissions.set(original.sent, message.sent);
+      return;
     }
-    this.requests.set(reply.sent, request);
-    if (!isAnswered || answers !== undefined) this.replies.set(request.sent, reply);
+    const answers = this.contents.of(message.sent)?.answers;
+    const request = answers === undefined ? undefined : this.packetAt(answers);
+    if (request !== undefined) this.pair(request, message);
+  }
+
+  /** Where the recording does not name a request, the first reaction that goes back to a sender counts as the reply. */
+  private inferRequestOf(reply: Transmission): void {
+    const request = this.triggerOf(reply.sent);
+    if (request?.from !== reply.to || this.clients.has(reply.from) || this.originalOf(reply) !== reply) return;
+    if (isControlPacket(this.at(reply.sent).data) || "outcome" in this.at(request.sent).data) return;
+    const isPaired = (message: Transmission): boolean =>
+      (this.requestOf(message) ?? this.replyTo(message)) !== undefined;
+    if (!isPaired(request) && !isPaired(reply)) this.pair(request, reply);
+  }
+
+  private pair(request: Transmission, reply: Transmission): void {
+    if (this.replyTo(request) !== undefined) return;
+    const original = this.originalOf(request);
+    this.requests.set(reply.sent, original);
+    this.replies.set(original.sent, reply);
   }
 }
 

@@ -35,11 +35,19 @@ class LifetimeList {
   }
 }
 
-/** Returns the outages and pauses of machines. */
+/** Returns the outages, pauses and partitions of machines. */
 export function findOutages(records: readonly TraceRecord[]): Lifetime[] {
   const down = new LifetimeList("down");
   const paused = new LifetimeList("paused");
+  const cut = new LifetimeList("cut");
+  const partitions = new Map<string, number>();
   for (const { host, index, data } of records) {
+    if (isEvent(data, "fault-began", "fault-ended") && data.fault === "partition") {
+      const count = (partitions.get(host) ?? 0) + (data.kind === "fault-began" ? 1 : -1);
+      partitions.set(host, count);
+      if (count > 0) cut.begin(host, index);
+      else cut.end(host, index);
+    }
     switch (asDeclared(data).kind) {
       case "host-killed":
       case "host-lost-power":
@@ -61,7 +69,7 @@ export function findOutages(records: readonly TraceRecord[]): Lifetime[] {
       default:
     }
   }
-  return [...down.all, ...paused.all];
+  return [...down.all, ...paused.all, ...cut.all];
 }
 
 /**

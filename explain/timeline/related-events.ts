@@ -1,6 +1,8 @@
-import { eventField, isEvent } from "../../runs/events.ts";
+import { eventField, isEvent, type TraceKind } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { EventSelection } from "./event-selection.ts";
+import { isRead } from "./glyph.ts";
+import { writesIn } from "./mentions.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { findNeighbours } from "./neighbours.ts";
 import type { Followable, Lifetime } from "./sequence.ts";
@@ -8,6 +10,12 @@ import type { Transmission } from "./transmissions.ts";
 
 /** A step with more evidence than this stands for many events like it, which its sentence counts. */
 const MAX_EVIDENCE = 3;
+
+/** Pairs of events that tell of one change, of which one row is enough. */
+const SAME_CHANGES: ReadonlyMap<string, TraceKind> = new Map<TraceKind, TraceKind>([
+  ["applied", "key-stored"],
+  ["log-shortened", "log-truncated"],
+]);
 
 /** A followed thing, and where it occurs in the run. */
 export interface Trail {
@@ -29,7 +37,8 @@ export function selectRelated(run: IndexedRun, trail: Trail, distinct: () => Eve
   selection.addSteps();
   const steps = [...run.steps.keys(), ...run.harms];
   const end = trail.isOfStory && steps.length > 0 ? Math.max(...steps) : Infinity;
-  const found = run.records.filter(({ index }) => trail.found[index] === 1 && index <= end);
+  const start = trail.isOfStory ? findStart(run, trail, steps) : 0;
+  const found = run.records.filter(({ index }) => trail.found[index] === 1 && index >= start && index <= end);
   if (trail.isOfStory) addCausesOfSteps(run, selection, steps);
   switch (trail.followed?.kind) {
     case "search":
@@ -46,6 +55,8 @@ export function selectRelated(run: IndexedRun, trail: Trail, distinct: () => Eve
       addFile(run, selection, found);
       break;
     case "key":
+      addKey(run, selection, found, trail.isOfStory);
+      break;
     case "node":
       for (const { index } of found) if (distinct().has(index)) selection.add(index);
       break;
@@ -59,9 +70,19 @@ export function selectRelated(run: IndexedRun, trail: Trail, distinct: () => Eve
   return selection;
 }
 
+/** A key is written and deleted many times, but only the operations from those of the story on concern the story. */
+function findStart(run: IndexedRun, { followed, found }: Trail, steps: readonly number[]): number {
+  if (followed?.kind === "key") return Math.min(...steps);
+  const told = steps.find(
+    (step) => found[step] === 1 && run.messages.otherEnds.has(step) && !isRead(eventField(run.at(step).data, "op")),
+  );
+  return told === undefined ? 0 : Math.min(told, run.messages.otherEnds.get(told) ?? 0);
+}
+
 function addCausesOfSteps(run: IndexedRun, selection: EventSelection, steps: readonly number[]): void {
   for (const { evidence = [] } of run.source.story?.steps ?? []) {
-    if (evidence.length <= MAX_EVIDENCE) for (const proof of evidence) selection.add(run.records[proof]?.index);
+    if (evidence.length <= MAX_EVIDENCE)
+      for (const proof of evidence) if (proof in run.records && !run.isBookkeeping(run.at(proof))) selection.add(proof);
   }
   for (const step of steps) {
     const invoked = run.messages.otherEnds.get(step);
@@ -70,7 +91,10 @@ function addCausesOfSteps(run: IndexedRun, selection: EventSelection, steps: rea
     if (trigger === undefined || confirmsChange(run, trigger)) continue;
     if (run.isBookkeeping(run.at(trigger.sent))) continue;
     selection.add(trigger.sent);
-    selection.add(run.requestOf(trigger)?.sent);
+    // The request of a long poll came too early to explain anything.
+    const request = run.requestOf(trigger);
+    const isOfClient = run.clients.has(trigger.to);
+    if (isOfClient || run.triggerOf(trigger.sent) === request) selection.add(request?.sent);
   }
 }
 
@@ -87,15 +111,41 @@ function confirmsChange(run: IndexedRun, { from, sent }: Transmission): boolean 
 /** Adds the write's operation, its first way over each link, and the first time that each node stores it in some way. */
 function addWrite(run: IndexedRun, selection: EventSelection, found: readonly TraceRecord[]): void {
   const isFirst = firstOfEach();
+  const isFirstChange = ({ host, data }: TraceRecord): boolean =>
+    isFirst(host, SAME_CHANGES.get(data.kind) ?? data.kind, eventField(data, "group"));
+  for (const record of found) if (selection.has(record.index)) isFirstChange(record);
   for (const record of found) {
     const { index, host, data } = record;
     const message = run.packetAt(index);
     if (message !== undefined) {
       if (run.clients.has(message.from) || run.clients.has(message.to)) continue;
-      if (isFirst(message.from, message.to, message.fate)) selection.addExchange(index);
+      if (!isFirst(message.from, message.to, message.fate)) continue;
+      selection.add(index);
+      selection.add(run.replyTo(message)?.sent);
     } else if (run.clients.has(host)) {
       if (eventField(data, "op") !== "read") selection.addExchange(index);
-    } else if (!run.isBookkeeping(record) && isFirst(host, data.kind, eventField(data, "group"))) selection.add(index);
+    } else if (!run.isBookkeeping(record) && isFirstChange(record)) selection.add(index);
+  }
+}
+
+/**
+ * Adds the operations on a key, and the ways of its values. A story about a key, such as one of an outage, may span any
+ * number of operations, so it gets only what nodes stored.
+ */
+function addKey(run: IndexedRun, selection: EventSelection, found: readonly TraceRecord[], isOfStory: boolean): void {
+  const isFirst = firstOfEach();
+  for (const record of found) {
+    const { index, host, data } = record;
+    if (run.isBookkeeping(record) || data.kind === "applied") continue;
+    const message = run.packetAt(index);
+    if (isOfStory) {
+      if (isEvent(data, "key-stored", "log-appended") && isFirst(host)) selection.add(index);
+    } else if (message === undefined) selection.add(index);
+    else {
+      const writes = writesIn(run, record);
+      if (writes.length > 0 && isFirst(message.from, message.to, message.fate, JSON.stringify(writes)))
+        selection.add(index);
+    }
   }
 }
 

@@ -53,7 +53,7 @@ export function findRepeats(utterances: readonly Utterance[]): Map<number, numbe
     [...event.numbers].every(([path, number]) => {
       const earlier = before.numbers.get(path) ?? Infinity;
       // A counter that goes back is news, because its owner has forgotten something.
-      return number === earlier || (number > earlier && counters.has(event.type + path));
+      return number === earlier || (number > earlier && counters.has(nameField(event, path)));
     });
   return new Map(pairs.filter(isSame).map(({ before, event }) => [event.record, before.record]));
 }
@@ -62,8 +62,8 @@ function findCounters(pairs: readonly Successive[]): Set<string> {
   const fields = new Map<string, { count: number; changes: number }>();
   for (const { before, event } of pairs) {
     for (const [path, number] of event.numbers) {
-      const field = fields.get(event.type + path) ?? { count: 0, changes: 0 };
-      fields.set(event.type + path, field);
+      const field = fields.get(nameField(event, path)) ?? { count: 0, changes: 0 };
+      fields.set(nameField(event, path), field);
       field.count++;
       if (number !== before.numbers.get(path)) field.changes++;
     }
@@ -72,6 +72,11 @@ function findCounters(pairs: readonly Successive[]): Set<string> {
     ([, { count, changes }]) => count >= MIN_EVENTS && changes >= MIN_CHANGES * count,
   );
   return new Set(counters.map(([name]) => name));
+}
+
+/** The items of a list have the same fields. */
+function nameField({ type }: Flattened, path: string): string {
+  return type + path.replaceAll(/\.\d+/g, "");
 }
 
 function flatten(value: ContentValue, path: string, into: Flattened): void {

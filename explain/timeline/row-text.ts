@@ -3,7 +3,7 @@ import { checkedMessage, english, isMessageId } from "../../messages/english.ts"
 import { printable } from "../../messages/printable.ts";
 import { faultName, render, say, type Language } from "../../messages/render.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
-import { eventField, isEvent } from "../../runs/events.ts";
+import { eventField, isEvent, type EventOf } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { contentText } from "../contents/content-text.ts";
 import type { ContentValue } from "../contents/contents.ts";
@@ -29,9 +29,12 @@ export function describeRecord(run: IndexedRun, record: TraceRecord, language: L
     const { id, params } = step.message;
     const isHere = step.time === time && step.hosts[0] === record.host;
     if (isHere && isPlainEvent(id)) continue;
-    if (isHere && isPlainEvent(params["event"])) {
+    const slot = findEventSlot(params);
+    if (isHere && slot !== undefined) {
       const plain = plainMessage(run.source.story ?? {}, step.message).params;
-      sentence = printable(render({ id, params: { ...plain, event: AS_TRACED, "event.text": sentence } }, language));
+      sentence = printable(
+        render({ id, params: { ...plain, [slot]: AS_TRACED, [`${slot}.text`]: sentence } }, language),
+      );
     } else if (isHere && run.contents.of(index)?.body === undefined && RETOLD.test(record.data.kind)) {
       sentence = renderPlainly(run, step.message, language);
     } else notes.push(renderPlainly(run, step.message, language));
@@ -44,6 +47,11 @@ export function describeRecord(run: IndexedRun, record: TraceRecord, language: L
     place: call === undefined ? "" : printable(`${call.file}:${call.line}`),
     label: labelOf(run, record, language),
   };
+}
+
+/** Returns the parameter that holds the bare event in a step such as "{event} (down for 2 s)". */
+function findEventSlot(params: Message["params"]): string | undefined {
+  return Object.keys(params).find((name) => /^event(\.event)*$/.test(name) && isPlainEvent(params[name]));
 }
 
 function isPlainEvent(id: unknown): boolean {
@@ -64,9 +72,15 @@ export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
   };
   const request = run.messages.byRecord[record.index];
   if (request?.invoked === record.index) params["node"] = request.to;
+  if (request?.sent === record.index && run.originalOf(request) !== request)
+    return checkedMessage("row-retransmitted", params);
   const [write, ...more] = isEvent(data, "file-synced") ? (run.contents.of(record.index)?.writes ?? []) : [];
   if (write !== undefined && more.length === 0)
-    return checkedMessage("row-write-synced", { ...params, key: write.key, value: write.value ?? NOTHING });
+    return checkedMessage(/\d\.log$/.test(String(params["path"])) ? "row-write-logged" : "row-write-synced", {
+      ...params,
+      key: write.key,
+      value: write.value ?? NOTHING,
+    });
   const own = fitting(
     formsOf(data).map((form) => `row-${form}`),
     params,
@@ -112,7 +126,17 @@ export function labelOf(run: IndexedRun, { index, data }: TraceRecord, language:
       formsOf(operation).map((form) => `lane-label-${form}`),
       messageOf(operation).params,
     );
-  return renderPlainly(run, label ?? nameMessageOf(run.at(message.sent).data), language);
+  return renderPlainly(run, label ?? shortNameOf(run.at(message.sent).data), language);
+}
+
+/** An arrow has little room. A reply is known by its result, and a call of a shared disk points at its file. */
+function shortNameOf(data: TraceRecord["data"]): Message {
+  const whole = nameMessageOf(data);
+  const { outcome, detail, aboutFile, aboutType } = data as EventOf<"message-sent">;
+  if (detail !== undefined) return checkedMessage("message-name", { name: whole.params["detail"] ?? detail });
+  if (outcome === "ok") return checkedMessage("lane-label-ok");
+  const isOfFile = outcome === undefined && aboutFile !== undefined && aboutType !== undefined;
+  return isOfFile ? checkedMessage("message-name", { name: aboutType }) : whole;
 }
 
 function describeContent(run: IndexedRun, { index, data }: TraceRecord, language: Language): string {
@@ -124,6 +148,7 @@ function describeContent(run: IndexedRun, { index, data }: TraceRecord, language
   // The sentences of these events already have the key and the value.
   if (data.kind.startsWith("client-") || isEvent(data, "key-stored", "key-replayed")) return "";
   if (isEvent(data, "file-synced") && run.contents.of(index)?.writes?.length === 1) return "";
+  if (message !== undefined && run.clients.has(message.to) && eventField(data, "outcome") === "ok") return "";
   const request = run.serviceRequestAt(index);
   const asked = request === undefined ? "" : `${describeBody(run, request.sent, language)} `;
   const said = describeBody(run, index, language);
@@ -147,5 +172,5 @@ function withPlainNames(run: IndexedRun, value: ContentValue): ContentValue {
 }
 
 function renderPlainly(run: IndexedRun, message: Message, language: Language): string {
-  return printable(render(plainMessage(run.source.story ?? {}, message), language));
+  return printable(run.withPlainFiles(render(plainMessage(run.source.story ?? {}, message), language)));
 }

@@ -74,7 +74,11 @@ export class RunSequence {
       for (const record of run.records) if (!scope(record)) presence[record.index] = Presence.HIDDEN;
     const { rows, arrows } = arrangeRows(run, selection, following.found);
     const lanes = this.listLanes({ rows, arrows });
-    const bars = [...this.listLifetimes(level, rows), ...following.lifetimes]
+    const bars = [
+      ...this.listLifetimes(level, rows),
+      ...following.lifetimes,
+      ...this.listOtherFiles(level, arrows, following),
+    ]
       .filter(({ host }) => lanes.includes(host))
       .map((each) => ({ ...each, start: positionOf(rows, each.first), end: positionOf(rows, each.last ?? Infinity) }))
       .filter(({ start, end }) => start < end);
@@ -103,7 +107,7 @@ export class RunSequence {
   }
 
   describeBar(bar: LifetimeBar, { followed }: Pick<Sequence, "followed">, language: Language): string {
-    if (bar.kind === "file") return printable(bar.file ?? "");
+    if (bar.kind === "file") return printable(this.run.withPlainFiles(bar.file ?? ""));
     if (bar.kind === "copy") return say(language, "lane-label-copy", { write: followed?.name ?? "" });
     const first = this.run.at(bar.first);
     const isNamed = bar.kind !== "primary" || first.data.kind.startsWith("became-");
@@ -191,12 +195,30 @@ export class RunSequence {
     return [...this.lifetimes.filter(({ kind }) => kind !== "primary"), ...findPrimaries(this.run.source, groups)];
   }
 
+  /** Beside a followed file on a shared disk stand the few other files that related messages name. */
+  private listOtherFiles(
+    level: SequenceLevel,
+    arrows: Sequence["arrows"],
+    { lifetimes, related }: Following,
+  ): Lifetime[] {
+    const followed = lifetimes[0]?.file;
+    if (level !== "related" || followed === undefined) return [];
+    const files = new Set(arrows.flatMap(({ sent, file }) => (related?.has(sent) === true ? (file ?? []) : [])));
+    files.delete(followed);
+    return [...files].flatMap((file) => findFileLifetimes(this.run.records, file));
+  }
+
   private listLanes({ rows, arrows }: Pick<Sequence, "rows" | "arrows">): string[] {
     const used = new Set<string>();
     for (const row of rows) if (row.kind === "event" && row.host !== "") used.add(row.host);
     for (const { from, to } of arrows) used.add(from).add(to);
     const { clients, nodes, disks } = this.run.source.machines;
     const users = clients.filter((client) => client !== OPERATOR && client !== VERIFIER);
-    return [...new Set([...users, ...nodes, ...disks, OPERATOR, VERIFIER, ...used])].filter((host) => used.has(host));
+    // A shared disk stands between its readers and its writer, so that their arrows do not cross other lanes.
+    const writer = disks.length > 0 ? this.lifetimes.find(({ kind }) => kind === "primary")?.host : undefined;
+    const others = nodes.filter((node) => node !== writer);
+    return [...new Set([...users, ...others, ...disks, ...nodes, OPERATOR, VERIFIER, ...used])].filter((host) =>
+      used.has(host),
+    );
   }
 }

@@ -88,8 +88,8 @@ export interface SequenceArrow {
 
 /** Something that lasts on one machine. */
 export interface Lifetime {
-  /** A "copy" is one of the followed write. A "file" is the followed file. */
-  readonly kind: "down" | "paused" | "primary" | "copy" | "file";
+  /** A "cut" is a partition that was aimed at the machine. A "copy" is one of the followed write. */
+  readonly kind: "down" | "paused" | "cut" | "primary" | "copy" | "file";
   readonly host: string;
   /** The record with which it begins. */
   readonly first: number;

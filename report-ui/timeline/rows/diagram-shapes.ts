@@ -55,6 +55,7 @@ interface DiagramShapes {
 const BARS: Readonly<Record<LifetimeBar["kind"], { readonly width: number; readonly tone: RowTone }>> = {
   down: { width: 14, tone: "fault" },
   paused: { width: 12, tone: "fault" },
+  cut: { width: 12, tone: "fault" },
   primary: { width: 3.5, tone: "plain" },
   copy: { width: 8, tone: "followed" },
   file: { width: 12, tone: "followed" },
