@@ -74,9 +74,12 @@ export async function retestCase(request: RetestRequest): Promise<RetestOutcome>
     const run = attempt && { run: { variant: attempt.number } };
     return { attempt, retest: { variants, ...run, problems: varied.unfinished } };
   }
-  const searched = await searchAgain(request);
-  const { scenario, runs, failing, unfinished } = searched;
   const unfitFaults = plan.faults.filter((_, place) => unfit.includes(place)).map(nameFault);
+  const searched = await searchAgain(
+    request,
+    unfitFaults.flatMap(({ awaits }) => awaits ?? []),
+  );
+  const { scenario, runs, failing, unfinished } = searched;
   const attempt = chooseAttempt(request, searched);
   const run = attempt && { run: { scenario: scenario ?? attempt.plan.scenario, seed: attempt.plan.seed } };
   const problems = failing !== undefined || unfinished.length > 0 ? unfinished : searched.problems;
@@ -122,8 +125,12 @@ async function runSeries(
   };
 }
 
-/** Runs seeds of the case's scenario. If that is unknown, or no longer tests the design, it hunts instead. */
-async function searchAgain(request: RetestRequest): Promise<SeedSeries> {
+/**
+ * Runs seeds of the case's scenario. If that is unknown, or no longer tests the design, it hunts instead.
+ *
+ * @param missing what the faults of the case have waited for in vain
+ */
+async function searchAgain(request: RetestRequest, missing: readonly string[]): Promise<SeedSeries> {
   const { design, plan, scenarioWord = plan.scenario } = request;
   const runs = SEARCH_FACTOR * request.variants;
   const unsearched = (problem: ExpectationProblem): SeedSeries => {
@@ -134,11 +141,8 @@ async function searchAgain(request: RetestRequest): Promise<SeedSeries> {
   if (survey === undefined) return unsearched(noRuns);
   if ("run" in survey) return unsearched({ kind: "failed-runs", runs: 1 });
   const scenario = await findScenario(scenarioWord, design, survey);
-  if (scenario !== undefined) {
-    // The case's own seed comes first. It has found the bug before, and now draws faults that fit today's design.
-    const series = await runSeries(request, runs, (index) => drawPlan(scenario, plan.topology, plan.seed + index));
-    if (series.failing !== undefined || !series.problems.some(isGap)) return { ...series, scenario: scenarioWord };
-  }
+  const series = scenario && (await searchScenario(request, scenario, runs, missing));
+  if (series !== undefined) return { ...series, scenario: scenarioWord };
   const schedule = huntSchedule(design, survey);
   if (schedule.tried.length === 0) return unsearched(noRuns);
   const hunted = await runSeries(request, runs, (index) => {
@@ -146,6 +150,27 @@ async function searchAgain(request: RetestRequest): Promise<SeedSeries> {
     return drawPlan(turn.scenario, plan.topology, turn.seed);
   });
   return { ...hunted, scenario: null };
+}
+
+/** Returns undefined if the seeds have tested nothing, or if they wait in vain for the same thing as the case. */
+async function searchScenario(
+  request: RetestRequest,
+  scenario: Scenario,
+  runs: number,
+  missing: readonly string[],
+): Promise<Series | undefined> {
+  const { topology, seed } = request.plan;
+  const hasCome = new Map<string | undefined, boolean>();
+  const noteAwaited = ({ plan, run }: Attempt): void => {
+    for (const [place, name] of plan.faults.map(nameAwaited).entries()) {
+      hasCome.set(name, hasCome.get(name) === true || run.idleFaults?.includes(place) === false);
+    }
+  };
+  // The case's own seed comes first. It has found the bug before, and now draws faults that fit today's design.
+  const series = await runSeries(request, runs, (index) => drawPlan(scenario, topology, seed + index), noteAwaited);
+  if (series.failing !== undefined || series.unfinished.length > 0) return series;
+  const isOutdated = series.problems.some(isGap) || missing.some((name) => hasCome.get(name) === false);
+  return isOutdated ? undefined : series;
 }
 
 /** Returns undefined if the scenario cannot be loaded, or cannot test the design. */

@@ -189,6 +189,8 @@ export class ListReporter implements Reporter {
     const isBrief = suite !== null && entry.agreement === "met" && (entry.counts.tested?.messages ?? []).length === 0;
     out.write(`${isBrief ? "" : "\n"}${this.headline(entry, [[entryName(entry), out.bold]])}\n`);
     if (!isBrief) this.counts(entry, "    ");
+    // A repaired design may refuse the few operations of a case, and then "untested" needs its reason.
+    else if (entry.case !== null && stateOf(entry.data) === "untested") printDataOfEntry(out, entry, "    ");
     if (!cutShort) this.problems(entry, "    ");
     const seed = entry.unexpected.length > 0 ? worstSeed(entry) : undefined;
     if (seed !== undefined) out.write(`    ${out.dim(replayOf(report, entry, seed))}\n`);

@@ -65,8 +65,10 @@ test.each([
   ["caller", `demand(key == writes);\ndemand(writes < 5);`],
 ])("shrinking does not swap a crash for a simpler one with another %s", async (name, onWrite) => {
   const file = join(home, `${name}.json`);
-  await answer(`shrink ${scenario} --design ${writeDesign(`${name}.mjs`, onWrite)} --seed 1 --tries 150 --out ${file}`);
-  expect(planSize(read(file).plan)).toBe(5);
+  await answer(`shrink ${scenario} --design ${writeDesign(`${name}.mjs`, onWrite)} --seed 1 --tries 30 --out ${file}`);
+  // The first smaller plan lacks the first four writes, and has the other crash.
+  const writes = read(file).plan.clients.flatMap(({ steps }) => steps.map(({ operation }) => operation));
+  expect(writes.slice(0, 5)).toMatchObject(["1", "2", "3", "4", "5"].map((key) => ({ key })));
 });
 
 test("run saves a case for each invariant, and no further one while these fail", async () => {

@@ -27,7 +27,7 @@ function write(name: string, content: string): string {
 const writeCase = (name: string, plan: Partial<Plan>, more: Partial<Case> = {}): string =>
   write(`${name}/case.json`, JSON.stringify({ ...released, ...more, plan: { ...released.plan, ...plan } }));
 
-async function report(words: string, command = answer as typeof faultline | typeof answer) {
+async function report(words: string, command: (words: string) => ReturnType<typeof answer> = answer) {
   const path = join(home, "report.json");
   const { code, out } = await command(`${words} --reporter list --reporter json=${path}`);
   const entry = readSuiteReport(JSON.parse(readFileSync(path, "utf8"))).entries[0] as SuiteReportEntry;
@@ -89,7 +89,13 @@ describe("a case whose faults wait for a message that is gone", () => {
 
   test.each([
     ["is gone", join(home, "gone.mjs")],
-    ["is outdated too", write("old.mjs", `export default ${JSON.stringify({ plan: { faults: outdated.faults } })};`)],
+    [
+      "waits for that message too",
+      write(
+        "old.mjs",
+        `export default ${JSON.stringify({ plan: { faults: [...outdated.faults, { fault: "pause" }] } })};`,
+      ),
+    ],
   ])("hunts if its scenario %s", async (_, scenarioFile) => {
     const failing = assertCases(writeCase("hunted", flawed, { scenarioFile }), { variants: 3 });
     await expect(failing).rejects.toThrow(
