@@ -1,4 +1,5 @@
 import type { EngineContext } from "./base/context.ts";
+import type { EngineEvent } from "./base/events.ts";
 import type { LookupResult } from "./base/internal-key.ts";
 import { DatabaseIterator } from "./database-iterator.ts";
 import type { IteratorOptions } from "./iterator-bounds.ts";
@@ -58,7 +59,10 @@ export class HeldReads {
   /** Nothing else in a trace proves that a read was the reason why a replaced table stayed. */
   private traceReleased(version: Version): void {
     const files = version.files().filter(({ references }) => references === 0);
-    if (files.length > 0)
-      this.context.trace({ kind: "tables-released", version: version.number, files: joinNumbers(files) });
+    if (files.length === 0) return;
+    // An event of the node itself would make the digest of a recorded run differ from that of the same run in a search.
+    const { host, directory } = this.context;
+    const event: EngineEvent = { kind: "tables-released", version: version.number, files: joinNumbers(files) };
+    host.recorder?.trace({ ...event, database: directory });
   }
 }
