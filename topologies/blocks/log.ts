@@ -10,6 +10,8 @@ import { spaceKey } from "../stored-values.ts";
 import { checkHost, createAwaitCheck, misuseError } from "./misuse.ts";
 
 export const LOG_DIRECTORY = "/durable-log";
+/** The letter of the reserved key under which an entry stores its further fields. */
+export const FIELDS_LETTER = "e";
 const SEGMENT_BYTES = 1 << 20;
 
 const awaitedLog = createAwaitCheck("openLog");
@@ -73,7 +75,7 @@ async function recoverLog<Entry extends KeyEntry>(host: Host): Promise<DurableLo
 
   while (entries.length < log.last.lsn) {
     const stored = await log.entries(entries.length + 1, { maxBytes: SEGMENT_BYTES });
-    for (const { payload } of stored) add(decodeEntry(codec, payload) as Entry);
+    for (const { payload } of stored) add(decodeKeyEntry(codec, payload) as Entry);
   }
   host.recorder?.trace({ kind: "database-opened", database, sequence: entries.length } satisfies CommonEvent);
   host.recorder?.trace({ kind: "log-opened", entries: entries.length } satisfies BlockEvent, entries);
@@ -147,10 +149,10 @@ function changesOf({ key, value }: KeyEntry): StoredChange[] {
 function encodeEntry(codec: Codec, entry: KeyEntry): Uint8Array {
   const changes = entry.key === "" ? [] : changesOf(entry);
   const rest = changes[0]?.value === undefined ? entry : { ...entry, value: undefined };
-  return encodeStoredChanges([{ key: spaceKey("e", ""), value: codec.encode(rest) }, ...changes]);
+  return encodeStoredChanges([{ key: spaceKey(FIELDS_LETTER, ""), value: codec.encode(rest) }, ...changes]);
 }
 
-function decodeEntry(codec: Codec, payload: Uint8Array): KeyEntry {
+export function decodeKeyEntry(codec: Codec, payload: Uint8Array): KeyEntry {
   const [rest, change] = decodeChanges(payload);
   const entry = codec.decode(rest?.value as Uint8Array) as KeyEntry;
   return change?.value === undefined ? entry : { ...entry, value: decodeUtf8(change.value) };

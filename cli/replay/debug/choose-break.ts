@@ -12,15 +12,12 @@ export function chooseBreak(given: string, plan: Plan, err: Terminal): number {
   const row = wholeNumber("break-at", given.replace(/^#/, ""), 0);
   if (!isOwnDesign(plan.topology) || topologyOf(plan).wasiProgram !== undefined)
     throw new UsageError(text("break-at-no-script", { design: plan.topology }), text("break-at-see-messages"));
-  if (!isDebugged()) throw new UsageError(text("break-at-no-debugger"), text("break-at-start", { command: command() }));
+  if (!isDebugged()) {
+    // With npx, the debugger would attach to npx itself.
+    const command = `node --inspect-brk ${relative(".", process.argv[1] ?? "")}`;
+    throw new UsageError(text("break-at-no-debugger"), text("break-at-start"), text("break-at-command", { command }));
+  }
   const flags = [...process.execArgv, process.env["NODE_OPTIONS"] ?? ""].join(" ");
   if (/--inspect(=|\s|$)/.test(flags)) err.write(`${err.yellow(err.say("break-at-no-wait"))}\n`);
   return row;
-}
-
-/** Returns the current command in a form that waits for a debugger. With npx, the debugger would attach to npx. */
-function command(): string {
-  const [program = "", ...words] = process.argv.slice(1);
-  const quoted = [relative(".", program), ...words].map((word) => (/^[\w./\\:=@+-]+$/.test(word) ? word : `"${word}"`));
-  return `node --inspect-brk ${quoted.join(" ")}`;
 }

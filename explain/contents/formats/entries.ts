@@ -1,21 +1,28 @@
 import { Codec } from "../../../host/codec.ts";
 import { decodedValue } from "../../../host/message-name.ts";
+import { decodeKeyEntry, FIELDS_LETTER } from "../../../topologies/blocks/log.ts";
 import { configurationFrom } from "../../../topologies/raft/core/configuration.ts";
 import { kindOfNumber, type Entry } from "../../../topologies/raft/core/entry.ts";
 import { decodeCommand } from "../../../topologies/raft/group/command.ts";
 import type { LogEntry } from "../../../topologies/replication/position.ts";
 import { decodeChanges, type StoredChange } from "../../../topologies/replication/stored-changes.ts";
-import { nameOfStored } from "../../../topologies/stored-values.ts";
+import { nameOfStored, spaceKey } from "../../../topologies/stored-values.ts";
 import { attempt } from "./attempt.ts";
 
 /** Decodes an entry of a replicated log, which Raft, WAL streaming or `openLog` has written. */
 export function readLogEntry({ epoch, lsn, payload }: LogEntry): object {
   // Most entries of Raft begin with a zero, which no list of changes does. An error for each would take much time.
-  const changes = payload[0] === 0 ? undefined : readChanges(payload);
-  if (changes !== undefined) return { epoch, lsn, changes };
+  const changes = payload[0] === 0 ? undefined : attempt(() => decodeChanges(payload));
+  const entry = isOfOpenLog(changes?.[0]) ? attempt(() => decodeKeyEntry(new Codec(), payload)) : undefined;
+  if (entry !== undefined) return { lsn, entry };
+  if (changes !== undefined) return { epoch, lsn, changes: changes.map(readChange) };
   const kind = kindOfNumber(payload[0]);
   if (kind === undefined) return { epoch, lsn, payload };
   return readRaftEntry({ index: lsn, term: epoch, kind, payload: payload.subarray(1) });
+}
+
+function isOfOpenLog(first: StoredChange | undefined): boolean {
+  return first?.value !== undefined && first.key.join() === spaceKey(FIELDS_LETTER, "").join();
 }
 
 export function readRaftEntry({ index, term, kind, payload }: Entry): object {
