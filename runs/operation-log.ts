@@ -25,7 +25,7 @@ export interface RecordedOperation extends Operation {
   readonly bytes?: number | undefined;
   /** An account or a step that was asked for, and is missing in the answer. */
   readonly lacks?: string | undefined;
-  /** For a final read that lacked a write: the other values that it returned when it was repeated after the run. */
+  /** For a final read that was repeated after the run: the other values that it then returned, if any. */
   readonly laterValues?: readonly HistoryValue[];
   /** Whose acknowledgement a change waits for, where its client chose. */
   readonly sync: SyncMode | undefined;

@@ -16,18 +16,18 @@ const MIN_EVENTS = 200_000;
 /**
  * Repeats the final reads that lack a write.
  *
- * @returns the operations of the run, with `laterValues` in those reads; undefined if no answer has changed
+ * @returns the operations of the run, with `laterValues` in those reads
  */
 export async function readAgain(
   world: World,
   evidence: Evidence,
   { drain, onEvent, onEnd }: SimulatePlanOptions,
-): Promise<RecordedOperation[] | undefined> {
+): Promise<readonly RecordedOperation[]> {
   const { operations, healing, finished } = evidence;
   // A cluster that has not recovered from the loss of its disk has already had all the time that it may take.
-  if (!finished || healing === undefined || healing.hasReadRemains === true) return undefined;
+  if (!finished || healing === undefined || healing.hasReadRemains === true) return operations;
   const dirty = findDirtyReads(operations, healing.at).map(({ change }) => change);
-  if (dirty.length === 0 && lostChanges(operations, evidence).length === 0) return undefined;
+  if (dirty.length === 0 && lostChanges(operations, evidence).length === 0) return operations;
   // A load has thousands of registers, whereas the other workloads have only a few keys.
   const doubted = new Set([...findLostWrites(operations, healing.at), ...dirty].map(({ key }) => key));
   const reads = operations
@@ -45,9 +45,8 @@ export async function readAgain(
   };
   await simulation.run({ drain, until, maxEvents });
   onEnd?.([]);
-  if (repeated.changed.size === 0) return undefined;
   return operations.map((each) => {
-    const laterValues = repeated.changed.get(each.index);
+    const laterValues = repeated.laterValues.get(each.index);
     return laterValues === undefined ? each : { ...each, laterValues };
   });
 }

@@ -14,7 +14,7 @@ import type { Evidence } from "./evidence.ts";
 import { findingAt, findingFrom, findingOf } from "./findings.ts";
 import { lostAppends, lostIncrements, lostTransfers } from "./lost-changes.ts";
 import { registerHistory } from "./registers.ts";
-import { findStillMissing } from "./still-missing.ts";
+import { findStillMissing, hasLaterValues } from "./still-missing.ts";
 import { asksForLess, withReads } from "./views.ts";
 
 /**
@@ -41,7 +41,7 @@ function checkFinalReads(settled: readonly RecordedOperation[], since: number): 
   const of = (workload: RecordedOperation["workload"]) =>
     settled.filter((operation) => operation.workload === workload);
   // The violations of two answers can be compared only if neither list is cut off.
-  const keep = settled.some(({ laterValues }) => laterValues !== undefined) ? Infinity : undefined;
+  const keep = hasLaterValues(settled) ? Infinity : undefined;
   return [
     ...checkDurability(registerHistory(settled), { since, keep }).violations,
     ...lostTransfers(of("bank")),

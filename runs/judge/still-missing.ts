@@ -24,3 +24,8 @@ export function findStillMissing<Found>(
   }
   return missing;
 }
+
+/** Whether a final read got another answer when it was repeated. */
+export function hasLaterValues(operations: readonly RecordedOperation[]): boolean {
+  return operations.some(({ laterValues = [] }) => laterValues.length > 0);
+}

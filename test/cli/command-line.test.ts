@@ -21,7 +21,7 @@ describe("invalid arguments are answered in one line, with valid ones, and exit 
     ["run compaction-race --seed 99999999999999999999", "is not a whole number", ""],
     ["run compaction-race --seeds 0", "--seeds: '0' is not a whole number of at least 1|from 1", ""],
     ["run compaction-race --seeds 3 --seed 4", "exclude each other", ""],
-    ["run compaction-race --design raft", "unknown design 'raft'", "did you mean 'raft:read-index' or 'raft:lease'"],
+    ["run compaction-race --design raft:leas", "unknown design 'raft:leas'", "did you mean 'raft:lease'"],
     ["run compaction-race --design shared-disk:carefull", "unknown base mode 'carefull'", "did you mean 'careful'?"],
     ["run compaction-race --sedes 3", "--sedes", "did you mean '--seeds'?"],
     ["replay compaction-race --seeds 3", "--seeds", "did you mean '--seed'?"],
@@ -34,7 +34,7 @@ describe("invalid arguments are answered in one line, with valid ones, and exit 
     ["run", "which scenario?", "--suite ci"],
     ["run --suite sea", "unknown suite 'sea'", "valid: comparison, ci, nightly"],
     ["run compaction-race --suite ci", "exclude each other", ""],
-    ["run --suite ci --design raft", "unknown design 'raft'", "valid: single"],
+    ["run --suite ci --design paxos", "unknown design 'paxos'", "valid: single"],
     ["run --suite ci --seed 1 --time 5m", "--seed and --time exclude each other", ""],
     ["run --suite ci --time soon", "--time: 'soon' is not a length of time", "10m"],
     ["run --suite ci --time 0s", "--time: '0s' is not a length of time", "10m"],
@@ -179,8 +179,7 @@ describe("a command", () => {
     });
     const replay = `replay failover --design raft:as-written --seed ${plan.seed}`;
     const { out } = await answer(replay);
-    const [, other = ""] =
-      /--finding NAME tells the story of one of these: ([\w-]+)/.exec(out.replaceAll(/\n +/g, " ")) ?? [];
+    const [, other = ""] = /--finding NAME tells the story\): ([\w-]+)/.exec(out.replaceAll(/\n +/g, " ")) ?? [];
     const asked = await answer(`${replay} --finding ${other}`);
     expect(asked.code).toBe(1);
     expect(asked.out).not.toBe(out);

@@ -99,6 +99,7 @@ export function listFacts(run: ToldRun, followed: FollowedCopies): Message[] {
     const id = exchange === answer ? "copies-former-answers" : "copies-former-acknowledges";
     facts.push(storyMessage(id, { host, successor: latest.host, age: reply.time - latest.time }));
   }
+  facts.push(...describeRepetition(followed));
   const loss = record.changes.find(({ lostBy, event }) => lostBy !== undefined && event > promise.reply.event);
   if (takeover === undefined && loss === undefined) return [...facts, ...listSenders(run, answer)];
   if (loss?.lostBy === "truncation" && loss.event <= (takeover?.event ?? Infinity))
@@ -110,6 +111,15 @@ export function listFacts(run: ToldRun, followed: FollowedCopies): Message[] {
   if (takeover === undefined) return facts;
   const ends = listLogEnds(followed, "copies-logs-at-takeover", takeover.host, takeover.index);
   return [...facts, ...ends, ...explainTakeover(run, followed, takeover)];
+}
+
+/** Says why a write that the final read lacked is not called lost, or is called lost although a node has a copy. */
+function describeRepetition({ record, read, answer }: FollowedCopies): Message[] {
+  const { laterValues } = read;
+  if (laterValues === undefined) return [];
+  if (laterValues.includes(record.value)) return [storyMessage("copies-read-again-found", nameWrite(record))];
+  const isKept = record.nodes.some((node) => hasCopy(copyAt(record, node, answer.end.event)));
+  return isKept && laterValues.length === 0 ? [storyMessage("copies-read-again-same", { key: record.key })] : [];
 }
 
 /**

@@ -273,7 +273,7 @@ describe("a scenario file", () => {
     ["number.mjs", "export default 7", "the default export must be an object"],
     ["mistyped.mjs", "export default { sumary: 'x' }", "there is no field 'sumary': did you mean 'summary'?"],
     ["number-of.mjs", scenario("expectations: 3"), "expectations must be a list of designs"],
-    ["topology.mjs", scenario("expectations: new Map([['raft', { kind: 'holds' }]])"), 'no design "raft"'],
+    ["topology.mjs", scenario("expectations: new Map([['paxos', { kind: 'holds' }]])"), 'no design "paxos"'],
     ["kind.mjs", scenario("expectations: new Map([['single', { kind: 'works' }]])"), "kind 'holds' or 'violates'"],
     ["vague.mjs", scenario("expectations: { single: { kind: 'violates' } }"), "expectations.single.finding is missing"],
     ["empty.mjs", scenario("expectations: new Map()"), "at least one design"],

@@ -112,9 +112,26 @@ test.each([
     promise: { node: "a", reply: { event: 3, index: 0 } },
     takeover: { host: "c", event: 6, time: 6, index: 2, data: {} },
     answer: { node: "c" },
+    read: {},
     takeovers: [],
     stores: [],
   };
   const run: unknown = { trace: { records } };
+  expect(render(listFacts(run as ToldRun, followed as FollowedCopies).at(-1))).toContain(fact);
+});
+
+test.each([
+  [["1"], "read again and saw x = 1, so it was not lost"],
+  [[], "read x again and got the same answer"],
+])("if a node keeps a copy and the repeated final read has the new values %j, the verifier %s", (laterValues, fact) => {
+  const moment = { event: 3, index: 0 };
+  const followed: unknown = {
+    record: { key: "x", value: "1", nodes: ["a", "b"], changes: [{ host: "a", event: 2, copy: "synced" }] },
+    promise: { node: "a", reply: moment },
+    answer: { node: "b", arrival: moment, reply: moment, end: moment },
+    read: { laterValues },
+    takeovers: [],
+  };
+  const run: unknown = { trace: { records: [] }, machines: { nodes: [], disks: [] } };
   expect(render(listFacts(run as ToldRun, followed as FollowedCopies).at(-1))).toContain(fact);
 });
