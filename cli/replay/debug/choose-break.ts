@@ -14,7 +14,7 @@ export function chooseBreak(given: string, plan: Plan, err: Terminal): number {
     throw new UsageError(text("break-at-no-script", { design: plan.topology }), text("break-at-see-messages"));
   if (!isDebugged()) {
     // With npx, the debugger would attach to npx itself.
-    const command = `node --inspect-brk ${relative(".", process.argv[1] ?? "")}`;
+    const command = `node --inspect-brk ${relative(".", process.argv[1] ?? "")} replay …`;
     throw new UsageError(text("break-at-no-debugger"), text("break-at-start"), text("break-at-command", { command }));
   }
   const flags = [...process.execArgv, process.env["NODE_OPTIONS"] ?? ""].join(" ");
