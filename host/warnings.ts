@@ -1,6 +1,6 @@
 /** Something that a user wrote which is legal, but may not mean what the user thinks. */
 export interface Warning {
-  readonly kind: "ignored-key" | "short-duration" | "unknown-host" | "short-name" | "memory-only";
+  readonly kind: "ignored-key" | "short-duration" | "unknown-host" | "short-name" | "memory-only" | "late-import";
   /** The file, field or function that was given it. */
   readonly where: string;
   /** The key, the number of nanoseconds, the host, or the mode that a short name means. */
@@ -36,6 +36,7 @@ function printToConsole({ kind, where, key, known = [] }: Warning): void {
     "short-duration": `is ${key} nanoseconds; for milliseconds, write ${key} * MILLISECOND`,
     "unknown-host": `names '${key}', which is no host; the hosts are ${known.join(", ")}`,
     "short-name": `means ${key}`,
+    "late-import": "awaits import(), for which the simulation does not wait; import at the top of the file",
     "memory-only": `writes no file, so a crash loses its data; to test it without crashes, use wasiDesign(FILE, { disk: "none" })`,
   }[kind];
   // oxlint-disable-next-line determinism/globals -- every platform has a console, and no run depends on what it shows

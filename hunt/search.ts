@@ -152,5 +152,7 @@ async function makeAttempt(number: number, options: SearchOptions): Promise<Atte
   const run = await options.run(plan);
   if (run === undefined) return undefined;
   const again = number % REPEAT_EVERY === 1 && run.verdict !== "failed" ? await options.run(plan) : undefined;
+  // The error of a second run, such as state that the first has left behind, says why the two differ.
+  if (again?.failure !== undefined) return { number, plan, run: again };
   return compareRuns({ number, plan, run }, again ?? run);
 }

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { SourceMap, type SourceMapPayload } from "node:module";
+import { basename, isAbsolute, relative, sep } from "node:path";
 import { originOfError } from "../host/error-origin.ts";
 import type { Finding } from "../runs/scenario.ts";
 import type { NodeCrash } from "../sim/machine.ts";
@@ -32,6 +33,18 @@ function listPlaces(error: unknown): string[] {
   const ofUser = places.filter(({ path }) => ownerOfCode(path) === "user");
   const found = ofUser.length > 0 ? ofUser : places.filter(({ path }) => ownerOfCode(path) === "package");
   return found.map(({ path, line, column }) => `${path}:${line}:${column}`);
+}
+
+/** Like {@link thrownAt}, but as FILE:LINE with the short path that may stand in a trace or a report. */
+export function lineOfError(error: unknown): string | undefined {
+  const place = thrownAt(error);
+  return place && shortenPath(place.replace(/:\d+$/, ""));
+}
+
+/** A report may be published, so it must not show the folders outside the project. */
+export function shortenPath(path: string): string {
+  const within = relative(".", path);
+  return within.startsWith("..") || isAbsolute(within) ? basename(path) : within.replaceAll(sep, "/");
 }
 
 /**

@@ -1,9 +1,9 @@
-import { basename, isAbsolute, relative, sep } from "node:path";
 import type { CallLocator } from "../explain/contents/call-places.ts";
 import type { CallPlace } from "../explain/contents/contents.ts";
 import { isOwnDesign } from "../topologies/family.ts";
 import { ownerOfCode, pathOfScript } from "./code-owner.ts";
-import { framesBelow } from "./guard/call-sites.ts";
+import { framesBelow } from "./call-sites.ts";
+import { shortenPath } from "./thrown-at.ts";
 
 /** Between a user's call and its trace record lie up to about 25 frames of the simulator. */
 const SEARCHED_FRAMES = 48;
@@ -22,7 +22,7 @@ export function findUserFrames(which: "all" | "running"): CallPlace[] {
     const script = site.getFileName() ?? "";
     if (!isUsers.has(script)) isUsers.set(script, ownerOfCode(script) === "user");
     if (isUsers.get(script) !== true || (which === "running" && site.isAsync())) return [];
-    return { file: publicName(pathOfScript(script)), line: site.getLineNumber() ?? 0 };
+    return { file: shortenPath(pathOfScript(script)), line: site.getLineNumber() ?? 0 };
   });
 }
 
@@ -33,10 +33,4 @@ export function callLocatorOf(design: string): CallLocator | undefined {
     const places = findUserFrames("all");
     return places.length === 0 ? undefined : places.slice(0, MAX_PLACES);
   };
-}
-
-/** A report may be published, so it must not show the folders outside the project. */
-function publicName(path: string): string {
-  const within = relative(".", path);
-  return within.startsWith("..") || isAbsolute(within) ? basename(path) : within.replaceAll(sep, "/");
 }

@@ -1,3 +1,4 @@
+import type { Host } from "../host/host.ts";
 import type { Kernel } from "../sim/kernel.ts";
 import type { Topology } from "../topologies/topology.ts";
 import type { SimulatedRun, SimulatePlanOptions } from "./simulate-plan.ts";
@@ -9,6 +10,8 @@ export type SimulateWith = (options: SimulatePlanOptions) => Promise<SimulatedRu
 export interface DesignGuard {
   /** Replaces the real machine's console, files and network for a simulation. @returns the function that undoes this */
   intercept(kernel: Kernel): () => void;
+  /** Adds checks to the host of a node that is about to start. */
+  watchHost(host: Host, kernel: Kernel): void;
   /** Carries out a run. It may repeat the run to find a mistake, which then becomes the run's failure. */
   supervise(simulate: SimulateWith, options: SimulatePlanOptions): Promise<SimulatedRun>;
 }

@@ -1,5 +1,5 @@
 import type { EngineEvent } from "../engine/base/events.ts";
-import type { TraceEvent, TraceValue, Events } from "../host/trace.ts";
+import type { TraceEvent, TraceValue, Events, NoFields } from "../host/trace.ts";
 import type { DiskEvent } from "../sim/fs/disk-events.ts";
 import type { MachineEvent } from "../sim/machine.ts";
 import type { NetworkTraceEvent } from "../sim/network/network-events.ts";
@@ -28,6 +28,10 @@ export type HarnessEvent = Events<{
   "node-session-expired": { node: string };
   /** At the end of a stalled run, a node of a user's design has been waiting at this FILE:LINE for a long time. */
   "still-waiting": { place: string; waitedNs: number };
+  /** At the end of a stalled run, the clients of a user's design have not begun, for lack of a primary. */
+  "no-primary-reported": NoFields;
+  /** A user's code has read a field that a promise does not have, at this FILE:LINE. */
+  "promise-read": { field: string; place: string };
   "mark-reached": { mark: string };
   "key-stored": Stored & { caller?: string | undefined };
   "key-replayed": Stored;

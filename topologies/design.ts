@@ -4,6 +4,7 @@ import { withOrigin } from "../host/error-origin.ts";
 import type { Host, Recorder } from "../host/host.ts";
 import { SECOND, type Duration } from "../host/time.ts";
 import type { TraceValue } from "../host/trace.ts";
+import { misuseError } from "./blocks/misuse.ts";
 import { completeReply } from "./check-reply.ts";
 import { NodeCaller } from "./cluster-client.ts";
 import { trace, type BlockEvent } from "./events.ts";
@@ -19,6 +20,7 @@ import { holding } from "./roles.ts";
 import { RoutedClient } from "./routed-client.ts";
 import { serveClients } from "./serve.ts";
 import type { ClusterClient, ClusterConfig, ReadTarget, Role, RoleRule, Topology, TopologyNode } from "./topology.ts";
+import { createOperationWatch } from "./watch-operation.ts";
 
 /** Answers one operation of a client. `value` and `position` are null by default. A thrown error crashes the node. */
 export type OperationHandler = (
@@ -135,7 +137,9 @@ function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: r
   let role: Role = hasFixedPrimary && host.name === nodes[0] ? "primary" : "replica";
   let fields: CommonFields = {};
   let ready = false;
-  const report: ReportState = ({ role: next = role, ...changes }) => {
+  const report: ReportState = (state) => {
+    if (typeof (state as unknown) !== "object") throw misuseError("report({ role })", "an object", state);
+    const { role: next = role, ...changes } = state;
     if (!ROLES.some((rule) => rule.role === next))
       throw new TypeError(`cannot report the role '${next}'; use primary, leader or replica`);
     if (design.leaderless === true && next !== "replica")
@@ -159,9 +163,10 @@ function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: r
       }
       ready = true;
       trace(host, { kind: "node-ready" });
+      const watch = createOperationWatch(host);
       await serveClients(host, async (operation, terms) => {
         try {
-          return completeReply(operation, await answer(operation, terms), answer);
+          return completeReply(operation, await answer(watch(operation), terms), answer);
         } catch (thrown) {
           // Only an Error has a stack that names the user's line.
           if (thrown instanceof Error) throw thrown;

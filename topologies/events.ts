@@ -22,6 +22,8 @@ export type CommonEvent = Events<{
   "message-dropped": { from: string; reason: string; detail: string | undefined };
   /** A line that a WASI program printed on standard error, or a design on its console. Only recorded runs have it. */
   "program-logged": { line: string; level?: "warn" | "error" | undefined };
+  /** A user's handler has read a field that no operation has, at this FILE:LINE. Only recorded runs have it. */
+  "unknown-field-read": { field: string; known: string; place: string };
   /** A WASI program ended by itself. `status` is missing after a trap; `panic` is the first line of its panic. */
   "program-ended": { status: number | undefined; panic: string | undefined };
   /** An operator names either a `step` of a procedure, or a whole `action` with its `outcome`. */

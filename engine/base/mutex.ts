@@ -4,6 +4,8 @@ export class Mutex {
 
   /** Runs `section` after all earlier ones have settled, and returns its result. */
   run<T>(section: () => Promise<T>): Promise<T> {
+    if (typeof (section as unknown) !== "function")
+      throw new TypeError("Mutex.run takes a function, as in lock.run(async () => {…})");
     const result = runAfter(this.last, section);
     this.last = result.then(nothing, nothing);
     return result;

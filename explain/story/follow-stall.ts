@@ -26,6 +26,8 @@ const MIN_REPETITIONS = 3;
 /** What is sent in these last nanoseconds of a run may have had no time to be answered. */
 const UNANSWERED = 50_000_000;
 
+const MAX_WAITS = 3;
+
 const FAILURE = /(failed|refused)$/;
 
 /** The events after which a node does not go on as before. */
@@ -105,6 +107,11 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
   const leaders = nodes.filter((host) => ["leader", "primary"].includes(String(fieldOf(fields, host, "role"))));
   const isLockedOut = stalled.some(({ data }) => data.kind === "flock-failed");
   const lock = isLockedOut ? past.findLast(({ data }) => data.kind === "lock-taken") : undefined;
+  // The newest waits are the innermost ones. The oldest may be those of tasks that are merely idle.
+  const waits = past
+    .filter(({ data }) => data.kind === "still-waiting" || data.kind === "no-primary-reported")
+    .filter(({ data }, index, all) => all.findIndex((other) => other.data.place === data.place) === index)
+    .slice(-MAX_WAITS);
   const clues: Clue[] = [
     {
       record: at,
@@ -114,6 +121,7 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
     },
     ...clueAt(refusal?.record, Weight.ESSENTIAL, refusal && timesOf(refusal)),
     ...loops.map(({ record, message }) => ({ record, weight: Weight.ESSENTIAL, message })),
+    ...waits.map((record) => ({ record, weight: Weight.ESSENTIAL })),
     ...clueAt(lock, Weight.IMPORTANT),
     ...turns.map((record) => ({ record, weight: Weight.IMPORTANT })),
   ];

@@ -4,7 +4,7 @@ import type { Finding, Shown } from "../../runs/scenario.ts";
 import { isMessageId, type IdAfter } from "../../messages/english.ts";
 import { shownValues, statesTheSame } from "../../messages/shown-values.ts";
 import { cluesBehind } from "./behind-steps.ts";
-import { eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
+import { clueAt, eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
 import { is, type StoryRecord } from "./events.ts";
 import type { Sources } from "./evidence/evidence.ts";
 import { PROOFS, prove } from "./evidence/prove.ts";
@@ -108,6 +108,9 @@ export async function tellFinding(
   const losses = mayConcernFiles ? lostFileClues(run, strikes, at, write) : [];
   const ofProgram = run.isCompiled && at !== undefined ? programClues(run, at, write, losses) : [];
   const quorums = quorumClues(run, own.filter(isTraced));
+  // A likely mistake in a user's code proves no cause, but it is the first thing to look at.
+  const suspect = recordsIn(run, 0, finding.time).find((record) => is(record, "promise-read", "unknown-field-read"));
+  own.push(...clueAt(isBroken ? suspect : undefined, Weight.ESSENTIAL));
   const sources = { ...run, fields, reported: finding.message };
   const story = compose(
     sources,

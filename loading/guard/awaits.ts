@@ -2,7 +2,6 @@
  * Finds the lines at which a user's code awaits something, where no stack tells them. Following every promise is slow,
  * so that is done in a repetition of the run, and only after a stall or a crash.
  */
-import { relative } from "node:path";
 import { promiseHooks } from "node:v8";
 import { withOrigin } from "../../host/error-origin.ts";
 import { SECOND } from "../../host/time.ts";
@@ -12,8 +11,8 @@ import type { SimulatedRun, SimulatePlanOptions } from "../../runs/simulate-plan
 import type { Incarnation } from "../../sim/incarnation.ts";
 import type { Kernel } from "../../sim/kernel.ts";
 import { connectInspector } from "../inspector.ts";
-import { thrownAt } from "../thrown-at.ts";
-import { callersOf, ownerOfSite } from "./call-sites.ts";
+import { lineOfError, thrownAt } from "../thrown-at.ts";
+import { callersOf, ownerOfSite } from "../call-sites.ts";
 import { repeatOptions } from "./repeat-options.ts";
 
 /** A shorter wait is probably a pause or a timeout that had not ended yet. */
@@ -37,8 +36,8 @@ interface FollowedRun {
   readonly ended: readonly UserAwait[];
 }
 
-/** If a traced run has stalled, adds to its trace the lines at which the nodes have long been waiting. */
-export async function traceLongWaits(
+/** If a traced run has stalled, adds to its trace what the clients wait for, and at which lines the nodes do. */
+export async function traceStall(
   { world, failure, result }: SimulatedRun,
   simulate: SimulateWith,
   options: SimulatePlanOptions,
@@ -46,14 +45,16 @@ export async function traceLongWaits(
   const { kernel } = world.simulation;
   const isUnrecovered = world.healedAt() !== undefined && world.verification?.recovered === undefined;
   if (!kernel.tracing || failure !== undefined || (world.clientsFinished() && !isUnrecovered)) return;
-  const { open } = await followAwaits(simulate, options, [...world.cluster.machines.keys()], result.events);
+  const { cluster, operations } = world;
+  const ready = [...cluster.inspect().values()].filter((state) => state.ready);
+  if (operations.length === 0 && ready.length === cluster.machines.size && !cluster.ready)
+    kernel.traceWorld("", { kind: "no-primary-reported" } satisfies HarnessEvent);
+  const { open } = await followAwaits(simulate, options, [...cluster.machines.keys()], result.events);
   const traced = new Set<string>();
   for (const { incarnation, since, site } of open) {
     const waitedNs = result.time - since;
-    const at = incarnation.alive && !incarnation.paused && waitedNs >= LONG ? thrownAt(site) : undefined;
-    if (at === undefined) continue;
-    const place = relative(".", at).replace(/:\d+$/, "");
-    if (traced.has(`${incarnation.host} ${place}`)) continue;
+    const place = incarnation.alive && !incarnation.paused && waitedNs >= LONG ? lineOfError(site) : undefined;
+    if (place === undefined || traced.has(`${incarnation.host} ${place}`)) continue;
     traced.add(`${incarnation.host} ${place}`);
     kernel.traceWorld(incarnation.host, { kind: "still-waiting", place, waitedNs } satisfies HarnessEvent);
   }

@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from "node:util";
 import { MILLISECOND } from "../../host/time.ts";
 import type { Kernel } from "../../sim/kernel.ts";
 import type { CommonEvent } from "../../topologies/events.ts";
-import { callersOf, ownerOfSite } from "./call-sites.ts";
+import { callersOf, ownerOfSite } from "../call-sites.ts";
 import { replaceMethod, type AnyMethod } from "./replace-method.ts";
 
 const MAX_LINE_LENGTH = 2_000;

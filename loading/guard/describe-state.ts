@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { relative } from "node:path";
+import { shortenPath } from "../thrown-at.ts";
 import type { CellContents } from "./separate-state.ts";
 import { FieldsCell, type StateName } from "./state-cells.ts";
 
@@ -49,7 +49,7 @@ function findLine(pattern: RegExp, files: readonly string[]): string | undefined
   for (const file of files.filter((each) => existsSync(each))) {
     const lines = readFileSync(file, "utf8").split("\n");
     const index = lines.findIndex((line) => pattern.test(line) && !/^\s*(\/\/|\/?\*)/.test(line));
-    if (index >= 0) return `${relative(".", file)}:${index + 1}`;
+    if (index >= 0) return `${shortenPath(file)}:${index + 1}`;
   }
   return undefined;
 }

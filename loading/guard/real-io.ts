@@ -3,7 +3,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { nodeBinding } from "../../programs/node/patches/patches.ts";
 import type { Kernel } from "../../sim/kernel.ts";
 import { StrictModeError } from "../../sim/strict-mode.ts";
-import { callersOf, ownerOfSite } from "./call-sites.ts";
+import { callersOf, ownerOfSite } from "../call-sites.ts";
 import { replaceMethod } from "./replace-method.ts";
 
 const FILES = 'reaches the real disk; use openLog(host), openValues(host, …) or host.fs("local")';

@@ -1,9 +1,11 @@
 import { Module } from "node:module";
 import { Stream } from "node:stream";
 import { types } from "node:util";
+import { warnings } from "../../host/warnings.ts";
 import { GUARD } from "../../runs/design-guard.ts";
 import { ownerOfCode } from "../code-owner.ts";
 import type { ThreadInspector } from "../inspector.ts";
+import { shortenPath } from "../thrown-at.ts";
 import { createElementsCell, FieldsCell, HiddenCell, HiddenValues, isSameContent } from "./state-cells.ts";
 import type { StateCell, StateName } from "./state-cells.ts";
 
@@ -12,6 +14,8 @@ const MAX_OBJECTS = 5_000;
 
 const WORD = /[\p{ID_Start}$_][\p{ID_Continue}$]*/gu;
 const GLOBAL_FIELD = /\bglobal(?:This)?\s*\)?(?:\.|\[["'])([\w$]+)/g;
+/** Vitest compiles the keyword to the second form. */
+const AWAITED_IMPORT = /^[^/]*\bawait (import|__vite_ssr_dynamic_import__)\(/;
 const PRIVATE_FIELD = /^#/;
 const WRAPPED_VALUE = /^\[\[(TargetFunction|BoundThis|BoundArgs|Target|Handler|PromiseResult)\]\]$/;
 
@@ -106,6 +110,7 @@ export class StateInventory {
     if (ownerOfCode(path) !== "user") return false;
     this.files.add(path);
     const source = sourceOf(code);
+    this.warnOfImport(code, source);
     // A scope also holds the variables of its other functions, such as all tests of a file, which must be left alone.
     const words = new Set(source.match(WORD));
     for (const [at, { object }] of this.scopesOf(code).entries()) {
@@ -120,6 +125,14 @@ export class StateInventory {
       this.add(new FieldsCell(globalThis, { variable: "globalThis", field, path }, field));
     }
     return true;
+  }
+
+  /** `import()` is real input too, but it is syntax, so no function can be replaced to refuse it. */
+  private warnOfImport(code: object, source: string): void {
+    const offset = source.split("\n").findIndex((line) => AWAITED_IMPORT.test(line));
+    const place = offset < 0 ? undefined : this.inspector.placeOf(code);
+    if (place === undefined) return;
+    warnings.add({ kind: "late-import", where: `${shortenPath(place.path)}:${place.line + offset}`, key: "import" });
   }
 
   /** Returns the scopes around a function, outermost first, without the global one. */

@@ -1,16 +1,18 @@
-import { relative } from "node:path";
 import { Mutex } from "../../engine/index.ts";
+import type { Host } from "../../host/host.ts";
 import type { DesignGuard, SimulateWith } from "../../runs/design-guard.ts";
 import type { SimulatedRun, SimulatePlanOptions } from "../../runs/simulate-plan.ts";
 import { UnhandledRejectionFailure } from "../../sim/failure.ts";
 import type { Kernel } from "../../sim/kernel.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { connectInspector } from "../inspector.ts";
-import { thrownAt } from "../thrown-at.ts";
+import { lineOfError } from "../thrown-at.ts";
 import { ConsoleEvents } from "./console-events.ts";
-import { locateCrash, traceLongWaits } from "./awaits.ts";
+import { locateCrash, traceStall } from "./awaits.ts";
+import { locateUnknownFields, tracePromiseReads } from "./likely-mistakes.ts";
 import { refuseRealIo } from "./real-io.ts";
 import { SharedStateCheck } from "./shared-state.ts";
+import { refuseShortSleeps } from "./short-sleeps.ts";
 
 /** V8's ten frames may all lie in the engine or in Node, and then an error has no line of the user. */
 const STACK_FRAMES = 30;
@@ -36,11 +38,17 @@ export class UserDesignGuard implements DesignGuard {
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = Math.max(stackTraceLimit, STACK_FRAMES);
     const undos = [...new ConsoleEvents(kernel).install(), ...refuseRealIo(kernel)];
+    if (kernel.tracing) undos.push(tracePromiseReads(kernel));
     return () => {
       for (const undo of undos) undo();
       Error.stackTraceLimit = stackTraceLimit;
       unsupervised?.recordRunChanges();
     };
+  }
+
+  watchHost({ clock, recorder }: Host, kernel: Kernel): void {
+    refuseShortSleeps(clock, kernel);
+    if (recorder !== undefined) locateUnknownFields(recorder, kernel);
   }
 
   supervise(simulate: SimulateWith, options: SimulatePlanOptions): Promise<SimulatedRun> {
@@ -52,7 +60,7 @@ export class UserDesignGuard implements DesignGuard {
       try {
         const run = await (state?.run(simulate, options) ?? simulate(options));
         await locateCrash(run, repeat, options);
-        await traceLongWaits(run, repeat, options);
+        await traceStall(run, repeat, options);
         return withPlaceOfFailure(run);
       } finally {
         this.isSupervising = false;
@@ -67,7 +75,7 @@ function withPlaceOfFailure(run: SimulatedRun): SimulatedRun {
   if (failure === undefined) return run;
   const ofClient = result.crashes.find(({ host }) => !world.cluster.machines.has(host));
   const rejection = result.failure instanceof UnhandledRejectionFailure ? result.failure : undefined;
-  const place = thrownAt(ofClient?.error ?? rejection?.reason ?? result.failure?.cause);
+  const place = lineOfError(ofClient?.error ?? rejection?.reason ?? result.failure?.cause);
   if (place === undefined) return run;
-  return { ...run, failure: { ...failure, message: `${failure.message} (thrown at ${relative(".", place)})` } };
+  return { ...run, failure: { ...failure, message: `${failure.message} (thrown at ${place})` } };
 }

@@ -1,4 +1,4 @@
-import { ownerOfCode } from "../code-owner.ts";
+import { ownerOfCode } from "./code-owner.ts";
 
 /**
  * Returns the frames below a function that is running, innermost first, without those that merely await it. There are
