@@ -2,7 +2,7 @@ import { positionOf } from "../../explain/timeline/row-position.ts";
 import type { RunSequence } from "../../explain/timeline/run-sequence.ts";
 import type { EventRow, Sequence } from "../../explain/timeline/sequence.ts";
 import { formatMoment } from "../../messages/format.ts";
-import { wrap, type Paint, type Terminal } from "../../terminal/terminal.ts";
+import { displayWidth, wrap, type Paint, type Terminal } from "../../terminal/terminal.ts";
 
 /** The diagram is left out if it would leave less room than this for the sentences, which name their machines anyway. */
 const MIN_TEXT_WIDTH = 56;
@@ -43,12 +43,31 @@ export function printSequence(out: Terminal, run: RunSequence, sequence: Sequenc
     const parts =
       findSending(run, rows, row.record) === undefined ? [content, ...remarks, place && `@${place}`] : remarks;
     const text = [...steps, sentence, ...parts].filter(Boolean).join(" ");
-    const [first = "", ...rest] = [text, ...notes.map((note) => `↳ ${note}`)].flatMap((each) => wrap(each, room, "  "));
+    const [first = "", ...rest] = [text, ...notes.map((note) => `↳ ${note}`)].flatMap((each) =>
+      wrapContent(each, room),
+    );
     const paint = paints[row.tone];
     const left = ` ${`#${row.record}`.padStart(numberWidth)} ${formatMoment(row.time).padStart(timeWidth)}  `;
     out.write(`${out.dim(left)}${drawEvent(run, drawn, row, position)}${paint(`${TONE_MARKS[row.tone]} ${first}`)}\n`);
     for (const line of rest) out.write(`${below}  ${paint(line)}\n`);
   }
+}
+
+/** Contents may have words of any length, such as a value in Base64, which would run through the diagram. */
+function wrapContent(text: string, width: number): string[] {
+  return wrap(text, width, "  ").flatMap((line) => {
+    if (displayWidth(line) <= width) return [line];
+    const pieces: string[] = [];
+    let piece = "";
+    for (const character of line) {
+      if (displayWidth(piece + character) > width) {
+        pieces.push(piece);
+        piece = "  ";
+      }
+      piece += character;
+    }
+    return [...pieces, piece];
+  });
 }
 
 function hasRow(rows: Sequence["rows"], record: number): boolean {

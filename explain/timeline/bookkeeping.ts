@@ -67,7 +67,7 @@ export function bookkeepingOf(
         return data.aboutType === "KeepAlive" && (isService(data.from) || isService(data.to));
       case "fault-began":
       case "fault-ended":
-        return OUTAGES.has(data.fault);
+        return OUTAGES.has(data.fault) || (data.kind === "fault-ended" && data.fault === "operator");
       case "host-started":
         return data.incarnation === 1;
       case "log-opened":

@@ -1,4 +1,5 @@
 import { MILLISECOND } from "../../host/time.ts";
+import { isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { ContentIndex } from "../contents/content-index.ts";
 import type { PlainName } from "../story/story.ts";
@@ -139,8 +140,16 @@ export class IndexedRun {
 
 function findArrivals({ records, causes: { offsets, causes } }: SequenceSource): Int32Array {
   const arrivals = new Int32Array((records.at(-1)?.event ?? 0) + 1).fill(-1);
-  for (const { index, event, data } of records) {
-    if (data.kind === "message-delivered" && !isControlPacket(data)) arrivals[event] = index;
+  const accepted = new Map<string, TraceRecord>();
+  for (const record of records) {
+    const { index, event, host, time, data } = record;
+    if (!isEvent(data, "message-delivered")) continue;
+    if (data.packet === "ack") accepted.set(host, record);
+    if (isControlPacket(data)) continue;
+    arrivals[event] = index;
+    // A message that arrives together with its connection is read by the task that the connection started.
+    const opening = accepted.get(host);
+    if (opening?.time === time && opening.data["from"] === data.from) arrivals[opening.event] = index;
   }
   for (let event = 0; event < arrivals.length; event++) {
     const first = offsets[event] ?? 0;

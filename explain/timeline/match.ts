@@ -3,10 +3,8 @@ import { timesOf, type SearchOperator, type Query, type Status, type Token } fro
 
 /** What a search needs to know about records in addition to their data. */
 export interface Surroundings {
-  /** Returns the record's sentence in the reader's language. */
-  sentence(record: TraceRecord): string;
-  /** Returns a test for the records that a token matches by more than their own fields, such as by their content. */
-  widen?(token: Token): Matcher | undefined;
+  /** Returns a test for the records that a token matches by more than their own fields, such as by their sentence. */
+  widen(token: Token): Matcher | undefined;
   /** Returns whether the record has a status. */
   has(record: TraceRecord, status: Status): boolean;
 }
@@ -21,7 +19,7 @@ export function matcherOf(query: Query, surroundings: Surroundings): Matcher {
 
 function testOf(token: Token, surroundings: Surroundings): Matcher {
   const own = fieldTest(token, surroundings);
-  const wider = surroundings.widen?.(token);
+  const wider = surroundings.widen(token);
   const test: Matcher = wider === undefined ? own : (record) => own(record) || wider(record);
   return token.negated ? (record) => !test(record) : test;
 }
@@ -30,7 +28,7 @@ function fieldTest({ field, comparison, values }: Token, surroundings: Surroundi
   switch (field) {
     case undefined: {
       const [word = ""] = values.map((value) => value.toLowerCase());
-      return (record) => contains(record, word) || surroundings.sentence(record).toLowerCase().includes(word);
+      return (record) => contains(record, word);
     }
     case "node": {
       const patterns = values.map(patternOf);

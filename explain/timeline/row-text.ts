@@ -2,12 +2,12 @@ import type { Message } from "../../host/text/message.ts";
 import { checkedMessage, english, isMessageId } from "../../messages/english.ts";
 import { printable } from "../../messages/printable.ts";
 import { faultName, render, say, type Language } from "../../messages/render.ts";
-import { NOTHING } from "../../runs/describe-stored.ts";
 import { eventField, isEvent, type EventOf } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { contentText } from "../contents/content-text.ts";
 import type { ContentValue } from "../contents/contents.ts";
 import { plainMessage } from "../describe-story.ts";
+import type { Pair } from "../picture/insides.ts";
 import type { StoryStep } from "../story/story.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { nameMessageOf } from "./message-name.ts";
@@ -35,7 +35,10 @@ export function describeRecord(run: IndexedRun, record: TraceRecord, language: L
       sentence = printable(
         render({ id, params: { ...plain, [slot]: AS_TRACED, [`${slot}.text`]: sentence } }, language),
       );
-    } else if (isHere && run.contents.of(index)?.body === undefined && RETOLD.test(record.data.kind)) {
+    } else if (
+      isHere &&
+      (RETOLD.test(record.data.kind) || (isEvent(record.data, "key-stored") && record.data.key === params["key"]))
+    ) {
       sentence = renderPlainly(run, step.message, language);
     } else notes.push(renderPlainly(run, step.message, language));
   }
@@ -74,12 +77,12 @@ export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
   if (request?.invoked === record.index) params["node"] = request.to;
   if (request?.sent === record.index && run.originalOf(request) !== request)
     return checkedMessage("row-retransmitted", params);
-  const [write, ...more] = isEvent(data, "file-synced") ? (run.contents.of(record.index)?.writes ?? []) : [];
-  if (write !== undefined && more.length === 0)
+  const write = findSyncedWrite(run, record.index);
+  if (typeof write?.value === "string")
     return checkedMessage(/\d\.log$/.test(String(params["path"])) ? "row-write-logged" : "row-write-synced", {
       ...params,
       key: write.key,
-      value: write.value ?? NOTHING,
+      value: write.value,
     });
   const own = fitting(
     formsOf(data).map((form) => `row-${form}`),
@@ -89,6 +92,12 @@ export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
   if (host === "") return event;
   const continues = isMessageId(id) && BEGINS_WITH_VERB.test(english[id]);
   return checkedMessage(continues ? "row-does" : "row-event", { ...params, rowEvent: id });
+}
+
+/** Returns the write that a sync has made durable, if there is exactly one. */
+function findSyncedWrite(run: IndexedRun, record: number): Pair | undefined {
+  const writes = isEvent(run.at(record).data, "file-synced") ? run.contents.of(record)?.writes : undefined;
+  return writes?.length === 1 ? writes[0] : undefined;
 }
 
 /** Returns the endings of the ids that may have a whole sentence for an event, best first. */
@@ -147,7 +156,7 @@ function describeContent(run: IndexedRun, { index, data }: TraceRecord, language
   const message = run.messages.byRecord[index];
   // The sentences of these events already have the key and the value.
   if (data.kind.startsWith("client-") || isEvent(data, "key-stored", "key-replayed")) return "";
-  if (isEvent(data, "file-synced") && run.contents.of(index)?.writes?.length === 1) return "";
+  if (typeof findSyncedWrite(run, index)?.value === "string") return "";
   if (message !== undefined && run.clients.has(message.to) && eventField(data, "outcome") === "ok") return "";
   const request = run.serviceRequestAt(index);
   const asked = request === undefined ? "" : `${describeBody(run, request.sent, language)} `;

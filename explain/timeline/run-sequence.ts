@@ -49,6 +49,7 @@ export class RunSequence {
   private readonly followables: Followables;
   private readonly search: RunSearch;
   private distinct: EventSelection | undefined;
+  private distinctCount: number | undefined;
   private following: Following | undefined;
 
   constructor(source: SequenceSource) {
@@ -90,7 +91,9 @@ export class RunSequence {
   count(level: SequenceLevel, follow?: string): number {
     if (level === "all") return this.run.records.length;
     const selected = this.following?.origin?.selected;
-    return this.select({ level, follow, selected }).rows.filter(({ kind }) => kind === "event").length;
+    const countRows = (): number =>
+      this.select({ level, follow, selected }).rows.filter(({ kind }) => kind === "event").length;
+    return level === "related" ? countRows() : (this.distinctCount ??= countRows());
   }
 
   describe(record: number, language: Language): RowText {

@@ -16,6 +16,7 @@ export class RunSearch {
   private readonly run: IndexedRun;
   /** The sentences of each record with all numbers replaced. Records that differ only in numbers share one text. */
   private outlines: readonly string[] | undefined;
+  private readonly contents = new Map<unknown, string>();
 
   constructor(run: IndexedRun) {
     this.run = run;
@@ -25,7 +26,6 @@ export class RunSearch {
   find(query: Query, selected: number | undefined): Uint8Array {
     const statuses = new Map<Status, Matcher>();
     const matches = matcherOf(query, {
-      sentence: () => "",
       widen: (token) => this.widen(token),
       has: (record, status) => {
         if (!statuses.has(status)) statuses.set(status, this.testStatus(status, selected));
@@ -83,12 +83,18 @@ export class RunSearch {
     const outline = withoutNumbers(word);
     const hasNumber = /\d/.test(word);
     return (record) => {
-      const body = this.run.contents.of(record.index)?.body;
-      if (body !== undefined && contentText(body).toLowerCase().includes(word)) return true;
+      if (this.contentOf(record).includes(word)) return true;
       this.outlines ??= this.findOutlines();
       if (this.outlines[record.index]?.includes(outline) !== true) return false;
       return !hasNumber || this.sentencesOf(record).includes(word);
     };
+  }
+
+  private contentOf({ index }: TraceRecord): string {
+    const body = this.run.contents.of(index)?.body;
+    if (body === undefined) return "";
+    if (!this.contents.has(body)) this.contents.set(body, contentText(body).toLowerCase());
+    return this.contents.get(body) ?? "";
   }
 
   private findOutlines(): string[] {

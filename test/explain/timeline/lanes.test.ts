@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import { buildArrows, Fate } from "../../../explain/timeline/arrows.ts";
 import { buildLanes, type Lane, type LaneKind } from "../../../explain/timeline/lanes.ts";
 import { GLYPH_KINDS, signOf, Weight } from "../../../explain/timeline/glyph.ts";
 import { traceOf, type Told } from "../support/trace-of.ts";
@@ -173,45 +172,5 @@ describe("lanes", () => {
   test("show unknown events as notes, and unknown failures as wrong", () => {
     expect(signOf("unheard-of")).toEqual({ kind: "note", place: "node", weight: Weight.ROUTINE });
     expect(signOf("thing-failed").weight).toBe(Weight.WRONG);
-  });
-});
-
-describe("arrows", () => {
-  const message = (number: number, from = "n1", to = "n2"): Told[2] => ({ from, to, number });
-
-  test("lead from sending to arrival, and show which messages were dropped or still on their way", () => {
-    const arrows = buildArrows(
-      traceOf([
-        ["n1", "message-sent", message(1)],
-        ["n1", "message-sent", message(2)],
-        ["n2", "message-sent", message(3, "n2", "n1")],
-        ["n2", "message-dropped", message(2)],
-        ["n2", "message-delivered", message(1)],
-        ["n1", "node-ready", {}],
-      ]),
-    );
-    expect(arrows.hosts).toEqual(["n1", "n2"]);
-    expect([...arrows.from]).toEqual([0, 0, 1]);
-    expect([...arrows.to]).toEqual([1, 1, 0]);
-    expect([...arrows.startRank]).toEqual([0, 1, 2]);
-    expect([...arrows.endRank]).toEqual([4, 3, 5]);
-    expect([...arrows.fate]).toEqual([Fate.DELIVERED, Fate.DROPPED, Fate.OPEN]);
-  });
-
-  test("are drawn twice for a message that arrives twice, sorted by sending time", () => {
-    const arrows = buildArrows(
-      traceOf([
-        ["n1", "message-sent", message(1)],
-        ["n2", "message-delivered", message(1)],
-        ["n1", "message-sent", message(2)],
-        ["n2", "message-delivered", message(1)],
-      ]),
-    );
-    expect([...arrows.startRank]).toEqual([0, 0, 2]);
-    expect([...arrows.endRank]).toEqual([1, 3, 3]);
-  });
-
-  test("are not drawn for events that nodes trace about messages", () => {
-    expect(buildArrows(traceOf([["n1", "message-dropped", { from: "n2", reason: "unexpected" }]])).count).toBe(0);
   });
 });

@@ -1,8 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { matcherOf } from "../../../report-ui/timeline/search/match.ts";
-import { parseQuery, type Status } from "../../../report-ui/timeline/search/query.ts";
-import { traceOf } from "../../explain/support/trace-of.ts";
+import { IndexedRun } from "../../../explain/timeline/indexed-run.ts";
+import { parseQuery } from "../../../explain/timeline/query.ts";
+import { RunSearch } from "../../../explain/timeline/search-run.ts";
+import { traceOf } from "../support/trace-of.ts";
+import { sourceOf } from "./scripted-run.ts";
 
 const RECORDS = traceOf([
   ["n1", "flush-finished", { file: 7 }],
@@ -12,15 +14,10 @@ const RECORDS = traceOf([
   ["n1", "version-installed", { version: 12 }],
 ]);
 
-const STATUS: Readonly<Record<string, Status>> = { "client-answered": "ok", "client-refused": "failed" };
-
 /** The ranks of the records that a search finds. */
 function found(text: string): number[] {
-  const matches = matcherOf(parseQuery(text), {
-    sentence: ({ data }) => (data.kind === "flush-finished" ? "刷写 → 000007.sst" : ""),
-    has: ({ data }, status) => STATUS[data.kind] === status,
-  });
-  return RECORDS.filter(matches).map(({ index }) => index);
+  const marks = new RunSearch(new IndexedRun(sourceOf(RECORDS))).find(parseQuery(text), 2);
+  return [...marks.keys()].filter((record) => marks[record] === 1);
 }
 
 describe("a search", () => {
@@ -38,7 +35,14 @@ describe("a search", () => {
     ["k:*-finished", [0]],
     ["key:k2", [2]],
     ["000005", [3]],
-    ["刷写", [0]],
+    ["启用", [4]],
+    ['"version 12 is durable"', [4]],
+    ['"version 13 is durable"', []],
+    ["s:past", [0, 1, 2]],
+    ["s:future", [2, 3, 4]],
+    ["s:wrong", [2]],
+    ["file:7", [0]],
+    ["file:5.sst", [3]],
     ['"000007.SST"', [0]],
     ["t>1ms t<=3ms", [2, 3]],
     ["t:1ms..2ms", [1, 2]],

@@ -1,0 +1,114 @@
+import { beforeEach, describe, expect, test } from "vitest";
+import { RunSequence } from "../../../explain/timeline/run-sequence.ts";
+import { traceOf } from "../support/trace-of.ts";
+import { ScriptedRun, sentencesOf, sourceOf } from "./scripted-run.ts";
+
+let script: ScriptedRun;
+beforeEach(() => void (script = new ScriptedRun()));
+
+const select = () => script.finish().select({ level: "distinct" });
+const sentences = () => sentencesOf(script.finish(), { level: "distinct" });
+const contents = () =>
+  select().rows.flatMap((row) => (row.kind === "gap" ? [] : script.finish().describe(row.record, "en").content));
+
+describe("repeats", () => {
+  test("a poll is shown once and counted, although its id changes", () => {
+    for (let id = 0; id < 20; id++) script.poll({ id }, { commit: 1 });
+    expect(contents()).toEqual(["{id:0}", "⇒ {commit:1}"]);
+    expect(select().rows[0]).toMatchObject({ repeats: { count: 19 } });
+  });
+
+  test("a poll is shown whenever its answer changes, also back to an earlier one", () => {
+    for (const leader of ["n1", "n1", "n2", "n2", "n1"]) script.poll({}, { leader });
+    expect(contents()).toEqual(["{}", "⇒ {leader:n1}", "{}", "⇒ {leader:n2}", "{}", "⇒ {leader:n1}"]);
+  });
+
+  test("a number that seldom changes is shown, and so is a counter that goes back", () => {
+    for (let id = 0; id < 30; id++) script.poll({ id: id % 20, term: id < 10 ? 1 : 2 }, null);
+    expect(contents().filter((text) => text !== "⇒ null")).toEqual([
+      "{id:0 term:1}",
+      "{id:10 term:2}",
+      "{id:0 term:2}",
+    ]);
+  });
+
+  test("a repeated answer is shown if the node then does something new", () => {
+    for (let round = 0; round < 5; round++) script.poll({}, true);
+    script.trace("a", { kind: "decided", decision: "cache", outcome: "used" });
+    expect(sentences().slice(2)).toEqual(["a sends Poll to b", "b answers a's Poll", "a decides cache: used"]);
+  });
+
+  test("a restarted node repeats nothing", () => {
+    script.poll({}, true);
+    script.trace("a", { kind: "host-started", incarnation: 2 });
+    script.poll({}, true);
+    expect(sentences().slice(2)).toEqual(["a starts again", "a sends Poll to b", "b answers a's Poll"]);
+  });
+
+  test("a program's packets of equal size are no repeats, because their content is unknown", () => {
+    const records = traceOf(
+      [1, 2, 3].map((number) => ["a", "message-sent", { from: "a", to: "b", packet: "data", bytes: 5, number }]),
+    );
+    expect(new RunSequence(sourceOf(records)).count("distinct")).toBe(3);
+  });
+});
+
+describe("a message", () => {
+  test("has one row and a level arrow if nothing happens while it travels", () => {
+    script.deliver(script.send("a", "b", "Vote"));
+    script.drop(script.send("a", "c", "Vote"));
+    expect(sentences()).toEqual(["a sends Vote to b", "Vote from a to c is lost: the machine is down"]);
+    expect(select().arrows).toMatchObject([
+      { start: 0, end: 0, fate: "delivered" },
+      { start: 1, end: 1, fate: "lost" },
+    ]);
+  });
+
+  test("slopes past an event of another machine", () => {
+    const sent = script.send("a", "b", "Vote");
+    script.trace("c", { kind: "host-killed" });
+    script.deliver(sent);
+    expect(select().arrows).toMatchObject([{ start: 0, end: 1.5 }]);
+  });
+
+  test("has a row for its arrival if the receiver decided something before", () => {
+    const sent = script.send("a", "b", "Ack");
+    script.trace("b", { kind: "decided", decision: "write", outcome: "done" });
+    script.deliver(sent);
+    expect(sentences()).toEqual(["a sends Ack to b", "b decides write: done", "b receives Ack from a"]);
+  });
+
+  test("has a row for its arrival if it was overtaken, and another for a duplicate", () => {
+    const first = script.send("a", "b", "First");
+    script.deliver(script.send("a", "b", "Second"));
+    script.deliver(first);
+    script.deliver(first);
+    expect(sentences().slice(2)).toEqual(["b receives First from a", "b receives First from a"]);
+    expect(select().arrows).toHaveLength(3);
+  });
+
+  test("that was lost is followed by the retransmission that arrived, which is not told as a second message", () => {
+    const sent = script.send("a", "b", "Put");
+    script.drop(sent);
+    script.drop(script.send("a", "b", "Put", { repeats: sent }));
+    script.deliver(script.send("a", "b", "Put", { repeats: sent }));
+    expect(sentences()).toEqual([
+      "Put from a to b is lost: the machine is down",
+      "a's connection retransmits Put to b",
+    ]);
+  });
+
+  test("to a service shares the row of its answer", () => {
+    script.poll({ key: "leader" }, "n1", "coordinator");
+    expect(contents()).toEqual(["{key:leader} ⇒ n1"]);
+  });
+
+  test("says what is missing of its content", () => {
+    script.send("a", "b", "Put", { body: [1], gaps: ["cut"] });
+    expect(contents()).toEqual(["[1] (cut off)"]);
+  });
+});
+
+test("an empty run has no rows", () => {
+  expect(script.finish().select({ level: "related", pinned: [7] })).toMatchObject({ rows: [], arrows: [], lanes: [] });
+});

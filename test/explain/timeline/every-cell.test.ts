@@ -1,0 +1,44 @@
+import { expect, test } from "vitest";
+import kafka from "../../../examples/kafka/flawed.ts";
+import quorum from "../../../examples/quorum/wall-clock.ts";
+import { RunSequence } from "../../../explain/timeline/run-sequence.ts";
+import { keptCases } from "../../../scenarios/kept-cases.ts";
+import { plansToTry } from "../../support/thorough.ts";
+import { register } from "../copies/true-copies.ts";
+import { planOf } from "../story/told.ts";
+import { recordedPlan } from "../support/recorded.ts";
+import { CELLS, expectTrueSequence, findUntruths, recordCell } from "./true-sequence.ts";
+
+/** One cell of each family of designs. Thorough mode checks all others too. */
+const SAMPLE = ["A2", "D4", "C9", "A11"];
+const ADDRESSES = [...new Set([...SAMPLE, ...CELLS.map(({ address }) => address)])].slice(
+  0,
+  plansToTry(SAMPLE.length, CELLS.length),
+);
+
+test.for(ADDRESSES)(
+  "the rows, arrows and states of cell %s agree with its trace",
+  { tags: ["slow"] },
+  async (address) => {
+    expectTrueSequence(await recordCell(address));
+  },
+);
+
+test.for([
+  ["kafka", kafka],
+  ["quorum", quorum],
+] as const)("so do those of the example %s", { tags: ["slow"] }, async ([name, design]) => {
+  expectTrueSequence(await recordedPlan(planOf("primary-crash", register(`./${name}.ts`, design), 1)));
+});
+
+test("a saved case agrees with its trace, also without contents, and a falsified sequence does not", async () => {
+  const [, { plan }] = [...keptCases()].find(([name]) => name.includes("lost-acknowledged-write"));
+  const recording = await recordedPlan(plan);
+  expectTrueSequence(recording);
+  expectTrueSequence({ ...recording, contents: undefined });
+  const sequence = new RunSequence(recording).select({ level: "all" });
+  const shifted = sequence.arrows.map((arrow) => ({ ...arrow, end: arrow.end + 1 }));
+  for (const change of [{ rows: sequence.rows.toReversed() }, { arrows: shifted }, { arrows: [] }, { bars: [] }]) {
+    expect(findUntruths(recording, { ...sequence, ...change })).not.toEqual([]);
+  }
+});

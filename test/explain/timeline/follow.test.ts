@@ -1,0 +1,80 @@
+// @module-tag slow
+import { beforeAll, describe, expect, test } from "vitest";
+import type { Recording } from "../../../explain/recording/run-outcome.ts";
+import { RunSequence } from "../../../explain/timeline/run-sequence.ts";
+import { sentencesOf } from "./scripted-run.ts";
+import { findUntruths, recordCell } from "./true-sequence.ts";
+
+describe("in the run of a lost write", () => {
+  let recording: Recording;
+  let run: RunSequence;
+  const follow = (query?: string) => run.select({ level: "related", follow: query });
+  beforeAll(async () => {
+    recording = await recordCell("D4");
+    run = new RunSequence(recording);
+  });
+
+  test("a screenful of rows leads from the request over the log to the failing read", () => {
+    const sentences = sentencesOf(run, { level: run.defaultLevel });
+    expect(sentences.length).toBeLessThanOrEqual(35);
+    expect(sentences.join("\n")).toMatch(
+      /Alice asks .* to write x = 1[^]*synced x = 1[^]*Alice is told[^]*starts again[^]*reads x/,
+    );
+    expect(follow().rows.at(-1)).toMatchObject({ tone: "harm" });
+  });
+
+  test.each([
+    ["x=1", "write", "x = 1"],
+    ["write x = 1", "write", "x = 1"],
+    ["x", "key", "x"],
+    ["key:x", "key", "x"],
+    ["alice", "node", "Alice"],
+    ["node:primary", "node", "primary"],
+    ["file 6.sst", "file", "6.sst"],
+    ["message:promote", "message", "promote"],
+    ["Alice x s:ok", "search", "Alice x s:ok"],
+  ])("'%s' follows a %s", (query, kind, name) => {
+    const sequence = follow(query);
+    expect(sequence.followed).toMatchObject({ kind, name });
+    expect(sequence.rows).toContainEqual(expect.objectContaining({ tone: "followed" }));
+    expect(follow(sequence.followed.query).rows).toEqual(sequence.rows);
+    expect(findUntruths(recording, sequence)).toEqual([]);
+  });
+
+  test("everything that a row offers can be followed", () => {
+    const offers = follow().rows.flatMap((row) => (row.kind === "gap" ? [] : run.followablesOf(row.record)));
+    expect(new Set(offers.map(({ kind }) => kind))).toEqual(new Set(["write", "key", "file", "message", "node"]));
+    for (const query of new Set(offers.map((offer) => offer.query)))
+      expect(follow(query).matches, query).toBeGreaterThan(0);
+  });
+
+  test("a gap opens to all its events", () => {
+    const gap = follow().rows.find((row) => row.kind === "gap");
+    const { rows } = run.select({ level: "related", opened: [gap] });
+    const inside = rows.filter((row) => row.kind === "event" && row.record >= gap.first && row.record <= gap.last);
+    expect(inside).toHaveLength(gap.last - gap.first + 1);
+  });
+
+  test("without the story, the samples give copies only where the story's own record has them", () => {
+    const options = { level: "all", follow: follow().followed.query } as const;
+    const copiesIn = (each: RunSequence) => each.select(options).bars.filter(({ kind }) => kind === "copy");
+    const told = copiesIn(run);
+    const sampled = copiesIn(new RunSequence({ ...recording, story: undefined }));
+    expect(sampled).not.toEqual([]);
+    for (const { host, start, end } of sampled) {
+      expect(told.some((bar) => bar.host === host && bar.start <= start && end <= bar.end)).toBe(true);
+    }
+  });
+});
+
+test("a vanished table is followed from its creation to the read that needed it", async () => {
+  const run = new RunSequence(await recordCell("A2"));
+  const sentences = sentencesOf(run, { level: "related" });
+  expect(sentences.length).toBeLessThanOrEqual(35);
+  expect(sentences.join("\n")).toMatch(
+    /disk creates (\d+\.sst)[^]*GETATTR MANIFEST[^]*disk removes \1[^]*cannot read \1/,
+  );
+  const { arrows, bars } = run.select({ level: "related" });
+  expect(arrows.some(({ from, start, end }) => from === "disk" && end > start + 1)).toBe(true);
+  expect(bars).toContainEqual(expect.objectContaining({ kind: "file", host: "disk", last: expect.any(Number) }));
+});
