@@ -69,6 +69,11 @@ function harmless(text: string, startsLine: boolean): string {
   return redrawn + (startsLine || redrawn !== "" ? withoutCommand(rest) : rest).replaceAll(COLOURS, "\u001b[$1m");
 }
 
+/** Escapes the characters that enclose a colour code, so that data which contains them cannot set a colour. */
+export function withoutColourCodes(text: string): string {
+  return text.replaceAll(COLOUR, escaped);
+}
+
 /** Escapes a leading "::", which GitHub Actions treats as a workflow command, even after spaces. */
 export function withoutCommand(line: string): string {
   return line.replace(/^(\s*)::/, "$1\\::");

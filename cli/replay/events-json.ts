@@ -59,6 +59,7 @@ function sequenceJson({ source, run, sequence }: ShownEvents, language: Language
         fate: message.fate,
       },
       content: content?.body,
+      request: content?.answers === undefined ? undefined : contents.of(content.answers)?.body,
       incomplete: content?.gaps,
       calledAt: content?.calledAt,
     };
@@ -69,6 +70,12 @@ function sequenceJson({ source, run, sequence }: ShownEvents, language: Language
     totalEvents: source.records.length,
     names: source.story?.names ?? [],
     rows,
-    lifetimes: sequence.bars.map(({ kind, host, first, last }) => ({ kind, host, first, last: last ?? null })),
+    lifetimes: sequence.bars.map(({ kind, host, file, first, last }) => ({
+      kind,
+      host,
+      file,
+      first,
+      last: last ?? null,
+    })),
   };
 }

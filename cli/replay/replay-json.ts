@@ -10,6 +10,7 @@ import { UNJUDGED } from "../../runs/judge/data-outcome.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { build } from "../../files/build.ts";
+import { withoutColourCodes } from "../../terminal/terminal.ts";
 import { eventsJson } from "./events-json.ts";
 import type { ShownEvents } from "./show-events.ts";
 
@@ -40,7 +41,7 @@ export function replayJson({ plan, report, story, shown, against }: Replayed, la
     violation: step.wrong,
     text: textOf(step.message),
   }));
-  return JSON.stringify(
+  const json = JSON.stringify(
     {
       schema: SCHEMA,
       build,
@@ -71,6 +72,7 @@ export function replayJson({ plan, report, story, shown, against }: Replayed, la
     undefined,
     2,
   );
+  return withoutColourCodes(json);
 }
 
 /** Formats a run that could not be judged. */
@@ -92,5 +94,5 @@ export function failureJson(
     ...events,
     against,
   };
-  return JSON.stringify(failed, undefined, 2);
+  return withoutColourCodes(JSON.stringify(failed, undefined, 2));
 }
