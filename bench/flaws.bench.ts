@@ -18,19 +18,17 @@ const USAGE = `usage: npm run bench flaws -- [options]
   --runs N         the most runs of each hunt (default 100)
   --tries N        the most runs for shrinking (default 200)
   --only NAME,...  only flaws whose names begin so, such as kafka,quorum-read-one
+  --controls       also run each case on the repaired design after each edit
   --reuse          take the results of earlier hunts with this seed from out/flaws`;
 
-/** The edits of the repaired design only show that the edits themselves break nothing, so a few variants do. */
-const CONTROL_VARIANTS = "4";
-
-/** What has failed: the case's own plan, a variant, or the search. */
-const CATCHES = ["exact", "variant", "search"] as const;
+/** What has failed: the case's own plan, a variant, the search, or the plan from before the shrinking. */
+const CATCHES = ["exact", "variant", "search", "original"] as const;
 
 type CaseOutcome = (typeof CATCHES)[number] | "passes" | "undecided";
 
 interface MeasuredCase {
   readonly edited: ReadonlyMap<string, CaseOutcome>;
-  /** The repaired design, first as it is and then after each edit. */
+  /** The repaired design, first as it is and with `--controls` after each edit. */
   readonly repaired: readonly CaseOutcome[];
   /** The processor time of the command that runs the case on the repaired design. */
   readonly seconds: number;
@@ -49,6 +47,7 @@ function readOptions() {
         runs: { type: "string", default: "100" },
         tries: { type: "string", default: "200" },
         only: { type: "string", default: "" },
+        controls: { type: "boolean", default: false },
         reuse: { type: "boolean", default: false },
       },
     }).values;
@@ -111,10 +110,12 @@ function measureCase(flaw: Flaw, saved: Case): MeasuredCase {
   const edits = EDITS.filter((edit) => changesOf(edit).length > 0);
   const flawed = runCases(edits.map((edit) => writeVersion(edit, [flaw.change, ...changesOf(edit)])));
   const repaired = runCases([writeVersion("repaired", [])]);
-  const controls = edits.map((edit) => writeVersion(`repaired-${edit}`, changesOf(edit)));
+  // These runs only show that the edits themselves break nothing, so one variant is enough.
+  const writeControl = (edit: Edit): string => writeVersion(`repaired-${edit}`, changesOf(edit));
+  const controls = options.controls ? runCases([...edits.map(writeControl), "--variants", "1"]).outcomes : [];
   return {
     edited: new Map(edits.map((edit, place) => [edit, flawed.outcomes[place] ?? "undecided"])),
-    repaired: [...repaired.outcomes, ...runCases([...controls, "--variants", CONTROL_VARIANTS]).outcomes],
+    repaired: [...repaired.outcomes, ...controls],
     seconds: repaired.seconds,
   };
 }
@@ -122,6 +123,7 @@ function measureCase(flaw: Flaw, saved: Case): MeasuredCase {
 function outcomeOf({ agreement, counts, retest }: SuiteReportEntry): CaseOutcome {
   if (counts.verdicts.violated === 0) return agreement === "met" ? "passes" : "undecided";
   if (retest === undefined) return "exact";
+  if (retest.original !== undefined) return "original";
   return retest.search === undefined ? "variant" : "search";
 }
 

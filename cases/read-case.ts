@@ -27,7 +27,7 @@ interface ParsedFile {
 
 interface LoadedCase extends ParsedFile {
   readonly design: Topology;
-  /** The path from here to the user's scenario that drew the plan, if the case names one. */
+  /** The name of the case's scenario, or the path from here to its file. A bare plan may be written by hand. */
   readonly scenarioWord: string | undefined;
 }
 
@@ -60,7 +60,7 @@ export async function loadCase(path: string, other?: string): Promise<LoadedCase
     checkMachineNames(design, plan);
     // Also accept the actions of built-in designs, because the plan may come from a scenario for several designs.
     checkActions(path, plan, [design], [...topologies.values()]);
-    const scenarioWord = saved?.scenarioFile === undefined ? undefined : findAgain(saved.scenarioFile, path);
+    const scenarioWord = saved?.scenarioFile === undefined ? saved?.plan.scenario : findAgain(saved.scenarioFile, path);
     return { saved, plan, design, scenarioWord };
   } catch (error) {
     throw asFileError(path, error);

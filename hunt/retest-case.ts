@@ -20,11 +20,14 @@ import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
 import { UsageError } from "../terminal/usage-error.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { surveyGuarded } from "./guarded-survey.ts";
-import { huntSchedule, whyUntried } from "./schedule.ts";
+import { huntSchedule } from "./schedule.ts";
 import { beginEntry, Search, type Attempt } from "./search.ts";
+import { canRun, isBeyondModel } from "../runs/scenario-fit.ts";
 
 /** A search knows less about the bug than the variants do, so it gets this many times their number of runs. */
 const SEARCH_FACTOR = 2;
+/** The plan from before the shrinking takes much longer to run, so it gets one run for this many variants. */
+const VARIANTS_PER_ORIGINAL = 10;
 
 export interface RetestRequest extends Omit<SuiteCase, "expectation"> {
   readonly design: Topology;
@@ -60,7 +63,27 @@ interface SeedSeries extends Series {
   readonly scenario: string | null;
 }
 
-/** Runs variants of a case. If one of its faults strikes in none of them, it also searches among new plans. */
+interface RetestContext extends RetestRequest {
+  /** Surveys the design when it is first called. @throws UnsurveyedError */
+  readonly survey: () => Promise<DesignSurvey>;
+}
+
+/** The survey was interrupted, or one of its runs could not be judged. */
+class UnsurveyedError extends Error {
+  readonly problem: ExpectationProblem;
+
+  constructor(hasFailed: boolean) {
+    super("the design could not be surveyed");
+    this.problem = hasFailed ? { kind: "failed-runs", runs: 1 } : NO_RUNS;
+  }
+}
+
+const NO_RUNS: ExpectationProblem = { kind: "too-few-seeds", seeds: 0, needed: 1 };
+
+/**
+ * Runs variants of a case, then new plans if one of its faults has struck in none of them, and then the plan from which
+ * it was shrunk. The first failure ends these steps.
+ */
 export async function retestCase(request: RetestRequest): Promise<RetestOutcome> {
   const { plan, exact, idleFaults = [] } = request;
   let unfit = (exact.idleFaults ?? []).filter((place) => !idleFaults.includes(place));
@@ -68,22 +91,63 @@ export async function retestCase(request: RetestRequest): Promise<RetestOutcome>
     unfit = unfit.filter((place) => run.idleFaults?.includes(place));
   };
   const varied = await runSeries(request, request.variants, (index) => drawVariant(plan, index + 1), keepIdle);
-  const variants = varied.runs;
-  if (varied.failing !== undefined || varied.unfinished.length > 0 || unfit.length === 0) {
-    const attempt = chooseAttempt(request, varied);
-    const run = attempt && { run: { variant: attempt.number } };
-    return { attempt, retest: { variants, ...run, problems: varied.unfinished } };
+  const attempt = chooseAttempt(request, varied);
+  const run = attempt && { run: { variant: attempt.number } };
+  let outcome: RetestOutcome = { attempt, retest: { variants: varied.runs, ...run, problems: varied.unfinished } };
+  let surveying: Promise<DesignSurvey> | undefined;
+  const context = { ...request, survey: () => (surveying ??= surveyOrThrow(request)) };
+  try {
+    if (hasPassed(outcome) && unfit.length > 0) outcome = await addSearch(context, outcome, unfit);
+    return hasPassed(outcome) ? await addOriginal(context, outcome) : outcome;
+  } catch (error) {
+    if (!(error instanceof UnsurveyedError)) throw error;
+    return { ...outcome, retest: { ...outcome.retest, problems: [error.problem] } };
   }
-  const unfitFaults = plan.faults.filter((_, place) => unfit.includes(place)).map(nameFault);
-  const searched = await searchAgain(
-    request,
-    unfitFaults.flatMap(({ awaits }) => awaits ?? []),
-  );
+}
+
+function hasPassed({ attempt, retest }: RetestOutcome): boolean {
+  if (retest.problems.length > 0) return false;
+  return attempt === undefined || (attempt.run.verdict === "holds" && attempt.otherFingerprint === undefined);
+}
+
+async function surveyOrThrow({ design, run }: RetestRequest): Promise<DesignSurvey> {
+  const survey = await surveyGuarded(design, run);
+  if (survey === undefined || "run" in survey) throw new UnsurveyedError(survey !== undefined);
+  return survey;
+}
+
+/** @param unfit the places in the case's plan of the faults that no longer strike */
+async function addSearch(
+  context: RetestContext,
+  { retest }: RetestOutcome,
+  unfit: readonly number[],
+): Promise<RetestOutcome> {
+  const unfitFaults = context.plan.faults.filter((_, place) => unfit.includes(place)).map(nameFault);
+  const missing = unfitFaults.flatMap(({ awaits }) => awaits ?? []);
+  const searched = await searchAgain(context, missing);
   const { scenario, runs, failing, unfinished } = searched;
-  const attempt = chooseAttempt(request, searched);
+  const attempt = chooseAttempt(context, searched);
   const run = attempt && { run: { scenario: scenario ?? attempt.plan.scenario, seed: attempt.plan.seed } };
   const problems = failing !== undefined || unfinished.length > 0 ? unfinished : searched.problems;
-  return { attempt, retest: { variants, search: { unfitFaults, scenario, runs }, ...run, problems } };
+  return { attempt, retest: { variants: retest.variants, search: { unfitFaults, scenario, runs }, ...run, problems } };
+}
+
+/**
+ * Draws the plan of the case's seed again, and runs it with a few variants. Shrinking leaves a race only one chance to
+ * happen, whereas that plan often has many.
+ */
+async function addOriginal(context: RetestContext, outcome: RetestOutcome): Promise<RetestOutcome> {
+  const { scenarioWord: word, plan, variants } = context;
+  const scenario = word === undefined ? undefined : await findScenario(word, context);
+  if (word === undefined || scenario === undefined) return outcome;
+  const drawn = drawPlan(scenario, plan.topology, plan.seed);
+  const planAt = (index: number): Plan => (index === 0 ? drawn : drawVariant(drawn, index));
+  const { runs, failing, unfinished } = await runSeries(context, Math.ceil(variants / VARIANTS_PER_ORIGINAL), planAt);
+  const named = { scenario: word, seed: plan.seed };
+  const retest = { ...outcome.retest, original: { ...named, runs }, problems: unfinished };
+  if (failing === undefined) return { ...outcome, retest };
+  const run = failing.number === 1 ? named : { ...named, variant: failing.number - 1 };
+  return { attempt: failing, retest: { ...retest, run } };
 }
 
 /** A failure always counts. A passing run replaces the case's own only if that has tested nothing. */
@@ -130,21 +194,15 @@ async function runSeries(
  *
  * @param missing what the faults of the case have waited for in vain
  */
-async function searchAgain(request: RetestRequest, missing: readonly string[]): Promise<SeedSeries> {
+async function searchAgain(request: RetestContext, missing: readonly string[]): Promise<SeedSeries> {
   const { design, plan, scenarioWord = plan.scenario } = request;
   const runs = SEARCH_FACTOR * request.variants;
-  const unsearched = (problem: ExpectationProblem): SeedSeries => {
-    return { scenario: null, runs: 0, failing: undefined, passing: undefined, unfinished: [], problems: [problem] };
-  };
-  const noRuns = { kind: "too-few-seeds", seeds: 0, needed: runs } as const;
-  const survey = await surveyGuarded(design, request.run);
-  if (survey === undefined) return unsearched(noRuns);
-  if ("run" in survey) return unsearched({ kind: "failed-runs", runs: 1 });
-  const scenario = await findScenario(scenarioWord, design, survey);
+  const scenario = await findScenario(scenarioWord, request);
   const series = scenario && (await searchScenario(request, scenario, runs, missing));
   if (series !== undefined) return { ...series, scenario: scenarioWord };
-  const schedule = huntSchedule(design, survey);
-  if (schedule.tried.length === 0) return unsearched(noRuns);
+  const schedule = huntSchedule(design, await request.survey());
+  if (schedule.tried.length === 0)
+    return { scenario: null, runs: 0, failing: undefined, passing: undefined, unfinished: [], problems: [NO_RUNS] };
   const hunted = await runSeries(request, runs, (index) => {
     const turn = schedule.runAt(index, plan.seed);
     return drawPlan(turn.scenario, plan.topology, turn.seed);
@@ -174,11 +232,12 @@ async function searchScenario(
 }
 
 /** Returns undefined if the scenario cannot be loaded, or cannot test the design. */
-async function findScenario(word: string, design: Topology, survey: DesignSurvey): Promise<Scenario | undefined> {
+async function findScenario(word: string, { design, survey }: RetestContext): Promise<Scenario | undefined> {
   if (word === SWEEP) return new Sweep(design).survey({ drain: new NodeDrain() });
   try {
-    const scenario = word === repeatedFailovers.name ? repeatedFailoversOf(design, survey) : await loadScenario(word);
-    return whyUntried(scenario, design, survey.opensEngine) === undefined ? scenario : undefined;
+    const scenario =
+      word === repeatedFailovers.name ? repeatedFailoversOf(design, await survey()) : await loadScenario(word);
+    return canRun(scenario, design) && !isBeyondModel(scenario, design) ? scenario : undefined;
   } catch (error) {
     if (error instanceof UsageError) return undefined;
     throw error;

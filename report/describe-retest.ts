@@ -10,27 +10,30 @@ export function retestTexts({ retest, unexpected }: SuiteReportEntry, language: 
 }
 
 /** @param hasFailed whether the run that the retest names has failed */
-export function describeRetest(
-  { variants, search, run }: CaseRetest,
-  hasFailed: boolean,
-  language: Language,
-): string[] {
+export function describeRetest(retest: CaseRetest, hasFailed: boolean, language: Language): string[] {
+  const { variants, search, original } = retest;
+  const failed = hasFailed ? retest.run : undefined;
   if (variants === 0) return [];
-  if (hasFailed && run !== undefined && "variant" in run) return [say(language, "case-variant-failed", run)];
+  if (failed !== undefined && !("seed" in failed)) return [say(language, "case-variant-failed", failed)];
   const texts = [say(language, "case-variants-passed", { variants: counted("variant", variants, language) })];
-  if (search === undefined) return texts;
-  for (const { class: name, awaits } of search.unfitFaults) {
+  for (const { class: name, awaits } of search?.unfitFaults ?? []) {
     texts.push(say(language, awaits === null ? "case-unfit" : "case-unfit-awaits", { name, awaits: awaits ?? "" }));
   }
-  const { scenario } = search;
-  const runs = counted("run", search.runs, language);
-  if (hasFailed && run !== undefined) texts.push(say(language, "case-search-failed", run));
-  else if (scenario === null) texts.push(say(language, "case-hunt-passed", { runs }));
-  else texts.push(say(language, "case-search-passed", { scenario, runs }));
+  if (search !== undefined) {
+    const { scenario } = search;
+    const runs = counted("run", search.runs, language);
+    if (failed !== undefined && original === undefined) texts.push(say(language, "case-search-failed", failed));
+    else if (scenario === null) texts.push(say(language, "case-hunt-passed", { runs }));
+    else texts.push(say(language, "case-search-passed", { scenario, runs }));
+  }
+  if (original !== undefined) {
+    const params = { ...original, runs: counted("run", original.runs, language) };
+    texts.push(say(language, failed === undefined ? "case-original-passed" : "case-original-failed", params));
+  }
   return [...new Set(texts)];
 }
 
-/** Returns the command that replays the run which stands for a case: its own, a variant, or one of the search. */
+/** Returns the command that replays the run which stands for a case: its own, a variant, or a seed. */
 export function caseReplay(
   file: string,
   entries: readonly Pick<SuiteReportEntry, "case" | "topology" | "retest">[] = [],
@@ -38,7 +41,6 @@ export function caseReplay(
   const entry = entries.find((each) => each.case === file);
   const run = entry?.retest?.run;
   if (entry === undefined || run === undefined) return fileReplay(file);
-  return "variant" in run
-    ? `${fileReplay(file)} --variant ${run.variant}`
-    : seedReplay(run.scenario, entry.topology, run.seed);
+  const command = "seed" in run ? seedReplay(run.scenario, entry.topology, run.seed) : fileReplay(file);
+  return run.variant === undefined ? command : `${command} --variant ${run.variant}`;
 }

@@ -207,9 +207,14 @@ const retest = v.strictObject({
       runs: count,
     }),
   ),
+  /** The runs of the case's seed without shrinking, if its scenario was found. All but the first are variants. */
+  original: v.exactOptional(v.strictObject({ scenario: v.string(), seed: count, runs: count })),
   /** The run that the entry counts instead of the case's own: it has failed, or the case's own has tested nothing. */
   run: v.exactOptional(
-    v.union([v.strictObject({ variant: count }), v.strictObject({ scenario: v.string(), seed: count })]),
+    v.union([
+      v.strictObject({ variant: count }),
+      v.strictObject({ scenario: v.string(), seed: count, variant: v.exactOptional(count) }),
+    ]),
   ),
   /** Why these runs leave the case undecided. */
   problems: v.pipe(v.array(problem), v.readonly()),

@@ -33,7 +33,7 @@ export interface SuiteCase {
   /** The path of the case's file, as passed to `faultline replay`. */
   readonly source: string;
   readonly plan: Plan;
-  /** The file of the user's scenario that drew the plan, if it is known. */
+  /** The name or file of the scenario that drew the plan, if it is known. */
   readonly scenarioWord?: string | undefined;
   /** The places in the plan of the faults that did not strike even when it failed. */
   readonly idleFaults?: readonly number[] | undefined;

@@ -6,7 +6,7 @@ import { readSubject, variantSubject } from "../inputs/read-case.ts";
 import type { Subject } from "./replay-plan.ts";
 
 /**
- * Finds a run of a report's entry again. For a case, that may be a variant, or a run of the search.
+ * Finds a run of a report's entry again. For a case, that may be a variant, or a seed.
  *
  * @param design the path of the entry's design, if the report was made in another folder
  * @throws UsageError
@@ -17,11 +17,11 @@ export async function subjectOfEntry(
   seed: number,
   design = entry.topology,
 ): Promise<Subject> {
-  const run = entry.retest?.run;
-  if (run !== undefined && "seed" in run) return seedSubject(run.scenario, design, run.seed);
   if (entry.case === null) return seedSubject(scenarioWord(report, entry.scenario), design, seed);
-  const subject = await readSubject(entry.case, design);
-  return run === undefined ? subject : variantSubject(subject, run.variant);
+  const run = entry.retest?.run;
+  const isSeed = run !== undefined && "seed" in run;
+  const subject = await (isSeed ? seedSubject(run.scenario, design, run.seed) : readSubject(entry.case, design));
+  return run?.variant === undefined ? subject : variantSubject(subject, run.variant);
 }
 
 async function seedSubject(word: string, design: string, seed: number): Promise<Subject> {

@@ -32,8 +32,10 @@ export async function subjectOf(
   context: CommandContext,
 ): Promise<Subject> {
   const { topology, seed, report, variant } = values as Record<string, string | undefined>;
-  if (variant !== undefined && !isCaseFile(word ?? ""))
-    throw new UsageError(text("error-variant-without-case", { command }));
+  if (variant !== undefined) {
+    const number = wholeNumber("variant", variant, 1, MAX_SEED);
+    return variantSubject(await subjectOf(command, word, { ...values, variant: undefined }, context), number);
+  }
   if (word !== undefined && isCellAddress(word)) {
     const cell = cellRun(word, report);
     const chosen = { topology: topology ?? cell.topology, seed: seed ?? String(cell.seed) };
@@ -63,7 +65,7 @@ export async function subjectOf(
     const subject = await readSubject(word, topology && expandDesignName(topology));
     if (subject.build !== undefined) noteOtherBuild(subject.build, "replay-case-build", context);
     noteOtherProgram(subject.program, topologyOf(subject.plan).wasiProgram?.hash, context);
-    return variant === undefined ? subject : variantSubject(subject, wholeNumber("variant", variant, 1, MAX_SEED));
+    return subject;
   }
   const { scenario, topology: chosen, expectation } = await chooseAny(command, word, topology, values);
   if (seed === undefined) throw new UsageError(text("error-which-seed", { command }), text("error-give-seed"));

@@ -49,7 +49,7 @@ export async function readCases(
     cases.push({
       source,
       plan,
-      scenarioWord: mode === undefined ? savedWord : scenarioWord(request, plan.scenario),
+      scenarioWord: mode === undefined || saved === undefined ? savedWord : scenarioWord(request, plan.scenario),
       idleFaults: saved?.idleFaults,
       expectation: expectationOfCase(saved?.shows, mode),
     });

@@ -63,7 +63,7 @@ class EntryCases {
 
 /**
  * Saves a case for each finding that a mode should not have shown, unless a failing case of the same scenario and design
- * has it. What the search for an outdated case has found is saved too, because that case no longer shows it.
+ * has it. A seed that fails in place of a case is saved too, because that case no longer shows its bug.
  *
  * @throws OutputError
  */

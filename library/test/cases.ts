@@ -25,7 +25,7 @@ export interface CaseResult {
   readonly variants: number;
   /** The number of new plans that were run, because its faults no longer fit the design; otherwise 0. */
   readonly searched: number;
-  /** The same in sentences, which also name the faults that no longer fit. */
+  /** All that was tried, in sentences. They also name the faults that no longer fit. */
   readonly remarks: readonly string[];
 }
 
@@ -90,5 +90,5 @@ async function tellRun(design: Topology, plan: Plan, saved: Case | undefined): P
 function replayOf(file: string, plan: Plan, retest: CaseRetest | undefined): string {
   const topology = wordFor(plan.topology) ?? UNKNOWN_FILE;
   const command = caseReplay(file, [{ case: file, topology, ...(retest && { retest }) }]);
-  return retest?.search === undefined ? `${command} --design ${shellWord(topology)}` : command;
+  return retest?.run !== undefined && "seed" in retest.run ? command : `${command} --design ${shellWord(topology)}`;
 }

@@ -52,9 +52,16 @@ describe("after Kafka's timer has changed, a released case", () => {
   test("passes on the repaired design, and says how much was tried", async () => {
     const file = writeCase("repaired", { topology: write("repaired.ts", changeSource("kafka", [slower])) });
     const { code, entry, text } = await report(`run ${file} --workers 1 --variants 8`, faultline);
-    expect([code, entry.retest]).toEqual([0, { variants: 8, problems: [] }]);
+    expect([code, entry.retest]).toMatchObject([0, { variants: 8, original: { runs: 1 }, problems: [] }]);
     expect(text).toContain("its 8 variants");
   });
+});
+
+test("a case that is too small to show its bug fails by the seed from which it was shrunk", async () => {
+  const file = writeCase("small", { scenario: "primary-crash", topology: VOLATILE, faults: [] });
+  const { code, entry, replay } = await report(`run ${file} --workers 1 --variants 2`);
+  expect([code, entry.retest]).toMatchObject([1, { variants: 2, original: { scenario: "primary-crash" } }]);
+  expect(replay).toContain(`replay primary-crash --design ${VOLATILE} --seed ${released.plan.seed}`);
 });
 
 describe("a case whose faults wait for a message that is gone", () => {
@@ -69,7 +76,7 @@ describe("a case whose faults wait for a message that is gone", () => {
     const { code, entry, replay, text } = await report(words);
     expect([code, entry.retest?.search?.scenario]).toEqual([1, "primary-crash"]);
     expect(text).toContain("it waits for 'Join'");
-    expect((await answer(replay)).out).toContain(entry.unexpected[0]?.fingerprint);
+    expect(replay).toContain(`replay primary-crash --design ${VOLATILE} --seed ${entry.unexpected[0]?.seed}`);
     await answer(words);
     expect(readdirSync(folder)).toHaveLength(2);
   });
