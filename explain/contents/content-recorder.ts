@@ -3,7 +3,7 @@ import type { Exhibit } from "../../host/host.ts";
 import { fieldsOf } from "../../host/message-name.ts";
 import type { Endpoint } from "../../host/network.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
-import { isEvent } from "../../runs/events.ts";
+import { eventField, isEvent } from "../../runs/events.ts";
 import type { DataObserver, ObservedMessage, ObservedWrite } from "../../sim/data-observer.ts";
 import type { FileServerRequest, Reply } from "../../sim/fs/shared/shared-protocol.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
@@ -60,7 +60,7 @@ export class ContentRecorder implements DataObserver {
     if (isEvent(data, "client-invoked", "client-answered", "client-refused"))
       return this.add({ keys: keysOfCall(data), writes: writesOfCall(data) });
     if (isEvent(data, "key-stored", "key-replayed") && this.clients.isRegister.has(data.key)) {
-      const value = data.value === NOTHING ? null : shownValue(String(data["value"]));
+      const value = data.value === NOTHING ? null : shownValue(String(eventField(data, "value")));
       this.add({ keys: [data.key], writes: [{ key: data.key, value }] });
     }
     const stored = this.stored.takeDataOf(record);

@@ -51,7 +51,7 @@ export class StoredContents {
   takeDataOf({ host, data }: TraceRecord): { readonly data: object; readonly isPartial?: boolean } | undefined {
     if (isEvent(data, "applied")) {
       const entry = this.storeOf(host, data).log.get(data.lsn);
-      return entry?.epoch === data.epoch && entry !== undefined ? { data: readLogEntry(entry) } : undefined;
+      return entry !== undefined && entry.epoch === data.epoch ? { data: readLogEntry(entry) } : undefined;
     }
     if (isEvent(data, "log-truncated", "log-trimmed", "log-reset")) {
       const isDropped = (lsn: number): boolean =>

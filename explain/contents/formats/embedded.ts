@@ -21,22 +21,22 @@ export function readBytes(bytes: Uint8Array, isCompiled: boolean): unknown {
   return value ?? (isCompiled ? readProtobuf(bytes) : undefined);
 }
 
-/** Decodes a text that is JSON, lines that end in JSON, or a WASI program's bytes in Base64. Otherwise, undefined. */
+/** Decodes a text that is JSON, lines with JSON, or Base64. Returns undefined for any other text. */
 export function readText(text: string, isCompiled: boolean): unknown {
-  if (isCompiled && text.length % 4 === 0 && BASE64.test(text)) return readBytes(decodeBase64(text), isCompiled);
-  if (!/[}\]]\n?$/.test(text.slice(-2))) return undefined;
-  const whole = attempt((): unknown => JSON.parse(text));
+  if (text.length % 4 === 0 && BASE64.test(text)) return readBytes(decodeBase64(text), isCompiled);
+  const whole = /^[{[]/.test(text) ? attempt((): unknown => JSON.parse(text)) : undefined;
   if (whole !== undefined || !text.endsWith("\n")) return whole;
   const parts = text.trimEnd().split("\n").flatMap(readLine);
   return parts.some((part) => typeof part !== "string") ? parts : undefined;
 }
 
-/** A log of JSON often has a checksum or a length before each record. */
+/** A log of JSON often has a checksum or a length before or after each record. */
 function readLine(line: string): unknown[] {
   const start = line.search(/[{[]/);
-  const value = start < 0 ? undefined : attempt((): unknown => JSON.parse(line.slice(start)));
+  const end = Math.max(line.lastIndexOf("}"), line.lastIndexOf("]")) + 1;
+  const value = start < 0 ? undefined : attempt((): unknown => JSON.parse(line.slice(start, end)));
   if (value === undefined) return [line];
-  return start === 0 ? [value] : [line.slice(0, start).trimEnd(), value];
+  return [line.slice(0, start).trim(), value, line.slice(end).trim()].filter((part) => part !== "");
 }
 
 function decodeBase64(text: string): Uint8Array {

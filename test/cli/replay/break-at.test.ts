@@ -45,7 +45,7 @@ const lineOf = (code: string): number => SOURCE.split("\n").findIndex((line) => 
 let plain: { readonly fingerprint: string; readonly sequence: { readonly rows: readonly Row[] } };
 const rowsOf = (kind: string): Row[] => plain.sequence.rows.filter((row) => row.kind === kind);
 const copies = (): Row[] =>
-  rowsOf("message-sent").filter(({ fields }) => /^Copy/.test(String(fields["name"])) && !("outcome" in fields));
+  rowsOf("message-sent").filter(({ fields }) => String(fields["name"]).startsWith("Copy") && !("outcome" in fields));
 
 beforeAll(async () => {
   await bundled();

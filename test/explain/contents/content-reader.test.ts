@@ -32,7 +32,8 @@ test.each([
   ["fields of any name", { k: "x", v: padded("v1") }, "{k:x v:v1}"],
   ["nested MessagePack", [new Codec().encode({ v: padded("v1") })], "[{v:v1}]"],
   ["JSON in a text", JSON.stringify([padded("v1")]), "[v1]"],
-  ["lines with checksums", encodeUtf8(`ab12 {"v":"${padded("v1")}"}\n`), "[ab12, {v:v1}]"],
+  ["lines with checksums", encodeUtf8(`ab12 {"v":"${padded("v1")}"}\tcd34\n`), "[ab12, {v:v1}, cd34]"],
+  ["Base64", btoa(padded("v1")), "v1"],
   ["a text format of its own", `SET x ${padded("v1")};`, '"SET x v1;"'],
   ["a binary format of its own", encodeUtf8(`\0\u0001${padded("v1")}`), "<42 B>"],
 ])("a write is found in %s", (_, data, text) => {

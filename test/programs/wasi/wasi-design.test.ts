@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { RunRecorder } from "../../../explain/recording/run-recorder.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { contentHash } from "../../../files/content-hash.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
@@ -41,6 +42,34 @@ test("a store that syncs keeps its writes in a power loss, and one that does not
   const unsynced = await Promise.all([1, 2, 3].map((seed) => run({ save: WRITE_TABLE }, {}, seed)));
   expect(unsynced.flatMap(({ findings }) => findings.map(({ kind }) => kind))).toContain("lost-write");
 });
+
+test(
+  "a recording has a program's messages with the clients' keys and values, and its writes to files",
+  SLOW,
+  async () => {
+    const request = `(if (call $find «writ») (then ${send("n1", { type: "copy", key: 2, value: 1 })}))`;
+    const program = assemble(file, storeSource({ request: `(if (call $find «copy») (then (return))) ${request}` }));
+    const design = checkedTopology(
+      "store",
+      wasiDesign(program, { nodes: 2, clients: "first", operations: ["read", "write"] }),
+    );
+    const drawn = drawPlan(scenarios.get("primary-crash") as Scenario, "store", 1);
+    const steps = [{ wait: 0, operation: { op: "write", key: "x", value: "v1", bytes: 20 } }] as const;
+    const plan = { ...drawn, faults: [], clients: drawn.clients.slice(0, 1).map((client) => ({ ...client, steps })) };
+    const trace = new RunRecorder(design, plan);
+    const contents = trace.contentsOf(await runPlanOn(design, plan, { drain: new NodeDrain(), trace }));
+    // Key 1 is the one that is read until the program is ready.
+    expect(contents.find(({ record }) => trace.records[record]?.data["name"] === "copy")).toMatchObject({
+      body: { type: "copy", key: "2 (x)", value: "1 (v1)" },
+      writes: [{ key: "x", value: "v1" }],
+    });
+    expect(contents.find(({ record }) => trace.records[record]?.data.kind === "file-written")).toMatchObject({
+      body: { $bytes: 512 },
+      gaps: ["undecoded"],
+      files: ["table"],
+    });
+  },
+);
 
 test("a store in memory holds only if it is spared crashes", async () => {
   expect((await run(IN_MEMORY, { disk: "none" })).findings).toEqual([]);
