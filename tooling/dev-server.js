@@ -40,7 +40,7 @@ const server = await createServer({
   configFile: false,
   root,
   appType: "custom",
-  // As in a build, this rewrites `light-dark()`, whose colours the timeline's canvas could not read.
+  // As in a build, this rewrites `light-dark()` for the browsers that lack it.
   css: { transformer: "lightningcss" },
   oxc: { jsx: JSX },
   optimizeDeps: { entries: ["report-ui/main.tsx"] },

@@ -19,12 +19,11 @@ export interface OverviewSpan {
 export function findOverviewSpans(source: SequenceSource, lifetimes: readonly Lifetime[]): OverviewSpan[] {
   const { records, machines } = source;
   const timeOf = (record = -1): number => records.at(record)?.time ?? 0;
-  const spans = lifetimes.map(({ kind, host, first, last }): OverviewSpan => ({
-    kind: kind === "primary" ? "primary" : "down",
-    host,
-    from: timeOf(first),
-    to: timeOf(last),
-  }));
+  const spans: OverviewSpan[] = [];
+  for (const { kind, host, first, last } of lifetimes) {
+    if (kind !== "primary" && kind !== "down" && kind !== "paused") continue;
+    spans.push({ kind: kind === "paused" ? "down" : kind, host, from: timeOf(first), to: timeOf(last) });
+  }
   for (const { marks } of buildLanes(records, machines).lanes) {
     for (const [mark, code] of marks.kind.entries()) {
       const kind = GLYPH_KINDS[code];

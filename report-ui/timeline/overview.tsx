@@ -1,12 +1,18 @@
 import { least, scaleLinear, type ScaleLinear } from "d3";
 import { useMemo, useRef } from "preact/hooks";
 import { momentAtTime } from "../../explain/picture/history.ts";
-import type { EventRow } from "../../explain/timeline/sequence.ts";
+import { positionOf } from "../../explain/timeline/row-position.ts";
+import type { SequenceRow } from "../../explain/timeline/sequence.ts";
 import { formatMoment, formatTime } from "../../messages/format.ts";
 import { useSize } from "../shell/use-size.ts";
 import { onKey } from "./keys.ts";
-import { findOverviewSpans, joinSpans, OVERVIEW_KINDS, type OverviewKind } from "./overview-spans.ts";
-import type { OverviewSpan } from "./overview-spans.ts";
+import {
+  findOverviewSpans,
+  joinSpans,
+  OVERVIEW_KINDS,
+  type OverviewKind,
+  type OverviewSpan,
+} from "./overview-spans.ts";
 import { fitLabel } from "./rows/fit-label.ts";
 import type { TimelineView } from "./timeline-view.ts";
 
@@ -34,7 +40,6 @@ export function Overview({ view }: { readonly view: TimelineView }) {
   const frame = useRef<HTMLDivElement>(null);
   const width = useSize(frame, "clientWidth", 600);
   const { rows } = view.sequence.value;
-  const events = useMemo(() => rows.filter((row) => row.kind === "event"), [rows]);
   const spans = useMemo(() => findOverviewSpans(run.source, model.lifetimes), [model]);
   const kinds = useMemo(() => OVERVIEW_KINDS.filter((kind) => spans.some((span) => span.kind === kind)), [spans]);
   const hosts = useMemo(() => {
@@ -45,15 +50,18 @@ export function Overview({ view }: { readonly view: TimelineView }) {
   const scale = useMemo(() => scaleLinear([0, end], [NAMES_WIDTH, width - 14]).clamp(true), [end, width]);
   const axis = hosts.length * LANE_HEIGHT + 7;
   const lanes = useMemo(() => <NodeLanes hosts={hosts} spans={spans} scale={scale} />, [spans, scale]);
-  const times = useMemo(() => <Axis events={events} scale={scale} y={axis} width={width} />, [events, scale]);
+  const times = useMemo(() => <Axis rows={rows} scale={scale} y={axis} width={width} />, [rows, scale]);
   const time = records[run.cursor.value]?.time ?? 0;
   const point = ({ buttons, clientX }: PointerEvent): void => {
     if (buttons !== 1 || frame.current === null) return;
     const x = clientX - frame.current.getBoundingClientRect().left;
     const wanted = scale.invert(x);
-    const nearest = least(events, (event) => Math.abs(event.time - wanted));
+    const record = Math.floor(momentAtTime(wanted, records));
+    const place = Math.ceil(positionOf(rows, record));
+    const around = rows.slice(Math.max(0, place - 2), place + 3).filter((row) => row.kind === "event");
+    const nearest = least(around, (event) => Math.abs(event.time - wanted));
     const isNear = nearest !== undefined && Math.abs(scale(nearest.time) - x) <= SNAP;
-    view.glanceAt(isNear ? nearest.record : Math.floor(momentAtTime(wanted, records)));
+    view.glanceAt(isNear ? nearest.record : record);
   };
   return (
     <div class="overview">
@@ -132,19 +140,25 @@ function Spans({ kind, y, ranges }: SpansProps) {
 }
 
 interface AxisProps {
-  readonly events: readonly EventRow[];
+  readonly rows: readonly SequenceRow[];
   readonly scale: ScaleLinear<number, number>;
   readonly y: number;
   readonly width: number;
 }
 
 /** The times, with a dot for each step of the story and each followed event, and a cross for the harm. */
-function Axis({ events, scale, y, width }: AxisProps) {
-  const pixelsOf = (isWanted: (event: EventRow) => boolean): number[] => [
-    ...new Set(events.filter(isWanted).map(({ time }) => Math.round(scale(time)))),
-  ];
-  const dots = pixelsOf(({ tone, steps }) => tone === "followed" || (tone !== "harm" && steps.length > 0));
-  const crosses = pixelsOf(({ tone }) => tone === "harm");
+function Axis({ rows, scale, y, width }: AxisProps) {
+  const dots: number[] = [];
+  const crosses: number[] = [];
+  let nextPixelAt = 0;
+  for (const row of rows) {
+    if (row.kind === "gap") continue;
+    if (row.tone === "harm") crosses.push(scale(row.time));
+    else if (row.time >= nextPixelAt && (row.tone === "followed" || row.steps.length > 0)) {
+      dots.push(scale(row.time));
+      nextPixelAt = scale.invert(scale(row.time) + 1);
+    }
+  }
   return (
     <g>
       {scale.ticks(width / TICK_DISTANCE).map((time) => (

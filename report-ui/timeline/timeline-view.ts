@@ -20,6 +20,13 @@ import type { Language } from "../../messages/render.ts";
 import { Words } from "../picture/words.ts";
 import type { RunView } from "../run/run-view.ts";
 
+/** What the nodes' states point out. A file comes with the story's key, to show which table answers a read of it. */
+interface FollowedSubject {
+  readonly key?: string | undefined;
+  readonly value?: string | null;
+  readonly file?: string;
+}
+
 /** The rows that the timeline shows, and what the reader can do with them. */
 export class TimelineView {
   readonly run: RunView;
@@ -49,6 +56,13 @@ export class TimelineView {
     const record = this.run.cursor.value;
     return rowOf(this.chosen.value, record) === undefined ? record : undefined;
   });
+  private readonly parsedSubject = computed((): FollowedSubject => {
+    const { followed } = this.sequence.value;
+    const name = parseQuery(followed?.query ?? "").tokens[0]?.values[0] ?? "";
+    if (followed?.kind === "write") return parseWrite(name);
+    if (followed?.kind === "key") return { key: name };
+    return followed?.kind === "file" ? { key: this.run.source.story?.keys[0], file: name } : {};
+  });
 
   constructor(run: RunView) {
     this.run = run;
@@ -64,14 +78,13 @@ export class TimelineView {
     return rowOf(this.sequence.value, this.run.cursor.value);
   }
 
-  /** What the nodes' states point out. A file comes with the story's key, to show which tables hold it. */
-  get subject(): { readonly key?: string | undefined; readonly value?: string | null; readonly file?: string } {
-    const { followed } = this.sequence.value;
-    const name = parseQuery(followed?.query ?? "").tokens[0]?.values[0] ?? "";
-    if (followed?.kind === "write") return parseWrite(name);
-    if (followed?.kind === "key") return { key: name };
-    const [key] = this.run.source.story?.keys ?? [];
-    return followed?.kind === "file" ? { key, file: name } : {};
+  get subject(): FollowedSubject {
+    return this.parsedSubject.value;
+  }
+
+  /** Whether the run is of a user's design, which keeps its data in the building blocks or in its own files. */
+  get isOwnDesign(): boolean {
+    return this.run.source.hasUnrelatedLogs === true;
   }
 
   /** Whether the reader has added rows to those of the level. */

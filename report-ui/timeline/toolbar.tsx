@@ -6,12 +6,13 @@ import type { TimelineView } from "./timeline-view.ts";
 export function Toolbar({ view }: { readonly view: TimelineView }) {
   const { problems, matches } = view.sequence.value;
   const { follow, origin } = view.run.choice.value;
-  const counts = useMemo(() => SEQUENCE_LEVELS.map((level) => view.model.count(level, follow)), [view, follow, origin]);
+  // The events without repeats are not counted, because finding repeats would double the time to open a long run.
+  const related = useMemo(() => view.model.count("related", follow), [view, follow, origin]);
   return (
     <div class="timeline-tools">
       <FollowBox view={view} />
       <fieldset class="timeline-levels" aria-label={view.say("timeline-levels")}>
-        {SEQUENCE_LEVELS.map((level, place) => (
+        {SEQUENCE_LEVELS.map((level) => (
           <label key={level} class={level === view.level.value ? "chosen" : undefined}>
             <input
               type="radio"
@@ -20,7 +21,7 @@ export function Toolbar({ view }: { readonly view: TimelineView }) {
               checked={level === view.level.value}
               onChange={() => view.setLevel(level)}
             />
-            {view.say(`timeline-level-${level}`, { count: counts[place] ?? 0 })}
+            {view.say(`timeline-level-${level}`, { count: level === "all" ? view.run.records.length : related })}
           </label>
         ))}
       </fieldset>

@@ -17,6 +17,7 @@ export function EventContent({ view, record }: { readonly view: TimelineView; re
     writes = [],
     answers,
   } = { ...contents.of(record), ...contents.of(message?.sent ?? record) };
+  const request = answers === undefined ? undefined : contents.of(answers);
   const followed = writes.find((write) => view.follows(write));
   const traced = Object.entries(withoutAbout((run.records[record] as TraceRecord).data));
   const fields = Object.fromEntries(traced.filter(([, value]) => value !== undefined)) as ContentValue;
@@ -28,7 +29,7 @@ export function EventContent({ view, record }: { readonly view: TimelineView; re
         <p key={note}>{note}</p>
       ))}
       {calledAt.length > 0 && (
-        <p class="inspector-place">
+        <p class="faint">
           {view.say("inspector-called-at")}{" "}
           <code>{calledAt.map(({ file, line }) => `${printable(file)}:${line}`).join(" ← ")}</code>
         </p>
@@ -42,6 +43,12 @@ export function EventContent({ view, record }: { readonly view: TimelineView; re
         <p class="faint">{view.say("inspector-no-content")}</p>
       )}
       <ContentTable value={shown} marked={followed?.value} />
+      {request?.body !== undefined && (
+        <>
+          <h3>{view.say("inspector-request")}</h3>
+          <ContentTable value={request.body} />
+        </>
+      )}
       {body !== undefined && (
         <details>
           <summary>{view.say("inspector-record")}</summary>

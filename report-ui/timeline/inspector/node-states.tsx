@@ -3,6 +3,7 @@ import { HeldData, type HeldState } from "../../../explain/contents/held-data.ts
 import { timeOf } from "../../../explain/picture/history.ts";
 import { isRunning } from "../../../explain/picture/run-index.ts";
 import type { NodeScene, Power, Scene } from "../../../explain/picture/scene.ts";
+import { decisiveStep } from "../../../explain/story/story.ts";
 import { printable } from "../../../messages/printable.ts";
 import { useSize } from "../../shell/use-size.ts";
 import type { TimelineView } from "../timeline-view.ts";
@@ -15,14 +16,14 @@ const LINE_MARGINS = 100;
 /** A node that reports at most this many fields always shows them, as does a node of a user's design. */
 const FEW_FIELDS = 4;
 
-/** Shows every machine as it is after the step of the selected event. Those of the story come first. */
+/** Shows every machine as it is after the step of the selected event. The node of the story's decisive step comes first. */
 export function NodeStates({ view }: { readonly view: TimelineView }) {
   const { source, records, cursor } = view.run;
   const list = useRef<HTMLDivElement>(null);
   const room = useSize(list, "clientWidth", 420) - LINE_MARGINS;
   const [showsAll, setShowsAll] = useState(false);
-  const told = source.story?.steps.flatMap(({ hosts }) => hosts.slice(0, 1)) ?? source.machines.nodes;
-  const held = useMemo(() => new HeldData(records, view.contents), [view]);
+  const decisive = decisiveStep(source.story)?.hosts[0];
+  const held = useMemo(() => new HeldData(view.isOwnDesign ? records : [], view.contents), [view]);
   const { key } = view.subject;
   const run = useMemo(() => picturedRunOf(source), [source]);
   const film = useMemo(() => new StateFilm(run, { keys: key === undefined ? [] : [key], operations: [] }), [run, key]);
@@ -50,14 +51,14 @@ export function NodeStates({ view }: { readonly view: TimelineView }) {
       </div>
       <div ref={list} class="states" role="group" aria-label={title} tabIndex={0}>
         <Shards {...shared} showsAll={showsAll} />
-        {scene.nodes.filter(({ host }) => told.includes(host)).map(drawNode)}
+        {scene.nodes.filter(({ host }) => host === decisive).map(drawNode)}
+        {scene.nodes.filter(({ host }) => host !== decisive).map(drawNode)}
         {scene.disks.map((disk) => (
           <section key={disk.host} class="state" data-host={disk.host}>
             <MachineHeading {...shared} machine={disk} standing="" />
             <FileChips view={view} files={disk.files} />
           </section>
         ))}
-        {scene.nodes.filter(({ host }) => !told.includes(host)).map(drawNode)}
       </div>
     </>
   );
@@ -110,9 +111,7 @@ function NodeState({ node, held, room, showsAll, ...shared }: NodeStateProps) {
         <FileChips view={view} held={held.files} files={film.index.files.get(host)?.at(record, record) ?? []} />
       )}
       {fields.length > 0 &&
-        (isDetailed ||
-          (fields.length <= FEW_FIELDS && folded.length === 0) ||
-          view.run.source.hasUnrelatedLogs === true) && (
+        (isDetailed || (fields.length <= FEW_FIELDS && folded.length === 0) || view.isOwnDesign) && (
           <StateLine name={view.say("inspector-fields")}>
             {fields.map(([name, value]) => (
               <code key={name} class={changed.includes(name) ? "state-field is-changed" : "state-field"}>
@@ -158,9 +157,7 @@ function standingOf(node: NodeScene, { view, film, record }: MomentProps): strin
   if (last === undefined) return "";
   if (isRunning(node.power)) {
     // A user's design has its own word for a term, which its fields show.
-    return view.run.source.hasUnrelatedLogs === true
-      ? words.word("role", node.role)
-      : words.standing({ ...node, power: "on" });
+    return view.isOwnDesign ? words.word("role", node.role) : words.standing({ ...node, power: "on" });
   }
   const hasOneRole = last.role !== "none" && node.stores[0]?.group === undefined;
   return hasOneRole ? view.say("inspector-was", { role: words.word("role", last.role) }) : "";

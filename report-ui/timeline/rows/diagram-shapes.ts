@@ -57,7 +57,7 @@ const BARS: Readonly<Record<LifetimeBar["kind"], { readonly width: number; reado
   paused: { width: 12, tone: "fault" },
   cut: { width: 12, tone: "fault" },
   primary: { width: 3.5, tone: "plain" },
-  copy: { width: 8, tone: "followed" },
+  copy: { width: 6, tone: "followed" },
   file: { width: 12, tone: "followed" },
 };
 
@@ -95,6 +95,8 @@ export function layOutDiagram(shown: DiagramWindow, texts: DiagramTexts): Diagra
     // A file is named above its column, and an outage or a role by the event with which it begins.
     const isNamed = marks.some(({ record }) => record === bar.first && texts.ofRecord(record) !== "");
     if (bar.kind === "file" || (isNamed && bar.kind !== "copy")) continue;
+    // All copies look alike, so only the first is named.
+    if (bar.kind === "copy" && bar !== sequence.bars.find(({ kind }) => kind === "copy")) continue;
     const last = Math.min(end, bar.end, bar.start + LABEL_ROWS);
     for (let index = Math.max(first, Math.ceil(bar.start)); index < last; index++) {
       const row = sequence.rows[index];

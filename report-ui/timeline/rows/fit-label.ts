@@ -16,14 +16,16 @@ export function labelWidth(text: string): number {
 export function fitLabel(text: string, room: number): string {
   if (labelWidth(text) <= room) return text;
   let kept = "";
+  let used = labelWidth("…");
   for (const character of text) {
-    if (labelWidth(`${kept}${character}…`) > room) break;
+    used += labelWidth(character);
+    if (used > room) break;
     kept += character;
   }
   return kept === "" ? "" : `${kept}…`;
 }
 
-/** Leaves out the zeros before the number of an SSTable, as the story's picture does. */
+/** Leaves out the zeros before the number of an SSTable or a manifest. */
 export function shortFileName(name: string): string {
-  return name.replace(/^0+(?=\d+\.sst$)/, "");
+  return name.replace(/^0+(?=\d+\.sst$)|(?<=^MANIFEST-)0+(?=\d)/, "");
 }

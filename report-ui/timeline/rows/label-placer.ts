@@ -102,7 +102,7 @@ export class LabelPlacer {
 
 function areaOf({ text, x, y, angle }: DiagramLabel): TakenArea {
   const width = labelWidth(text);
-  return { x, y, width, height: TEXT_HEIGHT + width * Math.abs(Math.sin((angle * Math.PI) / 180)) };
+  return { x, y, width, height: TEXT_HEIGHT + (width / 2) * Math.abs(Math.sin((angle * Math.PI) / 180)) };
 }
 
 function overlap(one: TakenArea, other: TakenArea): boolean {

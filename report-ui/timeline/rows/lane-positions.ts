@@ -1,4 +1,5 @@
 import type { Sequence } from "../../../explain/timeline/sequence.ts";
+import { labelWidth, shortFileName } from "./fit-label.ts";
 
 /** The vertical line of a machine, or the bar of one of its files. */
 export interface LaneColumn {
@@ -12,8 +13,8 @@ export interface LaneColumn {
 const COMPACT_BELOW = 620;
 const ROOMY = { laneWidth: 170, share: 0.5 };
 const COMPACT = { laneWidth: 30, share: 0.38 };
-/** The width of a file's column, as a share of a machine's. */
-const FILE_SHARE = 0.6;
+/** The width of a file's column, as a share of a machine's. A name of this many pixels needs a whole share. */
+const FILE_SHARE = { min: 0.6, max: 1.3, nameWidth: 70 };
 const MAX_SEPARATE_LANES = 6;
 const MAX_FILES = 4;
 
@@ -37,8 +38,14 @@ export class LanePositions {
     const parts = lanes.flatMap((host) => {
       if (this.sharing.indexOf(host) > 0) return [];
       const files = new Set(bars.flatMap((bar) => (bar.host === host ? (bar.file ?? []) : [])));
-      const ofFiles = [...files].slice(0, MAX_FILES).map((file) => ({ host, file, size: FILE_SHARE }));
-      return [{ host, file: undefined, size: 1 }, ...ofFiles];
+      const ofFiles = [...files]
+        .slice(0, MAX_FILES)
+        .reverse()
+        .map((file) => {
+          const wanted = this.isCompact ? 0 : labelWidth(shortFileName(file)) / FILE_SHARE.nameWidth;
+          return { host, file, size: Math.max(FILE_SHARE.min, Math.min(wanted, FILE_SHARE.max)) };
+        });
+      return [{ host, file: undefined, size: files.size > 1 ? FILE_SHARE.min : 1 }, ...ofFiles];
     });
     const total = parts.reduce((sum, { size }) => sum + size, 0);
     this.width = Math.round(Math.min(total * laneWidth, listWidth * share));

@@ -40,8 +40,8 @@ export class RowLines {
     this.room = Math.max(1, listWidth - lanes.width - this.sizes.margin);
     this.isLong = rows.length > MAX_FITTED_ROWS;
     // The sentences of a built-in design say what matters about related events. A user's messages only have names.
-    const { hasUnrelatedLogs: isOwnDesign = false, story } = view.run.source;
-    this.showsContents = !lanes.isCompact && (level !== "related" || isOwnDesign || story === undefined);
+    const { story } = view.run.source;
+    this.showsContents = !lanes.isCompact && (level !== "related" || view.isOwnDesign || story === undefined);
     this.positions = new RowPositions(rows.length, (index) => {
       const row = rows[index];
       if (row?.kind !== "event") return this.sizes.gap;

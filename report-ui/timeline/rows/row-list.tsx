@@ -149,7 +149,7 @@ function Heading({ view, lanes, width }: HeadingProps) {
     if (lanes.sharing.includes(host)) return { ...column, name: view.say("timeline-clients"), names: lanes.sharing };
     return { ...column, name: view.model.nameOf(host), names: [host] };
   });
-  const isCrowded = columns.some((column) => labelWidth(column.name) > column.width);
+  const isCrowded = columns.some((column) => column.file === undefined && labelWidth(column.name) > column.width);
   return (
     <div class={isCrowded ? "row-heading is-crowded" : "row-heading"} style={{ width: `${width}px` }}>
       <span>ms</span>

@@ -16,8 +16,12 @@ export class RowPositions {
   constructor(count: number, heightOf: (row: number) => number) {
     this.count = count;
     this.tops = new Float64Array(count + 1);
-    for (let row = 0; row < count; row++) this.tops[row + 1] = this.top(row) + heightOf(row);
-    this.height = this.top(count);
+    let height = 0;
+    for (let row = 0; row < count; row++) {
+      height += heightOf(row);
+      this.tops[row + 1] = height;
+    }
+    this.height = height;
     this.scrollHeight = Math.min(this.height, MAX_SCROLL_HEIGHT);
   }
 

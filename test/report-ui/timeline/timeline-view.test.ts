@@ -111,8 +111,9 @@ describe("the inspector", () => {
     const [invoked, answered] = lostWrite.records.filter(
       ({ data }) => data.kind.startsWith("client-") && data["value"] === view.subject.value,
     );
-    view.select(invoked?.index);
-    expect(inspect(view).all(".is-followed")).toEqual([]);
+    const earlier = openTimeline(lostWrite);
+    earlier.select(invoked?.index);
+    expect(inspect(earlier).all(".is-followed")).toEqual([]);
     view.select(answered?.index);
     const [log] = stateOf(view, String(answered?.data["node"])).all(".state-log");
     expect(log?.all(".is-followed").map(({ text }) => text)).toEqual([expect.stringMatching(/^\d+: x = \d$/)]);
@@ -158,4 +159,9 @@ test("the overview has a span for each flush, fault and power loss of the trace"
     for (const { host, time } of begun)
       expect(spans).toContainEqual(expect.objectContaining({ kind, host, from: time }));
   }
+});
+
+test("the overview does not show a partitioned node as down", () => {
+  const spans = findOverviewSpans(lostWrite, [{ kind: "cut", host: "node-1", first: 0, last: undefined }]);
+  expect(spans.map(({ kind }) => kind)).not.toContain("down");
 });
