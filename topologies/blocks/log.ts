@@ -13,6 +13,7 @@ export const LOG_DIRECTORY = "/durable-log";
 /** The letter of the reserved key under which an entry stores its further fields. */
 export const FIELDS_LETTER = "e";
 const SEGMENT_BYTES = 1 << 20;
+const RESIZING_METHODS = ["push", "pop", "shift", "unshift", "splice"] as const;
 
 const awaitedLog = createAwaitCheck("openLog");
 
@@ -53,11 +54,13 @@ async function recoverLog<Entry extends KeyEntry>(host: Host): Promise<DurableLo
   });
   const [codec, order] = [new Codec(), new Mutex()];
   const entries: Entry[] = [];
+  for (const method of RESIZING_METHODS) Object.defineProperty(entries, method, { value: refuseResizing });
   const indexesByKey = new Map<string | undefined, number[]>();
 
   function add(entry: Entry): void {
     const indexes = indexesByKey.get(entry.key) ?? [];
-    indexes.push(entries.push(entry) - 1);
+    indexes.push(entries.length);
+    entries[entries.length] = entry;
     indexesByKey.set(entry.key, indexes);
   }
 
@@ -109,7 +112,7 @@ async function recoverLog<Entry extends KeyEntry>(host: Host): Promise<DurableLo
       // This comes before the change, so that a debugger which stops at the event still finds the entries.
       if (dropped.length > 0)
         host.recorder?.trace({ kind: "log-shortened", length, dropped: dropped.length } satisfies BlockEvent, dropped);
-      entries.splice(length);
+      entries.length -= dropped.length;
       for (const { key } of dropped) indexesByKey.get(key)?.pop();
       const restored = [...new Set(dropped.flatMap(({ key }) => key ?? []))].map((key) => ({ key, value: read(key) }));
       await order.run(async () => {
@@ -118,6 +121,10 @@ async function recoverLog<Entry extends KeyEntry>(host: Host): Promise<DurableLo
       });
     },
   };
+}
+
+function refuseResizing(): never {
+  throw new TypeError("log.entries is only for reading; change the log with log.append or log.truncate");
 }
 
 function checkEntries(added: unknown, last: KeyEntry | undefined): void {
