@@ -147,7 +147,7 @@ export class StateInventory {
    * values, unless they belong to two instances of the same function.
    */
   private findScope(code: object, location: string, key: string, depth: number): HiddenValues {
-    const copy = new HiddenValues(() => Object.entries(this.scopesOf(code)[depth]?.object ?? {}));
+    const copy = new HiddenValues(() => variablesIn(this.scopesOf(code)[depth]?.object ?? {}));
     const known = this.scopes.get(key) ?? [];
     const values =
       known.find(
@@ -178,6 +178,17 @@ export class StateInventory {
     values.cells.set(key, cell);
     this.add(cell);
   }
+}
+
+function variablesIn(scope: object): [string, unknown][] {
+  return Object.keys(scope).map((variable) => {
+    try {
+      return [variable, Reflect.get(scope, variable)];
+    } catch {
+      // Newer versions of V8 throw for a variable whose declaration has not run yet.
+      return [variable, undefined];
+    }
+  });
 }
 
 function sourceOf(code: object): string {

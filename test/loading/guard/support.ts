@@ -42,6 +42,7 @@ export function sourceAt(text: string | undefined): string | undefined {
 /** Returns the error of a design's first crash, and the line of source that Faultline names for it. */
 export async function firstCrash(design: Design): Promise<{ error: string; source: string | undefined }> {
   let error: unknown;
-  await runDesign(design, { onEnd: ([crash]) => void (error ??= crash?.error) });
+  const oneClient = { ...PLAN, clients: PLAN.clients.slice(0, 1) };
+  await runDesign(design, { onEnd: ([crash]) => void (error ??= crash?.error) }, oneClient);
   return { error: String(error), source: sourceAt(thrownAt(error)) };
 }
