@@ -1,6 +1,7 @@
 import type { TraceRecord } from "../../sim/trace.ts";
 import { causalFuture, causalPast } from "./causality.ts";
 import type { IndexedRun } from "./indexed-run.ts";
+import { filesIn } from "./mentions.ts";
 import { isRoutineMessage } from "./message-name.ts";
 
 /** The maximum number of causes, and of effects, to list. */
@@ -14,10 +15,13 @@ export function findNeighbours(run: IndexedRun, record: number, side: "causes" |
   const events = (side === "causes" ? causalPast : causalFuture)(run.source.causes, origin.event);
   const step = side === "causes" ? -1 : 1;
   const direct = side === "causes" ? run.triggerOf(own?.sent ?? record) : own && run.replyTo(own);
+  const isAboutFiles = filesIn(run, origin).length > 0 || run.harms.has(record);
   const explains = (other: TraceRecord): boolean => {
     const message = run.packetAt(other.index);
     if (run.isBookkeeping(other)) return false;
-    if (message === undefined) return true;
+    // An election is explained by the votes that a node received, and not by the file calls that made them durable.
+    if (message === undefined)
+      return !("path" in other.data) || isAboutFiles || run.contents.of(other.index)?.writes !== undefined;
     // A message that was sent in the same step as a cause is no cause itself, unless its arrival is one.
     const counts = other.index === (side === "causes" ? message.ended : message.sent);
     return counts && (message === direct || !isRoutineMessage(other));
