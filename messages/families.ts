@@ -18,4 +18,4 @@ export type Family =
   | Complete<"costs-even", `costs-even-${CostConstant | "all"}`>
   | Complete<"fault", `fault-${FaultKind}`>
   | Complete<"title", `title-${FindingKind}`>
-  | ("claim" | "exemption" | "field" | "mark" | "message-word" | "metric" | "picture-code" | "picture-op" | "word");
+  | ("claim" | "exemption" | "mark" | "message-word" | "metric" | "picture-code" | "picture-op" | "word");

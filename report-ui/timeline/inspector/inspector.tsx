@@ -1,13 +1,15 @@
 import { useMemo, useState } from "preact/hooks";
 import { partitionPoint } from "../../../host/partition-point.ts";
 import { formatMoment } from "../../../messages/format.ts";
-import { isEvent } from "../../../runs/events.ts";
 import type { TimelineView } from "../timeline-view.ts";
 import { EventContent } from "./event-content.tsx";
 import { NodeStates } from "./node-states.tsx";
 import "./inspector.css";
 
 const TABS = ["content", "causes", "console"] as const;
+
+/** The events with a line that was printed by a design or a WASI program, and by a program under `faultline/node`. */
+const CONSOLE_KINDS = ["program-logged", "program-output"];
 
 /** The number of console lines to show before, and after, the selected event. */
 const CONSOLE_LINES = 4;
@@ -22,7 +24,7 @@ export function Inspector({ view, storyAddress }: InspectorProps) {
   const { model, run } = view;
   const [tab, setTab] = useState<(typeof TABS)[number]>("content");
   const printed = useMemo(
-    () => run.records.filter(({ data }) => isEvent(data, "program-logged")).map(({ index }) => index),
+    () => run.records.filter(({ data }) => CONSOLE_KINDS.includes(data.kind)).map(({ index }) => index),
     [run],
   );
   const record = run.cursor.value;
@@ -113,7 +115,7 @@ function ConsoleLines({ view, record, printed }: TabProps & { readonly printed: 
       <h3>{view.say("inspector-printed-after")}</h3>
       <EventLinks view={view} records={printed.slice(next, next + CONSOLE_LINES)} />
       <p class="inspector-actions">
-        <button type="button" class="timeline-link" onClick={() => view.followName("kind", "program-logged")}>
+        <button type="button" class="timeline-link" onClick={() => view.followName("kind", ...CONSOLE_KINDS)}>
           {view.say("inspector-all-printed", { count: printed.length })}
         </button>
       </p>

@@ -7,7 +7,7 @@ import { RowPositions } from "./row-positions.ts";
 
 /** A part of a row's text. It is cut off after `lines` lines; the inspector shows the whole of it. */
 export interface RowParagraph {
-  readonly kind: "sentence" | "note" | "content";
+  readonly kind: "sentence" | "note" | "evidence" | "content";
   readonly text: string;
   /** The file and line of the user's call. */
   readonly place?: string | undefined;
@@ -30,6 +30,7 @@ export class RowLines {
   private readonly view: TimelineView;
   private readonly sizes: typeof ROOMY;
   private readonly room: number;
+  private readonly isRelated: boolean;
   private readonly isLong: boolean;
   private readonly showsContents: boolean;
 
@@ -38,10 +39,11 @@ export class RowLines {
     this.view = view;
     this.sizes = lanes.isCompact ? COMPACT : ROOMY;
     this.room = Math.max(1, listWidth - lanes.width - this.sizes.margin);
+    this.isRelated = level === "related";
     this.isLong = rows.length > MAX_FITTED_ROWS;
     // The sentences of a built-in design say what matters about related events. A user's messages only have names.
     const { story } = view.run.source;
-    this.showsContents = !lanes.isCompact && (level !== "related" || view.isOwnDesign || story === undefined);
+    this.showsContents = !lanes.isCompact && (!this.isRelated || view.isOwnDesign || story === undefined);
     this.positions = new RowPositions(rows.length, (index) => {
       const row = rows[index];
       if (row?.kind !== "event") return this.sizes.gap;
@@ -59,6 +61,13 @@ export class RowLines {
     const paragraphs: RowParagraph[] = [
       { ...this.wrap("sentence", `${text} ${call}`.trim()), text, place: call || undefined },
     ];
+    if (this.isRelated && row.steps.length > 0 && notes.length > 0) {
+      // The story has its own words for this row. They come first, and the event that bears them out gets one line.
+      return [
+        ...notes.map((note) => this.wrap("sentence", note)),
+        { kind: "evidence", text, place: call || undefined, lines: 1 },
+      ];
+    }
     if (this.showsContents && content !== "") {
       // A content that would be cut off anyway gets one line, and is read in the inspector.
       const lines = Math.ceil((content.length * CODE_CHARACTER_WIDTH) / room);
