@@ -87,6 +87,6 @@ test("what a design prints appears once, and leaves JSON intact", async () => {
     };`,
   );
   const { out, err } = await faultline(`replay primary-crash --seed 1 --design ${path} --json --all`);
-  expect(JSON.stringify(JSON.parse(out)).match(/"started node-1 1"/g)).toHaveLength(1);
+  expect(JSON.stringify(JSON.parse(out)).match(/logs “started node-1 1”/g)).toHaveLength(1);
   expect(err.match(/loading|started/g)).toEqual(["loading"]);
 });
