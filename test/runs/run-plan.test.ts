@@ -34,12 +34,17 @@ const YEARS = 1e15;
 const skew = planned({ kind: "clock-skew", microseconds: -YEARS }, { at: 30, lasts: 100 });
 const pause = planned({ kind: "pause" }, { at: 50, lasts: 20 });
 
-async function judged(script: Script, plan: Partial<Plan>) {
+async function judged(script: Script, plan: Partial<Plan>, runsOnce = false) {
   let runs = 0;
-  const report = await runOn(scripted(script), planOf([client], plan), { onEnd: () => void runs++ });
+  const report = await runOn(scripted(script), planOf([client], plan), { runsOnce, onEnd: () => void runs++ });
   const kinds = [...new Set(report.findings.map(({ kind }) => kind))];
   return { verdict: report.verdict, kinds, runs, report };
 }
+
+test("a violation beyond the fault model is undecided if the plan may run only once", async () => {
+  const { verdict, runs } = await judged(confusedByClock, { unbounded: true, faults: [skew, pause] }, true);
+  expect({ verdict, runs }).toEqual({ verdict: "unknown", runs: 1 });
+});
 
 describe("a run is excused", () => {
   test("if it went beyond the fault model, and holds without the faults that did", async () => {

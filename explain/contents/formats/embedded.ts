@@ -6,8 +6,8 @@ import { readProtobuf } from "./protobuf.ts";
 
 const NO_TEXT = /(?![\t\n\r])[\p{Cc}\ufffd]/u;
 const BASE64_DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-/** Shorter texts of these characters are usually words. */
-const BASE64 = /^[A-Za-z\d+/]{14,}={0,2}$/;
+/** Shorter texts of these characters are usually words, keys or digests. */
+const BASE64 = /^[A-Za-z\d+/]{22,}={0,2}$/;
 
 /**
  * Decodes bytes that nothing says the format of. Returns undefined if they are no text, MessagePack or stored key.

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { loadTopology } from "../../../loading/load-topology.ts";
+import { callLocatorOf } from "../../../loading/user-frames.ts";
 import { recordUserDesignRuns } from "../../../cli/reporters/own-runs.ts";
 import { readSavedReport } from "../../../cli/inputs/saved-report.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
@@ -68,8 +69,14 @@ test(
     const saved = outcomeAbout(parseSavedRun(await unpackText(runs[0]?.packed ?? "")), "nonlinearizable");
     expect(saved.fingerprint).toBe(readSavedReport(path).entries[0]?.counts.findings[0]?.fingerprint);
     expect(saved.recording?.story?.finding).toBe("nonlinearizable");
+    expect(saved.recording?.contents?.map(({ body }) => body)).toContainEqual({ op: "write", key: "k", value: "v" });
     const around = { drain: new NodeDrain(), build: saved.build, now: () => 0, onProgress: () => undefined };
-    const { outcome } = await recordRun(saved.plan, "recording", around, "nonlinearizable");
+    const { outcome } = await recordRun(
+      saved.plan,
+      "recording",
+      { ...around, locateCall: callLocatorOf(design) },
+      "nonlinearizable",
+    );
     expect({ ...saved, elapsed: 0 }).toEqual(outcome);
   },
 );
