@@ -192,7 +192,7 @@ export default {
     // Examples import the package by its name, as users do.
     doNotFollow: { path: "node_modules|^examples/" },
     // These are programs under test, some of which import each other in a cycle on purpose, and templates.
-    exclude: { path: "^(test/programs/node/differential|cli/project/templates)/" },
+    exclude: { path: "^(test/programs/node/differential|test/loading/guard/mistakes|cli/project/templates)/" },
     skipAnalysisNotInRules: true,
     tsPreCompilationDeps: true,
     enhancedResolveOptions: { exportsFields: ["exports"], conditionNames: ["import", "node", "default"] },

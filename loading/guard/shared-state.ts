@@ -47,7 +47,8 @@ export class SharedStateCheck {
   private readonly initial = new Map<StateCell, CellContent>();
   /** The number of runs since a further cell has changed. Those with a restart count apart, since they show more. */
   private runs = { restarted: 0, other: 0 };
-  private mistake: string | undefined;
+  /** Once it is found, it fails all further runs. */
+  private mistake: { readonly message: string; readonly culprits: CellContents } | undefined;
 
   constructor(inspector: ThreadInspector, design: object) {
     this.inspector = inspector;
@@ -73,15 +74,17 @@ export class SharedStateCheck {
       const repeat: RepeatSharing = (shared = new Map()) => this.repeat(simulate, options, run, shared);
       let culprits = await this.findCulprits(repeat, checkpoints, before);
       if (culprits.size === 0 && isFirst) culprits = await this.findLeftovers(repeat, checkpoints);
-      if (culprits.size > 0) this.mistake = describeSharedState(culprits, [...this.inventory.files]);
+      if (culprits.size > 0)
+        this.mistake = { message: describeSharedState(culprits, [...this.inventory.files]), culprits };
     }
     if (this.mistake === undefined) return run;
+    const { message, culprits } = this.mistake;
     // Another design of the same module would take what is left in the cells for constants, and might pass.
-    writeCells(this.initial);
-    for (const cell of this.initial.keys()) if (cell instanceof HiddenCell) cell.dropPending();
+    writeCells(culprits);
+    for (const cell of culprits.keys()) if (cell instanceof HiddenCell) cell.dropPending();
     this.takeChanges();
     const place = { host: "", task: "", time: run.result.time, event: run.result.events, lastEvents: [] };
-    return { ...run, failure: { message: this.mistake, reason: this.mistake, place, exact: true } };
+    return { ...run, failure: { message, reason: message, place, exact: true } };
   }
 
   /** Repeats a run, and undoes its changes of the state. So a test's counters do not count the repetition. */

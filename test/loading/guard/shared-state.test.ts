@@ -65,7 +65,7 @@ const inMap = (map: () => Map<string, string>): Design =>
 describe("a run fails, and names the line, if the data is in", () => {
   test.each([
     ["a map of the module", inMap(() => data), "const data"],
-    ["a variable that is set at its first use", inMap(() => (lazy ??= new Map())), "let lazy"],
+    ["a variable that is set at its first use", inMap(() => (lazy ??= new Map<string, string>())), "let lazy"],
     ["a map of another module", inMap(() => imported), "export const imported"],
     ["a variable of another module", forgetful(recall, remember), "let snapshot"],
     ["a closure", forgetful(box.get, box.set), "let boxed"],
@@ -86,7 +86,7 @@ describe("a run fails, and names the line, if the data is in", () => {
       ),
       "const registry",
     ],
-    ["the global object", inMap(() => (globalThis.leakedData ??= new Map())), "leakedData ??="],
+    ["the global object", inMap(() => (globalThis.leakedData ??= new Map<string, string>())), "leakedData ??="],
   ])("%s", async (_, design, declaration) => {
     const { verdict, failure } = await runDesign(design);
     expect(verdict).toBe("failed");
@@ -117,6 +117,7 @@ test("a counter beside the data is not blamed", async () => {
   );
   expect(failure?.message).toContain("'kept'");
   expect(failure?.message).not.toContain("'uses'");
+  expect(uses).toBeGreaterThan(0);
 });
 
 test("constants, caches and a variable that is set before each use change nothing", async () => {
