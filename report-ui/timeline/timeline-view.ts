@@ -45,6 +45,8 @@ export class TimelineView {
     Math.ceil(positionOf(this.sequence.value.rows, this.activeGap.value?.first ?? this.run.cursor.value)),
   );
   readonly words: ReadonlySignal<Words> = computed(() => new Words(this.language, this.run.source.story?.names));
+  /** Counts the selections, so that the list also returns to a row that is selected again after scrolling away. */
+  readonly selections = signal(0);
   private readonly texts: Readonly<Record<Language, Map<number, RowText>>> = { en: new Map(), "zh-CN": new Map() };
   private readonly opened = signal<readonly RecordRange[]>([]);
   /** Hidden records that the reader has visited. They keep their rows, so that a chain of causes stays in view. */
@@ -124,6 +126,7 @@ export class TimelineView {
   glanceAt(record: number): void {
     batch(() => {
       this.activeGap.value = undefined;
+      this.selections.value++;
       this.run.moveTo(record);
     });
   }

@@ -45,7 +45,7 @@ export function RowList({ view, storyAddress }: RowListProps) {
     previous.current = { rows, positions };
     scroller.current.scrollTop = positions.reveal(active, topIn(previous.current) - onScreen, viewport) / speed;
     setScrollTop(scroller.current.scrollTop);
-  }, [positions, active, viewport]);
+  }, [positions, active, viewport, view.selections.value]);
 
   const first = Math.max(0, positions.rowAt(offset) - OVERSCAN);
   const end = Math.min(rows.length, positions.rowAt(offset + viewport) + 1 + OVERSCAN);
