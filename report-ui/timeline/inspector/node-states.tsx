@@ -181,7 +181,8 @@ function MachineHeading({
   const since = timeOf(record, records) - timeOf(film.index.power.get(host)?.since(record) ?? 0, records);
   const unreachable = scene.cuts.filter(({ from, to }) => from === host && !machines.clients.includes(to));
   const troubles: string[] = [];
-  if (power === "on") troubles.push(...new Set(faults.map((fault) => words.fault(fault))));
+  if (power === "on")
+    troubles.push(...new Set(faults.filter((fault) => fault !== "operator").map((fault) => words.fault(fault))));
   else if (power === "not-started" || since === 0) troubles.push(view.say(`picture-power-${power}`));
   else troubles.push(view.say(`inspector-since-${power}`, { since }));
   if (unreachable.length > 0)

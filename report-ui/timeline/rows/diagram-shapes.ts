@@ -87,7 +87,13 @@ export function layOutDiagram(shown: DiagramWindow, texts: DiagramTexts): Diagra
   for (const { x, top, bottom, width } of bars) placer.avoidBar(x, top, bottom, width);
   for (const mark of marks) placer.avoidLine(mark, mark);
   for (const { from, to } of arrows) if (from.y === to.y) placer.avoidLine(from, to);
-  for (const { arrow, from, to } of arrows) placer.placeAlong(texts.ofRecord(arrow.sent), arrow.tone, from, to);
+  for (const [place, { arrow, from, to }] of arrows.entries()) {
+    const text = texts.ofRecord(arrow.sent);
+    const before = arrows[place - 1]?.arrow;
+    // A message to several machines in a row is named once.
+    const isBroadcast = before?.from === arrow.from && before.to !== arrow.to && before.start === arrow.start - 1;
+    if (!isBroadcast || texts.ofRecord(before.sent) !== text) placer.placeAlong(text, arrow.tone, from, to);
+  }
   for (const mark of marks) placer.placeBeside(texts.ofRecord(mark.record), mark.tone, mark);
   for (const { bar, x, bottom, askedUntil } of bars) {
     if (bar.isLost === true) placer.placeBeside(texts.lost, "harm", { x, y: bottom + 3 });

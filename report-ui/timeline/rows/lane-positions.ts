@@ -1,4 +1,4 @@
-import type { Sequence } from "../../../explain/timeline/sequence.ts";
+import type { Sequence, SequenceSource } from "../../../explain/timeline/sequence.ts";
 import { labelWidth, shortFileName } from "./fit-label.ts";
 
 /** The vertical line of a machine, or the bar of one of its files. */
@@ -15,6 +15,8 @@ const ROOMY = { laneWidth: 170, share: 0.5 };
 const COMPACT = { laneWidth: 30, share: 0.38 };
 /** The width of a file's column, as a share of a machine's. A name of this many pixels needs a whole share. */
 const FILE_SHARE = { min: 0.6, max: 1.3, nameWidth: 70 };
+/** The share of a client, and of a disk whose arrows end at its files. Nodes need the room for bars and labels. */
+const NARROW_SHARE = 0.7;
 const MAX_SEPARATE_LANES = 6;
 const MAX_FILES = 4;
 
@@ -26,12 +28,14 @@ export class LanePositions {
   /** The clients that share a lane, which is the column of the first of them. */
   readonly sharing: readonly string[];
 
-  /**
-   * @param listWidth the width of the sentences and the diagram together
-   * @param minor the clients that may share one lane, because the sentences name them anyway
-   */
-  constructor({ lanes, bars }: Pick<Sequence, "lanes" | "bars">, listWidth: number, minor: readonly string[] = []) {
-    const sharing = lanes.filter((host) => minor.includes(host));
+  /** @param listWidth the width of the sentences and the diagram together */
+  constructor(
+    { lanes, bars }: Pick<Sequence, "lanes" | "bars">,
+    listWidth: number,
+    { machines, story }: Pick<SequenceSource, "machines" | "story">,
+  ) {
+    // The clients that the story does not name may share one lane, because the sentences name them anyway.
+    const sharing = lanes.filter((host) => machines.clients.includes(host) && story?.machines.includes(host) !== true);
     this.sharing = lanes.length > MAX_SEPARATE_LANES && sharing.length > 1 ? sharing : [];
     this.isCompact = listWidth < COMPACT_BELOW;
     const { laneWidth, share } = this.isCompact ? COMPACT : ROOMY;
@@ -45,7 +49,8 @@ export class LanePositions {
           const wanted = this.isCompact ? 0 : labelWidth(shortFileName(file)) / FILE_SHARE.nameWidth;
           return { host, file, size: Math.max(FILE_SHARE.min, Math.min(wanted, FILE_SHARE.max)) };
         });
-      return [{ host, file: undefined, size: files.size > 1 ? FILE_SHARE.min : 1 }, ...ofFiles];
+      const isNarrow = !this.isCompact && (files.size > 1 || machines.clients.includes(host));
+      return [{ host, file: undefined, size: isNarrow ? NARROW_SHARE : 1 }, ...ofFiles];
     });
     const total = parts.reduce((sum, { size }) => sum + size, 0);
     this.width = Math.round(Math.min(total * laneWidth, listWidth * share));

@@ -29,7 +29,7 @@ export function RowList({ view, storyAddress }: RowListProps) {
   const { rows } = sequence;
   const active = view.activeRow.value;
   const selected = view.run.cursor.value;
-  const lanes = useMemo(() => new LanePositions(sequence, width, minorClientsOf(view)), [sequence, width]);
+  const lanes = useMemo(() => new LanePositions(sequence, width, view.run.source), [sequence, width]);
   const lines = useMemo(() => new RowLines(view, lanes, width), [lanes, view.language]);
   const { positions } = lines;
   const speed = positions.speed(viewport);
@@ -91,12 +91,6 @@ export function RowList({ view, storyAddress }: RowListProps) {
       </div>
     </div>
   );
-}
-
-/** Returns the clients that the story does not name. */
-function minorClientsOf(view: TimelineView): string[] {
-  const { machines, story } = view.run.source;
-  return machines.clients.filter((client) => story?.machines.includes(client) !== true);
 }
 
 function idOf(row: SequenceRow): string {

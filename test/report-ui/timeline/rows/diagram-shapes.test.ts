@@ -12,7 +12,7 @@ const FILE = { kind: "file", host: "disk", file: "6.sst", start: 0, end: 3 };
 function layOut(parts: object, first = 0, label = "") {
   const rows = Array.from({ length: 100 }, (_, record) => ({ kind: "event", record, host: "node", tone: "plain" }));
   const sequence = { rows, lanes: ["node", "disk"], arrows: [], bars: [], ...parts } as unknown as Sequence;
-  const lanes = new LanePositions(sequence, 900);
+  const lanes = new LanePositions(sequence, 900, { machines: { nodes: ["node"], disks: ["disk"], clients: [] } });
   const positions = new RowPositions(rows.length, () => 30);
   const texts = { lost: "lost", deleted: "deleted", ofRecord: () => label, ofBar: () => "" };
   return { lanes, positions, ...layOutDiagram({ sequence, lanes, positions, first, end: first + 10 }, texts) };
