@@ -1,11 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, relative, resolve, sep } from "node:path";
-import { fileURLToPath } from "node:url";
 import type { Scenario } from "../runs/scenario.ts";
 import { scenarios } from "../scenarios/catalogue.ts";
 import { completeScenario, type ScenarioFile } from "../scenarios/complete-scenario.ts";
 import type { Design } from "../topologies/design.ts";
 import type { Topology } from "../topologies/topology.ts";
+import { ownerOfCode } from "./code-owner.ts";
+import { framesOf } from "./thrown-at.ts";
 import { findTopology } from "./find-topology.ts";
 import { checkedScenario, loadScenario } from "./load-scenario.ts";
 import { checkedTopology, loadTopology } from "./load-topology.ts";
@@ -29,7 +30,7 @@ export function registered(given: string | Design): string {
   for (let number = 2; designs.has(id); number++) id = `${name}-${number}`;
   designs.set(id, checkedTopology(id, given));
   ids.set(given, id);
-  const file = importedAtCall(new Error().stack ?? "");
+  const file = importedAtCall(new Error("called here"));
   if (file !== undefined) files.set(id, file);
   return id;
 }
@@ -71,15 +72,10 @@ const DESIGN_IN_CALL =
  * call, and looks for a default import of that name. The result only improves a hint, so anything unexpected gives
  * undefined.
  */
-function importedAtCall(stack: string): string | undefined {
-  const frames = [...stack.matchAll(/((?:file:\/\/)?(?:[A-Za-z]:)?[/\\][^()\n]*?):(\d+):\d+\)?$/gm)].map(
-    ([, place = "", line]) => ({ file: place.startsWith("file:") ? fileURLToPath(place) : place, line: Number(line) }),
-  );
-  // The first frames are those of this module, and of the library's bundle, which calls it.
-  const own = dirname(frames[0]?.file ?? "");
-  const caller = frames.find(({ file }) => ![own, resolve(own, "../lib")].includes(dirname(file)));
-  if (caller === undefined || !existsSync(caller.file)) return undefined;
-  const source = readFileSync(caller.file, "utf8");
+function importedAtCall(site: Error): string | undefined {
+  const caller = framesOf(site).find(({ path }) => ownerOfCode(path) === "user");
+  if (caller === undefined || !existsSync(caller.path)) return undefined;
+  const source = readFileSync(caller.path, "utf8");
   const call = source
     .split("\n")
     .slice(caller.line - 1, caller.line - 1 + CALL_LINES)
@@ -88,7 +84,7 @@ function importedAtCall(stack: string): string | undefined {
   const name = variable ?? option ?? argument;
   const imports = [...source.matchAll(/^import\s+([\w$]+)\b[^"']*["'](\.[^"']*)["']/gm)];
   const [, , specifier] = imports.find(([, imported]) => imported === name) ?? [];
-  const file = specifier === undefined ? undefined : resolve(dirname(caller.file), specifier);
+  const file = specifier === undefined ? undefined : resolve(dirname(caller.path), specifier);
   if (file === undefined || !existsSync(file)) return undefined;
   const path = relative(process.cwd(), file).replaceAll(sep, "/");
   return path.startsWith("../") ? path : `./${path}`;

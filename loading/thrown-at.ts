@@ -60,7 +60,8 @@ export function thrownInSources(error: unknown): string | undefined {
   return `${entry.originalSource.replace(/^(\.\.\/)+/, "")}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
 }
 
-function framesOf(error: unknown): CodePlace[] {
+/** Returns the places in an error's stack, innermost first. */
+export function framesOf(error: unknown): CodePlace[] {
   const stack = error instanceof Error ? (error.stack ?? "") : "";
   return [...stack.matchAll(PLACE)].map(([, file = "", line, column]) => ({
     path: pathOfScript(file),

@@ -1,6 +1,6 @@
 /**
- * Notices code that is legal, but probably not meant. Correct code may do the same, so that becomes an event of a traced
- * run, which the story of a failure shows. No verdict depends on it.
+ * Notices code that is legal, but probably not meant. Correct code may do the same, so that becomes an event of a
+ * traced run, which the story of a failure shows. No verdict depends on it.
  */
 import type { Recorder } from "../../host/host.ts";
 import type { TraceEvent } from "../../host/trace.ts";
@@ -27,7 +27,7 @@ export function tracePromiseReads(kernel: Kernel): () => void {
   return () => void Reflect.setPrototypeOf(Promise.prototype, inherited);
 }
 
-/** Adds the user's line to the events of `topologies/watch-operation.ts`, which as simulated code cannot read stacks. */
+/** Adds the user's line to the events of `topologies/watch-operation.ts`, which cannot read stacks. */
 export function locateUnknownFields(recorder: Recorder, kernel: Kernel): void {
   replaceMethod(recorder, "trace", (original, self, [given, ...rest]) => {
     const event = given as TraceEvent;

@@ -65,7 +65,7 @@ export function createElementsCell(object: object, name: StateName): StateCell |
   return { name, read: () => [bytes.toString("latin1")], write: ([text]) => void bytes.write(String(text), "latin1") };
 }
 
-/** The fields of an object, as keys and values in turn. Getters are left out, because they would run the user's code. */
+/** The fields of an object, as keys and values in turn. Getters are left out, because they would run code. */
 export class FieldsCell implements StateCell {
   readonly name: StateName;
   private readonly object: object;
