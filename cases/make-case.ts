@@ -87,7 +87,7 @@ export function toCase({ design, designWord, scenarioWord = "", plan, report, fi
     build,
     ...(design.wasiProgram && { program: design.wasiProgram.hash }),
     shows: showsOf(finding),
-    ...(scenarioWord !== plan.scenario && isScenarioModule(scenarioWord) && { scenarioFile: scenarioWord }),
+    ...(isScenarioModule(scenarioWord) && { scenarioFile: scenarioWord }),
     ...(idleFaults.length > 0 && { idleFaults }),
     fingerprint: report.fingerprint,
     plan: { ...plan, topology: designWord },

@@ -13,7 +13,7 @@ import type { Topology } from "../topologies/topology.ts";
 import type { Finding } from "../runs/scenario.ts";
 
 /** The part of a run's report that searches need. It can be sent between threads. */
-export interface RunSummary extends EntryRun {
+export interface SearchedRun extends EntryRun {
   readonly nodeDigest: string;
   /** One finding of each kind. */
   readonly findings: readonly Pick<Finding, "kind" | "claim">[];
@@ -26,7 +26,7 @@ export interface RunSummary extends EntryRun {
 }
 
 /** Runs a plan for at most `maxEvents`. Resolves with undefined if the user has interrupted the run. */
-export type PlanRunner = (plan: Plan, maxEvents?: number) => Promise<RunSummary | undefined>;
+export type PlanRunner = (plan: Plan, maxEvents?: number) => Promise<SearchedRun | undefined>;
 
 export const thisThread = { drain: new NodeDrain(), databases: new PreparedDatabases() };
 
@@ -35,7 +35,7 @@ export function runQuickly(design: Topology, plan: Plan, options: Partial<RunPla
   return runPlanOn(design, plan, { ...thisThread, unmeasured: true, ...options });
 }
 
-export function runOnThisThread(design: Topology): (plan: Plan, maxEvents?: number) => Promise<RunSummary> {
+export function runOnThisThread(design: Topology): (plan: Plan, maxEvents?: number) => Promise<SearchedRun> {
   return async (plan, maxEvents) => {
     const crashes: NodeCrash[] = [];
     const onEnd = (some: readonly NodeCrash[]): void => void crashes.push(...some);
@@ -44,7 +44,7 @@ export function runOnThisThread(design: Topology): (plan: Plan, maxEvents?: numb
   };
 }
 
-export function summarizeRun(plan: Plan, report: RunReport, crashes: readonly NodeCrash[] = []): RunSummary {
+export function summarizeRun(plan: Plan, report: RunReport, crashes: readonly NodeCrash[] = []): SearchedRun {
   const { verdict, findings, metrics, marks, failure, fingerprint, nodeDigest } = report;
   const identities = findings.map((finding) => {
     const isCrash = finding.kind === "node-crashed";

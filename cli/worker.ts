@@ -22,6 +22,7 @@ import { redirectConsole } from "./shell/user-console.ts";
 import { databases } from "./workers/prepared-databases.ts";
 import { serveSeeds, type Watched } from "./workers/serve-seeds.ts";
 import type { SeedJob, SeedResult } from "./workers/worker-messages.ts";
+import { surveyDesign } from "../scenarios/design-survey.ts";
 
 /** The warnings to send with the next result. */
 const unsent: Warning[] = [];
@@ -41,6 +42,9 @@ async function runSeed(job: SeedJob, { onEvent, onPrepare, onEnd }: Watched): Pr
   await loadTopology(job.topology);
   const draw = await drawerOf(job, onPrepare);
   const plan = draw();
+  const surveyed = job.surveys === true && {
+    survey: await surveyDesign(findTopology(job.topology), { drain: new NodeDrain(), onEvent: onPrepare }),
+  };
   const limit = job.maxEvents === undefined ? {} : { maxEvents: job.maxEvents };
   const { answersOnly = false, unmeasured = false, countsMessages = false } = job;
   const crashes: NodeCrash[] = [];
@@ -68,7 +72,7 @@ async function runSeed(job: SeedJob, { onEvent, onPrepare, onEnd }: Watched): Pr
   const diagnostics = { crash: describeCrash(report, crashes), warnings: unsent.splice(0) };
   const { failure, events, time } = report;
   const summary = { ...summarizeRun(plan, report, crashes), seed: job.seed, failure, events, time };
-  return { ...summary, ...diagnostics, seconds: (performance.now() - begun) / 1000, ...divergence };
+  return { ...summary, ...surveyed, ...diagnostics, seconds: (performance.now() - begun) / 1000, ...divergence };
 }
 
 async function drawerOf(

@@ -2,7 +2,7 @@
  * Looks for the bug of a saved case whose own run has passed. One passing run proves little, because any edit of a
  * design changes its timing.
  */
-import type { PlanRunner, RunSummary } from "../cases/plan-runner.ts";
+import type { PlanRunner, SearchedRun } from "../cases/plan-runner.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import { loadScenario } from "../loading/load-scenario.ts";
 import type { CaseRetest } from "../report/suite-report.ts";
@@ -19,22 +19,23 @@ import { repeatedFailovers, repeatedFailoversOf } from "../scenarios/repeated-fa
 import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
 import { UsageError } from "../terminal/usage-error.ts";
 import type { Topology } from "../topologies/topology.ts";
-import { surveyGuarded } from "./guarded-survey.ts";
 import { huntSchedule } from "./schedule.ts";
 import { beginEntry, Search, type Attempt } from "./search.ts";
 import { canRun, isBeyondModel } from "../runs/scenario-fit.ts";
 
 /** A search knows less about the bug than the variants do, so it gets this many times their number of runs. */
-const SEARCH_FACTOR = 2;
+const SEARCH_FACTOR = 4;
 /** The plan from before the shrinking takes much longer to run, so it gets one run for this many variants. */
-const VARIANTS_PER_ORIGINAL = 10;
+const VARIANTS_PER_ORIGINAL = 5;
 
 export interface RetestRequest extends Omit<SuiteCase, "expectation"> {
   readonly design: Topology;
   /** The result of the case's own plan. */
-  readonly exact: RunSummary;
+  readonly exact: SearchedRun;
   readonly variants: number;
   readonly run: PlanRunner;
+  /** Surveys the design. Resolves with undefined if the survey was interrupted, or did not end. */
+  readonly surveyDesign: () => Promise<DesignSurvey | undefined>;
   readonly workers: number;
   readonly isTimeUp: () => boolean;
 }
@@ -68,15 +69,7 @@ interface RetestContext extends RetestRequest {
   readonly survey: () => Promise<DesignSurvey>;
 }
 
-/** The survey was interrupted, or one of its runs could not be judged. */
-class UnsurveyedError extends Error {
-  readonly problem: ExpectationProblem;
-
-  constructor(hasFailed: boolean) {
-    super("the design could not be surveyed");
-    this.problem = hasFailed ? { kind: "failed-runs", runs: 1 } : NO_RUNS;
-  }
-}
+class UnsurveyedError extends Error {}
 
 const NO_RUNS: ExpectationProblem = { kind: "too-few-seeds", seeds: 0, needed: 1 };
 
@@ -101,7 +94,7 @@ export async function retestCase(request: RetestRequest): Promise<RetestOutcome>
     return hasPassed(outcome) ? await addOriginal(context, outcome) : outcome;
   } catch (error) {
     if (!(error instanceof UnsurveyedError)) throw error;
-    return { ...outcome, retest: { ...outcome.retest, problems: [error.problem] } };
+    return { ...outcome, retest: { ...outcome.retest, problems: [NO_RUNS] } };
   }
 }
 
@@ -110,9 +103,9 @@ function hasPassed({ attempt, retest }: RetestOutcome): boolean {
   return attempt === undefined || (attempt.run.verdict === "holds" && attempt.otherFingerprint === undefined);
 }
 
-async function surveyOrThrow({ design, run }: RetestRequest): Promise<DesignSurvey> {
-  const survey = await surveyGuarded(design, run);
-  if (survey === undefined || "run" in survey) throw new UnsurveyedError(survey !== undefined);
+async function surveyOrThrow({ surveyDesign }: RetestRequest): Promise<DesignSurvey> {
+  const survey = await surveyDesign();
+  if (survey === undefined) throw new UnsurveyedError();
   return survey;
 }
 
@@ -158,7 +151,7 @@ function chooseAttempt(request: RetestRequest, { failing, passing }: Series): At
 /** Returns why a run does not count as a pass of a case; an empty list if it does. */
 export function problemsOfCase(
   { plan, source }: Pick<SuiteCase, "plan" | "source">,
-  run: RunSummary,
+  run: SearchedRun,
 ): ExpectationProblem[] {
   const record = beginEntry(plan, source);
   record.add(run);

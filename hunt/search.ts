@@ -1,7 +1,7 @@
 import { judgeCounts, type ExpectationProblem } from "../runs/agreement.ts";
 import { DataTally, type HarmCount } from "../runs/data-tally.ts";
 import type { Plan } from "../runs/plan.ts";
-import type { PlanRunner, RunSummary } from "../cases/plan-runner.ts";
+import type { PlanRunner, SearchedRun } from "../cases/plan-runner.ts";
 import { propertiesOf } from "../runs/finding-table.ts";
 import { Tally, type Counts } from "../runs/tally.ts";
 import { EntryRecord } from "../report/entry-record.ts";
@@ -17,7 +17,7 @@ export interface Attempt {
   /** The position of the run in its hunt, from 1. A run of the survey before the search has 0. */
   readonly number: number;
   readonly plan: Plan;
-  readonly run: RunSummary;
+  readonly run: SearchedRun;
   /** The fingerprint of a second run of the plan, if that run went differently. */
   readonly otherFingerprint?: string;
 }
@@ -44,7 +44,7 @@ export interface SearchSummary {
 /** Adds to an attempt what a second run of its plan has shown. */
 export function compareRuns(
   attempt: Attempt,
-  again: Pick<RunSummary, "verdict" | "fingerprint" | "nodeDigest">,
+  again: Pick<SearchedRun, "verdict" | "fingerprint" | "nodeDigest">,
 ): Attempt {
   const isSame = (["verdict", "fingerprint", "nodeDigest"] as const).every((key) => attempt.run[key] === again[key]);
   return isSame ? attempt : { ...attempt, otherFingerprint: again.fingerprint };

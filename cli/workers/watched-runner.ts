@@ -1,10 +1,14 @@
 import { setMaxListeners } from "node:events";
 import { workerProgram } from "../../files/worker-program.ts";
 import type { Plan } from "../../runs/plan.ts";
-import type { SeedResult } from "./worker-messages.ts";
+import type { SeedJob, SeedResult } from "./worker-messages.ts";
 import { WorkerPool, type SeedThread } from "./worker-pool.ts";
 
-export type WatchedRunner = (plan: Plan, maxEvents?: number) => Promise<SeedResult | undefined>;
+export type WatchedRunner = (
+  plan: Plan,
+  maxEvents?: number,
+  more?: Pick<SeedJob, "surveys">,
+) => Promise<SeedResult | undefined>;
 
 /**
  * Lends `use` a function that runs plans on watched threads, so that a design that hangs is reported. Calls that
@@ -22,9 +26,17 @@ export async function withWatchedRunner<Result>(
   // Each run that is under way listens to the signal, and Node warns of more than ten listeners.
   setMaxListeners(0, stopped);
   try {
-    return await use(async (plan, maxEvents) => {
+    return await use(async (plan, maxEvents, more) => {
       const { scenario, topology, seed } = plan;
-      const job = { scenario, topology, seed, plan, unmeasured: true, ...(maxEvents !== undefined && { maxEvents }) };
+      const job = {
+        scenario,
+        topology,
+        seed,
+        plan,
+        unmeasured: true,
+        ...more,
+        ...(maxEvents !== undefined && { maxEvents }),
+      };
       let result: SeedResult | undefined;
       const pool = new WorkerPool({ workers: 1, program: workerProgram, interrupted: stopped, idle });
       await pool.run([job], (seen) => void (result = seen));

@@ -3,7 +3,8 @@ import type { Plan } from "../../runs/plan.ts";
 import type { RunFailure } from "../../runs/simulate-plan.ts";
 import type { OperationTrace } from "../../scenarios/traces/trace-table.ts";
 import type { FromThread } from "./watched-thread.ts";
-import type { RunSummary } from "../../cases/plan-runner.ts";
+import type { SearchedRun } from "../../cases/plan-runner.ts";
+import type { DesignSurvey } from "../../scenarios/design-survey.ts";
 
 /** A job that runs one seed. */
 export interface SeedJob {
@@ -23,12 +24,14 @@ export interface SeedJob {
   readonly maxEvents?: number;
   /** The recorded trace of the scenario, for a thread that started before the trace was read. */
   readonly trace?: OperationTrace;
+  /** Also survey the design. */
+  readonly surveys?: boolean;
   /** Run the seed twice more and report where the two runs diverge. */
   readonly compare?: boolean;
 }
 
 /** The result of a seed: the part of its report that is sent between threads. */
-export interface SeedResult extends RunSummary {
+export interface SeedResult extends SearchedRun {
   readonly failure: RunFailure | undefined;
   readonly warnings?: readonly Warning[];
   readonly events: number;
@@ -36,6 +39,8 @@ export interface SeedResult extends RunSummary {
   readonly time: number;
   /** The seconds that the thread spent on it. */
   readonly seconds: number;
+  /** The survey of the design, if the job asked for it. */
+  readonly survey?: DesignSurvey;
   /** Where two further runs diverged, if the job asked to compare them. */
   readonly divergence?: string;
 }

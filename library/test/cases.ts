@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { runOnThisThread, runQuickly } from "../../cases/plan-runner.ts";
+import { runOnThisThread, runQuickly, thisThread } from "../../cases/plan-runner.ts";
 import { listCases, loadCase } from "../../cases/read-case.ts";
 import { tellFailure } from "../../cases/make-case.ts";
 import { problemText } from "../../explain/describe-problem.ts";
@@ -17,6 +17,7 @@ import { printStory } from "../../terminal/print-story.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { UNKNOWN_FILE } from "./failure.ts";
+import { surveyDesign } from "../../scenarios/design-survey.ts";
 
 /** How much was tried for a saved case that has passed. */
 export interface CaseResult {
@@ -58,7 +59,8 @@ async function testCase(file: string, other: string | undefined, variants: numbe
   const subject = { source: file, plan, scenarioWord, idleFaults: saved?.idleFaults };
   const run = runOnThisThread(design);
   const exact = await run(plan);
-  const request = { ...subject, design, exact, variants, run, workers: 1, isTimeUp: () => false };
+  const here = { run, surveyDesign: () => surveyDesign(design, thisThread), workers: 1, isTimeUp: () => false };
+  const request = { ...subject, ...here, design, exact, variants };
   const { retest, attempt } = variants === 0 || isUnexpected(exact, HOLDS) ? {} : await retestCase(request);
   if (attempt?.otherFingerprint !== undefined) return `${file}\n${NONDETERMINISTIC}`;
   const deciding = attempt ?? { plan, run: exact };

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { Search } from "../../hunt/search.ts";
 import type { Plan } from "../../runs/plan.ts";
-import type { RunSummary } from "../../cases/plan-runner.ts";
+import type { SearchedRun } from "../../cases/plan-runner.ts";
 
 const HOLDS = { verdict: "holds", findings: [], faults: [], metrics: [], fingerprint: "a", nodeDigest: "a" } as const;
 const STALL = { verdict: "violated", findings: [{ kind: "no-recovery" }] } as const;
 const LOSS = { verdict: "violated", findings: [{ kind: "lost-write" }] } as const;
 
 /** Later runs end first. A run that is undefined was interrupted. */
-async function searchThrough(runs: readonly (Partial<RunSummary> | undefined)[], workers: number): Promise<Search> {
+async function searchThrough(runs: readonly (Partial<SearchedRun> | undefined)[], workers: number): Promise<Search> {
   const search = new Search();
   await search.run({
     runs: runs.length,
