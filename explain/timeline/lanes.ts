@@ -1,18 +1,26 @@
 import { isEvent, eventField, type TraceKind, type EventField } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import { LaneBuilder, type Glyphs } from "./glyphs.ts";
 import { routineDecisionsOf } from "./routine-decisions.ts";
-import { isRead, signOf, Weight, type GlyphKind } from "./glyph.ts";
+import { areaOfEvent } from "./glyph.ts";
 
 export type LaneKind = "faults" | "client" | "node" | "lsm" | "disk" | "network";
 
-/** One lane of the timeline. Its marks are arranged in rows; row 0 is at the top. */
+/** Something that lasts from one record to another. For a single event, both are the same. */
+interface LaneMark {
+  readonly kind: "event" | "operation" | "fault" | "down" | "paused" | "leads" | "flush" | "compaction" | "stall";
+  /** Marks that may overlap have different rows. */
+  readonly row: number;
+  readonly begin: TraceRecord;
+  end: TraceRecord;
+}
+
+/** One lane of a run that is drawn to scale, in Perfetto or in the timeline's overview. */
 export interface Lane {
   readonly kind: LaneKind;
   /** The machine that the lane belongs to, or "". */
   readonly host: string;
-  readonly rows: number;
-  readonly marks: Glyphs;
+  /** In the order of their beginnings. */
+  readonly marks: LaneMark[];
 }
 
 /** The machines of a run, in display order. */
@@ -20,15 +28,6 @@ export interface Machines {
   readonly nodes: readonly string[];
   readonly disks: readonly string[];
   readonly clients: readonly string[];
-}
-
-/** All lanes of a run, and the mark that shows each record. */
-export interface Lanes {
-  readonly lanes: readonly Lane[];
-  /** For each record, the index of its lane, or -1 if only an arrow shows it. */
-  readonly laneOf: Int32Array;
-  /** For each record, the index of its mark within the lane. */
-  readonly markOf: Int32Array;
 }
 
 /** The rows of the lanes that have more than one. */
@@ -41,7 +40,7 @@ const FILES_ROW = 2;
 interface Span {
   readonly ends: ReadonlySet<string>;
   readonly same: readonly EventField[];
-  readonly kind: GlyphKind;
+  readonly kind: LaneMark["kind"];
 }
 
 const LSM_SPANS: ReadonlyMap<string, Span & { readonly row: number }> = new Map([
@@ -82,66 +81,39 @@ const STEPS_DOWN: ReadonlySet<string> = new Set<TraceKind>(["stepped-down", "dep
  * Sorts a trace into lanes: faults, clients, each node with its LSM tree below it, separate disks, and the network.
  * Operations, flushes, compactions, stalls, faults and outages become marks with a duration. A mark without an end
  * lasts until the end of the run. Background work also ends when its machine goes down.
- *
- * @param violation the record that shows the violation
- * @param above the clients whose lanes come before the nodes; the others follow the disks
  */
-export function buildLanes(
-  records: readonly TraceRecord[],
-  machines: Machines,
-  violation?: TraceRecord,
-  above = machines.clients,
-): Lanes {
-  const sorter = new Sorter(records, machines, above);
+export function buildLanes(records: readonly TraceRecord[], machines: Machines): Lane[] {
+  const sorter = new Sorter(machines);
   const isRoutineDecision = routineDecisionsOf(records);
-  for (const record of records) if (record === violation || !isRoutineDecision(record)) sorter.take(record);
-  return sorter.finish(violation);
-}
-
-interface Draft {
-  readonly kind: LaneKind;
-  readonly host: string;
-  readonly builder: LaneBuilder;
-}
-
-/** A mark that has not ended yet. */
-interface Begun {
-  readonly draft: Draft;
-  readonly mark: number;
+  for (const record of records) if (!isRoutineDecision(record)) sorter.take(record);
+  return sorter.finish(records.at(-1));
 }
 
 class Sorter {
-  private readonly drafts: Draft[] = [];
-  private readonly faults: Draft;
-  private readonly network: Draft;
-  private readonly own = new Map<string, Draft>();
-  private readonly lsm = new Map<string, Draft>();
+  private readonly lanes: Lane[] = [];
+  private readonly faults: Lane;
+  private readonly network: Lane;
+  private readonly own = new Map<string, Lane>();
+  private readonly lsm = new Map<string, Lane>();
   private readonly disks: ReadonlySet<string>;
-  private readonly laneOf: Int32Array;
-  private readonly markOf: Int32Array;
   /**
    * Marks that have not ended yet, by the key that their end will have. If several share a key, the oldest ends first.
    */
-  private readonly open = new Map<string, Begun[]>();
+  private readonly open = new Map<string, LaneMark[]>();
   /** The groups that each node leads. Most designs have a single group, whose events do not name it. */
   private readonly led = new Map<string, Set<unknown>>();
   /** For each row of the faults lane, the mark that occupies it, if any. */
-  private readonly faultRows: (number | undefined)[] = [];
-  private readonly records: readonly TraceRecord[];
+  private readonly faultRows: (LaneMark | undefined)[] = [];
 
-  constructor(records: readonly TraceRecord[], { nodes, disks, clients }: Machines, above: readonly string[]) {
-    this.records = records;
+  constructor({ nodes, disks, clients }: Machines) {
     this.disks = new Set(disks);
-    this.laneOf = new Int32Array(records.length).fill(-1);
-    this.markOf = new Int32Array(records.length).fill(-1);
     this.faults = this.add("faults", "");
-    for (const client of above) this.own.set(client, this.add("client", client));
+    for (const client of clients) this.own.set(client, this.add("client", client));
     for (const node of nodes) {
       this.own.set(node, this.add("node", node));
       this.lsm.set(node, this.add("lsm", node));
     }
     for (const disk of disks) this.own.set(disk, this.add("disk", disk));
-    for (const client of clients) if (!above.includes(client)) this.own.set(client, this.add("client", client));
     this.network = this.add("network", "");
   }
 
@@ -149,23 +121,15 @@ class Sorter {
     const { kind } = record.data;
     if (kind === "fault-began") this.beginFault(record);
     else if (kind === "fault-ended") this.endFault(record);
-    else if (kind === "client-invoked") this.beginOperation(record);
-    else if (kind === "client-answered" || kind === "client-refused") this.endOperation(record);
+    else if (kind === "client-invoked")
+      this.begin(this.ownOf(record.host), record, "operation", 0, operationKey(record));
+    else if (kind === "client-answered" || kind === "client-refused") this.end(operationKey(record), record);
     else if (kind !== "message-sent" && kind !== "message-delivered") this.takeOther(record);
   }
 
-  finish(violation: TraceRecord | undefined): Lanes {
-    const end = this.records.at(-1);
-    if (end !== undefined) for (const { draft, mark } of [...this.open.values()].flat()) draft.builder.endAt(mark, end);
-    if (violation !== undefined) {
-      const draft = this.drafts[this.laneOf[violation.index] ?? -1];
-      draft?.builder.raise(this.markOf[violation.index] ?? 0, Weight.VIOLATION);
-    }
-    const lanes = this.drafts.map(({ kind, host, builder }): Lane => {
-      const rows = builder.closeRows();
-      return { kind, host, rows, marks: builder.finish() };
-    });
-    return { lanes, laneOf: this.laneOf, markOf: this.markOf };
+  finish(last: TraceRecord | undefined): Lane[] {
+    if (last !== undefined) for (const mark of [...this.open.values()].flat()) mark.end = last;
+    return this.lanes;
   }
 
   private takeOther(record: TraceRecord): void {
@@ -179,11 +143,11 @@ class Sorter {
     if (ending !== undefined && this.end(keyOf(host, ending, record), record)) return;
     this.takeLiveness(record);
     if (SPANNED.has(data.kind)) return;
-    const { kind, place, weight } = signOf(data.kind);
-    const draft = place === "network" ? this.network : place === "files" ? this.filesOf(host) : this.ownOf(host);
-    if (draft === undefined) return;
-    const row = place === "files" && draft.kind === "lsm" ? FILES_ROW : 0;
-    this.tie(record, draft, draft.builder.point(record, kind, row, weight));
+    const place = areaOfEvent(data.kind);
+    const lane = place === "network" ? this.network : place === "files" ? this.filesOf(host) : this.ownOf(host);
+    if (lane === undefined) return;
+    const row = place === "files" && lane.kind === "lsm" ? FILES_ROW : 0;
+    lane.marks.push({ kind: "event", row, begin: record, end: record });
   }
 
   /** Begins and ends the marks for outages, pauses and leadership, which are drawn behind a node's other marks. */
@@ -197,11 +161,11 @@ class Sorter {
       this.end(`leads ${host}`, record);
       this.led.delete(host);
       this.end(`down ${host}`, record);
-      this.begin(own, record, "down", 0, `down ${host}`, Weight.WRONG);
+      this.begin(own, record, "down", 0, `down ${host}`);
     } else if (isEvent(data, "host-started")) {
       this.end(`down ${host}`, record);
     } else if (isEvent(data, "host-paused")) {
-      this.begin(own, record, "paused", 0, `paused ${host}`, Weight.NOTABLE);
+      this.begin(own, record, "paused", 0, `paused ${host}`);
     } else if (isEvent(data, "host-resumed")) {
       this.end(`paused ${host}`, record);
     } else if (RISES.has(data.kind)) {
@@ -228,50 +192,31 @@ class Sorter {
   private beginFault(record: TraceRecord): void {
     const free = this.faultRows.indexOf(undefined);
     const row = Math.min(free === -1 ? this.faultRows.length : free, FAULT_ROWS - 1);
-    this.faultRows[row] = this.begin(this.faults, record, "fault", row, faultKey(record), Weight.NOTABLE);
+    this.faultRows[row] = this.begin(this.faults, record, "fault", row, faultKey(record));
   }
 
   private endFault(record: TraceRecord): void {
     const key = faultKey(record);
     const now = this.open.get(key)?.[0];
     if (now === undefined) return;
-    const row = this.faultRows.indexOf(now.mark);
+    const row = this.faultRows.indexOf(now);
     if (row !== -1) this.faultRows[row] = undefined;
     this.end(key, record);
   }
 
-  private beginOperation(record: TraceRecord): void {
-    const draft = this.ownOf(record.host);
-    if (draft === undefined) return;
-    this.begin(draft, record, isRead(eventField(record.data, "op")) ? "read" : "change", 0, operationKey(record));
-  }
-
-  private endOperation(record: TraceRecord): void {
-    const key = operationKey(record);
-    const now = this.open.get(key)?.[0];
-    if (now === undefined) return;
-    // A compare-and-set that found another value has been answered: that is no failure.
-    if (isEvent(record.data, "client-refused") && record.data.code !== "mismatch") {
-      now.draft.builder.raise(now.mark, Weight.WRONG);
-    }
-    this.end(key, record);
-  }
-
   private begin(
-    draft: Draft | undefined,
+    lane: Lane | undefined,
     record: TraceRecord,
-    kind: GlyphKind,
+    kind: LaneMark["kind"],
     row: number,
     key: string,
-    weight: number = Weight.ROUTINE,
-  ): number {
-    if (draft === undefined) return -1;
-    const mark = draft.builder.point(record, kind, row, weight);
-    this.tie(record, draft, mark);
-    const begun = { draft, mark };
+  ): LaneMark | undefined {
+    if (lane === undefined) return undefined;
+    const mark = { kind, row, begin: record, end: record };
+    lane.marks.push(mark);
     const others = this.open.get(key);
-    if (others === undefined) this.open.set(key, [begun]);
-    else others.push(begun);
+    if (others === undefined) this.open.set(key, [mark]);
+    else others.push(mark);
     return mark;
   }
 
@@ -281,32 +226,26 @@ class Sorter {
     const now = begun?.shift();
     if (now === undefined) return false;
     if (begun?.length === 0) this.open.delete(key);
-    now.draft.builder.endAt(now.mark, record);
-    this.tie(record, now.draft, now.mark);
+    now.end = record;
     return true;
   }
 
-  private tie(record: TraceRecord, draft: Draft, mark: number): void {
-    this.laneOf[record.index] = this.drafts.indexOf(draft);
-    this.markOf[record.index] = mark;
-  }
-
-  private ownOf(host: string): Draft | undefined {
+  private ownOf(host: string): Lane | undefined {
     return this.own.get(host);
   }
 
-  private lsmOf(host: string): Draft | undefined {
+  private lsmOf(host: string): Lane | undefined {
     return this.lsm.get(host) ?? this.own.get(host);
   }
 
-  private filesOf(host: string): Draft | undefined {
+  private filesOf(host: string): Lane | undefined {
     return this.disks.has(host) ? this.own.get(host) : this.lsmOf(host);
   }
 
-  private add(kind: LaneKind, host: string): Draft {
-    const draft: Draft = { kind, host, builder: new LaneBuilder() };
-    this.drafts.push(draft);
-    return draft;
+  private add(kind: LaneKind, host: string): Lane {
+    const lane: Lane = { kind, host, marks: [] };
+    this.lanes.push(lane);
+    return lane;
   }
 }
 

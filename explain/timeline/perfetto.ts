@@ -1,6 +1,6 @@
 import { MICROSECOND } from "../../host/time.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { Lanes } from "./lanes.ts";
+import type { Lane } from "./lanes.ts";
 import { isHandshake, withoutAbout } from "./message-name.ts";
 
 /** The thread id for the messages that a machine sends. The rows of the machine's lane use ids from 1. */
@@ -29,7 +29,7 @@ export type PerfettoEvent =
  */
 export function perfettoTrace(
   records: readonly TraceRecord[],
-  { lanes }: Lanes,
+  lanes: readonly Lane[],
   label: (begin: TraceRecord, end: TraceRecord) => string,
 ): { readonly traceEvents: readonly PerfettoEvent[] } {
   const traceEvents: PerfettoEvent[] = [];
@@ -37,18 +37,15 @@ export function perfettoTrace(
     const pid = place + 1;
     const name = host === "" || kind === "node" || kind === "client" ? host || kind : `${host} ${kind}`;
     traceEvents.push({ ph: "M", name: "process_name", pid, args: { name } });
-    for (let mark = 0; mark < marks.count; mark++) {
-      const begin = records[marks.startRank[mark] ?? -1];
-      const end = records[marks.endRank[mark] ?? -1] ?? begin;
-      if (begin === undefined || end === undefined) continue;
-      const from = marks.start[mark] ?? 0;
-      const lasts = (marks.end[mark] ?? from) - from;
+    const rows = [...new Set(marks.map(({ row }) => row))].sort((one, other) => one - other);
+    for (const { begin, end, row } of marks) {
+      const lasts = end.time - begin.time;
       traceEvents.push({
         name: label(begin, end),
         cat: begin.data.kind,
         pid,
-        tid: (marks.row[mark] ?? 0) + 1,
-        ts: from / MICROSECOND,
+        tid: rows.indexOf(row) + 1,
+        ts: begin.time / MICROSECOND,
         ...(lasts > 0 ? { ph: "X", dur: lasts / MICROSECOND } : { ph: "i", s: "t" }),
         args: { ...begin.data, ...end.data },
       });

@@ -3,7 +3,7 @@ import { eventField, isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { contentText } from "../contents/content-text.ts";
 import { causalFuture, causalPast } from "./causality.ts";
-import { signOf, Weight } from "./glyph.ts";
+import { isFailureEvent } from "./glyph.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { matcherOf, patternOf, type Matcher } from "./match.ts";
 import { baseName, filesIn, fullFileName, keysIn, writesIn } from "./mentions.ts";
@@ -141,7 +141,7 @@ export class RunSearch {
 function isFailure(data: TraceRecord["data"]): boolean {
   // A compare-and-set that found another value has been answered.
   if (isEvent(data, "client-refused")) return data.code !== "mismatch";
-  return isEvent(data, "host-killed", "host-lost-power") || signOf(data.kind).weight >= Weight.WRONG;
+  return isEvent(data, "host-killed", "host-lost-power") || isFailureEvent(data.kind);
 }
 
 function withoutNumbers(text: string): string {

@@ -1,4 +1,3 @@
-import { GLYPH_KINDS } from "../../explain/timeline/glyph.ts";
 import { buildLanes } from "../../explain/timeline/lanes.ts";
 import type { Lifetime, SequenceSource } from "../../explain/timeline/sequence.ts";
 
@@ -24,12 +23,10 @@ export function findOverviewSpans(source: SequenceSource, lifetimes: readonly Li
     if (kind !== "primary" && kind !== "down" && kind !== "paused") continue;
     spans.push({ kind: kind === "paused" ? "down" : kind, host, from: timeOf(first), to: timeOf(last) });
   }
-  for (const { marks } of buildLanes(records, machines).lanes) {
-    for (const [mark, code] of marks.kind.entries()) {
-      const kind = GLYPH_KINDS[code];
+  for (const { marks } of buildLanes(records, machines)) {
+    for (const { kind, begin, end } of marks) {
       if (kind !== "fault" && kind !== "flush" && kind !== "compaction") continue;
-      const first = records[marks.startRank[mark] as number];
-      if (first !== undefined) spans.push({ kind, host: first.host, from: first.time, to: marks.end[mark] as number });
+      spans.push({ kind, host: begin.host, from: begin.time, to: end.time });
     }
   }
   return spans.sort((one, other) => one.from - other.from);
