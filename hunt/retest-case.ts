@@ -24,9 +24,9 @@ import { beginEntry, Search, type Attempt } from "./search.ts";
 import { canRun, isBeyondModel } from "../runs/scenario-fit.ts";
 
 /** A search knows less about the bug than the variants do, so it gets this many times their number of runs. */
-const SEARCH_FACTOR = 4;
+const SEARCH_FACTOR = 2;
 /** The plan from before the shrinking takes much longer to run, so it gets one run for this many variants. */
-const VARIANTS_PER_ORIGINAL = 5;
+const VARIANTS_PER_ORIGINAL = 10;
 
 export interface RetestRequest extends Omit<SuiteCase, "expectation"> {
   readonly design: Topology;

@@ -9,7 +9,7 @@ import type { PlannedFault } from "./faults/fault.ts";
 import type { ClientPlan, Plan } from "./plan.ts";
 
 /** The number of variants that are tried when a case passes. */
-export const DEFAULT_VARIANTS = 20;
+export const DEFAULT_VARIANTS = 40;
 
 /** Maps a time of a plan to the time of its variant. A later time never becomes an earlier one. */
 type Retime = (time: Duration) => Duration;

@@ -123,7 +123,7 @@ export function assertHolds(given: ScenarioGiven, options: AssertOptions = {}): 
 export interface CaseOptions extends PlanOptions {
   /**
    * The number of variants with other timing to try of each case. If the faults of a case no longer fit the design,
-   * four times as many new plans are searched. With 0, only the case's own plan runs. Default: 20.
+   * twice as many new plans are searched. With 0, only the case's own plan runs. Default: 40.
    */
   readonly variants?: number;
 }

@@ -52,7 +52,7 @@ describe("after Kafka's timer has changed, a released case", () => {
   test("passes on the repaired design, and says how much was tried", async () => {
     const file = writeCase("repaired", { topology: write("repaired.ts", changeSource("kafka", [slower])) });
     const { code, entry, text } = await report(`run ${file} --workers 1 --variants 8`, faultline);
-    expect([code, entry.retest]).toMatchObject([0, { variants: 8, original: { runs: 2 }, problems: [] }]);
+    expect([code, entry.retest]).toMatchObject([0, { variants: 8, original: { runs: 1 }, problems: [] }]);
     expect(text).toContain("its 8 variants");
   });
 });
@@ -85,7 +85,7 @@ describe("a case whose faults wait for a message that is gone", () => {
     const words = `run ${writeCase("removed", repaired)} --workers 1 --variants 2`;
     for (const shard of [1, 2]) await answer(`${words} --shard ${shard}/2 --blob ${home}/${shard}.blob`);
     const { code, text } = await report(`merge ${home}/1.blob ${home}/2.blob`);
-    expect([code, text]).toEqual([0, expect.stringContaining("found nothing in 8 runs")]);
+    expect([code, text]).toEqual([0, expect.stringContaining("found nothing in 4 runs")]);
   });
 
   test("searches the user's scenario that it names", async () => {
@@ -120,6 +120,6 @@ describe("a case whose faults wait for a message that is gone", () => {
     expect(await assertCases(writeCase("idle", plan, { idleFaults }), { variants: 1 })).toMatchObject([
       { searched: 0 },
     ]);
-    expect(await assertCases(writeCase("idle", plan), { variants: 1 })).toMatchObject([{ searched: 4 }]);
+    expect(await assertCases(writeCase("idle", plan), { variants: 1 })).toMatchObject([{ searched: 2 }]);
   });
 });
