@@ -4,7 +4,7 @@ import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
 import { isService } from "./bookkeeping.ts";
 import { Presence, type EventSelection } from "./event-selection.ts";
 import type { IndexedRun } from "./indexed-run.ts";
-import { positionOf } from "./row-position.ts";
+import { listPositions } from "./row-position.ts";
 import type { Repeats, RowTone, Sequence, SequenceArrow, SequenceRow } from "./sequence.ts";
 
 /** A message that travels for longer has a row for its arrival, so that the delay can be seen. */
@@ -39,73 +39,84 @@ export function arrangeRows(
 ): Pick<Sequence, "rows" | "arrows"> {
   const selected = selection.list();
   const merged = mergeRows(run, selection, selected);
-  const rowRecordOf = (record: number): number => {
-    const other = merged[record] as number;
-    return other < 0 ? record : rowRecordOf(other);
-  };
+  const rows = listRows(run, selection, { selected, merged }, found);
+  return { rows, arrows: listArrows(run, selection, { rows, merged }, found) };
+}
+
+interface Arrangement {
+  readonly selected: readonly number[];
+  /** See {@link mergeRows}. */
+  readonly merged: Int32Array;
+  readonly rows: readonly SequenceRow[];
+}
+
+function listRows(
+  run: IndexedRun,
+  selection: EventSelection,
+  { selected, merged }: Omit<Arrangement, "rows">,
+  found: Uint8Array,
+): SequenceRow[] {
   const repeats = new Map<number, Repeats>();
-  for (const [record, repeated] of selection.repeats) repeats.set(rowRecordOf(record), repeated);
-  const shown = selected.filter((record) => merged[record] === KEPT);
-  const span = shown.length === 0 ? 0 : run.at(shown.at(-1) ?? 0).time - run.at(shown[0] ?? 0).time;
+  for (const [record, repeated] of selection.repeats) repeats.set(rowRecordOf(merged, record), repeated);
+  const span = selected.length === 0 ? 0 : run.at(selected.at(-1) ?? 0).time - run.at(selected[0] ?? 0).time;
   const rows: SequenceRow[] = [];
-  const places = new Int32Array(run.records.length).fill(-1);
-  let previous: number | undefined;
-  let hidden = { first: 0, last: -1 };
+  let previous = Infinity;
+  let previousTime = Infinity;
+  let firstHidden = 0;
+  let hidden = 0;
   for (const record of selected) {
     // A gap must not contain the end of an arrow, so it is the longest stretch between two selected records.
-    if (previous !== undefined && record - previous - 2 > hidden.last - hidden.first)
-      hidden = { first: previous + 1, last: record - 1 };
+    if (record - previous - 1 > hidden) {
+      firstHidden = previous + 1;
+      hidden = record - firstHidden;
+    }
     previous = record;
     if (merged[record] !== KEPT) continue;
     const { time, host } = run.at(record);
-    const before = rows.at(-1);
-    const events = hidden.last - hidden.first + 1;
-    if (events > 0) {
-      const duration = before?.kind === "event" ? time - before.time : 0;
-      const isLong = events >= MIN_GAP_EVENTS || duration > MIN_GAP_SHARE * span;
-      if (isLong && duration > MAX_PROMPT_DELIVERY) rows.push({ kind: "gap", ...hidden, duration });
-      hidden = { first: 0, last: -1 };
-    }
-    places[record] = rows.length;
+    const duration = time - previousTime;
+    const isLong = duration > MAX_PROMPT_DELIVERY && (hidden >= MIN_GAP_EVENTS || duration > MIN_GAP_SHARE * span);
+    if (hidden > 0 && isLong) rows.push({ kind: "gap", first: firstHidden, last: firstHidden + hidden - 1, duration });
+    hidden = 0;
+    previousTime = time;
     const steps = run.steps.get(record) ?? NO_STEPS;
-    rows.push({
-      kind: "event",
-      record,
-      time,
-      host,
-      steps,
-      tone: toneOf(run, record, found),
-      repeats: repeats.get(record),
-    });
+    const tone = toneOf(run, record, found);
+    rows.push({ kind: "event", record, time, host, steps, tone, repeats: repeats.get(record) });
   }
-  const placeOf = (record: number): number => {
-    const place = places[rowRecordOf(record)] as number;
-    return place < 0 ? positionOf(rows, record) : place;
-  };
+  return rows;
+}
+
+function listArrows(
+  run: IndexedRun,
+  selection: EventSelection,
+  { rows, merged }: Omit<Arrangement, "selected">,
+  found: Uint8Array,
+): SequenceArrow[] {
+  const positions = listPositions(rows, run.records.length);
   const arrows: SequenceArrow[] = [];
+  /** The places between rows at which a sloped arrow reaches each machine. */
+  const tips = new Map<string, Set<number>>();
   for (const { from, to, sent, ended, fate, answered } of run.messages.all) {
     const last = ended ?? sent;
     if (!selection.has(sent) && !selection.has(last)) continue;
     // The row of a service's answer has room for only one arrow.
-    if (run.messages.byRecord[rowRecordOf(sent)]?.sent !== sent) continue;
+    if (run.messages.byRecord[rowRecordOf(merged, sent)]?.sent !== sent) continue;
     const isHarm = run.harms.has(sent) || run.harms.has(answered ?? last);
     const tone = isHarm ? "harm" : toneOf(run, sent, found);
     const file = (run.at(sent).data as EventOf<"message-sent">).aboutFile;
-    const start = placeOf(sent);
-    const end = placeOf(last);
-    arrows.push({
-      from,
-      to,
-      sent,
-      ended,
-      fate,
-      start,
-      end: end - start === 0.5 && selection.has(sent) ? start : end,
-      tone,
-      file,
-    });
+    const start = positions[rowRecordOf(merged, sent)] as number;
+    let end = positions[rowRecordOf(merged, last)] as number;
+    // A level arrow would seem to overtake an earlier message that arrives just below its row.
+    if (end - start === 0.5 && selection.has(sent) && tips.get(to)?.has(end) !== true) end = start;
+    if (!Number.isInteger(end)) tips.set(to, (tips.get(to) ?? new Set<number>()).add(end));
+    arrows.push({ from, to, sent, ended, fate, start, end, tone, file });
   }
-  return { rows, arrows };
+  return arrows;
+}
+
+/** Returns the record in whose row a record is shown. */
+function rowRecordOf(merged: Int32Array, record: number): number {
+  const other = merged[record] as number;
+  return other < 0 ? record : rowRecordOf(merged, other);
 }
 
 /** The record has a row. */

@@ -17,7 +17,7 @@ const NEVER_REPEATS =
 export function selectDistinct(run: IndexedRun, scope?: (record: TraceRecord) => boolean): EventSelection {
   const records = scope === undefined ? run.records : run.records.filter(scope);
   const utterances = listUtterances(run, records);
-  const repeats = findRepeats(utterances);
+  const repeats = findRepeats(utterances.filter(({ said }) => said !== null));
   const selection = new EventSelection(run);
   const newRequests = new Set<Transmission | undefined>();
   const effective = new Set<Transmission | undefined>();
@@ -82,10 +82,9 @@ function listUtterances(run: IndexedRun, records: readonly TraceRecord[]): Utter
 }
 
 function describeEvent(run: IndexedRun, { index, host, data }: TraceRecord, beginning: string): Utterance {
-  if (NEVER_REPEATS.test(data.kind))
-    return { record: index, type: String(index), speaker: host, said: null, result: null };
+  if (NEVER_REPEATS.test(data.kind)) return { record: index, type: data.kind, speaker: host, said: null, result: null };
   const said: Record<string, ContentValue> = {};
-  for (const [name, value] of Object.entries(data)) said[name] = typeof value === "number" ? value : String(value);
+  for (const name in data) said[name] = data[name] ?? null;
   // Each connection has a port of its own.
   if (data.kind.startsWith("connection-")) Object.assign(said, { local: "", peer: String(data["peer"]).split(":")[0] });
   const content = run.contents.of(index);

@@ -62,8 +62,9 @@ function findCounters(pairs: readonly Successive[]): Set<string> {
   const fields = new Map<string, { count: number; changes: number }>();
   for (const { before, event } of pairs) {
     for (const [path, number] of event.numbers) {
-      const field = fields.get(nameField(event, path)) ?? { count: 0, changes: 0 };
-      fields.set(nameField(event, path), field);
+      const name = nameField(event, path);
+      const field = fields.get(name) ?? { count: 0, changes: 0 };
+      fields.set(name, field);
       field.count++;
       if (number !== before.numbers.get(path)) field.changes++;
     }

@@ -12,13 +12,13 @@ import type { StoryStep } from "../story/story.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { nameMessageOf } from "./message-name.ts";
 import { AS_TRACED, messageOf, shownParams } from "./record-message.ts";
-import type { RowText } from "./sequence.ts";
+import type { Lifetime, RowText } from "./sequence.ts";
 
 /** Matches the templates of events that continue a sentence whose subject is the machine. Others follow a colon. */
 const BEGINS_WITH_VERB = /^(?!its )([a-z]+s|cannot|could|would|will|no longer)( |$)/;
 
 /** The events of which a step of the story says all that their own sentence does. */
-const RETOLD = /^(node-ready|full-sync-installed|disk-(lost|undid)-\w+)$/;
+const RETOLD = /^(node-ready|log-truncated|full-sync-installed|disk-(lost|undid)-\w+)$/;
 
 export function describeRecord(run: IndexedRun, record: TraceRecord, language: Language): RowText {
   const { index, time } = record;
@@ -77,6 +77,10 @@ export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
   if (request?.invoked === record.index) params["node"] = request.to;
   if (request?.sent === record.index && run.originalOf(request) !== request)
     return checkedMessage("row-retransmitted", params);
+  const staysCut = ({ kind, host: other, first, last = Infinity }: Lifetime): boolean =>
+    kind === "cut" && other === host && first < record.index && record.index < last;
+  if (isEvent(data, "fault-ended") && data.fault === "partition" && run.lifetimes.some(staysCut))
+    return checkedMessage("row-one-partition-ended", params);
   const write = findSyncedWrite(run, record.index);
   if (typeof write?.value === "string")
     return checkedMessage(/\d\.log$/.test(String(params["path"])) ? "row-write-logged" : "row-write-synced", {
@@ -158,6 +162,7 @@ function describeContent(run: IndexedRun, { index, data }: TraceRecord, language
   if (data.kind.startsWith("client-") || isEvent(data, "key-stored", "key-replayed")) return "";
   if (typeof findSyncedWrite(run, index)?.value === "string") return "";
   if (message !== undefined && run.clients.has(message.to) && eventField(data, "outcome") === "ok") return "";
+  if (isEvent(data, "log-truncated") && run.isBookkeeping(run.at(index))) return "";
   const request = run.serviceRequestAt(index);
   const asked = request === undefined ? "" : `${describeBody(run, request.sent, language)} `;
   const said = describeBody(run, index, language);

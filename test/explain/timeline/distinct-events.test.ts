@@ -71,6 +71,12 @@ describe("a message", () => {
     expect(select().arrows).toMatchObject([{ start: 0, end: 1.5 }]);
   });
 
+  test("does not seem to overtake an earlier one to the same machine", () => {
+    const sent = [script.send("a", "b", "First"), script.send("c", "b", "Second")];
+    for (const message of sent) script.deliver(message);
+    expect(select().arrows.map(({ end }) => end)).toEqual([1.5, 1.5]);
+  });
+
   test("has a row for its arrival if the receiver decided something before", () => {
     const sent = script.send("a", "b", "Ack");
     script.trace("b", { kind: "decided", decision: "write", outcome: "done" });
@@ -107,6 +113,21 @@ describe("a message", () => {
     script.send("a", "b", "Put", { body: [1], gaps: ["cut"] });
     expect(contents()).toEqual(["[1] (cut off)"]);
   });
+});
+
+test("a machine stays cut off until its last partition ends", () => {
+  for (const kind of ["fault-began", "fault-began", "fault-ended", "fault-ended"])
+    script.trace("a", { kind, fault: "partition" });
+  expect(sentences().slice(2)).toEqual(["one of several partitions ends at a", "partition ends at a"]);
+  expect(select().bars).toMatchObject([{ kind: "cut", start: 0, end: 3 }]);
+});
+
+test("the related events of a program's run are its faults, its failure and the causes of that", () => {
+  const notes = Array.from({ length: 20 }, (_, step) => ["a", "worked", { step }] as const);
+  const records = traceOf([["b", "host-killed", {}], ...notes, ["a", "host-crashed", { error: "no peer" }]]);
+  const { rows } = new RunSequence({ ...sourceOf(records), failure: 21 }).select({ level: "related" });
+  expect(rows.map(({ record }) => record)).toEqual([0, 16, 17, 18, 19, 20, 21]);
+  expect(rows.at(-1)).toMatchObject({ tone: "harm" });
 });
 
 test("an empty run has no rows", () => {
