@@ -80,10 +80,15 @@ function listHolders(record: CopyRecord, event: number): Message {
   return holders.length === 0 ? storyMessage("copies-nowhere") : listOf(holders);
 }
 
+/** Returns the sentences between the steps and the cause. */
+export function listFacts(run: ToldRun, followed: FollowedCopies): Message[] {
+  return [...listFactsOfRun(run, followed), ...describeRepetition(followed)];
+}
+
 /**
  * Counts the copies at the acknowledgement, and adds what else is known of the nodes that acknowledged and answered.
  */
-export function listFacts(run: ToldRun, followed: FollowedCopies): Message[] {
+function listFactsOfRun(run: ToldRun, followed: FollowedCopies): Message[] {
   const { record, promise, answer, witness, takeover, takeovers } = followed;
   const states = record.nodes.map((host) => copyAt(record, host, promise.reply.event));
   const count = (wanted: CopyChange["copy"]): number => states.filter(({ copy }) => copy === wanted).length;
@@ -99,7 +104,6 @@ export function listFacts(run: ToldRun, followed: FollowedCopies): Message[] {
     const id = exchange === answer ? "copies-former-answers" : "copies-former-acknowledges";
     facts.push(storyMessage(id, { host, successor: latest.host, age: reply.time - latest.time }));
   }
-  facts.push(...describeRepetition(followed));
   const loss = record.changes.find(({ lostBy, event }) => lostBy !== undefined && event > promise.reply.event);
   if (takeover === undefined && loss === undefined) return [...facts, ...listSenders(run, answer)];
   if (loss?.lostBy === "truncation" && loss.event <= (takeover?.event ?? Infinity))

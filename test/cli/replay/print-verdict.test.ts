@@ -48,7 +48,8 @@ test("an allowed loss is a lower bound, and is not followed by 'durable' or 'hol
   expect(code).toBe(0);
   expect(verdict).toMatch(/at least \d+ acknowledged writes were lost, which this design allows/);
   expect(verdict).not.toMatch(/durable|holds/);
-  expect(out).toContain("(it carries x = 1)");
+  // A step may go on in the next line, beside the lifelines.
+  expect(out.replaceAll(/\n\W+/g, " ")).toContain("(it carries x = 1)");
 });
 
 test("a hunt without a finding has five lines at most, and its lists on request", { tags: ["slow"] }, async () => {
