@@ -53,7 +53,10 @@ export function* liesOfStory(run: Recording, story: Story, healedAt = Infinity):
       lies.push(`no mark names ${written}`);
     yield* lies.map((lie) => `step ${place + 1}: ${lie}`);
   }
-  if (isLoss && !showsLoss) yield `${written} is never crossed out`;
+  // A picture has no copy to cross out if only a service stored the value, and no log or database did.
+  const stores = run.records.filter(({ data }) => data.kind === "key-stored" && data["value"] === write?.input);
+  const isOnlyInService = stores.length > 0 && stores.every(({ data }) => data["database"] === undefined);
+  if (isLoss && !showsLoss && !isOnlyInService) yield `${written} is never crossed out`;
 }
 
 function* liesAboutNode({ id, look, shapes }: Card, past: Records, plain: (real: unknown) => string): Lies {
