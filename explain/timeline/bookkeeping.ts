@@ -1,4 +1,4 @@
-import { isEvent, type Padded, type RunEvent, type TraceKind } from "../../runs/events.ts";
+import { eventField, isEvent, type Padded, type RunEvent, type TraceKind } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { SERVICES } from "../../topologies/topology.ts";
 import type { ContentIndex } from "../contents/content-index.ts";
@@ -51,10 +51,14 @@ export function bookkeepingOf(
   const ownPaths = new Set<unknown>();
   for (const { index, host, data } of records) {
     if (isEvent(data, "database-opened", "values-opened")) withDatabase.add(host);
+    // The block `openLog` traces its opening as a database first, and only that event names its directory.
     if (isEvent(data, "log-opened")) logDirectories.add(records[index - 1]?.data["database"]).add(undefined);
     if (isEvent(data, "host-started") && data.incarnation === 2) restarts.set(host, index);
-    if (isEvent(data, "file-written"))
-      ownPaths.add(data.path).add(String(data.path).replace(/(?<=.)\/[^/]*$|[^/]*$/, ""));
+    if (isEvent(data, "file-written")) {
+      const path = String(eventField(data, "path"));
+      const directory = path.slice(0, Math.max(1, path.lastIndexOf("/")));
+      ownPaths.add(path).add(directory);
+    }
   }
   return ({ index, host, data: traced }) => {
     const data = traced as Padded<RunEvent>;

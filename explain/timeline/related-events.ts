@@ -11,6 +11,9 @@ import type { Transmission } from "./transmissions.ts";
 /** A step with more evidence than this stands for many events like it, which its sentence counts. */
 const MAX_EVIDENCE = 3;
 
+/** More lines than this would bury the related events. */
+const MAX_CONSOLE_LINES = 12;
+
 /** Pairs of events that tell of one change, of which one row is enough. */
 const SAME_CHANGES: ReadonlyMap<string, TraceKind> = new Map<TraceKind, TraceKind>([
   ["applied", "key-stored"],
@@ -67,6 +70,7 @@ export function selectRelated(run: IndexedRun, trail: Trail, distinct: () => Eve
     if (last !== undefined && last <= end && run.at(last).host === host) selection.add(last);
   }
   addOutages(run, selection, found[0]?.index ?? Infinity);
+  addConsoleLines(run, selection);
   return selection;
 }
 
@@ -215,6 +219,18 @@ function addOutages(run: IndexedRun, selection: EventSelection, since: number): 
     if (isEvent(data, "fault-ended") && open.delete(`${host} ${data.fault}`) && !run.isBookkeeping(record))
       selection.add(index);
   }
+}
+
+/** Adds what the selected machines printed. Of many lines, it adds only those that came with a selected event. */
+function addConsoleLines(run: IndexedRun, selection: EventSelection): void {
+  const selected = selection.list().map((record) => run.at(record));
+  const hosts = new Set(selected.map(({ host }) => host));
+  const events = new Set(selected.map(({ event }) => event));
+  const lines = run.records
+    .slice(0, selected.at(-1)?.index)
+    .filter(({ host, data }) => hosts.has(host) && isEvent(data, "program-logged"));
+  for (const { index, event } of lines)
+    if (lines.length <= MAX_CONSOLE_LINES || events.has(event)) selection.add(index);
 }
 
 /** Returns a function that tells whether it gets its arguments for the first time. */

@@ -113,7 +113,10 @@ function formsOf(data: TraceRecord["data"]): string[] {
   if (isEvent(data, "message-sent") && data.outcome !== undefined)
     return [data.outcome === "reply" ? "reply" : "reply-with-outcome"];
   if (isEvent(data, "host-started")) return [eventField(data, "incarnation") === 1 ? kind : "host-restarted"];
-  if (isEvent(data, "fault-began", "fault-ended") && (data.fault === "operator" || data.fault.startsWith("clock-")))
+  if (
+    isEvent(data, "fault-began", "fault-ended") &&
+    (data.fault === "operator" || String(eventField(data, "fault")).startsWith("clock-"))
+  )
     return [];
   if (isEvent(data, "compaction-finished") && data.outputs === "") return [];
   return [kind];
@@ -128,7 +131,7 @@ function fitting(ids: readonly string[], params: Message["params"]): Message | u
 export function labelOf(run: IndexedRun, { index, data }: TraceRecord, language: Language): string {
   const message = run.messages.byRecord[index];
   if (message === undefined) {
-    if (isEvent(data, "fault-began")) return printable(faultName(String(data.fault), language));
+    if (isEvent(data, "fault-began")) return printable(faultName(String(eventField(data, "fault")), language));
     const label = fitting([`lane-label-${data.kind}`], messageOf(data).params);
     return label === undefined ? "" : renderPlainly(run, label, language);
   }

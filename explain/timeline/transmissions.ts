@@ -40,7 +40,7 @@ export function findTransmissions(records: readonly TraceRecord[]): Transmission
   for (const { index, data } of records) {
     if (!isEvent(data, "message-sent", "message-held", "message-delivered", "message-dropped")) continue;
     // A design may trace an event of the same kind, which has no packet.
-    if (typeof data.number !== "number" || data.packet === undefined) continue;
+    if (typeof data.number !== "number" || eventField(data, "packet") === undefined) continue;
     let message = byPacket.get(data.number);
     if (data.kind === "message-sent") {
       message = beginTransmission(data.from, data.to, index);

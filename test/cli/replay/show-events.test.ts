@@ -47,13 +47,15 @@ describe("replay", { tags: ["slow"] }, () => {
     ["--messages --all", "all"],
   ])("%s prints the rows that its JSON has", async (options, level) => {
     const { out } = await answer(`${REPLAY} ${options}`);
-    const { sequence } = JSON.parse((await answer(`${REPLAY} ${options} --json`)).out);
+    const { sequence } = JSON.parse((await answer(`${REPLAY} ${options} --json`)).out) as {
+      sequence: { level: string; rows: { event: number }[] };
+    };
     expect(sequence.level).toBe(level);
     expect([...out.matchAll(/^ +#(\d+) +[\d.]+ ms/gm)].map(([, event]) => Number(event))).toEqual(
       sequence.rows.map(({ event }) => event),
     );
     expect(sequence.rows).toContainEqual(
-      expect.objectContaining({ content: expect.objectContaining({ op: "write" }) }),
+      expect.objectContaining({ content: expect.objectContaining({ op: "write" }) as unknown }),
     );
   });
 
@@ -63,6 +65,9 @@ describe("replay", { tags: ["slow"] }, () => {
     ["--follow t>soon", "write a time as"],
     ["--follow Zoe", "try one of these: write:"],
   ])("%s is refused with a remedy", async (options, remedy) => {
-    expect(await answer(`${REPLAY} ${options}`)).toMatchObject({ code: 254, err: expect.stringContaining(remedy) });
+    expect(await answer(`${REPLAY} ${options}`)).toMatchObject({
+      code: 254,
+      err: expect.stringContaining(remedy) as unknown,
+    });
   });
 });

@@ -126,8 +126,17 @@ test("the related events of a program's run are its faults, its failure and the 
   const notes = Array.from({ length: 20 }, (_, step) => ["a", "worked", { step }] as const);
   const records = traceOf([["b", "host-killed", {}], ...notes, ["a", "host-crashed", { error: "no peer" }]]);
   const { rows } = new RunSequence({ ...sourceOf(records), failure: 21 }).select({ level: "related" });
-  expect(rows.map(({ record }) => record)).toEqual([0, 16, 17, 18, 19, 20, 21]);
+  expect(rows.map((row) => row.kind === "event" && row.record)).toEqual([0, 16, 17, 18, 19, 20, 21]);
   expect(rows.at(-1)).toMatchObject({ tone: "harm" });
+});
+
+test.each([
+  [3, 3],
+  [40, 0],
+])("of %i console lines long before a fault, %i are related", (printed, shown) => {
+  for (let line = 0; line < printed; line++) script.trace("a", { kind: "program-logged", line: `line ${line}` });
+  script.trace("a", { kind: "host-killed" });
+  expect(script.finish().count("related")).toBe(shown + 1);
 });
 
 test("an empty run has no rows", () => {

@@ -32,7 +32,7 @@ test.for([
 });
 
 test("a saved case agrees with its trace, also without contents, and a falsified sequence does not", async () => {
-  const [, { plan }] = [...keptCases()].find(([name]) => name.includes("lost-acknowledged-write"));
+  const plan = [...keptCases()].find(([name]) => name.includes("lost-acknowledged-write"))?.[1].plan;
   const recording = await recordedPlan(plan);
   expectTrueSequence(recording);
   expectTrueSequence({ ...recording, contents: undefined });

@@ -76,5 +76,7 @@ test("a vanished table is followed from its creation to the read that needed it"
   );
   const { arrows, bars } = run.select({ level: "related" });
   expect(arrows.some(({ from, start, end }) => from === "disk" && end > start + 1)).toBe(true);
-  expect(bars).toContainEqual(expect.objectContaining({ kind: "file", host: "disk", last: expect.any(Number) }));
+  expect(bars).toContainEqual(
+    expect.objectContaining({ kind: "file", host: "disk", last: expect.any(Number) as unknown }),
+  );
 });

@@ -49,12 +49,12 @@ export class ScriptedRun {
   }
 
   deliver(sent: number): number {
-    const { data } = this.records[sent];
+    const { data } = this.records[sent] as TraceRecord;
     return this.trace(String(data["to"]), { ...data, kind: "message-delivered" });
   }
 
   drop(sent: number): number {
-    const { data } = this.records[sent];
+    const { data } = this.records[sent] as TraceRecord;
     return this.trace(String(data["to"]), { ...data, kind: "message-dropped", cause: "host-down" });
   }
 

@@ -8,6 +8,7 @@ import { RunSequence } from "../../../explain/timeline/run-sequence.ts";
 import { SEQUENCE_LEVELS, type Sequence } from "../../../explain/timeline/sequence.ts";
 import { comparedBy } from "../../../evaluation/saved/shipped.ts";
 import { buildHazardTable } from "../../../report/hazard-table.ts";
+import type { TraceRecord } from "../../../sim/trace.ts";
 import { planOf } from "../story/told.ts";
 
 export const CELLS = buildHazardTable(undefined, comparedBy({}))
@@ -15,7 +16,7 @@ export const CELLS = buildHazardTable(undefined, comparedBy({}))
   .filter(({ run }) => run !== undefined);
 
 export async function recordCell(address: string): Promise<Recording> {
-  const { run, harm } = CELLS.find((cell) => cell.address === address);
+  const { run, harm } = CELLS.find((cell) => cell.address === address) ?? {};
   const around = { drain: new NodeDrain(), build: "test", now: () => 0, onProgress: () => undefined };
   const { outcome } = await recordRun(planOf(run.scenario, run.topology, run.seed), "recording", around, harm);
   return outcome.recording;
@@ -53,7 +54,7 @@ function* checkRows({ records }: Recording, { rows, lanes }: Sequence): Generato
     if ((row.kind === "gap" ? row.first : row.record) <= previous) yield `the row after ${previous} is out of order`;
     previous = row.kind === "gap" ? row.last : row.record;
     if (row.kind === "gap") continue;
-    const { time, host } = records[row.record];
+    const { time, host } = records[row.record] as TraceRecord;
     if (row.time !== time || row.host !== host) yield `row ${row.record} differs from its record`;
     if (host !== "" && !lanes.includes(host)) yield `row ${row.record} has no lane`;
   }
@@ -70,7 +71,7 @@ function* checkArrows({ records }: Recording, { rows, arrows }: Sequence): Gener
     records.filter(({ data }) => /^message-(delivered|dropped)/.test(data.kind)).map(({ data }) => data["number"]),
   );
   for (const { from, to, sent, ended, fate, start, end } of arrows) {
-    const { data } = records[sent];
+    const { data } = records[sent] as TraceRecord;
     if (data.kind !== "message-sent" || data["from"] !== from || data["to"] !== to)
       yield `arrow ${sent} was not sent so`;
     if (!liesAt(sent, start)) yield `arrow ${sent} begins at the wrong row`;
@@ -87,8 +88,9 @@ function* checkArrows({ records }: Recording, { rows, arrows }: Sequence): Gener
   }
   const drawn = new Set(arrows.flatMap(({ sent, ended }) => [sent, ended]));
   for (const row of rows) {
-    const data = row.kind === "event" ? records[row.record].data : undefined;
-    if (data?.["packet"] !== undefined && data.kind !== "message-held" && !drawn.has(row.record))
+    if (row.kind === "gap") continue;
+    const { data } = records[row.record] as TraceRecord;
+    if (data["packet"] !== undefined && data.kind !== "message-held" && !drawn.has(row.record))
       yield `row ${row.record} has no arrow`;
   }
 }
@@ -99,7 +101,7 @@ function* checkBars({ records, machines }: Recording, { rows, bars, lanes, level
   for (const [position, row] of rows.entries()) {
     if (row.kind === "gap") continue;
     for (; next <= row.record; next++) {
-      const { host, data } = records[next];
+      const { host, data } = records[next] as TraceRecord;
       if (/^(host-(killed|lost-power|crashed)|disk-server-crashed)$/.test(data.kind)) down.add(host);
       if (/^(host-started|disk-server-restarted)$/.test(data.kind)) down.delete(host);
     }
@@ -109,7 +111,7 @@ function* checkBars({ records, machines }: Recording, { rows, bars, lanes, level
       if (has("down", host) !== down.has(host)) yield `the outage of ${host} is wrong at ${row.record}`;
       if (has("primary", host) && down.has(host)) yield `${host} leads at ${row.record}, although it is down`;
     }
-    const { data } = records[row.record];
+    const { data } = records[row.record] as TraceRecord;
     const takesOver = data.kind === "became-leader" && data["part"] === undefined;
     if (level === "all" && takesOver && !has("primary", row.host)) yield `${row.host} does not lead at ${row.record}`;
   }
@@ -119,7 +121,7 @@ function* checkBars({ records, machines }: Recording, { rows, bars, lanes, level
 function* checkStores(recording: Recording, { followed, rows, bars }: Sequence): Generator<string> {
   for (const row of rows) {
     if (row.kind === "gap" || recording.hasUnrelatedLogs) continue;
-    const { data, host, index } = recording.records[row.record];
+    const { data, host, index } = recording.records[row.record] as TraceRecord;
     if (data.kind !== "key-stored" || followed?.query !== `write:${data["key"]}=${data["value"]}`) continue;
     const node = new Film(recording, { keys: [String(data["key"])] })
       .at(index)
