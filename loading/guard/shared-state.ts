@@ -17,8 +17,6 @@ import { CellConnector, readCells, SeparateState, writeCells, type CellContents 
 import { HiddenCell, isSameContent, type CellContent, type StateCell } from "./state-cells.ts";
 import { StateInventory } from "./state-inventory.ts";
 
-/** State that this many runs have shown to be harmless is tested only in one of this many further runs. */
-const SAMPLE = 8;
 /** A repetition ends when it has copied this many values, and only the part until then is compared. */
 const MAX_COPIED = 2_000_000;
 const EVENTS_PER_CHECKPOINT = 64;
@@ -28,8 +26,13 @@ const MAX_SUSPECTS = 12;
 /** A run's fingerprint at regular points, and at its end if it got there. */
 type Checkpoints = number[];
 
-interface RepeatedRun {
+interface SharingRun {
+  /** What the shared cells held at the start. */
+  readonly began: CellContents;
   readonly checkpoints: Checkpoints;
+}
+
+interface RepeatedRun extends SharingRun {
   /** What the shared cells held at the end. */
   readonly left: CellContents;
 }
@@ -45,10 +48,6 @@ export class SharedStateCheck {
   private readonly latest: Map<StateCell, CellContent>;
   /** The cells that runs have changed, each with what it held before the first of them. */
   private readonly initial = new Map<StateCell, CellContent>();
-  /** The number of runs since a further cell has changed. Those with a restart count apart, since they show more. */
-  private runs = { restarted: 0, other: 0 };
-  /** Once it is found, it fails all further runs. */
-  private mistake: { readonly message: string; readonly culprits: CellContents } | undefined;
 
   constructor(inspector: ThreadInspector, design: object) {
     this.inspector = inspector;
@@ -69,16 +68,11 @@ export class SharedStateCheck {
     });
     checkpoints.push(run.world.simulation.kernel.fingerprint.lane);
     const before = this.recordRunChanges();
-    const isFirst = this.runs.restarted + this.runs.other === 0;
-    if (this.mistake === undefined && this.isDue(run, options)) {
-      const repeat: RepeatSharing = (shared = new Map()) => this.repeat(simulate, options, run, shared);
-      let culprits = await this.findCulprits(repeat, checkpoints, before);
-      if (culprits.size === 0 && isFirst) culprits = await this.findLeftovers(repeat, checkpoints);
-      if (culprits.size > 0)
-        this.mistake = { message: describeSharedState(culprits, [...this.inventory.files]), culprits };
-    }
-    if (this.mistake === undefined) return run;
-    const { message, culprits } = this.mistake;
+    if (this.initial.size === 0 || run.result.events === options.maxEvents) return run;
+    const repeat: RepeatSharing = (shared = new Map()) => this.repeat(simulate, options, run, shared);
+    const culprits = await this.findCulprits(repeat, { began: before, checkpoints });
+    if (culprits.size === 0) return run;
+    const message = describeSharedState(culprits, [...this.inventory.files]);
     // Another design of the same module would take what is left in the cells for constants, and might pass.
     writeCells(culprits);
     for (const cell of culprits.keys()) if (cell instanceof HiddenCell) cell.dropPending();
@@ -102,8 +96,6 @@ export class SharedStateCheck {
   /** Accepts what a test has changed between two runs, such as a switch or a counter, as the new initial state. */
   adoptChanges(): void {
     for (const cell of this.takeChanges().keys()) {
-      this.mistake = undefined;
-      this.runs = { restarted: 0, other: 0 };
       if (this.initial.has(cell)) this.initial.set(cell, cell.read());
       for (const added of this.inventory.explore(cell.read(), cell.name)) this.latest.set(added, added.read());
     }
@@ -112,11 +104,7 @@ export class SharedStateCheck {
   /** Call this after simulated code has run. Returns the cells that it changed, with what they held before. */
   recordRunChanges(): CellContents {
     const before = this.takeChanges();
-    for (const [cell, content] of before) {
-      if (this.initial.has(cell)) continue;
-      this.initial.set(cell, content);
-      this.runs = { restarted: 0, other: 0 };
-    }
+    for (const [cell, content] of before) if (!this.initial.has(cell)) this.initial.set(cell, content);
     return before;
   }
 
@@ -133,23 +121,31 @@ export class SharedStateCheck {
     return changes;
   }
 
-  private isDue({ world, result }: SimulatedRun, { trace, maxEvents }: SimulatePlanOptions): boolean {
-    if (this.initial.size === 0 || result.events === maxEvents) return false;
-    const hasRestart = [...world.cluster.machines.values()].some(({ incarnation }) => incarnation > 1);
-    const count = this.runs[hasRestart ? "restarted" : "other"]++;
-    // A traced run is shown to the user, so it is always tested.
-    return trace !== undefined || count < SAMPLE || count % SAMPLE === 0;
+  /**
+   * Returns the cells whose sharing changes the run, with their initial contents. The real run began with what earlier
+   * runs of this thread had left, which a replay or another worker does not have. So the run is also repeated as the
+   * first of a thread, and as the one after that.
+   */
+  private async findCulprits(repeat: RepeatSharing, real: SharingRun): Promise<CellContents> {
+    const separate = await repeat();
+    const first = await repeat(this.initial);
+    const second = await repeat(first.left);
+    for (const sharing of [first, second, real]) {
+      if (agree(separate.checkpoints, sharing.checkpoints)) continue;
+      const culprits = await this.explainDifference(repeat, sharing);
+      if (culprits.size > 0) return culprits;
+    }
+    return new Map();
   }
 
-  /** Returns the cells whose sharing changes the run, with their initial contents. */
-  private async findCulprits(repeat: RepeatSharing, real: Checkpoints, before: CellContents): Promise<CellContents> {
+  /** Returns the cells that made a run differ from the one with separate state, with their initial contents. */
+  private async explainDifference(repeat: RepeatSharing, { began, checkpoints }: SharingRun): Promise<CellContents> {
     const culprits = new Map<StateCell, CellContent>();
-    if (agree((await repeat()).checkpoints, real)) return culprits;
     // The first repetition may have used a variable before it could be assigned. If the next two differ as well, the
     // cause is not in the cells, and the comparison of fingerprints in hunts and replays reports it.
     const separate = (await repeat()).checkpoints;
-    if (agree(separate, real) || !agree(separate, (await repeat()).checkpoints)) return culprits;
-    const all = new Map([...readCells(this.initial.keys()), ...before]);
+    if (agree(separate, checkpoints) || !agree(separate, (await repeat()).checkpoints)) return culprits;
+    const all = new Map([...readCells(this.initial.keys()), ...began]);
     // Nor is it in the cells if sharing them makes no difference, as with a test's mock that fails only once.
     if (agree(separate, (await repeat(all)).checkpoints)) return culprits;
     if (this.initial.size === 1) return this.initial;
@@ -158,16 +154,6 @@ export class SharedStateCheck {
       if (!agree(separate, (await repeat(shared)).checkpoints)) culprits.set(cell, initial);
     }
     return culprits.size > 0 ? culprits : this.initial;
-  }
-
-  /**
-   * Returns the cells through which a run would change the next one. A replay has no earlier run, so without this it
-   * would call a run safe that has failed among others.
-   */
-  private async findLeftovers(repeat: RepeatSharing, real: Checkpoints): Promise<CellContents> {
-    const { left } = await repeat(this.initial);
-    const { checkpoints } = await repeat(left);
-    return agree(checkpoints, real) ? new Map() : this.findCulprits(repeat, checkpoints, left);
   }
 
   private repeat(
@@ -194,7 +180,7 @@ export class SharedStateCheck {
         },
       });
       if (!isTooSlow()) checkpoints.push(world.simulation.kernel.fingerprint.lane);
-      return { checkpoints, left: readCells(shared.keys()) };
+      return { began: shared, checkpoints, left: readCells(shared.keys()) };
     });
   }
 }

@@ -1,6 +1,9 @@
 // @module-tag slow
 import { describe, expect, test, vi } from "vitest";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { runPlan } from "../../../library/test/index.ts";
+import { checkedTopology } from "../../../loading/load-topology.ts";
+import { runPlanOn } from "../../../runs/run.ts";
 import { Codec, openLog, type Design, type DurableLog } from "../../../topologies/index.ts";
 import { imported, recall, remember } from "./helper-state.ts";
 import { ONE_NODE, PLAN, runDesign, sourceAt, storeWith } from "./support.ts";
@@ -104,6 +107,29 @@ test("state that only the next run would notice fails the first", async () => {
   let requests = 0;
   const design = storeWith((_, log) => log.append([{ key: "last request", value: String(++requests) }]));
   expect((await runDesign(design, {}, { ...PLAN, faults: [] })).failure?.message).toContain("'requests'");
+});
+
+test("a plan's verdict does not depend on the harmless or failed runs before it", async () => {
+  const seen = new Set<string>();
+  const store = storeWith(async (host, _log, key) => {
+    if (key === "slow" && !seen.has(key)) await host.clock.sleep(1_000_000);
+    seen.add(key);
+  });
+  const design = checkedTopology("design", store);
+  const failsWith = async (key: string): Promise<boolean> => {
+    const clients = PLAN.clients.slice(0, 1).map((client) => ({
+      ...client,
+      steps: client.steps
+        .slice(0, 1)
+        .map((step) => ({ ...step, operation: { op: "write" as const, key, value: "v" } })),
+    }));
+    const { verdict } = await runPlanOn(design, { ...PLAN, clients, faults: [] }, { drain: new NodeDrain() });
+    return verdict === "failed";
+  };
+  for (let run = 0; run < 10; run++) expect(await failsWith("quick")).toBe(false);
+  expect(await failsWith("slow")).toBe(true);
+  expect(await failsWith("quick")).toBe(false);
+  expect(await failsWith("slow")).toBe(true);
 });
 
 test("a counter beside the data is not blamed", async () => {
