@@ -52,8 +52,11 @@ export const CLEAR_LINE = "\r\u001b[K";
 /**
  * These Unicode noncharacters enclose a colour code until the text is written. Real escape sequences are inserted last,
  * so that escape sequences in users' text can be neutralised without losing the colours.
+ * The opening ones are drawn at random, because a user's text that contained them would set a colour. They are never
+ * printed.
  */
-const [COLOUR, COLOUR_END] = ["\ufdd0", "\ufdd1"];
+const COLOUR = Array.from({ length: 16 }, () => String.fromCharCode(0xfde0 + Math.floor(16 * Math.random()))).join("");
+const COLOUR_END = "\ufdd1";
 const COLOURS = new RegExp(`${COLOUR}(\\d+)${COLOUR_END}`, "g");
 
 /**
@@ -69,19 +72,9 @@ function harmless(text: string, startsLine: boolean): string {
   return redrawn + (startsLine || redrawn !== "" ? withoutCommand(rest) : rest).replaceAll(COLOURS, "\u001b[$1m");
 }
 
-/** Escapes the characters that enclose a colour code, so that data which contains them cannot set a colour. */
-export function withoutColourCodes(text: string): string {
-  return text.replaceAll(COLOUR, escaped);
-}
-
 /** Escapes a leading "::", which GitHub Actions treats as a workflow command, even after spaces. */
 export function withoutCommand(line: string): string {
   return line.replace(/^(\s*)::/, "$1\\::");
-}
-
-/** Removes the colours from a text that has not been written yet. */
-export function withoutPaint(text: string): string {
-  return text.replaceAll(COLOURS, "");
 }
 
 /** Returns the same terminal with another language. */
@@ -206,10 +199,15 @@ function createTerminal(
   };
 }
 
+/** Removes the colours from a text that has not been written yet. */
+function withoutPaint(text: string): string {
+  return text.replaceAll(COLOURS, "");
+}
+
 /** Returns how many columns a text takes on a terminal: 2 for CJK and emoji, 0 for combining marks, 1 for others. */
 export function displayWidth(text: string): number {
   let width = 0;
-  for (const character of text) {
+  for (const character of withoutPaint(text)) {
     const code = character.codePointAt(0) ?? 0;
     if (code >= 0x300 && /\p{Mn}|\p{Me}|\p{Cf}/u.test(character)) continue;
     const wide =
@@ -231,7 +229,7 @@ export function displayWidth(text: string): number {
 export function fit(text: string, width: number): string {
   if (displayWidth(text) <= width) return text + " ".repeat(width - displayWidth(text));
   let cut = "";
-  for (const character of text) {
+  for (const character of withoutPaint(text)) {
     if (displayWidth(cut + character) > width - 1) break;
     cut += character;
   }

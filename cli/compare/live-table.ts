@@ -4,7 +4,7 @@ import { buildHazardTable, cellsOf, type HazardEntry, type HazardTable } from ".
 import { DataTally } from "../../runs/data-tally.ts";
 import { UNJUDGED } from "../../runs/judge/data-outcome.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";
-import { displayWidth, withoutPaint, type Terminal } from "../../terminal/terminal.ts";
+import { displayWidth, type Terminal } from "../../terminal/terminal.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
 import { drawUnfinishedHazards } from "./print-hazards.ts";
 
@@ -80,7 +80,7 @@ export class LiveTable {
 
   private fits(lines: readonly string[]): boolean {
     const { width, height } = this.out;
-    return lines.length < height && lines.every((line) => displayWidth(withoutPaint(line)) <= width);
+    return lines.length < height && lines.every((line) => displayWidth(line) <= width);
   }
 
   private tallyOf({ scenario, topology, case: file }: EntrySubject): CellTally | undefined {

@@ -10,7 +10,6 @@ import { UNJUDGED } from "../../runs/judge/data-outcome.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { build } from "../../files/build.ts";
-import { withoutColourCodes } from "../../terminal/terminal.ts";
 import { eventsJson } from "./events-json.ts";
 import type { ShownEvents } from "./show-events.ts";
 
@@ -41,7 +40,7 @@ export function replayJson({ plan, report, story, shown, against }: Replayed, la
     violation: step.wrong,
     text: textOf(step.message),
   }));
-  const json = JSON.stringify(
+  return JSON.stringify(
     {
       schema: SCHEMA,
       build,
@@ -72,7 +71,6 @@ export function replayJson({ plan, report, story, shown, against }: Replayed, la
     undefined,
     2,
   );
-  return withoutColourCodes(json);
 }
 
 /** Formats a run that could not be judged. */
@@ -94,5 +92,5 @@ export function failureJson(
     ...events,
     against,
   };
-  return withoutColourCodes(JSON.stringify(failed, undefined, 2));
+  return JSON.stringify(failed, undefined, 2);
 }

@@ -2,7 +2,7 @@ import { positionOf } from "../../explain/timeline/row-position.ts";
 import type { RunSequence } from "../../explain/timeline/run-sequence.ts";
 import type { EventRow, Sequence } from "../../explain/timeline/sequence.ts";
 import { formatMoment } from "../../messages/format.ts";
-import { displayWidth, withoutColourCodes, wrap, type Paint, type Terminal } from "../../terminal/terminal.ts";
+import { displayWidth, wrap, type Paint, type Terminal } from "../../terminal/terminal.ts";
 
 /** The diagram is left out if it would leave less room than this for the sentences, which name their machines anyway. */
 const MIN_TEXT_WIDTH = 56;
@@ -55,7 +55,7 @@ export function printSequence(out: Terminal, run: RunSequence, sequence: Sequenc
 
 /** Contents may have words of any length, such as a value in Base64, which would run through the diagram. */
 function wrapContent(text: string, width: number): string[] {
-  return wrap(withoutColourCodes(text), width, "  ").flatMap((line) => {
+  return wrap(text, width, "  ").flatMap((line) => {
     if (displayWidth(line) <= width) return [line];
     const pieces: string[] = [];
     let piece = "";

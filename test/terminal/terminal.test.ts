@@ -80,3 +80,10 @@ test.each([
 ])("'%s' takes %d columns, so that tables stay aligned", (text, columns) => {
   expect(displayWidth(text)).toBe(columns);
 });
+
+test("noncharacters in a user's text set no colour, and our own colours take no room in a line", () => {
+  const out = textTerminal("en", true);
+  const text = "\ufdd031\ufdd1";
+  out.write(wrap(`${out.bold("ours")} ${text}`, 9, "").join("\n"));
+  expect(out.text).toBe(`\u001b[1mours\u001b[22m ${text}`);
+});
