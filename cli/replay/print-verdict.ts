@@ -31,7 +31,7 @@ export function printVerdict(out: Terminal, report: RunReport, { finding, isCase
   if (verbose) printTested(out, counts, "  ");
   // A gap says itself that nothing was tested, and may need several lines for its remedy.
   else if (gaps.length === 0) printTestedSummary(out, counts);
-  const others = findOtherKinds(report, finding);
+  const others = findOtherKinds(verbose ? report.findings : withoutEchoes(report, finding), finding);
   if (verdict === "unknown") {
     const reasons = [...report.undecided, ...gaps.map(gapMessage)];
     for (const reason of verbose ? reasons : reasons.slice(0, 1)) {
@@ -44,8 +44,13 @@ export function printVerdict(out: Terminal, report: RunReport, { finding, isCase
   printLastLine(out, verdict, report);
 }
 
+/** Leaves out the findings about the operation that was shown: one wrong answer often breaks several promises. */
+function withoutEchoes({ findings }: RunReport, shown: Finding | undefined): Finding[] {
+  return findings.filter(({ operation }) => operation === undefined || operation !== shown?.operation);
+}
+
 /** Returns the first finding of each kind but the one that was shown. */
-function findOtherKinds({ findings }: RunReport, shown: Finding | undefined): Finding[] {
+function findOtherKinds(findings: readonly Finding[], shown: Finding | undefined): Finding[] {
   const names = findings.map(nameOfFinding);
   return findings.filter(
     (each, at) => names.indexOf(nameOfFinding(each)) === at && names[at] !== (shown && nameOfFinding(shown)),

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { printVerdict, type VerdictView } from "../../../cli/replay/print-verdict.ts";
+import { MILLISECOND } from "../../../host/time.ts";
 import { languages, type Language } from "../../../messages/render.ts";
 import { HARMS } from "../../../runs/judge/data-outcome.ts";
 import type { RunReport } from "../../../runs/run.ts";
@@ -58,4 +59,13 @@ test("a hunt without a finding has five lines at most, and its lists on request"
   expect(verdict).toMatch(/Tested: .*\n.*Not tested: .*a lost disk.*\n.*Nothing found in 2 runs/);
   expect(verdict.split("\n").slice(5)).toEqual([]);
   expect((await answer(`${hunt} --verbose`)).out).toMatch(/judged: durable[^]*Not tried/);
+});
+
+test("one read that breaks two promises is not listed as a further finding, but another read is", async () => {
+  const forgetful = scripted(() => answered(), { promises: [{ property: "durable" }, { property: "linearizable" }] });
+  const healing = { after: 100 * MILLISECOND, core: 0 };
+  const report = await runOn(forgetful, planOf([clientDoing("client", [write("k", "a")])], { healing }));
+  expect(report.findings).toHaveLength(2);
+  for (const finding of report.findings) expect(linesOf(report, { finding }).join()).not.toContain("Also found");
+  expect(linesOf(await runOn(forgetful, { ...plan, healing })).join()).toMatch(/Also found.*lost-write/);
 });
