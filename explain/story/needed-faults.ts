@@ -47,7 +47,12 @@ export async function neededFaults(run: ToldRun, finding: Finding, clues: readon
   const isOfOmittedFault = ({ record }: Clue): boolean =>
     isLostTo(run, record, struck) && !isLostTo(run, record, shown);
   const strikes = needed.map(({ strike }) => strike);
-  return { faults, strikes, clues: shown.flatMap((fault) => faultClue(run, fault)), isOfOmittedFault };
+  return {
+    faults,
+    strikes,
+    clues: shown.flatMap((fault) => faultClue(run, fault, hostsToName(fault, shown))),
+    isOfOmittedFault,
+  };
 }
 
 /** Whether a record is the loss of a message on a link that one of the faults had cut. */
@@ -73,8 +78,19 @@ function distance({ strike: { hosts, from, to }, fate }: Struck, clues: readonly
   return Math.min(2 * end, ...gaps);
 }
 
-function faultClue(run: ToldRun, struck: Struck): Clue[] {
-  const [{ fault }, { hosts, from, to }] = [struck.planned, struck.strike];
+/** A machine that two crashes strike at once goes down only once, so only the step of the narrower crash names it. */
+function hostsToName({ planned: { fault }, strike }: Struck, shown: readonly Struck[]): readonly string[] {
+  if (definitionOf(fault.kind).crash !== true) return strike.hosts;
+  const named = shown
+    .filter((other) => other.planned.fault.kind === fault.kind && other.strike.from === strike.from)
+    .flatMap(({ strike: { hosts } }) => (hosts.length < strike.hosts.length ? hosts : []));
+  const rest = strike.hosts.filter((host) => !named.includes(host));
+  return rest.length > 0 ? rest : strike.hosts;
+}
+
+function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[]): Clue[] {
+  const { fault } = struck.planned;
+  const { from, to } = struck.strike;
   const own = recordsIn(run, from, to).filter(({ host }) => hosts.includes(host));
   // Show a crash by the record in which the machine goes down. It says more, and may be later than the fault's start.
   const downs = definitionOf(fault.kind).crash === true ? own.filter(isDown) : [];

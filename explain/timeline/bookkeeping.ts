@@ -37,6 +37,11 @@ export function isService(host: unknown): boolean {
   return SERVICES.some((service) => service === host);
 }
 
+/** Whether a message only keeps a node's session with the coordinator alive. */
+export function isKeepAlive({ aboutType, from, to }: Padded<RunEvent>): boolean {
+  return aboutType === "KeepAlive" && (isService(from) || isService(to));
+}
+
 /**
  * Returns a test for the events that only say again, on a lower level, what other events say: the packets of a
  * handshake, or the file calls of the engine. The file calls of a program that manages its own files are not among them.
@@ -68,7 +73,7 @@ export function bookkeepingOf(
       case "message-delivered":
       case "message-dropped":
         // The coordinator traces the end of a session itself.
-        return data.aboutType === "KeepAlive" && (isService(data.from) || isService(data.to));
+        return isKeepAlive(data);
       case "fault-began":
       case "fault-ended":
         return OUTAGES.has(data.fault) || (data.kind === "fault-ended" && data.fault === "operator");

@@ -2,6 +2,7 @@
 import type { Message } from "../../../host/text/message.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { copyAt, hasCopy, type CopyChange, type CopyRecord } from "../../copies/copy-record.ts";
+import { isKeepAlive } from "../../timeline/bookkeeping.ts";
 import { nameMessageOf } from "../../timeline/message-name.ts";
 import { routineDecisionsOf } from "../../timeline/routine-decisions.ts";
 import { causesOf } from "../behind-steps.ts";
@@ -181,10 +182,10 @@ function classifyChange(before: CopyChange, change: CopyChange, returned: unknow
 
 /**
  * Names the message from which the simulator's chain of events leads to a step. It came before, but need not be the
- * cause.
+ * cause. A keep-alive is left out, because the design's own code never sees it.
  */
 function withMessageBefore(run: ToldRun, step: StoryRecord, event: Message): Message {
   const arrival = causesOf(run, step).find((each) => is(each, "message-delivered"));
-  if (arrival?.host !== step.host || arrival.data.aboutType === undefined) return event;
+  if (arrival?.host !== step.host || arrival.data.aboutType === undefined || isKeepAlive(arrival.data)) return event;
   return storyMessage("copies-after", { from: arrival.data.from }, { event, name: nameMessageOf(arrival.data) });
 }

@@ -1,0 +1,35 @@
+import { expect, test } from "vitest";
+import kafka from "../../../examples/kafka/flawed.ts";
+import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import { completeTopology } from "../../../topologies/design.ts";
+import { findSeed } from "../../support/find-seed.ts";
+import { clientDoing, planOf, write } from "../../runs/support/scripted.ts";
+import { tellInPart, traceRun } from "./told.ts";
+
+test(
+  "a node that two crashes strike goes down once, and truncates after no keep-alive",
+  { tags: ["slow"] },
+  async () => {
+    const design = completeTopology(kafka);
+    const crash = { at: 285 * MILLISECOND, duringWrite: false, fault: { kind: "power-loss" } } as const;
+    const writer = clientDoing("writer", [write("k", "a")], { wait: 170 * MILLISECOND });
+    const late = clientDoing("late", [write("other", "b")], { wait: 4 * SECOND });
+    const plan = planOf([writer, late], {
+      topology: design.id,
+      cluster: { replicas: 1, engine: {} },
+      faults: [
+        { ...crash, lasts: 2 * SECOND, on: { role: "primary", choice: 0 } },
+        { ...crash, lasts: 30 * MILLISECOND, on: { role: "node", choice: 0, count: 2 } },
+      ],
+      healing: { after: 9 * SECOND, core: 0 },
+    });
+    const run = await findSeed(
+      (seed) => traceRun({ ...plan, seed }, "lost-write", design),
+      ({ hasTopic }) => hasTopic,
+    );
+    const { text } = await tellInPart(run);
+    expect(text.match(/^.*(?=: loses power)/gm).toSorted()).toEqual(["node-1", "node-2"]);
+    expect(text).toContain("truncates its log and loses its copy");
+    expect(text).not.toContain("KeepAlive");
+  },
+);
