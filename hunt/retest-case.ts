@@ -145,6 +145,8 @@ async function addOriginal(context: RetestContext, outcome: RetestOutcome): Prom
 
 /** A failure always counts. A passing run replaces the case's own only if that has tested nothing. */
 function chooseAttempt(request: RetestRequest, { failing, passing }: Series): Attempt | undefined {
+  // A run that a checker could not decide may still have the bug.
+  if (request.exact.verdict === "unknown") return failing;
   return failing ?? (problemsOfCase(request, request.exact).length === 0 ? undefined : passing);
 }
 

@@ -4,11 +4,15 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { changeSource } from "../../bench/flaws/designs.ts";
+import { runOnThisThread } from "../../cases/plan-runner.ts";
+import { problemsOfCase, retestCase } from "../../hunt/retest-case.ts";
 import { assertCases } from "../../library/test/index.ts";
 import { readSuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { parseCase, type Case } from "../../runs/case.ts";
 import type { Plan } from "../../runs/plan.ts";
+import { topologyOf } from "../../scenarios/run-plan.ts";
 import { answer, bundled, faultline } from "../cli/support/faultline.ts";
+import { planOf } from "../explain/story/told.ts";
 import fixture from "./fixtures/kafka-1.0.0.json" with { type: "json" };
 
 const VOLATILE = "./test/cli/fixtures/volatile-design.mjs";
@@ -122,4 +126,15 @@ describe("a case whose faults wait for a message that is gone", () => {
     ]);
     expect(await assertCases(writeCase("idle", plan), { variants: 1 })).toMatchObject([{ searched: 2 }]);
   });
+});
+
+test("a case that a checker cannot decide stays undecided, although its variant passes", async () => {
+  const plan = planOf("primary-crash", "single", 1);
+  const design = topologyOf(plan);
+  const run = runOnThisThread(design);
+  const exact = { ...(await run(plan)), verdict: "unknown" } as const;
+  const subject = { source: "case.json", plan };
+  const here = { run, workers: 1, surveyDesign: () => Promise.resolve(undefined), isTimeUp: () => false };
+  const { attempt } = await retestCase({ ...subject, ...here, design, exact, variants: 1 });
+  expect(problemsOfCase(subject, attempt?.run ?? exact)).not.toEqual([]);
 });
