@@ -21,7 +21,10 @@ export function identityOf({ kind, claim, message }: Finding): FindingIdentity {
   return { kind, claim, detail: detail.slice(0, MAX_DETAIL_LENGTH) };
 }
 
-/** Masks the words with a digit, such as positions, keys and the names of files. */
+/**
+ * Masks the words with a digit, such as positions, keys and the names of files. Only the text can tell saved crashes
+ * apart: most errors have the same name and no code, and their lines move. No verdict depends on it.
+ */
 function withoutValues(error: string): string {
   return error.replaceAll(/[\w.|/-]+/g, (word) => (/\d/.test(word) ? "#" : word));
 }
