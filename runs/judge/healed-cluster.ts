@@ -32,7 +32,8 @@ export function lostChanges(covered: readonly RecordedOperation[], { operations,
   const violations = findStillMissing(
     withFinalReads(covered),
     (settled) => checkFinalReads(settled, healing.at),
-    ({ operations: shown, message }) => [...shown, message.params["account"]].join(),
+    // A checker cites the best of several reads, so with other answers it may cite another read for the same loss.
+    ({ operations: [read, change], message: { params } }) => [change ?? read, params["key"], params["account"]].join(),
   );
   return violations.map((violation) => findingFrom(violation.kind as FindingKind, violation, operations));
 }

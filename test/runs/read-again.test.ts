@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
+import type { Evidence } from "../../runs/judge/evidence.ts";
+import { lostChanges } from "../../runs/judge/healed-cluster.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
@@ -119,4 +121,53 @@ test("a node that crashes when it is asked again has not shown the write, so it 
     { promises: [{ property: "durable" }] },
   );
   expect((await runOn(design, plan)).findings.map(({ kind }) => kind)).toEqual(["lost-write", "lost-write"]);
+});
+
+test.each([
+  [["k", "other"], "1 stale-reads"],
+  [["k"], "1 lost-writes"],
+])("a deposed primary that lacks k never steps down, and its successor has %j: %s", async (kept, harm) => {
+  const written = new Map<string, string>();
+  const design = completeTopology({
+    failover: true,
+    async serve(host, _config, report) {
+      const isOld = host.name === "node-1";
+      if (host.name !== "node-3") report({ role: "primary", epoch: isOld ? 1 : 2 });
+      const keys = isOld ? ["other"] : kept;
+      return async (operation) => {
+        if (operation.op === "write") written.set(operation.key, operation.value);
+        if (operation.op !== "read") return { ok: true };
+        return { ok: true, value: keys.includes(operation.key) ? written.get(operation.key) : null };
+      };
+    },
+  });
+  expect(harmsOf(await runOn(design, onThreeNodes))).toEqual([harm]);
+});
+
+test("a peer that never had a key does not hide the loss of its deletion", async () => {
+  const design = completeTopology({
+    leaderless: true,
+    promises: ["durable"],
+    route: (_operation, _nodes, { node = "node-1" }) => node,
+    async serve(host) {
+      const node = { host, started: 0, registers: new Map() };
+      return async (operation) => (operation.op === "delete" ? { ok: true } : registers(operation, node));
+    },
+  });
+  const clients = [clientDoing("client", [write("k", "a"), { op: "delete", key: "k" }])];
+  const { findings } = await runOn(design, { ...onThreeNodes, clients });
+  expect(findings.map(({ kind }) => kind)).toEqual(["resurrected-value"]);
+});
+
+test("a write stays lost if one of two final reads only catches up with the other", async () => {
+  const clients = [clientDoing("client", [write("k", "a"), write("k", "b")])];
+  const { operations, healedAt } = await runOn(scripted(registers), planOf(clients, { healing }));
+  const last = operations.at(-1);
+  const history = [
+    ...operations.slice(0, -1),
+    { ...last, value: null, laterValues: ["a"] },
+    { ...last, index: last.index + 1, start: last.end + 1, end: last.end + 2, value: "a" },
+  ];
+  const evidence: unknown = { operations: history, healing: { at: healedAt } };
+  expect(lostChanges(history, evidence as Evidence).map(({ kind }) => kind)).toEqual(["lost-write"]);
 });
