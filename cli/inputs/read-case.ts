@@ -53,6 +53,7 @@ export function caseSubject(path: string, found: Case): FileSubject {
     plan: found.plan,
     name: text("subject-case", { path }),
     expectation: expectationOf(found, scenarios),
+    isSaved: true,
     shows: found.shows,
     program: found.program,
     // Tests keep the shipped cases working, so their age is no reason for a warning.
@@ -63,5 +64,5 @@ export function caseSubject(path: string, found: Case): FileSubject {
 /** Turns a plan into a run that can be replayed. */
 export function planSubject(name: Text, plan: Plan): FileSubject {
   const expectation = scenarios.get(plan.scenario)?.expectations.get(plan.topology) ?? { kind: "holds" };
-  return { plan, name, expectation, build: undefined };
+  return { plan, name, expectation, isSaved: true, build: undefined };
 }

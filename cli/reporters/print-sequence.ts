@@ -1,11 +1,13 @@
 import { positionOf } from "../../explain/timeline/row-position.ts";
 import type { RunSequence } from "../../explain/timeline/run-sequence.ts";
-import type { EventRow, Sequence } from "../../explain/timeline/sequence.ts";
+import type { EventRow, GapRow, Lifetime, Sequence } from "../../explain/timeline/sequence.ts";
 import { formatMoment } from "../../messages/format.ts";
 import { displayWidth, wrap, type Paint, type Terminal } from "../../terminal/terminal.ts";
 
 /** The diagram is left out if it would leave less room than this for the sentences, which name their machines anyway. */
 const MIN_TEXT_WIDTH = 56;
+
+const OUTAGE = "· ";
 
 const TONE_MARKS = { plain: " ", followed: "*", fault: "!", harm: "✘" } as const;
 
@@ -30,7 +32,8 @@ export function printSequence(out: Terminal, run: RunSequence, sequence: Sequenc
   for (const [at, host] of drawn.lanes.entries())
     out.write(`${margin}${out.dim(`${"│ ".repeat(at)}┌`)} ${run.nameOf(host)}\n`);
   for (const [position, row] of rows.entries()) {
-    const below = margin + out.dim(drawLanes(drawn, position).join(""));
+    const lanes = row.kind === "gap" ? drawGap(run, drawn, row, position) : drawLanes(drawn, position);
+    const below = margin + out.dim(lanes.join(""));
     if (row.kind === "gap") {
       for (const line of wrap(`… ${run.describeGap(row, out.language)}`, room, "  "))
         out.write(`${below}  ${out.dim(line)}\n`);
@@ -105,9 +108,23 @@ function drawLanes({ lanes, bars }: Sequence, position: number): string[] {
     const kinds = bars
       .filter(({ host, start, end }) => host === lane && start <= position && position < end)
       .map(({ kind }) => kind);
-    if (kinds.includes("down") || kinds.includes("paused")) return "· ";
+    if (kinds.some(isOutage)) return OUTAGE;
     return kinds.includes("primary") ? "┃ " : "│ ";
   });
+}
+
+/** A gap has one line for a long time, so it shows an outage in any part of that time. */
+function drawGap(run: RunSequence, sequence: Sequence, gap: GapRow, position: number): string[] {
+  const outages = run.lifetimes.filter(
+    ({ kind, first, last = Infinity }) => isOutage(kind) && first <= gap.last && last >= gap.first,
+  );
+  return drawLanes(sequence, position).map((cell, lane) =>
+    outages.some(({ host }) => host === sequence.lanes[lane]) ? OUTAGE : cell,
+  );
+}
+
+function isOutage(kind: Lifetime["kind"]): boolean {
+  return kind === "down" || kind === "paused";
 }
 
 function drawEvent(run: RunSequence, sequence: Sequence, { record, host }: EventRow, position: number): string {

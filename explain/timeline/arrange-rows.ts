@@ -1,4 +1,3 @@
-import { MILLISECOND } from "../../host/time.ts";
 import { type EventOf, type TraceKind } from "../../runs/events.ts";
 import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
 import { isService } from "./bookkeeping.ts";
@@ -6,9 +5,7 @@ import { Presence, type EventSelection } from "./event-selection.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { listPositions } from "./row-position.ts";
 import type { Repeats, RowTone, Sequence, SequenceArrow, SequenceRow } from "./sequence.ts";
-
-/** A message that travels for longer has a row for its arrival, so that the delay can be seen. */
-const MAX_PROMPT_DELIVERY = 20 * MILLISECOND;
+import { MAX_PROMPT_DELIVERY, type Transmission } from "./transmissions.ts";
 
 /** Hidden events get a row if they take this share of the time that the rows span, or if they are this many. */
 const MIN_GAP_SHARE = 0.05;
@@ -143,7 +140,7 @@ function mergeRows(run: IndexedRun, { presence }: EventSelection, selected: read
     const message = run.messages.byRecord[record];
     const before = selected[at - 1] ?? -1;
     let active = record;
-    const answer = message !== undefined && isService(message.to) ? run.replyTo(message)?.sent : undefined;
+    const answer = message && findServiceAnswer(run, message);
     if (
       message !== undefined &&
       answer !== undefined &&
@@ -154,7 +151,8 @@ function mergeRows(run: IndexedRun, { presence }: EventSelection, selected: read
       continue;
     }
     if (message?.sent === record) {
-      if (before === message.invoked && canMerge(record) && isPrompt(before, record)) merged[record] = before;
+      if (before === message.invoked && run.messages.byRecord[before] === message && canMerge(record))
+        merged[record] = before;
     } else if (message?.ended === record) {
       const { sent, answered, fate } = message;
       const isDirect =
@@ -168,6 +166,12 @@ function mergeRows(run: IndexedRun, { presence }: EventSelection, selected: read
     lastActive.set(host, active);
   }
   return merged;
+}
+
+/** Returns a service's answer to a request that arrived at the first try. A loss and a retransmission need their rows. */
+function findServiceAnswer(run: IndexedRun, request: Transmission): number | undefined {
+  if (!isService(request.to) || request.fate !== "delivered") return undefined;
+  return run.originalOf(request).sent === request.sent ? run.replyTo(request)?.sent : undefined;
 }
 
 function toneOf(run: IndexedRun, record: number, found: Uint8Array): RowTone {

@@ -2,7 +2,7 @@ import { eventField, isEvent, type Padded, type RunEvent, type TraceKind } from 
 import type { TraceRecord } from "../../sim/trace.ts";
 import { SERVICES } from "../../topologies/topology.ts";
 import type { ContentIndex } from "../contents/content-index.ts";
-import { isControlPacket } from "./transmissions.ts";
+import { isControlPacket, isOpeningPacket } from "./transmissions.ts";
 
 /** Events whose result has an event of its own. */
 const IMPLIED: ReadonlySet<string> = new Set<TraceKind>([
@@ -45,6 +45,7 @@ export function isKeepAlive({ aboutType, from, to }: Padded<RunEvent>): boolean 
 /**
  * Returns a test for the events that only say again, on a lower level, what other events say: the packets of a
  * handshake, or the file calls of the engine. The file calls of a program that manages its own files are not among them.
+ * Nor is a lost or held attempt to connect, which is all that a call leaves if its request is never sent.
  */
 export function bookkeepingOf(
   records: readonly TraceRecord[],
@@ -54,7 +55,9 @@ export function bookkeepingOf(
   const logDirectories = new Set<unknown>();
   const restarts = new Map<string, number>();
   const ownPaths = new Set<unknown>();
+  const hinderedOpenings = new Set<unknown>();
   for (const { index, host, data } of records) {
+    if (isEvent(data, "message-dropped", "message-held") && isOpeningPacket(data)) hinderedOpenings.add(data.number);
     if (isEvent(data, "database-opened", "values-opened")) withDatabase.add(host);
     // The block `openLog` traces its opening as a database first, and only that event names its directory.
     if (isEvent(data, "log-opened")) logDirectories.add(records[index - 1]?.data["database"]).add(undefined);
@@ -67,7 +70,8 @@ export function bookkeepingOf(
   }
   return ({ index, host, data: traced }) => {
     const data = traced as Padded<RunEvent>;
-    if (IMPLIED.has(data.kind) || isControlPacket(data)) return true;
+    if (IMPLIED.has(data.kind)) return true;
+    if (isControlPacket(data)) return !hinderedOpenings.has(data.number);
     switch (data.kind) {
       case "message-sent":
       case "message-delivered":

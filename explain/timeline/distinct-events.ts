@@ -4,7 +4,7 @@ import type { ContentValue } from "../contents/contents.ts";
 import { EventSelection } from "./event-selection.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { findRepeats, type Utterance } from "./repeats.ts";
-import type { Transmission } from "./transmissions.ts";
+import { isOpeningPacket, type Transmission } from "./transmissions.ts";
 
 /** These events change something each time that they happen. */
 const NEVER_REPEATS =
@@ -53,6 +53,8 @@ function listUtterances(run: IndexedRun, records: readonly TraceRecord[]): Utter
   const listed = new Set<number>();
   // What a node says after a restart, or a client for its next operation, repeats nothing.
   const beginnings = new Map<string, string>();
+  // Nor does an attempt to connect repeat one from before the link last carried a message.
+  const lastArrivals = new Map<string, number>();
   for (const record of records) {
     const { index, host, data } = record;
     if (data.kind === "host-started" || data.kind === "client-invoked") beginnings.set(host, String(index));
@@ -62,6 +64,9 @@ function listUtterances(run: IndexedRun, records: readonly TraceRecord[]): Utter
       utterances.push(describeEvent(run, record, beginnings.get(host) ?? ""));
       continue;
     }
+    const link = `${packet.from} ${packet.to}`;
+    const isOpening = isOpeningPacket(data);
+    if (!isOpening && data.kind === "message-delivered") lastArrivals.set(link, index);
     const request = run.requestOf(packet) ?? run.originalOf(packet);
     if (listed.has(request.sent)) continue;
     listed.add(request.sent);
@@ -73,6 +78,7 @@ function listUtterances(run: IndexedRun, records: readonly TraceRecord[]): Utter
       said: describeMessage(run, request),
       result: [
         beginnings.get(request.from) ?? "",
+        isOpening ? String(lastArrivals.get(link)) : "",
         request.fate,
         reply === undefined ? null : [reply.fate, describeMessage(run, reply)],
       ],
@@ -96,6 +102,7 @@ function describeEvent(run: IndexedRun, { index, host, data }: TraceRecord, begi
 
 function describeMessage(run: IndexedRun, { sent }: Transmission): ContentValue {
   const { data } = run.at(sent);
+  if (isOpeningPacket(data)) return String(eventField(data, "packet"));
   const { body, writes = [] } = run.contents.of(sent) ?? {};
   const name = eventField(data, "name");
   // Nothing shows that a message without a name or a content is like another.

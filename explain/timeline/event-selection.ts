@@ -1,5 +1,6 @@
 import type { IndexedRun } from "./indexed-run.ts";
 import type { Repeats } from "./sequence.ts";
+import type { Transmission } from "./transmissions.ts";
 
 /** A record that is merely shown may share a row with the other end of its message. */
 export const Presence = { HIDDEN: 0, SHOWN: 1, OWN_ROW: 2 } as const;
@@ -30,7 +31,7 @@ export class EventSelection {
   add(record: number | undefined): void {
     if (record === undefined || this.has(record)) return;
     this.presence[record] = Presence.SHOWN;
-    const message = this.run.messages.byRecord[record];
+    const message = this.messageOf(record);
     if (message === undefined) return;
     for (const each of [message.invoked, message.sent, message.ended, message.answered]) this.add(each);
     this.add(this.run.retransmissions.get(message.sent));
@@ -45,12 +46,17 @@ export class EventSelection {
   /** Adds a record. A request comes with its reply, and a reply with its request. */
   addExchange(record: number): void {
     this.add(record);
-    const message = this.run.messages.byRecord[record];
+    const message = this.messageOf(record);
     if (message !== undefined) this.add((this.run.requestOf(message) ?? this.run.replyTo(message))?.sent);
   }
 
   /** Adds the story's steps, or the failure of a run without a story. */
   addSteps(): void {
     for (const record of [...this.run.steps.keys(), ...this.run.harms]) this.require(record);
+  }
+
+  private messageOf(record: number): Transmission | undefined {
+    const { byRecord, firstRequests } = this.run.messages;
+    return byRecord[record] ?? firstRequests.get(record);
   }
 }

@@ -6,6 +6,7 @@ import type { PlainName } from "../story/story.ts";
 import { bookkeepingOf, isService } from "./bookkeeping.ts";
 import { findOutages, findPrimaries } from "./lifetimes.ts";
 import type { Lifetime, SequenceSource } from "./sequence.ts";
+import { findRowOfStep } from "./step-row.ts";
 import { findTransmissions, isControlPacket, type Transmission, type Transmissions } from "./transmissions.ts";
 
 /**
@@ -43,10 +44,11 @@ export class IndexedRun {
     this.clients = new Set(source.machines.clients);
     this.isBookkeeping = bookkeepingOf(source.records, this.contents);
     this.arrivals = findArrivals(source);
-    for (const [at, { record, wrong }] of (source.story?.steps ?? []).entries()) {
+    for (const [at, step] of (source.story?.steps ?? []).entries()) {
+      const record = findRowOfStep(step, this.records);
       if (this.records[record] === undefined) continue;
       this.steps.set(record, [...(this.steps.get(record) ?? []), at + 1]);
-      if (wrong) this.harms.add(record);
+      if (step.wrong) this.harms.add(record);
     }
     if (source.failure !== undefined && source.failure in this.records) this.harms.add(source.failure);
     for (const message of this.messages.all) this.readContentOf(message);

@@ -205,10 +205,15 @@ function addOutages(run: IndexedRun, selection: EventSelection, since: number): 
   const end = selected.at(-1) ?? 0;
   const isSharded = selected.some((record) => eventField(run.at(record).data, "group") !== undefined);
   const hosts = new Set(selected.map((record) => run.at(record).host));
-  for (const { kind, host, first, last = Infinity } of run.lifetimes) {
+  for (const { kind, host, last = Infinity } of run.lifetimes) {
     if (kind === "primary" && hosts.has(host) && last > (selected[0] ?? 0) && last < end && !isSharded)
       selection.add(last);
-    if (kind === "primary" || !hosts.has(host) || first > end || (last < since && !selection.has(first))) continue;
+  }
+  // A row may tell of an outage by its fault, which the same step of the simulator traces, or as the end of a primary.
+  const shownSteps = new Set(selection.list().map((record) => run.at(record).event));
+  for (const { kind, host, first, last = Infinity } of run.lifetimes) {
+    if (kind === "primary" || !hosts.has(host) || first > end) continue;
+    if (last < since && !shownSteps.has(run.at(first).event)) continue;
     selection.add(first);
     if (last < end) selection.add(last);
   }

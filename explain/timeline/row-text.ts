@@ -9,6 +9,7 @@ import type { ContentValue } from "../contents/contents.ts";
 import { plainMessage } from "../describe-story.ts";
 import type { Pair } from "../picture/insides.ts";
 import type { StoryStep } from "../story/story.ts";
+import { isService } from "./bookkeeping.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { nameMessageOf } from "./message-name.ts";
 import { AS_TRACED, messageOf, shownParams } from "./record-message.ts";
@@ -35,10 +36,7 @@ export function describeRecord(run: IndexedRun, record: TraceRecord, language: L
       sentence = printable(
         render({ id, params: { ...plain, [slot]: AS_TRACED, [`${slot}.text`]: sentence } }, language),
       );
-    } else if (
-      isHere &&
-      (RETOLD.test(record.data.kind) || (isEvent(record.data, "key-stored") && record.data.key === params["key"]))
-    ) {
+    } else if (isHere && isRetold(run, record, step.message)) {
       sentence = renderPlainly(run, step.message, language);
     } else notes.push(renderPlainly(run, step.message, language));
   }
@@ -50,6 +48,13 @@ export function describeRecord(run: IndexedRun, record: TraceRecord, language: L
     place: call === undefined ? "" : printable(`${call.file}:${call.line}`),
     label: labelOf(run, record, language),
   };
+}
+
+function isRetold(run: IndexedRun, record: TraceRecord, { id, params }: Message): boolean {
+  const { data } = record;
+  if (isEvent(data, "key-stored")) return data.key === params["key"];
+  // The step about a copy that a crash takes does not say what the disk has lost.
+  return RETOLD.test(data.kind) && id !== "story-copies-lost-crash" && !endsTruncation(run, record);
 }
 
 /** Returns the parameter that holds the bare event in a step such as "{event} (down for 2 s)". */
@@ -77,6 +82,17 @@ export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
   if (request?.invoked === record.index) params["node"] = request.to;
   if (request?.sent === record.index && run.originalOf(request) !== request)
     return checkedMessage("row-retransmitted", params);
+  const read = request?.sent === record.index ? run.records[request.answered ?? -1]?.data : undefined;
+  // The name of a reply has a value only if there is one, and "read x ok" would hide that the key was missing.
+  if (
+    read !== undefined &&
+    isEvent(read, "client-answered") &&
+    read.op === "read" &&
+    eventField(data, "detail") === undefined
+  )
+    return checkedMessage("row-reply-to-read", { ...params, ...messageOf(read).params });
+  if (endsTruncation(run, record)) return checkedMessage("row-truncation-finished", params);
+  if (storesLongValue(run, record)) return checkedMessage("row-long-value-stored", params);
   const staysCut = ({ kind, host: other, first, last = Infinity }: Lifetime): boolean =>
     kind === "cut" && other === host && first < record.index && record.index < last;
   if (isEvent(data, "fault-ended") && data.fault === "partition" && run.lifetimes.some(staysCut))
@@ -98,6 +114,17 @@ export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
   return checkedMessage(continues ? "row-does" : "row-event", { ...params, rowEvent: id });
 }
 
+/** The block `openLog` traces a truncation when a design asks for it, and again when its files have been changed. */
+function endsTruncation(run: IndexedRun, record: TraceRecord): boolean {
+  return isEvent(record.data, "log-truncated") && run.isBookkeeping(record);
+}
+
+/** A service traces only the beginning of a long value. The record's content has the rest. */
+function storesLongValue(run: IndexedRun, { index, host, data }: TraceRecord): boolean {
+  if (!isService(host) || !isEvent(data, "key-stored")) return false;
+  return String(data.value).endsWith("…") && run.contents.of(index)?.body !== undefined;
+}
+
 /** Returns the write that a sync has made durable, if there is exactly one. */
 function findSyncedWrite(run: IndexedRun, record: number): Pair | undefined {
   const writes = isEvent(run.at(record).data, "file-synced") ? run.contents.of(record)?.writes : undefined;
@@ -112,6 +139,7 @@ function formsOf(data: TraceRecord["data"]): string[] {
     return data.code === "mismatch" ? [] : [`${kind}-${data.op === "read" ? "failed" : data.outcome}`];
   if (isEvent(data, "message-sent") && data.outcome !== undefined)
     return [data.outcome === "reply" ? "reply" : "reply-with-outcome"];
+  if (isEvent(data, "message-sent") && data.packet === "syn") return ["connecting"];
   if (isEvent(data, "host-started")) return [eventField(data, "incarnation") === 1 ? kind : "host-restarted"];
   if (
     isEvent(data, "fault-began", "fault-ended") &&
@@ -155,7 +183,9 @@ function shortNameOf(data: TraceRecord["data"]): Message {
   return isOfFile ? checkedMessage("message-name", { name: aboutType }) : whole;
 }
 
-function describeContent(run: IndexedRun, { index, data }: TraceRecord, language: Language): string {
+function describeContent(run: IndexedRun, record: TraceRecord, language: Language): string {
+  const { index, data } = record;
+  if (storesLongValue(run, record)) return describeBody(run, index, language);
   if (isEvent(data, "decided")) {
     const { id, params } = plainMessage(run.source.story ?? {}, messageOf(data));
     return id === "decided-with-reasons" ? `(${params["reasons"]})` : "";
@@ -164,8 +194,8 @@ function describeContent(run: IndexedRun, { index, data }: TraceRecord, language
   // The sentences of these events already have the key and the value.
   if (data.kind.startsWith("client-") || isEvent(data, "key-stored", "key-replayed")) return "";
   if (typeof findSyncedWrite(run, index)?.value === "string") return "";
-  if (message !== undefined && run.clients.has(message.to) && eventField(data, "outcome") === "ok") return "";
-  if (isEvent(data, "log-truncated") && run.isBookkeeping(run.at(index))) return "";
+  if (message?.answered !== undefined && eventField(data, "outcome") === "ok") return "";
+  if (endsTruncation(run, record)) return "";
   const request = run.serviceRequestAt(index);
   const asked = request === undefined ? "" : `${describeBody(run, request.sent, language)} `;
   const said = describeBody(run, index, language);

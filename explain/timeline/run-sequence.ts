@@ -29,7 +29,7 @@ import type {
 import { findStoredCopies } from "./stored-copies.ts";
 import type { Transmission } from "./transmissions.ts";
 
-/** A run in which clients do no more than this, as in a shrunk case, can be read from its beginning to its end. */
+/** A run in which clients do no more than this can be read from its beginning to its end. */
 const MAX_READABLE_OPERATIONS = 20;
 
 /** The result of the last query, which stays the same while a reader changes the level or opens gaps. */
@@ -57,9 +57,9 @@ export class RunSequence {
     this.followables = new Followables(this.run);
     this.search = new RunSearch(this.run);
     this.lifetimes = this.run.lifetimes;
-    const { operations = [], story, hasUnrelatedLogs: isOwnDesign = false } = source;
+    const { operations = [], story, isSaved = false, hasUnrelatedLogs: isOwnDesign = false } = source;
     const isShort = operations.filter(({ by }) => by === "client").length <= MAX_READABLE_OPERATIONS;
-    this.defaultLevel = story === undefined || (isOwnDesign && isShort) ? "distinct" : "related";
+    this.defaultLevel = story === undefined || (isOwnDesign && (isSaved || isShort)) ? "distinct" : "related";
   }
 
   select(options: SequenceOptions): Sequence {

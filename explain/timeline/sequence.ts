@@ -9,6 +9,8 @@ export type SequenceSource = Pick<Recording, "records" | "machines" | "causes"> 
   Partial<Recording> & {
     /** The record that shows a failure, in a run without a story. */
     readonly failure?: number | undefined;
+    /** Whether the plan was saved, as that of a case is, and not drawn from a seed. */
+    readonly isSaved?: boolean | undefined;
   };
 
 /** How much to show: the events that are related to what is followed, all events without repeats, or all events. */

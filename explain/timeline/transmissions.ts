@@ -1,6 +1,10 @@
+import { MILLISECOND } from "../../host/time.ts";
 import { eventField, isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { isHandshake } from "./message-name.ts";
+
+/** A message that waits or travels for longer has a second row, so that the delay can be seen. */
+export const MAX_PROMPT_DELIVERY = 20 * MILLISECOND;
 
 /** The way of one message through the network. Its numbers are indexes of trace records. */
 export interface Transmission {
@@ -24,11 +28,22 @@ export interface Transmissions {
   readonly duplicates: ReadonlyMap<number, readonly number[]>;
   /** Maps the beginning of each operation of a client to its end, and the end to the beginning. */
   readonly otherEnds: ReadonlyMap<number, number>;
+  /**
+   * The first request of each operation, by the operation's beginning. `byRecord` has it only if the client sent it
+   * promptly and tried no other machine before, because only then can the beginning stand for the sending.
+   */
+  readonly firstRequests: ReadonlyMap<number, Transmission>;
 }
 
 /** Whether an event is about a packet of TCP itself, which carries nothing that a node said. */
 export function isControlPacket(data: TraceRecord["data"]): boolean {
   return isHandshake(data) || eventField(data, "packet") === "rst";
+}
+
+/** Whether an event is about one of the two packets that must arrive before a caller can send its request. */
+export function isOpeningPacket(data: TraceRecord["data"]): boolean {
+  const packet = eventField(data, "packet");
+  return packet === "syn" || packet === "syn-ack";
 }
 
 /** Pairs each message with its arrival or loss, and with the operation of a client that it begins or ends. */
@@ -58,24 +73,28 @@ export function findTransmissions(records: readonly TraceRecord[]): Transmission
     byRecord[index] = message;
   }
   all.sort((one, other) => one.sent - other.sent);
-  return { all, byRecord, duplicates, otherEnds: linkOperations(records, byRecord) };
+  return { all, byRecord, duplicates, ...linkOperations(records, byRecord) };
 }
 
 function beginTransmission(from: string, to: string, sent: number): Transmission {
   return { from, to, sent, ended: undefined, fate: "under-way", invoked: undefined, answered: undefined };
 }
 
-function linkOperations(records: readonly TraceRecord[], byRecord: (Transmission | undefined)[]): Map<number, number> {
+function linkOperations(
+  records: readonly TraceRecord[],
+  byRecord: (Transmission | undefined)[],
+): Pick<Transmissions, "otherEnds" | "firstRequests"> {
+  const firstRequests = new Map<number, Transmission>();
   const otherEnds = new Map<number, number>();
   const open = new Map<string, number>();
-  const unsent = new Map<string, TraceRecord>();
+  const unsent = new Map<string, { readonly invoked: TraceRecord; readonly tried: Set<string> }>();
   let arrival: TraceRecord | undefined;
   for (const record of records) {
     const { index, host, data } = record;
     const message = byRecord[index];
     if (isEvent(data, "client-invoked")) {
       open.set(`${host} ${data.process}`, index);
-      unsent.set(host, record);
+      unsent.set(host, { invoked: record, tried: new Set() });
     } else if (isEvent(data, "client-answered", "client-refused")) {
       const invoked = open.get(`${host} ${data.process}`);
       if (invoked !== undefined) otherEnds.set(index, invoked).set(invoked, index);
@@ -85,14 +104,18 @@ function linkOperations(records: readonly TraceRecord[], byRecord: (Transmission
       reply.answered = index;
       byRecord[index] = reply;
     } else if (message?.sent === index) {
-      const invoked = unsent.get(host);
-      if (invoked === undefined || !isRequestOf(invoked, record)) continue;
+      const operation = unsent.get(host);
+      if (operation === undefined) continue;
+      const { invoked, tried } = operation;
+      if (!isControlPacket(data) || isOpeningPacket(data)) tried.add(message.to);
+      if (!isRequestOf(invoked, record)) continue;
       unsent.delete(host);
       message.invoked = invoked.index;
-      byRecord[invoked.index] = message;
+      firstRequests.set(invoked.index, message);
+      if (tried.size === 1 && record.time - invoked.time <= MAX_PROMPT_DELIVERY) byRecord[invoked.index] = message;
     } else if (data.kind === "message-delivered" && !isControlPacket(data)) arrival = record;
   }
-  return otherEnds;
+  return { otherEnds, firstRequests };
 }
 
 /** A client may first ask for a session or for the map of shards, which is not the request of its operation. */

@@ -105,7 +105,8 @@ export class RunSession {
     if (answer.type === "refused") return { is: "refused", reason: answer.reason };
     if (answer.type === "cancelled") return { is: "cancelled" };
     const { outcome } = answer;
-    const view = outcome.recording === undefined ? undefined : new RunView(outcome.recording, this.language);
+    const isSaved = "plan" in (this.opened.peek()?.subject ?? {});
+    const view = outcome.recording && new RunView({ ...outcome.recording, isSaved }, this.language);
     return { is: "done", outcome, view };
   }
 }

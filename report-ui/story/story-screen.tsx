@@ -10,6 +10,7 @@ import { focusOf } from "../../explain/picture/story-focus.ts";
 import type { Recording, RunOutcome } from "../../explain/recording/run-outcome.ts";
 import type { Story, StoryStep } from "../../explain/story/story.ts";
 import { messageOf } from "../../explain/timeline/record-message.ts";
+import { findRowOfStep } from "../../explain/timeline/step-row.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { severityOfStory } from "../../report/severity.ts";
 import { Picture } from "../picture/picture.tsx";
@@ -83,6 +84,9 @@ export function StoryScreen({
     } else if (view.isAtOpening) {
       // Start at the middle operation, because the cluster is idle at the end of a run.
       playback.jumpTo(film.operations[film.operations.length >> 1]?.invoked ?? 0);
+    } else if (!steps.some(({ record }) => record === view.moment)) {
+      // The timeline's row of a step may lie before the moment that the step shows.
+      goTo(steps.findIndex((each) => findRowOfStep(each, recording.records) === view.moment));
     }
     return followEachOther(view, playback);
   }, [playback]);
@@ -182,7 +186,9 @@ export function StoryScreen({
         <p class="story-now" role="status">
           {step && <span class="step-number">{current + 1}</span>} {step && page.words(step.message)}
           {step && !isEmbedded && (
-            <a href={page.addressOf("timeline", { selected: step.record })}>{page.say("timeline-from-step")}</a>
+            <a href={page.addressOf("timeline", { selected: findRowOfStep(step, recording.records) })}>
+              {page.say("timeline-from-step")}
+            </a>
           )}
         </p>
       </div>

@@ -26,6 +26,18 @@ test("the two rows of a late message name each other, and its content is printed
   ]);
 });
 
+test("a gap shows an outage that ends in it, and a message that the run's end overtakes is not called lost", () => {
+  const script = new ScriptedRun();
+  script.trace("a", { kind: "host-paused" });
+  const resumed = script.trace("a", { kind: "host-resumed" });
+  script.wait();
+  script.send("b", "a", "Ack");
+  const run = script.finish();
+  const out = textTerminal();
+  printSequence(out, run, run.select({ level: "all", scope: ({ index }) => index !== resumed }));
+  expect(out.text).toMatch(/· │ +… .*\n.*b sends Ack to a \(still under way when the run ends\)/);
+});
+
 test.each(["en", "zh-CN"] as const)("a user's text stays text, and fits a narrow terminal, in %s", (language) => {
   const text = "\u001b[2J \n::error::x ##[group] \u202e \ufdd031\ufdd1";
   const script = new ScriptedRun();

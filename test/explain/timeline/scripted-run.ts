@@ -48,6 +48,19 @@ export class ScriptedRun {
     });
   }
 
+  connect(from: string, to: string): number {
+    return this.trace(from, { kind: "message-sent", packet: "syn", number: this.records.length, from, to, bytes: 0 });
+  }
+
+  hold(sent: number): number {
+    const { host, data } = this.records[sent] as TraceRecord;
+    return this.trace(host, { ...data, kind: "message-held" });
+  }
+
+  wait(): void {
+    this.time += 100 * MILLISECOND;
+  }
+
   deliver(sent: number): number {
     const { data } = this.records[sent] as TraceRecord;
     return this.trace(String(data["to"]), { ...data, kind: "message-delivered" });
@@ -60,13 +73,13 @@ export class ScriptedRun {
 
   /** Lets time pass, and then lets node a poll another machine. */
   poll(request: ContentValue, reply: ContentValue, server = "b"): void {
-    this.time += 100 * MILLISECOND;
+    this.wait();
     const sent = this.send("a", server, "Poll", { body: request });
     this.deliver(sent);
     this.deliver(this.send(server, "a", "Poll", { body: reply, answers: sent }));
   }
 
-  finish(): RunSequence {
-    return new RunSequence({ ...sourceOf(this.records), contents: this.contents });
+  finish(more: Partial<SequenceSource> = {}): RunSequence {
+    return new RunSequence({ ...sourceOf(this.records), contents: this.contents, ...more });
   }
 }

@@ -4,6 +4,7 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { recordRun } from "../../../explain/recording/record-run.ts";
 import type { Recording } from "../../../explain/recording/run-outcome.ts";
 import { Film } from "../../../explain/picture/film.ts";
+import type { StoryStep } from "../../../explain/story/story.ts";
 import { RunSequence } from "../../../explain/timeline/run-sequence.ts";
 import { SEQUENCE_LEVELS, type Sequence } from "../../../explain/timeline/sequence.ts";
 import { comparedBy } from "../../../evaluation/saved/shipped.ts";
@@ -31,7 +32,7 @@ export function expectTrueSequence(recording: Recording): void {
     const steps = rows
       .flatMap(({ steps, record }) => steps.map((step) => [step, record]))
       .sort(([one], [other]) => one - other);
-    expect(steps).toEqual((recording.story?.steps ?? []).map(({ record }, at) => [at + 1, record]));
+    expect(steps).toEqual((recording.story?.steps ?? []).map((step, at) => [at + 1, ownRecordOf(recording, step)]));
     if (level === "all") expect(rows).toHaveLength(recording.records.length);
     const ofEachKind = new Map(
       rows.map(({ record }) => [level === "related" ? record : recording.records[record].data.kind, record]),
@@ -42,6 +43,15 @@ export function expectTrueSequence(recording: Recording): void {
     }
   }
   expect([...checkStores(recording, run.select({ level: "related" }))]).toEqual([]);
+}
+
+/** A step stands at its record, or at the last record of its own machines in the same step of the simulator. */
+function ownRecordOf({ records }: Recording, { record, event, hosts, wrong }: StoryStep): number {
+  if (wrong || records[record].event !== event) return record;
+  return (
+    records.findLast((each) => each.index <= record && each.event === event && hosts.includes(each.host))?.index ??
+    record
+  );
 }
 
 export function findUntruths(recording: Recording, sequence: Sequence): string[] {
