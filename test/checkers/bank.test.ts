@@ -104,31 +104,37 @@ describe("bank checker", () => {
     );
   });
 
-  test("agrees with a plain sum over 5,000 runs, including runs that show half-done transfers", () => {
-    const tally = { valid: 0, invalid: 0, unknown: 0 };
-    for (let seed = 1; seed <= 5_000; seed++) {
-      const draw = drawing(seed);
-      const [accounts, torn, overdraft] = [2 + draw(3), draw(2) === 0, draw(3) === 0];
-      const balances = Array.from({ length: accounts }, () => 5 + draw(10));
-      const total = balances.reduce((sum, balance) => sum + balance, 0);
-      const history: Operation[] = [];
-      let valid = true;
-      for (let index = 0, count = 2 + draw(10); index < count; index++) {
-        const [from, to, amount] = [draw(accounts), draw(accounts), 1 + draw(4)];
-        const transfers = draw(2) === 0 && (overdraft || (balances[from] ?? 0) >= amount);
-        if (transfers) balances[from] = (balances[from] ?? 0) - amount;
-        if (!transfers || (torn && draw(3) === 0)) {
-          const sum = balances.reduce((left, balance) => left + balance, 0);
-          if (sum !== total || balances.some((balance) => balance < 0)) valid = false;
-          const time = history.length * 10;
-          history.push(operation(history.length, 0, "read", Object.fromEntries(balances.entries()), [time, time + 5]));
+  test(
+    "agrees with a plain sum over 5,000 runs, including runs that show half-done transfers",
+    { tags: ["slow"] },
+    () => {
+      const tally = { valid: 0, invalid: 0, unknown: 0 };
+      for (let seed = 1; seed <= 5_000; seed++) {
+        const draw = drawing(seed);
+        const [accounts, torn, overdraft] = [2 + draw(3), draw(2) === 0, draw(3) === 0];
+        const balances = Array.from({ length: accounts }, () => 5 + draw(10));
+        const total = balances.reduce((sum, balance) => sum + balance, 0);
+        const history: Operation[] = [];
+        let valid = true;
+        for (let index = 0, count = 2 + draw(10); index < count; index++) {
+          const [from, to, amount] = [draw(accounts), draw(accounts), 1 + draw(4)];
+          const transfers = draw(2) === 0 && (overdraft || (balances[from] ?? 0) >= amount);
+          if (transfers) balances[from] = (balances[from] ?? 0) - amount;
+          if (!transfers || (torn && draw(3) === 0)) {
+            const sum = balances.reduce((left, balance) => left + balance, 0);
+            if (sum !== total || balances.some((balance) => balance < 0)) valid = false;
+            const time = history.length * 10;
+            history.push(
+              operation(history.length, 0, "read", Object.fromEntries(balances.entries()), [time, time + 5]),
+            );
+          }
+          if (transfers) balances[to] = (balances[to] ?? 0) + amount;
         }
-        if (transfers) balances[to] = (balances[to] ?? 0) + amount;
+        const { verdict } = checkBank(history, { total });
+        if (verdict !== (valid ? "valid" : "invalid")) expect.fail(`seed ${seed}: ${verdict}`);
+        tally[verdict]++;
       }
-      const { verdict } = checkBank(history, { total });
-      if (verdict !== (valid ? "valid" : "invalid")) expect.fail(`seed ${seed}: ${verdict}`);
-      tally[verdict]++;
-    }
-    expect(Math.min(tally.valid, tally.invalid)).toBeGreaterThan(500);
-  });
+      expect(Math.min(tally.valid, tally.invalid)).toBeGreaterThan(500);
+    },
+  );
 });

@@ -129,7 +129,7 @@ function randomHistory(seed: number): Operation[] {
 
 describe("causal consistency compared with brute force", () => {
   for (const model of ["causal-consistency", "causal-memory", "causal-convergence"] as const) {
-    test(`decides for 2,500 histories whether they satisfy ${model}`, () => {
+    test(`decides for 2,500 histories whether they satisfy ${model}`, { tags: ["slow"] }, () => {
       const tally = { valid: 0, invalid: 0, unknown: 0 };
       for (let seed = 1; seed <= 2_500; seed++) {
         const history = randomHistory(seed);

@@ -68,7 +68,7 @@ describe("durability checker", () => {
     );
   });
 
-  test("reports exactly those of 5,000 runs whose store lost acknowledged writes", () => {
+  test("reports exactly those of 5,000 runs whose store lost acknowledged writes", { tags: ["slow"] }, () => {
     const tally = { valid: 0, invalid: 0, unknown: 0 };
     for (let seed = 1; seed <= 5_000; seed++) {
       const draw = drawing(seed);

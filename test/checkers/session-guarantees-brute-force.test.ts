@@ -139,7 +139,7 @@ function randomHistory(seed: number): Operation[] {
 }
 
 describe("session guarantees compared with their definitions", () => {
-  test("reports the same reads and writes in 2,500 histories", () => {
+  test("reports the same reads and writes in 2,500 histories", { tags: ["slow"] }, () => {
     const tally = new Map<string, number>();
     for (let seed = 1; seed <= 2_500; seed++) {
       const history = randomHistory(seed);

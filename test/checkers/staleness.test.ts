@@ -107,7 +107,7 @@ describe("versions that a stale read is behind", () => {
     expect(staleReads(during, 0)).toEqual([]);
   });
 
-  test("agrees with a scan of all changes in 2,000 histories", () => {
+  test("agrees with a scan of all changes in 2,000 histories", { tags: ["slow"] }, () => {
     let [stale, fresh] = [0, 0];
     for (let seed = 1; seed <= 2_000; seed++) {
       const draw = drawing(seed);

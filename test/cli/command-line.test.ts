@@ -53,7 +53,7 @@ describe("invalid arguments are answered in one line, with valid ones, and exit 
     ["replay compaction-race --seed 1 --from yesterday", "'yesterday' is not a moment", "1.5ms"],
     ["replay compaction-race --seed 1 --lang fr", "no language 'fr'", "en, zh-CN"],
     ["replay compaction-race --seed 1 --host nobody", "no machine 'nobody'", "replica-1"],
-  ])("faultline %s", async (words, complaint, hint) => {
+  ])("faultline %s", { tags: ["slow"] }, async (words, complaint, hint) => {
     const { code, err } = await answer(words);
     expect(code).toBe(254);
     expect(err.split("\n")[0]).toMatch(new RegExp(complaint.replaceAll(/[.?()]/g, "\\$&")));
@@ -79,7 +79,7 @@ describe("the help of each command", () => {
 });
 
 describe("a command", () => {
-  test("gives the same output and exit code in a process of its own", async () => {
+  test("gives the same output and exit code in a process of its own", { tags: ["slow"] }, async () => {
     expect(await faultline("rum")).toEqual(await answer("rum"));
     expect(await faultline("help run")).toEqual(await answer("help run"));
   });
@@ -215,12 +215,16 @@ describe("a command", () => {
     },
   );
 
-  test("replay exits with 0 if the run holds, and warns if another build found the seed", async () => {
-    const replay = await answer("replay compaction-race --design single --seed 1 --build 0000000");
-    expect(replay.code).toBe(0);
-    expect(replay.out).toMatch(/✔ safe: [^]*verdict holds/);
-    expect(replay.err).toMatch(/this is build [0-9a-f]{7}, the seed was found by 0000000/);
-  });
+  test(
+    "replay exits with 0 if the run holds, and warns if another build found the seed",
+    { tags: ["slow"] },
+    async () => {
+      const replay = await answer("replay compaction-race --design single --seed 1 --build 0000000");
+      expect(replay.code).toBe(0);
+      expect(replay.out).toMatch(/✔ safe: [^]*verdict holds/);
+      expect(replay.err).toMatch(/this is build [0-9a-f]{7}, the seed was found by 0000000/);
+    },
+  );
 
   test("replay shows what --all, --host, --from and --to select", { tags: ["slow"] }, async () => {
     const all = await answer("replay compaction-race --design single --seed 1 --all");

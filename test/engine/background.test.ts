@@ -132,7 +132,7 @@ describe("background work", () => {
   });
 });
 
-it("without concurrency, a flush and a compaction never run at the same time", async () => {
+it("without concurrency, a flush and a compaction never run at the same time", { tags: ["slow"] }, async () => {
   const { host, database } = await open({ ...TINY, concurrentBackground: false });
   for (let i = 0; i < 1_600; i++) await database.put(bytes(`k${(i * 37) % 90}`), bytes(`${i}`.padEnd(i % 50)));
   await database.settled();

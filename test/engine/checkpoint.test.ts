@@ -40,34 +40,38 @@ describe.each(DISKS)("checkpoint on a disk: $name", (provider) => {
     await disk.dispose();
   });
 
-  it("can be opened elsewhere with the content at its sequence number, and is independent of the original", async () => {
-    await fill(database, 0, 250);
-    const snapshot = database.snapshot();
-    const expected = await contentOf(database);
-    expect(await database.checkpoint("/copy")).toBe(snapshot.sequence);
-    await fill(database, 250, 400);
-    await database.compactRange();
-    const copy = await openAt(machine, "/copy");
-    expect(copy.lastSequence).toBe(snapshot.sequence);
-    expect(await contentOf(copy)).toEqual(expected);
-    await copy.verify();
-    const here = await contentOf(database);
-    await fill(copy, 1_000, 1_300);
-    await copy.compactRange();
-    expect(await contentOf(database)).toEqual(here);
-    await database.verify();
-    await copy.checkpoint("/copy2");
-    const grandchild = await openAt(machine, "/copy2");
-    expect(await contentOf(grandchild)).toEqual(await contentOf(copy));
-    await grandchild.close();
-    await copy.close();
-    const replica = await openReadOnlyDatabase({ host: machine.host, fs: machine.fs, directory: "/copy" });
-    expect((await replica.verify()).tables).toBeGreaterThan(0);
-    await replica.close();
-    snapshot.release();
-  });
+  it(
+    "can be opened elsewhere with the content at its sequence number, and is independent of the original",
+    { tags: ["slow"] },
+    async () => {
+      await fill(database, 0, 250);
+      const snapshot = database.snapshot();
+      const expected = await contentOf(database);
+      expect(await database.checkpoint("/copy")).toBe(snapshot.sequence);
+      await fill(database, 250, 400);
+      await database.compactRange();
+      const copy = await openAt(machine, "/copy");
+      expect(copy.lastSequence).toBe(snapshot.sequence);
+      expect(await contentOf(copy)).toEqual(expected);
+      await copy.verify();
+      const here = await contentOf(database);
+      await fill(copy, 1_000, 1_300);
+      await copy.compactRange();
+      expect(await contentOf(database)).toEqual(here);
+      await database.verify();
+      await copy.checkpoint("/copy2");
+      const grandchild = await openAt(machine, "/copy2");
+      expect(await contentOf(grandchild)).toEqual(await contentOf(copy));
+      await grandchild.close();
+      await copy.close();
+      const replica = await openReadOnlyDatabase({ host: machine.host, fs: machine.fs, directory: "/copy" });
+      expect((await replica.verify()).tables).toBeGreaterThan(0);
+      await replica.close();
+      snapshot.release();
+    },
+  );
 
-  it("contains the database at one moment between two writes, while writes continue", async () => {
+  it("contains the database at one moment between two writes, while writes continue", { tags: ["slow"] }, async () => {
     const writing = (async () => {
       for (let i = 0; i < 400; i++) await database.put(bytes(`k${i % 50}`), bytes(`${i}`.padEnd(30)));
     })();
@@ -141,43 +145,47 @@ describe("checkpoint", () => {
     }
   });
 
-  it("is complete and durable or does not exist after a power loss at any point, and can then be repeated", async () => {
-    let total = 0;
-    for (let k = 1; ; k++) {
-      const disk = new MemoryDisk();
-      const database = await begin(disk);
-      const expected = await contentOf(database);
-      let calls = 0;
-      let died: () => void = () => {};
-      const dead = new Promise<"dead">((resolve) => {
-        died = () => resolve("dead");
-      });
-      disk.afterCall = () => {
-        if (++calls !== k) return;
-        disk.powerLoss();
-        died();
-      };
-      const end = await Promise.race([database.checkpoint("/copy"), dead]);
-      disk.afterCall = () => {};
-      if (end !== "dead") disk.powerLoss();
-      const there = disk.namesIn("/").includes("copy");
-      if (end !== "dead") expect(there).toBe(true);
-      if (there) {
-        const copy = await openAt(machineOf(disk), "/copy");
-        expect(await contentOf(copy), `power lost after call ${k}`).toEqual(expected);
-        await copy.verify();
-        await copy.close();
+  it(
+    "is complete and durable or does not exist after a power loss at any point, and can then be repeated",
+    { tags: ["slow"] },
+    async () => {
+      let total = 0;
+      for (let k = 1; ; k++) {
+        const disk = new MemoryDisk();
+        const database = await begin(disk);
+        const expected = await contentOf(database);
+        let calls = 0;
+        let died: () => void = () => {};
+        const dead = new Promise<"dead">((resolve) => {
+          died = () => resolve("dead");
+        });
+        disk.afterCall = () => {
+          if (++calls !== k) return;
+          disk.powerLoss();
+          died();
+        };
+        const end = await Promise.race([database.checkpoint("/copy"), dead]);
+        disk.afterCall = () => {};
+        if (end !== "dead") disk.powerLoss();
+        const there = disk.namesIn("/").includes("copy");
+        if (end !== "dead") expect(there).toBe(true);
+        if (there) {
+          const copy = await openAt(machineOf(disk), "/copy");
+          expect(await contentOf(copy), `power lost after call ${k}`).toEqual(expected);
+          await copy.verify();
+          await copy.close();
+        }
+        const again = await openAt(machineOf(disk), DIRECTORY);
+        await again.checkpoint("/other");
+        if (!there) await again.checkpoint("/copy");
+        expect(disk.namesIn("/")).toEqual(["copy", "db", "other"]);
+        await again.close();
+        if (end !== "dead") break;
+        total = k;
       }
-      const again = await openAt(machineOf(disk), DIRECTORY);
-      await again.checkpoint("/other");
-      if (!there) await again.checkpoint("/copy");
-      expect(disk.namesIn("/")).toEqual(["copy", "db", "other"]);
-      await again.close();
-      if (end !== "dead") break;
-      total = k;
-    }
-    expect(total).toBeGreaterThan(12);
-  });
+      expect(total).toBeGreaterThan(12);
+    },
+  );
 
   it("leaves no files behind if a call fails, and does not affect the database", async () => {
     let failed = 0;

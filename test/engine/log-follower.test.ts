@@ -189,7 +189,7 @@ describe("a read-only instance that follows the log", () => {
     },
   );
 
-  it('with followLog "synced", serves nothing that a power loss can undo', async () => {
+  it('with followLog "synced", serves nothing that a power loss can undo', { tags: ["slow"] }, async () => {
     let served = 0;
     for (let round = 0; round < 40; round++) {
       disk = new MemoryDisk();

@@ -69,7 +69,7 @@ describe("memtable", () => {
     expect(valueData[valueStart]).toBe(3);
   });
 
-  it("finds every key, and no other, while it grows to thousands of entries", () => {
+  it("finds every key, and no other, while it grows to thousands of entries", { tags: ["slow"] }, () => {
     const table = new Memtable(1 << 16);
     const key = (i: number): Uint8Array => Uint8Array.of(i >> 8, i & 0xff, 7);
     // Steps of a prime number visit all keys in a mixed order. Odd keys are never written.

@@ -164,7 +164,7 @@ describe("deleteRange", () => {
     await database.close();
   });
 
-  it("can be more in one table than a call can have arguments", async () => {
+  it("can be more in one table than a call can have arguments", { tags: ["slow"] }, async () => {
     const range = { from: bytes("a"), to: bytes("b"), sequence: 1 };
     const many = Array.from({ length: 200_000 }, () => range);
     const table = { rangeDeletions: { within: () => many }, unpin: () => undefined };

@@ -101,28 +101,32 @@ describe.each(DISKS)("read-only instance on a disk: $name", (provider) => {
     expect(await seen(replica)).toHaveLength(5);
   });
 
-  it("follows flushes, compactions and new manifests, with the primary's version numbers", async () => {
-    const replica = await openReplica();
-    const manifests = new Set<string | undefined>();
-    for (let round = 0; round < 25; round++) {
-      await fill(0, 30, String(round % 10));
-      await primary.flush();
-      await primary.settled();
-      await replica.refresh();
-      manifests.add(replica.manifestName);
-      expect(replica.version.number).toBe(primary.version.number);
-      expect(replica.version.files().map((file) => file.number)).toEqual(
-        primary.version.files().map((file) => file.number),
-      );
-      expect(text(await replica.get(bytes("k7")))).toBe(String(round % 10).repeat(20));
-      expect(await seen(replica)).toHaveLength(30);
-    }
-    expect(manifests.size).toBeGreaterThan(2);
-    const versions = machine.events
-      .filter((event) => event.kind === "version-installed")
-      .map((event) => event["version"]);
-    expect(versions).toEqual(versions.map((_, i) => i + 1));
-  });
+  it(
+    "follows flushes, compactions and new manifests, with the primary's version numbers",
+    { tags: ["slow"] },
+    async () => {
+      const replica = await openReplica();
+      const manifests = new Set<string | undefined>();
+      for (let round = 0; round < 25; round++) {
+        await fill(0, 30, String(round % 10));
+        await primary.flush();
+        await primary.settled();
+        await replica.refresh();
+        manifests.add(replica.manifestName);
+        expect(replica.version.number).toBe(primary.version.number);
+        expect(replica.version.files().map((file) => file.number)).toEqual(
+          primary.version.files().map((file) => file.number),
+        );
+        expect(text(await replica.get(bytes("k7")))).toBe(String(round % 10).repeat(20));
+        expect(await seen(replica)).toHaveLength(30);
+      }
+      expect(manifests.size).toBeGreaterThan(2);
+      const versions = machine.events
+        .filter((event) => event.kind === "version-installed")
+        .map((event) => event["version"]);
+      expect(versions).toEqual(versions.map((_, i) => i + 1));
+    },
+  );
 
   it("catches up after any number of missed manifests, including restarts of the primary", async () => {
     const replica = await openReplica();

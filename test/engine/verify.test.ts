@@ -89,7 +89,7 @@ describe("verification", () => {
     expect((await verifying).tables).toBeGreaterThan(0);
   });
 
-  it("names the file of any flipped byte, even if reads are served from caches", async () => {
+  it("names the file of any flipped byte, even if reads are served from caches", { tags: ["slow"] }, async () => {
     const database = await open();
     await fill(database);
     const names = disk.namesIn(DIRECTORY).filter((name) => name !== "LOCK" && !name.endsWith(".dbtmp"));

@@ -97,7 +97,7 @@ describe("the codec", () => {
     expect(data.buffer).toBe(bytes.buffer);
   });
 
-  it("distinguishes field names that share a place in its cache", () => {
+  it("distinguishes field names that share a place in its cache", { tags: ["slow"] }, () => {
     const codec = new Codec();
     for (let round = 0; round < 2; round++) {
       for (let n = 0; n < 3000; n++) {

@@ -26,7 +26,7 @@ test("a text counts as used if its id is named or put together", () => {
   expect(findUnused(["title", "title-one", "harm-stale", "old", "old-one"], source)).toEqual(["old", "old-one"]);
 });
 
-test("every text is used, unless only the reports of earlier versions contain it", () => {
+test("every text is used, unless only the reports of earlier versions contain it", { tags: ["slow"] }, () => {
   const source = [...new Set([...BUNDLED_FOLDERS, "report-ui", "tooling", "docs"])]
     .flatMap((folder) =>
       readdirSync(join(root, folder), { recursive: true }).map((file) => `${folder}/${String(file)}`),

@@ -13,11 +13,15 @@ const open = (address: string) => draw(h(DocumentScreen, { report: undefined }),
 const page = open(claimAddress("RA-2"));
 const claims = [page, open("#document?verdict=confirmed")].flatMap((each) => each.all(".claim"));
 
-test("only refuted and qualified claims are shown, unless the address names another claim or its section", () => {
-  expect(new Set(page.all("b").map(({ text }) => text))).toEqual(new Set(["refuted", "qualified"]));
-  expect(open(claimAddress("RA-9")).all(".asked")[0]?.text).toMatch(/^confirmed/);
-  expect(open("#document?section=table").text).toContain(english["claim-T-raft-use"]);
-});
+test(
+  "only refuted and qualified claims are shown, unless the address names another claim or its section",
+  { tags: ["slow"] },
+  () => {
+    expect(new Set(page.all("b").map(({ text }) => text))).toEqual(new Set(["refuted", "qualified"]));
+    expect(open(claimAddress("RA-9")).all(".asked")[0]?.text).toMatch(/^confirmed/);
+    expect(open("#document?section=table").text).toContain(english["claim-T-raft-use"]);
+  },
+);
 
 test("the address of a claim marks it, and its verdict stands beside what the document said", () => {
   const [claim, ...others] = page.all(".asked");
@@ -56,7 +60,7 @@ test("every link to watch evidence names its claim, and so does the run that it 
   }
 });
 
-test("evidence that is a figure opens the runs of that figure", () => {
+test("evidence that is a figure opens the runs of that figure", { tags: ["slow"] }, () => {
   const links = claims.flatMap((claim) => claim.all("a")).map((link) => link.attributes.get("href") ?? "");
   const address = links.find((link) => link.startsWith("#figures?")) ?? "";
   const [runs] = draw(h(FiguresScreen, { report: undefined }), address).all(".figure-runs");

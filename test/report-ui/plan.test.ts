@@ -24,7 +24,7 @@ test("a plan has an address, in which an older page may have named the run befor
   }
 });
 
-test("faultline replay understands the codes and links that the page shows", () => {
+test("faultline replay understands the codes and links that the page shows", { tags: ["slow"] }, () => {
   const code = formatRoute({ at: "open-run", screen: "timeline", run: { plan } });
   expect(codedRun(code.slice(1))).toEqual(plan);
   expect(codedRun(`file:///a/report.html${code}`)).toEqual(plan);

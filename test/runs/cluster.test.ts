@@ -49,7 +49,7 @@ async function compare(topology: Topology, check: (seen: NodeState, now: NodeSta
   return kept;
 }
 
-test("a look that asks only nodes whose code has run misses no change", async () => {
+test("a look that asks only nodes whose code has run misses no change", { tags: ["slow"] }, async () => {
   const sharded = await compare(shardedReadIndex, (seen, now) => {
     // A node that does not serve yet describes itself anew each time.
     if (now.role === "none") expect(seen).toEqual(now);

@@ -54,7 +54,7 @@ test("a cluster that nobody uses leaves its disks alone", async () => {
   expect(await complaints(busyWith((host) => host.fs("local").syncDirectory("/")))).toEqual(["leftover-writes"]);
 });
 
-test("a cluster may work as long as clients use it", async () => {
+test("a cluster may work as long as clients use it", { tags: ["slow"] }, async () => {
   const write = (value: string) => ({
     wait: 300 * MILLISECOND,
     operation: { op: "write", key: "k00", value, bytes: 0 },

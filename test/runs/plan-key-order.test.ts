@@ -20,7 +20,7 @@ test.each([
   ["bank", "raft:read-index"],
   ["counter", "single"],
   ["set", "single"],
-])("the order of keys in a plan of %s changes nothing on %s", async (name, topology) => {
+])("the order of keys in a plan of %s changes nothing on %s", { tags: ["slow"] }, async (name, topology) => {
   const drawn = drawPlan(scenarios.get(name) as Scenario, topology, 3);
   const plan = { ...drawn, clients: drawn.clients.map((client) => ({ ...client, steps: client.steps.slice(0, 15) })) };
   const { fingerprint } = await runPlan(plan, { drain: new NodeDrain() });

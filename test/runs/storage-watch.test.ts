@@ -32,13 +32,17 @@ function outliving(opensDatabase: boolean): Design {
   };
 }
 
-test.each([false, true])("data in a variable of the module is not durable (opens a database: %s)", async (opens) => {
-  await expect(assertHolds(KILLS, { design: outliving(opens), seeds: 2 })).rejects.toThrow(
-    "undecided: durable was not tested: no node wrote to a disk",
-  );
-});
+test.each([false, true])(
+  "data in a variable of the module is not durable (opens a database: %s)",
+  { tags: ["slow"] },
+  async (opens) => {
+    await expect(assertHolds(KILLS, { design: outliving(opens), seeds: 2 })).rejects.toThrow(
+      "undecided: durable was not tested: no node wrote to a disk",
+    );
+  },
+);
 
-test("a design whose fault model has no crash needs no disk", async () => {
+test("a design whose fault model has no crash needs no disk", { tags: ["slow"] }, async () => {
   const design: Design = {
     operations: ["read", "write", "delete"],
     faultModel: tolerates("pause"),

@@ -49,16 +49,20 @@ describe.each(Object.entries(unsound))("a design with a bug: %s", (name, topolog
     return typeof within === "number" ? [[scenario, within] as const] : [];
   });
 
-  test.each(seen)("is found by %s within %i seeds, through wrong data", async (scenario, within) => {
-    for (let seed = 1; seed <= within; seed++) {
-      const { verdict, kinds } = await run(topology, scenario, seed);
-      if (verdict === "holds") continue;
-      expect(verdict).toBe("violated");
-      expect(kinds.filter((kind) => !WRONG_DATA.includes(kind))).toEqual([]);
-      return;
-    }
-    expect.fail(`not caught within ${within} seeds`);
-  });
+  test.each(seen)(
+    "is found by %s within %i seeds, through wrong data",
+    { tags: ["slow"] },
+    async (scenario, within) => {
+      for (let seed = 1; seed <= within; seed++) {
+        const { verdict, kinds } = await run(topology, scenario, seed);
+        if (verdict === "holds") continue;
+        expect(verdict).toBe("violated");
+        expect(kinds.filter((kind) => !WRONG_DATA.includes(kind))).toEqual([]);
+        return;
+      }
+      expect.fail(`not caught within ${within} seeds`);
+    },
+  );
 });
 
 test("the design without the bugs holds on the first of these seeds", { tags: ["slow"] }, async () => {

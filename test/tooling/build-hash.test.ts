@@ -62,24 +62,28 @@ function withPackage(place: string, change: object): string {
 describe("the build's hash", () => {
   const original = (): string => computeBuildHash(write(FILES));
 
-  it("does not depend on the location of the sources or their line endings", () => {
+  it("does not depend on the location of the sources or their line endings", { tags: ["slow"] }, () => {
     const windows = Object.entries(FILES).map(([path, content]) => [path, content.replaceAll("\n", "\r\n")]);
     expect(original()).toMatch(/^[0-9a-f]{12}$/);
     expect(original()).toBe(original());
     expect(computeBuildHash(write(Object.fromEntries(windows) as Record<string, string>))).toBe(original());
   });
 
-  it("changes if the content or name of a source changes, or if a source is added or removed", () => {
-    const { "host/clock.ts": clock = "", ...others } = FILES;
-    const hashes = [
-      original(),
-      computeBuildHash(write({ ...FILES, "host/clock.ts": `${clock} ` })),
-      computeBuildHash(write({ ...others, "host/clocks.ts": clock })),
-      computeBuildHash(write({ ...FILES, "checkers/judge.ts": "" })),
-      computeBuildHash(write(others)),
-    ];
-    expect(new Set(hashes).size).toBe(hashes.length);
-  });
+  it(
+    "changes if the content or name of a source changes, or if a source is added or removed",
+    { tags: ["slow"] },
+    () => {
+      const { "host/clock.ts": clock = "", ...others } = FILES;
+      const hashes = [
+        original(),
+        computeBuildHash(write({ ...FILES, "host/clock.ts": `${clock} ` })),
+        computeBuildHash(write({ ...others, "host/clocks.ts": clock })),
+        computeBuildHash(write({ ...FILES, "checkers/judge.ts": "" })),
+        computeBuildHash(write(others)),
+      ];
+      expect(new Set(hashes).size).toBe(hashes.length);
+    },
+  );
 
   it("changes if an installed package changes that is used directly or indirectly", () => {
     const hashes = [
@@ -99,7 +103,7 @@ describe("the build's hash", () => {
     },
   );
 
-  it("does not depend on unused packages, the command line, saved cases and reports", () => {
+  it("does not depend on unused packages, the command line, saved cases and reports", { tags: ["slow"] }, () => {
     expect(withPackage("node_modules/linter", { version: "2.0.0" })).toBe(original());
     expect(withPackage("node_modules/bits", { version: "3.0.0" })).toBe(original());
     for (const path of ["cli/main.ts", "scenarios/cases/race.json", "report/report.ts"]) {
@@ -175,7 +179,7 @@ describe("the build's hash", () => {
     expect(mismatch({ ...install(other), ...lock })).toBe(refusal("node_modules/fast is 1.1.0, not 1.0.0"));
   });
 
-  it("covers the layers of this repository, and is part of the bundle", () => {
+  it("covers the layers of this repository, and is part of the bundle", { tags: ["slow"] }, () => {
     const root = join(import.meta.dirname, "../..");
     const sources = listSources(root);
     expect(sources).toContain("host/host.ts");

@@ -15,8 +15,12 @@ test("the full gate has the first tier and more, and GitHub can call each job by
   expect(jobs("many-seeds")).toEqual(["many-seeds"]);
 });
 
-test.each([["test"], ["--ful"], ["--full", "tests"]])("the gate refuses %s instead of running less", (...words) => {
-  const { status, stderr } = list(...words);
-  expect(status).toBe(2);
-  expect(stderr).toContain("--full");
-});
+test.each([["test"], ["--ful"], ["--full", "tests"]])(
+  "the gate refuses %s instead of running less",
+  { tags: ["slow"] },
+  (...words) => {
+    const { status, stderr } = list(...words);
+    expect(status).toBe(2);
+    expect(stderr).toContain("--full");
+  },
+);

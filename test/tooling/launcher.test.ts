@@ -116,10 +116,14 @@ describe("the launcher", () => {
     settle();
   });
 
-  it("bundles on the first start, passes on arguments and exit code, and prints nothing on the next start", () => {
-    expect(first).toEqual({ status: 3, stdout: "one run,--seeds 12\n", stderr: BUNDLING });
-    expect(launch(["list"])).toEqual({ status: 3, stdout: "one list 12\n", stderr: "" });
-  });
+  it(
+    "bundles on the first start, passes on arguments and exit code, and prints nothing on the next start",
+    { tags: ["slow"] },
+    () => {
+      expect(first).toEqual({ status: 3, stdout: "one run,--seeds 12\n", stderr: BUNDLING });
+      expect(launch(["list"])).toEqual({ status: 3, stdout: "one list 12\n", stderr: "" });
+    },
+  );
 
   it(
     "bundles again after a source was changed, added or removed, and reports it in one line",
@@ -191,7 +195,7 @@ describe("the launcher", () => {
     expect(launch()).toMatchObject({ status: 3, stderr: BUNDLING });
   });
 
-  it("needs neither packages nor a lock file if it was installed with its bundle", () => {
+  it("needs neither packages nor a lock file if it was installed with its bundle", { tags: ["slow"] }, () => {
     const sources = ["engine", "cli/main.ts", "files/changed-since.js"];
     for (const path of ["tooling", "vite.config.ts", "package-lock.json", "node_modules", ...sources]) {
       rmSync(join(root, path), { recursive: true });

@@ -202,35 +202,39 @@ describe("concurrent operations", () => {
     },
   );
 
-  test("increments and compare-and-sets are never lost: the counter is the sum of the acknowledged increments", async () => {
-    const world = new TestCluster(single, { replicas: 0, engine: { writeBufferBytes: 300 } });
-    await world.run(async (client) => {
-      let sum = 0;
-      const chain = new Map<string | null, string>();
-      const worker = async (name: string): Promise<void> => {
-        for (let round = 1; round <= 30; round++) {
-          await client.execute({ op: "increment", key: "k", delta: round });
-          sum += round;
-          const from = (await client.read("k", { role: "primary", choice: 0 })).value as string | null;
-          const to = `${name}-${round}`;
-          try {
-            await client.execute({ op: "cas", key: "k", from, to });
-          } catch (error) {
-            expect(error).toMatchObject({ outcome: "failed", code: "mismatch" });
-            continue;
+  test(
+    "increments and compare-and-sets are never lost: the counter is the sum of the acknowledged increments",
+    { tags: ["slow"] },
+    async () => {
+      const world = new TestCluster(single, { replicas: 0, engine: { writeBufferBytes: 300 } });
+      await world.run(async (client) => {
+        let sum = 0;
+        const chain = new Map<string | null, string>();
+        const worker = async (name: string): Promise<void> => {
+          for (let round = 1; round <= 30; round++) {
+            await client.execute({ op: "increment", key: "k", delta: round });
+            sum += round;
+            const from = (await client.read("k", { role: "primary", choice: 0 })).value as string | null;
+            const to = `${name}-${round}`;
+            try {
+              await client.execute({ op: "cas", key: "k", from, to });
+            } catch (error) {
+              expect(error).toMatchObject({ outcome: "failed", code: "mismatch" });
+              continue;
+            }
+            expect(chain.has(from)).toBe(false);
+            chain.set(from, to);
           }
-          expect(chain.has(from)).toBe(false);
-          chain.set(from, to);
-        }
-      };
-      await Promise.all(["a", "b", "c", "d"].map(worker));
-      expect((await client.execute({ op: "read-counter", key: "k" })).value).toBe(sum);
-      let last: string | null = null;
-      for (let links = chain.size; links > 0; links--) last = chain.get(last) ?? null;
-      expect((await client.read("k", { role: "primary", choice: 0 })).value).toBe(last);
-      expect(chain.size).toBeGreaterThanOrEqual(30);
-    });
-  });
+        };
+        await Promise.all(["a", "b", "c", "d"].map(worker));
+        expect((await client.execute({ op: "read-counter", key: "k" })).value).toBe(sum);
+        let last: string | null = null;
+        for (let links = chain.size; links > 0; links--) last = chain.get(last) ?? null;
+        expect((await client.read("k", { role: "primary", choice: 0 })).value).toBe(last);
+        expect(chain.size).toBeGreaterThanOrEqual(30);
+      });
+    },
+  );
 
   test("a read of several keys sees the state at the time of its call, even if writes become visible during the read", async () => {
     let sequence = 7;

@@ -24,7 +24,7 @@ describe.each(inOrder.map((topology) => [topology.id, topology] as const))("%s",
     for (const { holders } of topology.roles) for (const holder of holders(new Map())) expect(names).toContain(holder);
   });
 
-  test("the primary returns what was written, and nothing after it was deleted", async () => {
+  test("the primary returns what was written, and nothing after it was deleted", { tags: ["slow"] }, async () => {
     const world = new TestCluster(topology, CONFIG);
     await world.run(async (client) => {
       const primary = { role: "primary", choice: 0 } as const;
@@ -41,7 +41,7 @@ describe.each(inOrder.map((topology) => [topology.id, topology] as const))("%s",
     });
   });
 
-  test("acknowledged writes survive when the primary is killed and restarted", async () => {
+  test("acknowledged writes survive when the primary is killed and restarted", { tags: ["slow"] }, async () => {
     const world = new TestCluster(topology, CONFIG);
     const { cluster } = world;
     const [primary] = cluster.machines.values();
@@ -59,7 +59,7 @@ describe.each(inOrder.map((topology) => [topology.id, topology] as const))("%s",
     });
   });
 
-  test("a client that gets no answer learns whether its operation may have happened", async () => {
+  test("a client that gets no answer learns whether its operation may have happened", { tags: ["slow"] }, async () => {
     const world = new TestCluster(topology, CONFIG);
     const machines = indispensable(topology, [...world.cluster.machines.values()]);
     await world.run(async (client) => {
@@ -72,7 +72,7 @@ describe.each(inOrder.map((topology) => [topology.id, topology] as const))("%s",
     });
   });
 
-  test("a node refuses bytes that are not a request and continues to serve", async () => {
+  test("a node refuses bytes that are not a request and continues to serve", { tags: ["slow"] }, async () => {
     const world = new TestCluster(topology, CONFIG);
     const protocol = new ClientProtocol();
     const [name = ""] = world.cluster.machines.keys();
@@ -89,7 +89,7 @@ describe.each(inOrder.map((topology) => [topology.id, topology] as const))("%s",
     });
   });
 
-  test("a node stops cleanly when it is told to, and releases its port", async () => {
+  test("a node stops cleanly when it is told to, and releases its port", { tags: ["slow"] }, async () => {
     const world = new TestCluster(topology, CONFIG);
     const machines = indispensable(topology, [...world.cluster.machines.values()]);
     await world.run(async (client, host) => {

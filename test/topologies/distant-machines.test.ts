@@ -41,9 +41,13 @@ test.each([
   ["wal-stream:semi", 300, 20],
   ["raft:read-index", 300, 20],
   ["shared-disk:careful", 150, 70],
-])("%s fails over between machines %i ms apart if setting roundTrip says so", async (topology, apart, seconds) => {
-  expect(await failOver(topology, apart * MILLISECOND, seconds * SECOND)).toEqual({
-    verdict: "holds",
-    lastWrite: "ok",
-  });
-});
+])(
+  "%s fails over between machines %i ms apart if setting roundTrip says so",
+  { tags: ["slow"] },
+  async (topology, apart, seconds) => {
+    expect(await failOver(topology, apart * MILLISECOND, seconds * SECOND)).toEqual({
+      verdict: "holds",
+      lastWrite: "ok",
+    });
+  },
+);

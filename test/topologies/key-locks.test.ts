@@ -56,38 +56,44 @@ describe("locks on keys", () => {
     expect(locks.size).toBe(0);
   });
 
-  test("no sequence of requests causes a deadlock or gives an exclusive key to two holders", async () => {
-    const request = fc.record({
-      keys: fc.uniqueArray(fc.constantFrom("a", "b", "c", "d"), { minLength: 1 }),
-      mode: fc.constantFrom<LockMode>("shared", "exclusive"),
-      turns: fc.nat(8),
-      late: fc.nat(8),
-    });
-    await fc.assert(
-      fc.asyncProperty(fc.array(request, { maxLength: 20 }), async (requests) => {
-        const locks = new KeyLocks();
-        const held = new Map<string, LockMode[]>();
-        let done = 0;
-        const clients = requests.map(async ({ keys, mode, turns, late }) => {
-          const sorted = [...keys].sort();
-          for (let turn = 0; turn < late; turn++) await undefined;
-          if (!locks.tryAcquire(sorted, mode)) await locks.acquire(sorted, mode);
-          for (const key of sorted) {
-            const holders = held.get(key) ?? [];
-            expect(mode === "shared" ? holders.every((other) => other === "shared") : holders.length === 0).toBe(true);
-            held.set(key, [...holders, mode]);
-          }
-          for (let turn = 0; turn < turns; turn++) await undefined;
-          for (const key of sorted) held.set(key, (held.get(key) ?? []).slice(1));
-          locks.release(sorted);
-          done++;
-        });
-        for (let round = 0; round < 40 && done < requests.length; round++) await settle();
-        expect(done).toBe(requests.length);
-        await Promise.all(clients);
-        expect(locks.size).toBe(0);
-      }),
-      { numRuns: 500 },
-    );
-  });
+  test(
+    "no sequence of requests causes a deadlock or gives an exclusive key to two holders",
+    { tags: ["slow"] },
+    async () => {
+      const request = fc.record({
+        keys: fc.uniqueArray(fc.constantFrom("a", "b", "c", "d"), { minLength: 1 }),
+        mode: fc.constantFrom<LockMode>("shared", "exclusive"),
+        turns: fc.nat(8),
+        late: fc.nat(8),
+      });
+      await fc.assert(
+        fc.asyncProperty(fc.array(request, { maxLength: 20 }), async (requests) => {
+          const locks = new KeyLocks();
+          const held = new Map<string, LockMode[]>();
+          let done = 0;
+          const clients = requests.map(async ({ keys, mode, turns, late }) => {
+            const sorted = [...keys].sort();
+            for (let turn = 0; turn < late; turn++) await undefined;
+            if (!locks.tryAcquire(sorted, mode)) await locks.acquire(sorted, mode);
+            for (const key of sorted) {
+              const holders = held.get(key) ?? [];
+              expect(mode === "shared" ? holders.every((other) => other === "shared") : holders.length === 0).toBe(
+                true,
+              );
+              held.set(key, [...holders, mode]);
+            }
+            for (let turn = 0; turn < turns; turn++) await undefined;
+            for (const key of sorted) held.set(key, (held.get(key) ?? []).slice(1));
+            locks.release(sorted);
+            done++;
+          });
+          for (let round = 0; round < 40 && done < requests.length; round++) await settle();
+          expect(done).toBe(requests.length);
+          await Promise.all(clients);
+          expect(locks.size).toBe(0);
+        }),
+        { numRuns: 500 },
+      );
+    },
+  );
 });

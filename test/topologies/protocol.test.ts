@@ -31,7 +31,7 @@ describe("a request", () => {
   const protocol = new ClientProtocol();
   const codec = new Codec();
 
-  test("carries every operation unchanged", () => {
+  test("carries every operation unchanged", { tags: ["slow"] }, () => {
     fc.assert(
       fc.property(operation, (given) => {
         expect(protocol.decodeRequest(protocol.encode(given))).toEqual({ operation: given, terms: {} });

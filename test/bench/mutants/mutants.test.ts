@@ -124,11 +124,14 @@ test("results are continued only for the same sources", () => {
   expect(() => loadResults(path, here)).toThrow("has no results of mutants");
 });
 
-test("a mutant of code that only runs while the program loads is judged by a process that starts with it", async () => {
-  const bundle = join(folder(), "judge");
-  mkdirSync(bundle);
-  // Stands for a program that loads mutants 1 and 2; with mutant 2 it does not even start.
-  const program = `
+test(
+  "a mutant of code that only runs while the program loads is judged by a process that starts with it",
+  { tags: ["slow"] },
+  async () => {
+    const bundle = join(folder(), "judge");
+    mkdirSync(bundle);
+    // Stands for a program that loads mutants 1 and 2; with mutant 2 it does not even start.
+    const program = `
     const first = process.env.FAULTLINE_MUTANT;
     if (first === "2") process.exit(1);
     process.on("disconnect", () => process.exit());
@@ -137,14 +140,15 @@ test("a mutant of code that only runs while the program loads is judged by a pro
       const judged = { seconds: 0, runs: first === undefined ? 0 : 1, changed: 0, ...found };
       process.send({ type: "judged", judged, spoilt: first !== undefined, ...(first === undefined ? { load: true } : {}) });
     });`;
-  writeFileSync(join(bundle, "judge.mjs"), program);
-  const judge = new JudgeProcess(bundle, new CommandRecords(bundle), 3);
-  onTestFinished(() => judge.end());
-  const verdicts = [];
-  for (const each of [1, 2]) {
-    verdicts.push(
-      await judge.judge({ switch: each, file: "topologies/wal-stream/supervised/supervised.ts", budget: 1 }),
-    );
-  }
-  expect(verdicts.map(({ alarm }) => alarm)).toEqual(["lost-write", "the program does not start"]);
-});
+    writeFileSync(join(bundle, "judge.mjs"), program);
+    const judge = new JudgeProcess(bundle, new CommandRecords(bundle), 3);
+    onTestFinished(() => judge.end());
+    const verdicts = [];
+    for (const each of [1, 2]) {
+      verdicts.push(
+        await judge.judge({ switch: each, file: "topologies/wal-stream/supervised/supervised.ts", budget: 1 }),
+      );
+    }
+    expect(verdicts.map(({ alarm }) => alarm)).toEqual(["lost-write", "the program does not start"]);
+  },
+);

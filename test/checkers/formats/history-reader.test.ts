@@ -254,7 +254,7 @@ describe("invalid histories are rejected with the line number", () => {
     expect((error as HistoryFormatError).line).toBe(line);
   });
 
-  test("stops reading when a quote is never closed", () => {
+  test("stops reading when a quote is never closed", { tags: ["slow"] }, () => {
     const reader = new HistoryReader();
     reader.push(`${GOOD}\n{"process":0,"f":"`);
     const piece = "x".repeat(1_048_576);

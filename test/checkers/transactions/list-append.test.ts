@@ -106,36 +106,40 @@ describe("list-append checker", () => {
     expect(kindsOf(concurrent(["ax1 ay1"], ["rx= ry="]))).toEqual([]);
   });
 
-  test("consistent view forbids a read skew among thousands of write skews, which it allows", () => {
-    const COUNT = 1_500;
-    // Each transaction of a chain reads what the one before appended, and misses what its neighbour in the other chain appends.
-    const chains = (more: readonly (readonly [place: number, step: string])[]): Operation[] => {
-      const texts = Array.from({ length: 2 * COUNT }, (_, place): HistoryValue[] => {
-        const at = place % COUNT;
-        const [own, other] = place < COUNT ? ["a", "b"] : ["b", "a"];
-        const before: HistoryValue[] = at === 0 ? [] : [["r", `${own}${at - 1}`, [1]]];
-        return [
-          ...before,
-          ["append", `${own}${at}`, 1],
-          ["append", `missed by ${other}${at}`, 1],
-          ["r", `missed by ${own}${at}`, null],
-        ];
-      });
-      for (const [place, step] of more) texts[place]?.push(...(steps(step) as HistoryValue[]));
-      return texts.map((value, at) => operation(at, at, "txn", value, [at, 10_000 + at]));
-    };
-    // The end of one chain misses the beginning of the other, so that all transactions are in one cycle.
-    const ring = [
-      [2 * COUNT - 1, "rx="],
-      [0, "ax1"],
-    ] as const;
-    expect(kindsOf(chains(ring), "consistent-view")).toEqual([]);
-    const skew = [
-      [COUNT - 1, "ry="],
-      [COUNT - 3, "ay1"],
-    ] as const;
-    expect(kindsOf(chains([...ring, ...skew]), "consistent-view")).toEqual(["G-single"]);
-  });
+  test(
+    "consistent view forbids a read skew among thousands of write skews, which it allows",
+    { tags: ["slow"] },
+    () => {
+      const COUNT = 1_500;
+      // Each transaction of a chain reads what the one before appended, and misses what its neighbour in the other chain appends.
+      const chains = (more: readonly (readonly [place: number, step: string])[]): Operation[] => {
+        const texts = Array.from({ length: 2 * COUNT }, (_, place): HistoryValue[] => {
+          const at = place % COUNT;
+          const [own, other] = place < COUNT ? ["a", "b"] : ["b", "a"];
+          const before: HistoryValue[] = at === 0 ? [] : [["r", `${own}${at - 1}`, [1]]];
+          return [
+            ...before,
+            ["append", `${own}${at}`, 1],
+            ["append", `missed by ${other}${at}`, 1],
+            ["r", `missed by ${own}${at}`, null],
+          ];
+        });
+        for (const [place, step] of more) texts[place]?.push(...(steps(step) as HistoryValue[]));
+        return texts.map((value, at) => operation(at, at, "txn", value, [at, 10_000 + at]));
+      };
+      // The end of one chain misses the beginning of the other, so that all transactions are in one cycle.
+      const ring = [
+        [2 * COUNT - 1, "rx="],
+        [0, "ax1"],
+      ] as const;
+      expect(kindsOf(chains(ring), "consistent-view")).toEqual([]);
+      const skew = [
+        [COUNT - 1, "ry="],
+        [COUNT - 3, "ay1"],
+      ] as const;
+      expect(kindsOf(chains([...ring, ...skew]), "consistent-view")).toEqual(["G-single"]);
+    },
+  );
 
   test("G-nonadjacent: a long fork, which snapshot isolation forbids", () => {
     const fork = concurrent(["ax1"], ["ay1"], ["rx=1 ry="], ["rx= ry=1"]);

@@ -53,7 +53,7 @@ test("a wrong refusal breaks linearizability, except between failovers, where it
   expect(kinds(walStreamSemi)).toEqual([]);
 });
 
-test("no refusal by a correct register is wrong", () => {
+test("no refusal by a correct register is wrong", { tags: ["slow"] }, () => {
   const value = fc.constantFrom("a", "b");
   const operation = fc.oneof(
     value.map((to) => ({ f: "write", input: to, from: undefined, to })),

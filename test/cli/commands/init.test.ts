@@ -97,7 +97,7 @@ test("takes back what it has written if its last file cannot be written", async 
   expect(readdirSync(folder)).toEqual([".github"]);
 });
 
-test("for a subfolder of a project, it puts the workflow where GitHub looks", async () => {
+test("for a subfolder of a project, it puts the workflow where GitHub looks", { tags: ["slow"] }, async () => {
   await bundled();
   const cwd = newFolder();
   writeFileSync(join(cwd, "package.json"), "{}");
@@ -113,15 +113,19 @@ test("for a subfolder of a project, it puts the workflow where GitHub looks", as
 const stepsOf = (...parts: string[]): unknown[] =>
   (parse(read(...parts)) as { jobs: { design: { steps: unknown[] } } }).jobs.design.steps;
 
-test("each project of a monorepo gets a workflow at the top, which installs where its lock file is", async () => {
-  const { top, write } = scratchRepository();
-  for (const file of ["package.json", "a/package-lock.json", "apps/b/package.json"]) write(file, "{}");
-  for (const folder of ["a", "apps/b/test"]) await answer(`init ${join(linkTo(top), folder)}`);
-  expect(stepsOf(top, WORKFLOW)[2]).toEqual({ run: "npm ci", "working-directory": "a" });
-  expect(stepsOf(top, ".github/workflows/faultline-apps-b-test.yml").slice(2, -1)).toMatchObject(
-    ["apps/b", "apps/b/test", "apps/b/test"].map((folder) => ({ "working-directory": folder })),
-  );
-});
+test(
+  "each project of a monorepo gets a workflow at the top, which installs where its lock file is",
+  { tags: ["slow"] },
+  async () => {
+    const { top, write } = scratchRepository();
+    for (const file of ["package.json", "a/package-lock.json", "apps/b/package.json"]) write(file, "{}");
+    for (const folder of ["a", "apps/b/test"]) await answer(`init ${join(linkTo(top), folder)}`);
+    expect(stepsOf(top, WORKFLOW)[2]).toEqual({ run: "npm ci", "working-directory": "a" });
+    expect(stepsOf(top, ".github/workflows/faultline-apps-b-test.yml").slice(2, -1)).toMatchObject(
+      ["apps/b", "apps/b/test", "apps/b/test"].map((folder) => ({ "working-directory": folder })),
+    );
+  },
+);
 
 test("in a workspace of pnpm with submodules, the workflow and the next steps use both", async () => {
   const { top, write } = scratchRepository();

@@ -51,7 +51,7 @@ test.each([
   [{}, ["raft:read-index"]],
   [{ writesBackWithin: "1h" }, ["wal-stream:standby"]],
   [{ lost: 0, writeP99: "10ms" }, []],
-])("across regions, the first answer for %o measures only %o", async (needs, designs) => {
+])("across regions, the first answer for %o measures only %o", { tags: ["slow"] }, async (needs, designs) => {
   const { fitting, others } = (await answers("three-regions", needs)).first;
   expect([...fitting, ...others].map(({ topology }) => topology.id)).toEqual(designs);
 });

@@ -25,7 +25,7 @@ function result(run: ReturnType<typeof holding>): SeedResult {
   };
 }
 
-test("no line is wider than 100 columns, and the last line is the command to run next", () => {
+test("no line is wider than 100 columns, and the last line is the command to run next", { tags: ["slow"] }, () => {
   const buffer = textTerminal();
   const reporter = new ListReporter(buffer);
   const long = "a message that goes on and on ".repeat(10);

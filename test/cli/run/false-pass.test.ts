@@ -60,7 +60,7 @@ describe("runs that tested nothing", () => {
   );
 });
 
-test("a field that resembles none gets a warning, and the command goes on", async () => {
+test("a field that resembles none gets a warning, and the command goes on", { tags: ["slow"] }, async () => {
   const { code, err } = await answer(`replay ${scenario(`{ owner: "storage team" }`)} --seed 1 --plan`);
   expect(err).toMatch(/^warning: .*'owner' is ignored/);
   expect(code).toBe(0);

@@ -102,7 +102,7 @@ describe("with --lang zh-CN, no English sentence is left in", () => {
   });
 });
 
-test("no Chinese line begins with punctuation that belongs to the line before", () => {
+test("no Chinese line begins with punctuation that belongs to the line before", { tags: ["slow"] }, () => {
   const text = "从节点读取时，主节点删除了文件；随后，客户端（共三个）得到错误。".repeat(9);
   for (const width of [20, 21, 30, 31, DEFAULT_WIDTH]) {
     for (const line of wrap(text, width, "")) {

@@ -41,7 +41,7 @@ const sizes = fc.oneof(
 );
 
 describe("log", () => {
-  it("returns records of all sizes as written", async () => {
+  it("returns records of all sizes as written", { tags: ["slow"] }, async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(sizes, { maxLength: 12 }), async (lengths) => {
         const disk = new MemoryDisk();
@@ -114,7 +114,7 @@ describe("log", () => {
   it.each([
     ["below a synced offset", true],
     ["in a completely synced log, including its last record,", false],
-  ])("reports any flipped bit %s as corruption, with file and offset", async (_where, goesOn) => {
+  ])("reports any flipped bit %s as corruption, with file and offset", { tags: ["slow"] }, async (_where, goesOn) => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(fc.oneof(fc.nat(200), fc.constant(40_000)), { minLength: 1, maxLength: 6 }),

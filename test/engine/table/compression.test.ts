@@ -43,7 +43,7 @@ describe("compression of blocks", () => {
     );
   });
 
-  it("makes tables smaller, and all settings can read them", async () => {
+  it("makes tables smaller, and all settings can read them", { tags: ["slow"] }, async () => {
     const disk = new MemoryDisk();
     const open = (compression: EngineOptions["compression"]): Promise<Database> => {
       const fs = disk.mount();

@@ -55,7 +55,7 @@ describe("range tombstones", () => {
     );
   });
 
-  it("take little time when a queue deletes everything up to its head again and again", () => {
+  it("take little time when a queue deletes everything up to its head again and again", { tags: ["slow"] }, () => {
     const count = 20_000;
     const keyAt = (n: number): Uint8Array => bytes(String(n).padStart(6, "0"));
     const heads = Array.from({ length: count }, (_, i) => ({ from: keyAt(0), to: keyAt(i + 1), sequence: i + 1 }));

@@ -64,49 +64,53 @@ const rows = fc
   .map((list) => list.sort((a, b) => compareBytes(a.key, b.key) || b.sequence - a.sequence));
 
 describe("table", () => {
-  it("returns its entries by key as of any sequence number, and in order in both directions", async () => {
-    await fc.assert(
-      fc.asyncProperty(rows, fc.constantFrom(0, 300, 100_000), async (list, cacheBytes) => {
-        const context = contextOn(new MemoryDisk());
-        const file = await build(context, list);
-        expect(file).toMatchObject({
-          entries: list.length,
-          deletions: list.filter(({ value }) => value === undefined).length,
-          smallestSequence: Math.min(...list.map(({ sequence }) => sequence)),
-          largestSequence: Math.max(...list.map(({ sequence }) => sequence)),
-        });
-        expect(file.smallest.userKey).toEqual(list[0]?.key);
-        expect(file.largest.userKey).toEqual(list.at(-1)?.key);
-        const table = await openTable(context, file, cacheBytes);
-        for (const { key, sequence, value } of list) {
-          expect(await table.get(key, sequence)).toEqual(value ?? null);
-          const older = list.find((row) => compareBytes(row.key, key) === 0 && row.sequence < sequence);
-          expect(await table.get(key, sequence - 1)).toEqual(older === undefined ? undefined : (older.value ?? null));
-        }
-        const absent = new Uint8Array([9, 9]);
-        expect(await table.get(absent, MAX_SEQUENCE)).toBeUndefined();
-
-        for (const make of [
-          (pinned: Table) => new TableIterator(pinned),
-          (pinned: Table) => new SequentialTableIterator(pinned, 256),
-        ]) {
-          table.pin();
-          const iterator = make(table);
-          expect(await walkForwards(iterator, rowOf)).toEqual(list);
-          expect((await walkBackwards(iterator, rowOf)).reverse()).toEqual(list);
-          for (const { key, sequence } of list.slice(0, 10)) {
-            await iterator.seek(key, sequence);
-            expect(rowOf(iterator.entry)).toMatchObject({ key, sequence });
+  it(
+    "returns its entries by key as of any sequence number, and in order in both directions",
+    { tags: ["slow"] },
+    async () => {
+      await fc.assert(
+        fc.asyncProperty(rows, fc.constantFrom(0, 300, 100_000), async (list, cacheBytes) => {
+          const context = contextOn(new MemoryDisk());
+          const file = await build(context, list);
+          expect(file).toMatchObject({
+            entries: list.length,
+            deletions: list.filter(({ value }) => value === undefined).length,
+            smallestSequence: Math.min(...list.map(({ sequence }) => sequence)),
+            largestSequence: Math.max(...list.map(({ sequence }) => sequence)),
+          });
+          expect(file.smallest.userKey).toEqual(list[0]?.key);
+          expect(file.largest.userKey).toEqual(list.at(-1)?.key);
+          const table = await openTable(context, file, cacheBytes);
+          for (const { key, sequence, value } of list) {
+            expect(await table.get(key, sequence)).toEqual(value ?? null);
+            const older = list.find((row) => compareBytes(row.key, key) === 0 && row.sequence < sequence);
+            expect(await table.get(key, sequence - 1)).toEqual(older === undefined ? undefined : (older.value ?? null));
           }
-          await iterator.seek(new Uint8Array([255]), 0);
-          expect(iterator.valid).toBe(false);
-          iterator.close();
-        }
-        await table.close();
-      }),
-      { numRuns: 80 },
-    );
-  });
+          const absent = new Uint8Array([9, 9]);
+          expect(await table.get(absent, MAX_SEQUENCE)).toBeUndefined();
+
+          for (const make of [
+            (pinned: Table) => new TableIterator(pinned),
+            (pinned: Table) => new SequentialTableIterator(pinned, 256),
+          ]) {
+            table.pin();
+            const iterator = make(table);
+            expect(await walkForwards(iterator, rowOf)).toEqual(list);
+            expect((await walkBackwards(iterator, rowOf)).reverse()).toEqual(list);
+            for (const { key, sequence } of list.slice(0, 10)) {
+              await iterator.seek(key, sequence);
+              expect(rowOf(iterator.entry)).toMatchObject({ key, sequence });
+            }
+            await iterator.seek(new Uint8Array([255]), 0);
+            expect(iterator.valid).toBe(false);
+            iterator.close();
+          }
+          await table.close();
+        }),
+        { numRuns: 80 },
+      );
+    },
+  );
 
   it("is distinguished from other tables and from newer formats", async () => {
     const row = { key: bytes("a"), sequence: 1, value: bytes("b") };

@@ -51,10 +51,14 @@ test("a user's measurements of a standard system stand beside the shipped ones o
   expect([rateOf("single"), rateOf("raft:lease")]).toEqual([7, rateOf("raft:lease", SHIPPED["one-rack"])]);
 });
 
-test("those of another system decide a report's recommendation only if they have every main design", () => {
-  const system = { ...DEFAULT_SYSTEM, load: { ...DEFAULT_SYSTEM.load, rate: 70 } };
-  const all = measured(Object.fromEntries(MAIN_DESIGNS.map(({ id }) => [id, {}])), system);
-  expect(comparedBy({ measurements: all })).toBe(all);
-  expect(comparedBy({ measurements: measured({ single: {} }, system) })).toBe(SHIPPED["one-rack"]);
-  expect(comparedBy({})).toBe(SHIPPED["one-rack"]);
-});
+test(
+  "those of another system decide a report's recommendation only if they have every main design",
+  { tags: ["slow"] },
+  () => {
+    const system = { ...DEFAULT_SYSTEM, load: { ...DEFAULT_SYSTEM.load, rate: 70 } };
+    const all = measured(Object.fromEntries(MAIN_DESIGNS.map(({ id }) => [id, {}])), system);
+    expect(comparedBy({ measurements: all })).toBe(all);
+    expect(comparedBy({ measurements: measured({ single: {} }, system) })).toBe(SHIPPED["one-rack"]);
+    expect(comparedBy({})).toBe(SHIPPED["one-rack"]);
+  },
+);

@@ -61,7 +61,7 @@ test("a story says that unsynced bytes are lost on ext4 too", async () => {
   expect(run.notes).toEqual([expect.stringContaining("can also have it on ext4")]);
 });
 
-test("a design or a plan can choose ext4, and the plan overrides the design", async () => {
+test("a design or a plan can choose ext4, and the plan overrides the design", { tags: ["slow"] }, async () => {
   const { seed } = (await firstCrash("data")).plan;
   expect((await runOf(seed, "data", "ext4")).report.findings).toEqual([]);
   expect((await runOf(seed, "data", undefined, "ext4")).report.findings).toEqual([]);

@@ -28,19 +28,23 @@ async function tell(serve: Design["serve"], kind: string, event: string): Promis
   return textOf(story);
 }
 
-test("a panic is told by its first line and the log before it, as harmless text and without the stack", async () => {
-  const serve: Design["serve"] = (host) => {
-    if (host.incarnation === 1) return () => Promise.resolve({ ok: true });
-    const log = new ProgramLog(host);
-    for (const line of ["opening \u202e{host}", "Sent {}", "panic: no log", "goroutine 1"]) log.add(line);
-    throw new Error(log.reportEnd({ kind: "ended", status: 2 }));
-  };
-  const story = await tell(serve, "node-crashed", "program-ended");
-  expect(story).toContain("A node's program could not start again");
-  expect(story).toContain(String.raw`logs “opening \u202e{host}”`);
-  expect(story).toContain("its program stops with “panic: no log”");
-  expect(story).not.toMatch(/goroutine|Sent|exception/);
-});
+test(
+  "a panic is told by its first line and the log before it, as harmless text and without the stack",
+  { tags: ["slow"] },
+  async () => {
+    const serve: Design["serve"] = (host) => {
+      if (host.incarnation === 1) return () => Promise.resolve({ ok: true });
+      const log = new ProgramLog(host);
+      for (const line of ["opening \u202e{host}", "Sent {}", "panic: no log", "goroutine 1"]) log.add(line);
+      throw new Error(log.reportEnd({ kind: "ended", status: 2 }));
+    };
+    const story = await tell(serve, "node-crashed", "program-ended");
+    expect(story).toContain("A node's program could not start again");
+    expect(story).toContain(String.raw`logs “opening \u202e{host}”`);
+    expect(story).toContain("its program stops with “panic: no log”");
+    expect(story).not.toMatch(/goroutine|Sent|exception/);
+  },
+);
 
 test.each([false, true])("an answer is said to precede a sync only if it does (synced: %s)", async (syncs) => {
   const serve: Design["serve"] = async (host) => {

@@ -29,10 +29,14 @@ test.each([
   expect(trace.records[story.steps.find(({ protects }) => protects).record].data.kind).toBe(kind);
 });
 
-test("a read that only arrives at a node whose disk was wiped is not said to protect the data", async () => {
-  const { story, trace } = await told(withOwnTimeout(drawPlan(withLeanPlans(raftChaos), "raft:read-index", 1)), null);
-  expect(trace.records[story.steps.find(({ protects }) => protects).record].data.kind).not.toBe("message-delivered");
-});
+test(
+  "a read that only arrives at a node whose disk was wiped is not said to protect the data",
+  { tags: ["slow"] },
+  async () => {
+    const { story, trace } = await told(withOwnTimeout(drawPlan(withLeanPlans(raftChaos), "raft:read-index", 1)), null);
+    expect(trace.records[story.steps.find(({ protects }) => protects).record].data.kind).not.toBe("message-delivered");
+  },
+);
 
 test("a run with allowed harm is told by that harm, and never as safe", { tags: ["slow"] }, async () => {
   const { plan } = await firstRun(plansOf("hazard-crash", "wal-stream:async"), { kind: "lost-writes" });

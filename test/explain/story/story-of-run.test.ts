@@ -89,15 +89,19 @@ describe("the story of a user's design", () => {
     expect(render(story.steps.at(-1).message)).toBe("writer-1: read k00 → writer-1 from node-1");
   });
 
-  test("is drawn with the write in its place in the log, and with no key that a node never stores", async () => {
-    const { plan, story } = await storyOf("k00");
-    const machines = { nodes: ["node-1", "node-2"], disks: [], clients: plan.clients.map(({ name }) => name) };
-    const trace = new InsidesRecorder(machines.nodes);
-    await runPlanOn(topology, plan, { drain: new NodeDrain(), trace, onStep: trace.sample.bind(trace) });
-    const run = { records: trace.records, insides: trace.insides, machines, states: [], hasUnrelatedLogs: true };
-    const { nodes } = new StoryFilm(run, focusOf(run, story)).at(story.steps[2].record);
-    expect(nodes.map(({ copies }) => copies)).toMatchObject([[{ pair: { key: "log/2", value: "writer-2" } }], []]);
-  });
+  test(
+    "is drawn with the write in its place in the log, and with no key that a node never stores",
+    { tags: ["slow"] },
+    async () => {
+      const { plan, story } = await storyOf("k00");
+      const machines = { nodes: ["node-1", "node-2"], disks: [], clients: plan.clients.map(({ name }) => name) };
+      const trace = new InsidesRecorder(machines.nodes);
+      await runPlanOn(topology, plan, { drain: new NodeDrain(), trace, onStep: trace.sample.bind(trace) });
+      const run = { records: trace.records, insides: trace.insides, machines, states: [], hasUnrelatedLogs: true };
+      const { nodes } = new StoryFilm(run, focusOf(run, story)).at(story.steps[2].record);
+      expect(nodes.map(({ copies }) => copies)).toMatchObject([[{ pair: { key: "log/2", value: "writer-2" } }], []]);
+    },
+  );
 
   test("follows a deletion, which has no value, to the store before its acknowledgement", async () => {
     const { steps } = await storyOf("k00", undefined, "delete");

@@ -31,14 +31,18 @@ test.for([
   expectTrueSequence(await recordedPlan(planOf("primary-crash", register(`./${name}.ts`, design), 1)));
 });
 
-test("a saved case agrees with its trace, also without contents, and a falsified sequence does not", async () => {
-  const plan = [...keptCases()].find(([name]) => name.includes("lost-acknowledged-write"))?.[1].plan;
-  const recording = await recordedPlan(plan);
-  expectTrueSequence(recording);
-  expectTrueSequence({ ...recording, contents: undefined });
-  const sequence = new RunSequence(recording).select({ level: "all" });
-  const shifted = sequence.arrows.map((arrow) => ({ ...arrow, end: arrow.end + 1 }));
-  for (const change of [{ rows: sequence.rows.toReversed() }, { arrows: shifted }, { arrows: [] }, { bars: [] }]) {
-    expect(findUntruths(recording, { ...sequence, ...change })).not.toEqual([]);
-  }
-});
+test(
+  "a saved case agrees with its trace, also without contents, and a falsified sequence does not",
+  { tags: ["slow"] },
+  async () => {
+    const plan = [...keptCases()].find(([name]) => name.includes("lost-acknowledged-write"))?.[1].plan;
+    const recording = await recordedPlan(plan);
+    expectTrueSequence(recording);
+    expectTrueSequence({ ...recording, contents: undefined });
+    const sequence = new RunSequence(recording).select({ level: "all" });
+    const shifted = sequence.arrows.map((arrow) => ({ ...arrow, end: arrow.end + 1 }));
+    for (const change of [{ rows: sequence.rows.toReversed() }, { arrows: shifted }, { arrows: [] }, { bars: [] }]) {
+      expect(findUntruths(recording, { ...sequence, ...change })).not.toEqual([]);
+    }
+  },
+);

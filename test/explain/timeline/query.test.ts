@@ -69,7 +69,7 @@ describe("a search", () => {
     expect(parseQuery(text).tokens.map(({ values }) => values)).toEqual([["n1"], ["a b"], ["3"]]);
   });
 
-  test("accepts any text without an error", () => {
+  test("accepts any text without an error", { tags: ["slow"] }, () => {
     fc.assert(
       fc.property(fc.string({ unit: "binary" }), (text) => {
         found(text);

@@ -57,12 +57,12 @@ async function codeOf(call: Promise<unknown>): Promise<string> {
 }
 
 describe("a lock on a real file", () => {
-  it("excludes other processes", async () => {
+  it("excludes other processes", { tags: ["slow"] }, async () => {
     await disk.lock("/LOCK");
     expect((await otherProcess()).answer).toBe("EAGAIN");
   });
 
-  it("is held by another process until that process is killed", async () => {
+  it("is held by another process until that process is killed", { tags: ["slow"] }, async () => {
     const { child, answer } = await otherProcess();
     expect(answer).toBe("taken");
     expect(await codeOf(disk.lock("/LOCK"))).toBe("EAGAIN");

@@ -56,7 +56,7 @@ function openDescriptors(): string[] {
 }
 
 describe("files", () => {
-  it("behaves like a byte array for reads, writes and truncation", async () => {
+  it("behaves like a byte array for reads, writes and truncation", { tags: ["slow"] }, async () => {
     const position = fc.integer({ min: 0, max: 5000 });
     const length = fc.integer({ min: 0, max: 5000 });
     const operation = fc.oneof(

@@ -44,7 +44,7 @@ afterEach(async () => {
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 describe("clock", () => {
-  it("counts nanoseconds since the host started, never backwards", () => {
+  it("counts nanoseconds since the host started, never backwards", { tags: ["slow"] }, () => {
     const before = performance.now();
     const fresh = createNodeHost({ mounts: {} });
     expect(fresh.clock.monotonic()).toBeLessThanOrEqual((performance.now() - before) * MILLISECOND);

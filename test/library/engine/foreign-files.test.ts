@@ -42,34 +42,39 @@ describe("somebody else's files in a database's folder", () => {
     "notes.txt": "x",
   };
 
-  it.each(["before", "after"])("stay as they are and disturb nothing, if they come %s the database", async (when) => {
-    const folder = temporaryFolder();
-    if (when === "after") await use(folder, "");
-    for (const [name, content] of Object.entries(FILES)) writeFileSync(join(folder, name), content, { flag: "wx" });
-    mkdirSync(join(folder, "000012.log"));
-    await use(folder, "abc");
-    copyFileSync(join(folder, named(folder, ".sst").at(-1) as string), join(folder, "900000.sst"));
-    await use(folder, "de");
+  it.each(["before", "after"])(
+    "stay as they are and disturb nothing, if they come %s the database",
+    { tags: ["slow"] },
+    async (when) => {
+      const folder = temporaryFolder();
+      if (when === "after") await use(folder, "");
+      for (const [name, content] of Object.entries(FILES)) writeFileSync(join(folder, name), content, { flag: "wx" });
+      mkdirSync(join(folder, "000012.log"));
+      await use(folder, "abc");
+      copyFileSync(join(folder, named(folder, ".sst").at(-1) as string), join(folder, "900000.sst"));
+      await use(folder, "de");
 
-    const copies = temporaryFolder();
-    const database = await openDatabase(onDisk(folder));
-    await database.put(bytes("last"), bytes("now"), { sync: true });
-    await database.verify();
-    await database.checkpoint(join(copies, "own"));
-    await checkpointForeignDatabase(onDisk(folder), join(copies, "foreign"));
-    for (const place of [folder, join(copies, "own"), join(copies, "foreign")]) {
-      const reader = await openReadOnlyDatabase(onDisk(place));
-      expect([text(await reader.get(bytes("a"))), text(await reader.get(bytes("last")))]).toEqual(["v", "now"]);
-      await reader.close();
-    }
-    await database.compactRange();
-    // The engine's numbers did not jump to where tomorrow's journal will be.
-    expect(Math.max(...database.version.files().map(({ number }) => number))).toBeLessThan(100);
-    await database.close();
+      const copies = temporaryFolder();
+      const database = await openDatabase(onDisk(folder));
+      await database.put(bytes("last"), bytes("now"), { sync: true });
+      await database.verify();
+      await database.checkpoint(join(copies, "own"));
+      await checkpointForeignDatabase(onDisk(folder), join(copies, "foreign"));
+      for (const place of [folder, join(copies, "own"), join(copies, "foreign")]) {
+        const reader = await openReadOnlyDatabase(onDisk(place));
+        expect([text(await reader.get(bytes("a"))), text(await reader.get(bytes("last")))]).toEqual(["v", "now"]);
+        await reader.close();
+      }
+      await database.compactRange();
+      // The engine's numbers did not jump to where tomorrow's journal will be.
+      expect(Math.max(...database.version.files().map(({ number }) => number))).toBeLessThan(100);
+      await database.close();
 
-    for (const [name, content] of Object.entries(FILES)) expect(readFileSync(join(folder, name), "utf8")).toBe(content);
-    expect(readdirSync(folder)).toEqual(expect.arrayContaining(["000012.log", "900000.sst"]));
-  });
+      for (const [name, content] of Object.entries(FILES))
+        expect(readFileSync(join(folder, name), "utf8")).toBe(content);
+      expect(readdirSync(folder)).toEqual(expect.arrayContaining(["000012.log", "900000.sst"]));
+    },
+  );
 
   it("are not replaced by a log that gets their name while the database is open", async () => {
     const folder = temporaryFolder();
@@ -100,7 +105,7 @@ describe("the engine's own files", () => {
     ["empty", "v", 0],
     ["cut after its first block", "v".repeat(5_000), 5_040],
     ["cut within a long value", "v".repeat(100_000), 70_000],
-  ])("are deleted if a crash has left a table %s", async (_, value, length) => {
+  ])("are deleted if a crash has left a table %s", { tags: ["slow"] }, async (_, value, length) => {
     const [folder, ahead] = [temporaryFolder(), temporaryFolder()];
     await use(folder, "");
     await use(ahead, "a", value);

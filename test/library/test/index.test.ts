@@ -21,7 +21,7 @@ const messageOf = (failing: Promise<unknown>): Promise<string> =>
   );
 
 describe("assertHolds", () => {
-  test("resolves for a scenario and a design by name, and for both as objects", async () => {
+  test("resolves for a scenario and a design by name, and for both as objects", { tags: ["slow"] }, async () => {
     await expect(assertHolds("hot-key", { topology: "single", seeds: 3 })).resolves.toBeUndefined();
     const scenario = { plan: { faults: [{ fault: "kill" as const }] } };
     await expect(assertHolds(scenario, { topology: { ...single }, seeds: 3 })).resolves.toBeUndefined();
@@ -66,7 +66,7 @@ describe("assertHolds", () => {
     expect(saved.plan.topology).toBe("./test/library/test/forgetful.ts");
   });
 
-  test("still tells the story if the plan cannot be saved", async () => {
+  test("still tells the story if the plan cannot be saved", { tags: ["slow"] }, async () => {
     const cases = join(folder, "file");
     writeFileSync(cases, "");
     expect(await messageOf(assertHolds({}, { topology: forgetful, cases, tries: 0 }))).toMatch(
@@ -103,7 +103,7 @@ describe("runPlan", () => {
     expect(out).toContain(`verdict ${verdict} · fingerprint ${fingerprint}`);
   });
 
-  test("lets a property pass for a sound design", async () => {
+  test("lets a property pass for a sound design", { tags: ["slow"] }, async () => {
     await expect(
       fc.assert(fc.asyncProperty(planArbitrary({}, "single"), holds), { numRuns: 5 }),
     ).resolves.toBeUndefined();

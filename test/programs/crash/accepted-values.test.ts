@@ -85,7 +85,7 @@ describe("saves that are under way together", () => {
   test.each([
     ["repeat", (n: number) => String(n % 2)],
     ["are random", () => randomUUID()],
-  ])("may each replace the file, with values that %s", async (_, valueOf) => {
+  ])("may each replace the file, with values that %s", { tags: ["slow"] }, async (_, valueOf) => {
     const save = async (folder: string, n: number, value: string): Promise<void> => {
       await writeFile(join(folder, `tmp${n}`), value, { flush: true });
       await rename(join(folder, `tmp${n}`), join(folder, "value"));
@@ -126,7 +126,7 @@ describe("random values", () => {
     check: async ({ folder }) => (await textOf(join(folder, "token"))) ?? "none",
   });
 
-  test("raise no alarm", async () => {
+  test("raise no alarm", { tags: ["slow"] }, async () => {
     expect((await crashTest(tokens(ways.syncsAll))).faults).toBeGreaterThan(40);
   });
 

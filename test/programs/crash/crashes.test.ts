@@ -33,12 +33,16 @@ describe("a write that spans pages", () => {
     expect(message).toMatch(/^after a power loss, data is damaged: .* incomplete at (4096|8192)/);
   });
 
-  test.each(["ext4", "posix"] as const)("does no harm to a log with checksums on %s", async (fileSystem) => {
-    const report = await crashTest({ ...logOf(5_000), fileSystem, states: 300, resume: true });
-    expect(report.checks).toBeGreaterThan(8);
-  });
+  test.each(["ext4", "posix"] as const)(
+    "does no harm to a log with checksums on %s",
+    { tags: ["slow"] },
+    async (fileSystem) => {
+      const report = await crashTest({ ...logOf(5_000), fileSystem, states: 300, resume: true });
+      expect(report.checks).toBeGreaterThan(8);
+    },
+  );
 
-  test("is torn at a sample of its boundaries if it is long, and the report says so", async () => {
+  test("is torn at a sample of its boundaries if it is long, and the report says so", { tags: ["slow"] }, async () => {
     const { notes } = await crashTest({ ...logOf(60_000), faults: false, states: 100 });
     expect(notes).toContain("long writes were torn at a sample of their page boundaries");
   });

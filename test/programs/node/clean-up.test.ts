@@ -23,7 +23,7 @@ test.each(refused)("a program may load %s, but the real module stays unloaded", 
   expect(moduleLoadList.slice(known)).not.toContain(id.replace("node:", "NativeModule "));
 });
 
-test("the stand-ins have all functions of the real modules", () => {
+test("the stand-ins have all functions of the real modules", { tags: ["slow"] }, () => {
   const list = `JSON.stringify(${JSON.stringify(refused)}.flatMap((id) =>
     Object.keys(require(id)).filter((name) => typeof require(id)[name] === "function").map((name) => [id, name])))`;
   const real = JSON.parse(execFileSync(process.execPath, ["--no-warnings", "-p", list], { encoding: "utf8" })) as [

@@ -141,16 +141,20 @@ test("functions of Node that were kept before the test are stopped too", async (
   expect([fs.readdirSync(folder), fs.readFileSync(kept, "utf8"), sent]).toEqual([["kept"], "old", 0]);
 });
 
-test("a test that waits for something real is told so, and does not go on in the real world", async () => {
-  const { port, visitors } = await realServer();
-  let wake = (): void => undefined;
-  const real = setInterval(() => wake(), 1);
-  onTestFinished(() => clearInterval(real));
-  const goesOn = () => new Promise<void>((resolve) => (wake = resolve)).then(() => net.connect(port, "127.0.0.1"));
-  const { message } = await failureOf(valueIn(goesOn));
-  expect(message).toContain("went on after waiting for something real");
-  expect(await visitors()).toBe(0);
-});
+test(
+  "a test that waits for something real is told so, and does not go on in the real world",
+  { tags: ["slow"] },
+  async () => {
+    const { port, visitors } = await realServer();
+    let wake = (): void => undefined;
+    const real = setInterval(() => wake(), 1);
+    onTestFinished(() => clearInterval(real));
+    const goesOn = () => new Promise<void>((resolve) => (wake = resolve)).then(() => net.connect(port, "127.0.0.1"));
+    const { message } = await failureOf(valueIn(goesOn));
+    expect(message).toContain("went on after waiting for something real");
+    expect(await visitors()).toBe(0);
+  },
+);
 
 test("the first seed runs twice, and a difference is shown although the test passes", async () => {
   let runs = 0;

@@ -52,7 +52,7 @@ test("a hang shows its line, what is open, and the bytes of any protocol", { tag
   expect(message).toContain(String.raw`test → a  4 bytes: \x10\x00M\xff  (never read)`);
 });
 
-test("WebSocket frames are unmasked, however writes cut them", () => {
+test("WebSocket frames are unmasked, however writes cut them", { tags: ["slow"] }, () => {
   // The first three are examples of RFC 6455, section 5.7.
   const stream = Buffer.concat([
     Buffer.from("818537fa213d7f9f4d5158" + "890548656c6c6f" + "827f0000000000010000", "hex"),
@@ -157,7 +157,7 @@ test("the loss of a connection is told once, however many writes it fails", asyn
   expect(message.match(/loses its connection/g)).toHaveLength(1);
 });
 
-test("the story shows what follows a fault, and not each of the ticks after that", async () => {
+test("the story shows what follows a fault, and not each of the ticks after that", { tags: ["slow"] }, async () => {
   const a = script(`require("net").createServer((socket) => {
     let count = 0;
     setInterval(() => socket.write("tick " + ++count + ";"), 10);

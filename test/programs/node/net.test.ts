@@ -161,7 +161,7 @@ test("a name that no host can have is not found, and does not fail the test", as
   expect(await valueIn(() => errorCode(net.connect(80, "nowhere.invalid")))).toBe("ENOTFOUND");
 });
 
-test("an idle HTTP server does not hide that a test waits for nothing", async () => {
+test("an idle HTTP server does not hide that a test waits for nothing", { tags: ["slow"] }, async () => {
   const hang = async () => {
     await once(net.connect(80, "a").end("GET / HTTP/1.1\r\nHost: a\r\n\r\n").resume(), "close");
     await new Promise(() => undefined);

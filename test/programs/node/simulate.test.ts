@@ -43,7 +43,7 @@ test(
   },
 );
 
-test("a failure says when it needs no fault, and when the tries were too few to know", async () => {
+test("a failure says when it needs no fault, and when the tries were too few to know", { tags: ["slow"] }, async () => {
   const fails = (sim: Sim) => {
     sim.drop("db", "test");
     expect.fail("always");

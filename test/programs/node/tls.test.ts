@@ -12,7 +12,7 @@ const server = (module: "http" | "https") =>
     `require("node:${module}").createServer(({ socket }, response) => response.end(String(socket.servername))).listen(443)`,
   );
 
-test("fetch and https reach a server that has no certificate, in seed after seed", async () => {
+test("fetch and https reach a server that has no certificate, in seed after seed", { tags: ["slow"] }, async () => {
   await simulate({ seeds: 3, nodes: { a: server("https") } }, async () => {
     expect(await (await fetch("https://a/")).text()).toBe("a");
     const [response] = (await once(https.get("https://a/"), "response")) as [IncomingMessage];
@@ -36,7 +36,7 @@ test("a client that asks is told that nothing was checked or encrypted, and so i
 test.each([
   ["https", "http", "wrong version number"],
   ["http", "https", "http request"],
-] as const)("a client of %s fails at a server of %s", async (scheme, module, reason) => {
+] as const)("a client of %s fails at a server of %s", { tags: ["slow"] }, async (scheme, module, reason) => {
   const { message } = await failureOf(valueIn(() => fetch(`${scheme}://a:443/`), { nodes: { a: server(module) } }));
   expect(message).toContain("fetch failed");
   expect(message).toContain(`fails in the handshake of TLS: SSL routines::${reason}`);

@@ -37,11 +37,15 @@ async function run(parts: StoreParts, options: WasiOptions = {}, seed = 1): Prom
 const send = (dest: string, body: object): string => print(`${JSON.stringify({ src: "n0", dest, body })}\n`);
 const onWrite = (code: string): StoreParts => ({ request: `(if (call $find «writ») (then ${code}))` });
 
-test("a store that syncs keeps its writes in a power loss, and one that does not loses them", async () => {
-  expect(await run({})).toMatchObject({ verdict: "holds", data: { state: "safe" } });
-  const unsynced = await Promise.all([1, 2, 3].map((seed) => run({ save: WRITE_TABLE }, {}, seed)));
-  expect(unsynced.flatMap(({ findings }) => findings.map(({ kind }) => kind))).toContain("lost-write");
-});
+test(
+  "a store that syncs keeps its writes in a power loss, and one that does not loses them",
+  { tags: ["slow"] },
+  async () => {
+    expect(await run({})).toMatchObject({ verdict: "holds", data: { state: "safe" } });
+    const unsynced = await Promise.all([1, 2, 3].map((seed) => run({ save: WRITE_TABLE }, {}, seed)));
+    expect(unsynced.flatMap(({ findings }) => findings.map(({ kind }) => kind))).toContain("lost-write");
+  },
+);
 
 test(
   "a recording has a program's messages with the clients' keys and values, and its writes to files",

@@ -63,7 +63,7 @@ const screenAfter = (
     ),
   );
 
-test("the headline says only what the cells show", () => {
+test("the headline says only what the cells show", { tags: ["slow"] }, () => {
   const passed = "Raft, with ReadIndex reads, passed all 5 tests.";
   expect(firstScreen().all("h1")[0]?.text).toBe(`Replicas on a shared disk broke. ${passed}`);
   expect(screenAfter("shared-disk:as-written", [STALE, STALE]).all("h1")[0]?.text).toBe(passed);
@@ -73,7 +73,7 @@ test("the headline says only what the cells show", () => {
   expect(screenAfter("raft:local-reads", [SAFE, SAFE, SAFE, SAFE, SAFE]).text).not.toContain("that spoil");
 });
 
-test("the answer to the document's question changes with the cells and with the choice", () => {
+test("the answer to the document's question changes with the cells and with the choice", { tags: ["slow"] }, () => {
   expect(firstScreen().text).toMatch(/or Raft\? Raft: it lost no write .* returned old values if semi-synchronous/);
   expect(screenAfter("raft:read-index", [LOST]).text).toContain("or Raft? The runs of this report do not settle it.");
   expect(screenAfter("wal-stream:semi", [SAFE, SAFE, LOST]).text).toContain("lost acknowledged writes if semi");
@@ -100,24 +100,28 @@ test.each([
   expect(screen.all("tbody")[0]?.all("tr")[0]?.attributes.get("data-topology")).toBe("./mine.ts");
 });
 
-test("a user's design has not passed if a run of another scenario failed, or could not be repeated", () => {
-  const report = reportOf(
-    [...COLUMNS, "failover"].map((scenario) => [
-      { ...single, topology: "./mine.ts", scenario, planned: 1 },
-      [{ ...holding(1), data: SAFE }],
-    ]),
-  );
-  const { counts } = report.entries[0]!;
-  const failed = { counts: { ...counts, verdicts: { ...counts.verdicts, holds: 0, failed: 1 } } };
-  const headlines = [{}, failed, { nondeterministic: [{ seed: 1 }] }].map((change) => {
-    const entries = report.entries.map((entry) => (entry.scenario === "failover" ? { ...entry, ...change } : entry));
-    return firstScreen({ ...report, entries } as typeof report).all("h1")[0]?.text;
-  });
-  const untested = "Your design ./mine.ts has not been fully tested.";
-  expect(headlines).toEqual(["Your design ./mine.ts passed all 5 tests.", untested, untested]);
-});
+test(
+  "a user's design has not passed if a run of another scenario failed, or could not be repeated",
+  { tags: ["slow"] },
+  () => {
+    const report = reportOf(
+      [...COLUMNS, "failover"].map((scenario) => [
+        { ...single, topology: "./mine.ts", scenario, planned: 1 },
+        [{ ...holding(1), data: SAFE }],
+      ]),
+    );
+    const { counts } = report.entries[0]!;
+    const failed = { counts: { ...counts, verdicts: { ...counts.verdicts, holds: 0, failed: 1 } } };
+    const headlines = [{}, failed, { nondeterministic: [{ seed: 1 }] }].map((change) => {
+      const entries = report.entries.map((entry) => (entry.scenario === "failover" ? { ...entry, ...change } : entry));
+      return firstScreen({ ...report, entries } as typeof report).all("h1")[0]?.text;
+    });
+    const untested = "Your design ./mine.ts has not been fully tested.";
+    expect(headlines).toEqual(["Your design ./mine.ts passed all 5 tests.", untested, untested]);
+  },
+);
 
-test("every row has words instead of an id, and on the first screen it has figures", () => {
+test("every row has words instead of an id, and on the first screen it has figures", { tags: ["slow"] }, () => {
   expect(tableOf().text + firstScreen().text).not.toMatch(/overview-|as-written|raft:/);
   expect(firstScreen().text).not.toContain(english["overview-unmeasured"]);
 });

@@ -182,7 +182,7 @@ describe("a lesson from before the pictures", () => {
   });
 });
 
-test("an address with the number of a step opens the step that had this number", async () => {
+test("an address with the number of a step opens the step that had this number", { tags: ["slow"] }, async () => {
   const lesson = lessons.find(({ id }) => id === "minority-partition") as Lesson;
   const slides = slidesOf(lesson, await find(lesson));
   const ids = ["cut", "refused", "resigned", "elected", "answered", "truncated"];
@@ -219,7 +219,7 @@ describe("a lesson file", () => {
   });
 });
 
-test("a lesson can use the plan of a saved case, also on other designs", async () => {
+test("a lesson can use the plan of a saved case, also on other designs", { tags: ["slow"] }, async () => {
   const [whole] = lessons as [Lesson];
   const moments = [{ ...whole.moments[0], id: "read", event: "violation", text: whole.title }];
   const run = { topology: staleLocalRead.plan.topology, plan: staleLocalRead.plan, seeds: 1 };

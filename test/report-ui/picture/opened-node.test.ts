@@ -27,22 +27,26 @@ const WRITES = Array.from("abcdefghabcdefghabcd").map((key, place): Act => ({
   at: (place + 1) * 50 * MILLISECOND,
 }));
 
-test("no key vanishes in a flush or a merge, and the MANIFEST names the tables in use", async () => {
-  const scenes = await scenesOf(WRITES);
-  const seen = new Set<string>();
-  for (const scene of scenes) {
-    const shapes = shapesOf(scene);
-    const texts = shapes.flatMap(({ text = "", lines = [] }) => [text, ...lines.map((line) => line.text)]);
-    const keys = texts.flatMap((text) => /^(\w) = /.exec(text)?.[1] ?? []);
-    expect([...seen].filter((key) => !keys.includes(key))).toEqual([]);
-    for (const key of keys) seen.add(key);
-    const tablesIn = (pattern: RegExp): unknown[] =>
-      shapes.flatMap(({ id, look }) => pattern.exec(`${id} ${look}`)?.[1] ?? []).sort();
-    expect(tablesIn(/^manifest (\d+)/)).toEqual(tablesIn(/^table (\d+) .*(live|merging)/));
-  }
-  const tables = scenes.at(-1)?.nodes[0]?.stores[0]?.tables ?? [];
-  expect(Math.max(...tables.map(({ level, keyCount = 0 }) => (level > 0 ? keyCount : 0)))).toBeGreaterThan(3);
-});
+test(
+  "no key vanishes in a flush or a merge, and the MANIFEST names the tables in use",
+  { tags: ["slow"] },
+  async () => {
+    const scenes = await scenesOf(WRITES);
+    const seen = new Set<string>();
+    for (const scene of scenes) {
+      const shapes = shapesOf(scene);
+      const texts = shapes.flatMap(({ text = "", lines = [] }) => [text, ...lines.map((line) => line.text)]);
+      const keys = texts.flatMap((text) => /^(\w) = /.exec(text)?.[1] ?? []);
+      expect([...seen].filter((key) => !keys.includes(key))).toEqual([]);
+      for (const key of keys) seen.add(key);
+      const tablesIn = (pattern: RegExp): unknown[] =>
+        shapes.flatMap(({ id, look }) => pattern.exec(`${id} ${look}`)?.[1] ?? []).sort();
+      expect(tablesIn(/^manifest (\d+)/)).toEqual(tablesIn(/^table (\d+) .*(live|merging)/));
+    }
+    const tables = scenes.at(-1)?.nodes[0]?.stores[0]?.tables ?? [];
+    expect(Math.max(...tables.map(({ level, keyCount = 0 }) => (level > 0 ? keyCount : 0)))).toBeGreaterThan(3);
+  },
+);
 
 test("a write that a power loss takes is in the page cache only until the restart", async () => {
   const [at, host] = [50 * MILLISECOND, "primary"];

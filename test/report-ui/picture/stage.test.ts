@@ -40,15 +40,19 @@ describe.each(["wal-stream:async", "shared-disk:careful", "sharded:read-index"])
   );
 });
 
-test("a design that does not use the engine shows its roles and fields, also to a screen reader", async () => {
-  const run = await recorded("failover", "wal-stream:async", 1);
-  const scene = new Film({ ...run, insides: { ...run.insides, stores: [] } }).at(run.records.length - 1);
-  const texts = staged(scene, 900)
-    .cards.find(({ id }) => id === "node-1")
-    ?.shapes.map(({ text }) => text);
-  expect(texts).toEqual(expect.arrayContaining(["node-1", "primary", "epoch"]));
-  expect(words.scene(scene)).toContainEqual(expect.stringMatching(/^node-1: primary; .*epoch = 1/));
-});
+test(
+  "a design that does not use the engine shows its roles and fields, also to a screen reader",
+  { tags: ["slow"] },
+  async () => {
+    const run = await recorded("failover", "wal-stream:async", 1);
+    const scene = new Film({ ...run, insides: { ...run.insides, stores: [] } }).at(run.records.length - 1);
+    const texts = staged(scene, 900)
+      .cards.find(({ id }) => id === "node-1")
+      ?.shapes.map(({ text }) => text);
+    expect(texts).toEqual(expect.arrayContaining(["node-1", "primary", "epoch"]));
+    expect(words.scene(scene)).toContainEqual(expect.stringMatching(/^node-1: primary; .*epoch = 1/));
+  },
+);
 
 test(
   "five nodes fit below the controls of a laptop's screen, and grow on a large one",

@@ -85,7 +85,7 @@ describe("a file that the reader opens", () => {
     );
   });
 
-  test("saved by the page opens the same run", async () => {
+  test("saved by the page opens the same run", { tags: ["slow"] }, async () => {
     const around = { drain: new NodeDrain(), build: "abcdef0", now: () => 0, onProgress: () => undefined };
     const { subject } = openFile("a.json", text);
     const outcome = await carryOut({ subject, wanted: "verdict" }, around);

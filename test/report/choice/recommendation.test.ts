@@ -46,7 +46,7 @@ describe("the caveats of a recommendation", () => {
   });
 });
 
-test("an RTO that only our timeout puts beyond the need names that setting", () => {
+test("an RTO that only our timeout puts beyond the need names that setting", { tags: ["slow"] }, () => {
   const hasty = needing({ writesBackWithin: SECOND }, SHIPPED["three-zones"]);
   const [remedy] = looserNeeds(chooseDesign(MAIN_DESIGNS, hasty), hasty);
   expect(remedyText(remedy, "en")).toMatch(/needs\.writesBackWithin .* follows from a setting, timeouts\.detection/);
@@ -66,18 +66,22 @@ test("the next step after a standby is told with what it buys and what it costs"
   expect(nextStepText(choice, "en")).toMatch(/raft:read-index, buys automatic failover .* 210 a month instead of 140/);
 });
 
-test("a wish for no loss and for writes faster than the round trip is called impossible, with both ways out", () => {
-  const hasty = needing(
-    { writeP99: SECOND / 100, writesBackWithin: 60 * MINUTE, minutesAYear: 530 },
-    SHIPPED["three-regions"],
-  );
-  const choice = chooseDesign(MAIN_DESIGNS, hasty);
-  expect(warningsOf(choice, "en").join()).toContain("A write cannot both survive its zone");
-  expect(looserNeeds(choice, hasty).map(({ changes }) => changes[0].field.path)).toEqual([
-    "needs.writeP99",
-    "needs.lost",
-  ]);
-});
+test(
+  "a wish for no loss and for writes faster than the round trip is called impossible, with both ways out",
+  { tags: ["slow"] },
+  () => {
+    const hasty = needing(
+      { writeP99: SECOND / 100, writesBackWithin: 60 * MINUTE, minutesAYear: 530 },
+      SHIPPED["three-regions"],
+    );
+    const choice = chooseDesign(MAIN_DESIGNS, hasty);
+    expect(warningsOf(choice, "en").join()).toContain("A write cannot both survive its zone");
+    expect(looserNeeds(choice, hasty).map(({ changes }) => changes[0].field.path)).toEqual([
+      "needs.writeP99",
+      "needs.lost",
+    ]);
+  },
+);
 
 const chooseAmong = (designs: Record<string, Changes>, system?: System) =>
   chooseDesign(MAIN_DESIGNS, measured(designs, system));
@@ -142,7 +146,7 @@ test.each([
   ).toMatch(text);
 });
 
-test("no remedy asks the reader to accept lost writes for a design that loses none", () => {
+test("no remedy asks the reader to accept lost writes for a design that loses none", { tags: ["slow"] }, () => {
   const strict = needing({ minutesAYear: 5, writesBackWithin: 60 * MINUTE });
   const remedies = looserNeeds(chooseDesign(MAIN_DESIGNS, strict), strict);
   const ofDurable = remedies.filter(({ design }) => design.id !== "wal-stream:async");

@@ -33,21 +33,25 @@ test("figures have two significant digits", () => {
   expect(times.map((time) => roundValue(time, "ns"))).toEqual(["0.30 ms", "730 ms", "1.0 s", "15 min", "4 h"]);
 });
 
-test("measurements of version 1 open with all their figures, and say what they did not test", () => {
-  const file = new URL("../../evaluation/saved/version-1.json", import.meta.url);
-  const old = parseMeasurements(JSON.parse(readFileSync(file, "utf8")));
-  const rows = designRows(old);
-  const raft = rows.find(({ design }) => design === "raft:read-index") as DesignRow;
-  const ids = ["highest-rate", "write-p99-under-load", "writes-back", "minutes-a-year", "rto-zone"] as const;
-  expect(ids.map((id) => cellText(raft, id, "en").value)).toEqual([
-    "42,000",
-    "0.40 ms",
-    "730 ms",
-    "0.14",
-    "not tested",
-  ]);
-  expect(notesOf(rows, old, "en")).toContain(
-    "shared-disk:careful was not tested with a replica without power, a lost disk",
-  );
-  expect(parseMeasurements(JSON.parse(JSON.stringify(old)))).toEqual(old);
-});
+test(
+  "measurements of version 1 open with all their figures, and say what they did not test",
+  { tags: ["slow"] },
+  () => {
+    const file = new URL("../../evaluation/saved/version-1.json", import.meta.url);
+    const old = parseMeasurements(JSON.parse(readFileSync(file, "utf8")));
+    const rows = designRows(old);
+    const raft = rows.find(({ design }) => design === "raft:read-index") as DesignRow;
+    const ids = ["highest-rate", "write-p99-under-load", "writes-back", "minutes-a-year", "rto-zone"] as const;
+    expect(ids.map((id) => cellText(raft, id, "en").value)).toEqual([
+      "42,000",
+      "0.40 ms",
+      "730 ms",
+      "0.14",
+      "not tested",
+    ]);
+    expect(notesOf(rows, old, "en")).toContain(
+      "shared-disk:careful was not tested with a replica without power, a lost disk",
+    );
+    expect(parseMeasurements(JSON.parse(JSON.stringify(old)))).toEqual(old);
+  },
+);

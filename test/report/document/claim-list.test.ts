@@ -23,20 +23,24 @@ describe("every claim", () => {
     }
   });
 
-  test("is corrected exactly where runs show that it is wrong, and has facts where it gets no verdict", () => {
-    for (const claim of claims) {
-      const kinds = claimSentences(claim, "en").map(({ kind }) => kind);
-      const { observations = [] } = savedJudgement(claim) ?? {};
-      // New measurements may change an outcome at any time, so no correction may rest on them.
-      const isWrong = observations.some(
-        (each) => !isCompared(each) && each.aside !== true && each.outcome === "contradicts",
-      );
-      expect(kinds.includes("correction"), claim.id).toBe(isWrong);
-      if (claim.kind !== undefined) expect(kinds, claim.id).toContain("facts");
-    }
-  });
+  test(
+    "is corrected exactly where runs show that it is wrong, and has facts where it gets no verdict",
+    { tags: ["slow"] },
+    () => {
+      for (const claim of claims) {
+        const kinds = claimSentences(claim, "en").map(({ kind }) => kind);
+        const { observations = [] } = savedJudgement(claim) ?? {};
+        // New measurements may change an outcome at any time, so no correction may rest on them.
+        const isWrong = observations.some(
+          (each) => !isCompared(each) && each.aside !== true && each.outcome === "contradicts",
+        );
+        expect(kinds.includes("correction"), claim.id).toBe(isWrong);
+        if (claim.kind !== undefined) expect(kinds, claim.id).toContain("facts");
+      }
+    },
+  );
 
-  test("finds each figure that it quotes in the shipped measurements", () => {
+  test("finds each figure that it quotes in the shipped measurements", { tags: ["slow"] }, () => {
     for (const language of languages) {
       const missing = render({ id: "figure-unmeasured", params: {} }, language);
       for (const { text } of claims.flatMap((claim) => claimSentences(claim, language))) {

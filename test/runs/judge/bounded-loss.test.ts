@@ -83,14 +83,18 @@ describe("a design that may lose its last 300 ms", () => {
     expect(statusOf(report)).toBe("judged");
   });
 
-  test("breaks its promise if it loses more, and the story follows a change that is too old", async () => {
-    const { report, story } = await told(writing(35, [crash]), "lost-write", savingEvery(RARELY));
-    expect(report.data).toMatchObject({ state: "broken", harms: [{ harm: "lost-writes", allowed: false }] });
-    const losses = report.findings.filter(({ kind }) => kind === "lost-write");
-    expect(Math.min(...losses.map(({ message }) => Number(message.params["before"])))).toBeGreaterThan(BOUND);
-    expect(render(losses[0]!.message)).toMatch(/from k0, .* old when the next kill .* only the last 300.000 ms$/);
-    expect(story?.explained).toBe(true);
-  });
+  test(
+    "breaks its promise if it loses more, and the story follows a change that is too old",
+    { tags: ["slow"] },
+    async () => {
+      const { report, story } = await told(writing(35, [crash]), "lost-write", savingEvery(RARELY));
+      expect(report.data).toMatchObject({ state: "broken", harms: [{ harm: "lost-writes", allowed: false }] });
+      const losses = report.findings.filter(({ kind }) => kind === "lost-write");
+      expect(Math.min(...losses.map(({ message }) => Number(message.params["before"])))).toBeGreaterThan(BOUND);
+      expect(render(losses[0]!.message)).toMatch(/from k0, .* old when the next kill .* only the last 300.000 ms$/);
+      expect(story?.explained).toBe(true);
+    },
+  );
 
   test("is not excused by a harmless fault soon after the change", async () => {
     const report = await runOn(savingEvery(RARELY), writing(1, [striking("pause", 50 * MILLISECOND), crash]));

@@ -40,15 +40,19 @@ async function findingsOf(topology: Topology, faults: readonly PlannedFault[]): 
   return findings.map(({ message }) => message.id);
 }
 
-test("changes succeed again while the disk of the former primary is still full", async () => {
+test("changes succeed again while the disk of the former primary is still full", { tags: ["slow"] }, async () => {
   expect(await findingsOf(walStreamSupervised, [FULL])).toEqual([]);
 });
 
-test("a client that keeps asking the node whose disk is full breaks the promise of progress", async () => {
-  expect(await findingsOf(loyal, [FULL])).toEqual(["finding-no-takeover"]);
-});
+test(
+  "a client that keeps asking the node whose disk is full breaks the promise of progress",
+  { tags: ["slow"] },
+  async () => {
+    expect(await findingsOf(loyal, [FULL])).toEqual(["finding-no-takeover"]);
+  },
+);
 
-test("nothing is promised once a second node has failed", async () => {
+test("nothing is promised once a second node has failed", { tags: ["slow"] }, async () => {
   const second: PlannedFault = { ...FULL, at: 5 * SECOND, on: { role: "replica", choice: 0 }, fault: { kind: "kill" } };
   expect(await findingsOf(loyal, [FULL, second])).toEqual([]);
 });

@@ -36,7 +36,7 @@ test("a scan that stops at its limit says nothing about the keys behind it", () 
   ]);
 });
 
-test("a history in which every read found the newest value needs no checker", () => {
+test("a history in which every read found the newest value needs no checker", { tags: ["slow"] }, () => {
   const step = fc.record({
     process: fc.nat(2),
     key: fc.constantFrom("a", "b"),

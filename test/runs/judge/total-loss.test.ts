@@ -18,7 +18,7 @@ test("so has a cluster that never works again, whose reads are not said to have 
   expect(await lossOn("shared-disk:as-written")).toMatchObject({ all: true, evidence });
 });
 
-test("a replica that lacks only the last writes has not", async () => {
+test("a replica that lacks only the last writes has not", { tags: ["slow"] }, async () => {
   const loss = await lossOn("wal-stream:async");
   expect([loss?.harm, loss?.all]).toEqual(["lost-writes", undefined]);
 });

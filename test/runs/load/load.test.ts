@@ -118,7 +118,7 @@ describe("a load on a replicated design", () => {
     },
   );
 
-  test("keeps all writes if the leader loses power", async () => {
+  test("keeps all writes if the leader loses power", { tags: ["slow"] }, async () => {
     const report = await runOn(
       topologyNamed("raft:read-index") as Topology,
       loaded(

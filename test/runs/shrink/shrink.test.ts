@@ -121,7 +121,7 @@ describe("a plan is shrunk to the smallest one that fails", () => {
 });
 
 describe("the search", () => {
-  test("always ends with a plan that fails, and tries only valid plans", async () => {
+  test("always ends with a plan that fails, and tries only valid plans", { tags: ["slow"] }, async () => {
     for (const min of [1, 4, 9]) {
       const fails = (each: Plan): boolean => planSize(each) % 5 === 0 || writesOf(each) > min * 3;
       for (const budget of [1, 10, 100, 20_000]) {

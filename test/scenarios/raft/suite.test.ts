@@ -57,11 +57,15 @@ describe("Raft as written", () => {
     },
   );
 
-  test("shows a change on one node after another node showed it, while ReadIndex does not", async () => {
-    const seed = await seedWith("local-reads", "nonlinearizable");
-    const { verdict } = await runPlan(plan("local-reads", "raft:read-index", seed), { drain: new NodeDrain() });
-    expect(verdict).toBe("holds");
-  });
+  test(
+    "shows a change on one node after another node showed it, while ReadIndex does not",
+    { tags: ["slow"] },
+    async () => {
+      const seed = await seedWith("local-reads", "nonlinearizable");
+      const { verdict } = await runPlan(plan("local-reads", "raft:read-index", seed), { drain: new NodeDrain() });
+      expect(verdict).toBe("holds");
+    },
+  );
 
   test("violates its promises in the saved cases, while ReadIndex keeps them", async () => {
     const kept = [...keptCases().values()].filter((found) => found.plan.topology === "raft:as-written");

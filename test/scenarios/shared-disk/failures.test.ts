@@ -31,6 +31,7 @@ async function outcomeOf(name: string, topology: string, seeds: readonly number[
 describe("availability after failures", () => {
   test.each(["disk-lost", "disk-server-down", "disk-cut-off"])(
     "%s makes reads and writes unavailable",
+    { tags: ["slow"] },
     async (name) => {
       const outcome = await outcomeOf(name, AS_WRITTEN, [1, 2]);
       expect(outcome.fates).toEqual(["fired"]);
@@ -64,7 +65,7 @@ describe("availability after failures", () => {
     },
   );
 
-  test("a replica that is cut off serves nothing, and the primary serves everything", async () => {
+  test("a replica that is cut off serves nothing, and the primary serves everything", { tags: ["slow"] }, async () => {
     const outcome = await outcomeOf("disk-partition", AS_WRITTEN, [1, 2]);
     expect(outcome.of("read-availability-in-faults")).toBe(0);
     expect(outcome.of("write-availability-in-faults")).toBe(1);
@@ -83,7 +84,7 @@ describe("availability after failures", () => {
   });
 });
 
-test("clients send as many requests during an outage as at other times", async () => {
+test("clients send as many requests during an outage as at other times", { tags: ["slow"] }, async () => {
   const [alone, struck] = [
     await outcomeOf("disk-partition", "single", [4, 5]),
     await outcomeOf("disk-cut-off", AS_WRITTEN, [4, 5]),

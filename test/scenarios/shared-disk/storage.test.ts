@@ -23,7 +23,7 @@ const planOf = (name: string, topology: string, seed: number): Plan =>
   drawPlan(scenarios.get(name) as Scenario, topology, seed);
 
 describe("network disks", () => {
-  test("answer reads from the device after a cold start, in both designs", async () => {
+  test("answer reads from the device after a cold start, in both designs", { tags: ["slow"] }, async () => {
     for (const topology of ["single", AS_WRITTEN]) {
       const of = await measured(planOf("network-storage-network", topology, 1));
       expect(of("disk-bytes-read").sum).toBeGreaterThan(100_000);

@@ -330,7 +330,7 @@ describe("recorded traces", () => {
     { minLength: 1 },
   );
 
-  test("are read back as written, in both formats", () => {
+  test("are read back as written, in both formats", { tags: ["slow"] }, () => {
     fc.assert(
       fc.property(traced, (operations) => {
         const first = Math.min(...operations.map(({ time }) => time));
@@ -349,7 +349,7 @@ describe("recorded traces", () => {
     );
   });
 
-  test("are either read or rejected with a reason, whatever the text", () => {
+  test("are either read or rejected with a reason, whatever the text", { tags: ["slow"] }, () => {
     const pieces = fc.constantFrom(
       '"',
       ",",

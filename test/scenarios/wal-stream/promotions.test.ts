@@ -13,7 +13,7 @@ import { renewedReplicas } from "../../../scenarios/wal-stream/renewed-replicas.
 test.each([
   ["shows no entry that only it has", restartedPrimary, "wal-stream:semi", 6_100_000_022],
   ["does not lead with the lease of its former term", lateRenewals, "wal-stream:semi:supervised", 6_100_000_124],
-])("a primary that is promoted again %s", async (_what, scenario, topology, seed) => {
+])("a primary that is promoted again %s", { tags: ["slow"] }, async (_what, scenario, topology, seed) => {
   const plan = drawPlan(scenario, topology, seed);
   expect(await runPlan(plan, { drain: new NodeDrain() })).toMatchObject({ verdict: "holds", findings: [] });
 });

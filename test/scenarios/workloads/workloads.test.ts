@@ -167,21 +167,25 @@ describe.each([
   ["without faults", false],
   ["whatever fails", true],
 ])("single node, %s", (_how, faults) => {
-  test("a counter is never below the acknowledged additions or above the requested ones", async () => {
-    for (const seed of SEEDS) {
-      const all = await done("counter", seed, faults);
-      for (const read of all.filter(isRead)) {
-        const adds = all.filter(({ f, key, outcome }) => f === "add" && outcome !== "fail" && key === read.key);
-        const sure = adds.filter((add) => add.end < read.start).map(({ value }) => value as number);
-        const open = adds
-          .filter((add) => add.start < read.end && add.end > read.start)
-          .map(({ value }) => value as number);
-        const total = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0);
-        expect(read.value).toBeGreaterThanOrEqual(total(sure) + total(open.filter((value) => value < 0)));
-        expect(read.value).toBeLessThanOrEqual(total(sure) + total(open.filter((value) => value > 0)));
+  test(
+    "a counter is never below the acknowledged additions or above the requested ones",
+    { tags: ["slow"] },
+    async () => {
+      for (const seed of SEEDS) {
+        const all = await done("counter", seed, faults);
+        for (const read of all.filter(isRead)) {
+          const adds = all.filter(({ f, key, outcome }) => f === "add" && outcome !== "fail" && key === read.key);
+          const sure = adds.filter((add) => add.end < read.start).map(({ value }) => value as number);
+          const open = adds
+            .filter((add) => add.start < read.end && add.end > read.start)
+            .map(({ value }) => value as number);
+          const total = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0);
+          expect(read.value).toBeGreaterThanOrEqual(total(sure) + total(open.filter((value) => value < 0)));
+          expect(read.value).toBeLessThanOrEqual(total(sure) + total(open.filter((value) => value > 0)));
+        }
       }
-    }
-  });
+    },
+  );
 
   test("a set returns all acknowledged elements, and never loses one between reads", { tags: ["slow"] }, async () => {
     for (const seed of SEEDS) {
@@ -201,7 +205,7 @@ describe.each([
     }
   });
 
-  test("the total of a bank is the amount deposited", async () => {
+  test("the total of a bank is the amount deposited", { tags: ["slow"] }, async () => {
     let moved = 0;
     for (const seed of SEEDS) {
       const all = await done("bank", seed, faults);
@@ -223,7 +227,7 @@ describe.each([
     expect(moved).toBeGreaterThan(100);
   });
 
-  test("lists are read whole, with all acknowledged appends in one order", async () => {
+  test("lists are read whole, with all acknowledged appends in one order", { tags: ["slow"] }, async () => {
     for (const seed of SEEDS) {
       const all = (await done("list-append", seed, faults)).filter(({ outcome }) => outcome === "ok");
       const longest = new Map<string, readonly number[]>();

@@ -24,6 +24,7 @@ function crashed(volume: Volume, seed: number): Record<string, string | undefine
 
 it.each(MODELS)(
   "a copy has the same content as its original, and the same content after a crash (%s)",
+  { tags: ["slow"] },
   async (crashModel) => {
     const kernel = new Kernel({ seed: "copies" });
     let unsynced = 0;

@@ -74,7 +74,7 @@ function names(disk: VirtualDisk): string {
 }
 
 describe("under the strict crash model", () => {
-  it("each unsynced creation, unlink and rename is kept or lost independently", async () => {
+  it("each unsynced creation, unlink and rename is kept or lost independently", { tags: ["slow"] }, async () => {
     const prepare = async (fs: FileSystem): Promise<void> => {
       await writeFile(fs, "/old", text("x"), true);
       await writeFile(fs, "/source", text("x"), true);
@@ -274,22 +274,26 @@ describe("under the other crash models", () => {
     );
   });
 
-  it.each(["strict", "ordered"] as const)("%s: a file's size may end at a page inside a write", async (crashModel) => {
-    const sizesAfter = async (bytes: number): Promise<number[]> => {
-      const write = async (fs: FileSystem): Promise<void> => {
-        const handle = await fs.open("/f", CREATE);
-        await handle.write(text("old"), 0, 3, 0);
-        await handle.sync();
-        await fs.syncDirectory("/");
-        await handle.write(text("d".repeat(bytes)), 0, bytes, 3);
+  it.each(["strict", "ordered"] as const)(
+    "%s: a file's size may end at a page inside a write",
+    { tags: ["slow"] },
+    async (crashModel) => {
+      const sizesAfter = async (bytes: number): Promise<number[]> => {
+        const write = async (fs: FileSystem): Promise<void> => {
+          const handle = await fs.open("/f", CREATE);
+          await handle.write(text("old"), 0, 3, 0);
+          await handle.sync();
+          await fs.syncDirectory("/");
+          await handle.write(text("d".repeat(bytes)), 0, bytes, 3);
+        };
+        const sizes = await overSeeds(40, { crashModel }, write, (disk) => contentOf(disk, "/f").length);
+        return [...new Set(sizes)].sort((a, b) => a - b);
       };
-      const sizes = await overSeeds(40, { crashModel }, write, (disk) => contentOf(disk, "/f").length);
-      return [...new Set(sizes)].sort((a, b) => a - b);
-    };
-    expect(await sizesAfter(10_000)).toEqual([3, PAGE, 2 * PAGE, 10_003]);
-    const inside = (await sizesAfter(40 * PAGE)).filter((size) => size % PAGE === 0);
-    expect(inside.some((size) => size > 20 * PAGE)).toBe(true);
-  });
+      expect(await sizesAfter(10_000)).toEqual([3, PAGE, 2 * PAGE, 10_003]);
+      const inside = (await sizesAfter(40 * PAGE)).filter((size) => size % PAGE === 0);
+      expect(inside.some((size) => size > 20 * PAGE)).toBe(true);
+    },
+  );
 
   it("ordered: if the block already existed, the size may survive without the new data (ext4_da_write_end)", async () => {
     const contents = await overOutcomes(
@@ -384,29 +388,33 @@ describe("under the other crash models", () => {
     },
   );
 
-  it("strict and ordered: what survives one crash also survives the next, and the free space is correct", async () => {
-    for (const crashModel of ["strict", "ordered"] as const) {
-      await fc.assert(
-        fc.asyncProperty(sequence, fc.nat(), async (operations, seed) => {
-          await onDisk(
-            async (fs, _host, _world, disk) => {
-              await carryOut(fs, operations);
-              disk.crash();
-              const first = treeOf(disk);
-              const pages = Object.values(inodesOf(disk)).reduce((sum, size) => sum + Math.ceil(size / PAGE), 0);
-              expect(disk.volume.capacity - disk.volume.freeBytes).toBe(pages * PAGE);
-              // What survived a crash is durable: another crash changes nothing.
-              disk.crash();
-              expect(treeOf(disk)).toEqual(first);
-              await carryOut(fs, operations);
-            },
-            { crashModel, seed: `double-${seed}` },
-          );
-        }),
-        { numRuns: 90, seed: 11 },
-      );
-    }
-  });
+  it(
+    "strict and ordered: what survives one crash also survives the next, and the free space is correct",
+    { tags: ["slow"] },
+    async () => {
+      for (const crashModel of ["strict", "ordered"] as const) {
+        await fc.assert(
+          fc.asyncProperty(sequence, fc.nat(), async (operations, seed) => {
+            await onDisk(
+              async (fs, _host, _world, disk) => {
+                await carryOut(fs, operations);
+                disk.crash();
+                const first = treeOf(disk);
+                const pages = Object.values(inodesOf(disk)).reduce((sum, size) => sum + Math.ceil(size / PAGE), 0);
+                expect(disk.volume.capacity - disk.volume.freeBytes).toBe(pages * PAGE);
+                // What survived a crash is durable: another crash changes nothing.
+                disk.crash();
+                expect(treeOf(disk)).toEqual(first);
+                await carryOut(fs, operations);
+              },
+              { crashModel, seed: `double-${seed}` },
+            );
+          }),
+          { numRuns: 90, seed: 11 },
+        );
+      }
+    },
+  );
 });
 
 describe("different ends lose different data", () => {

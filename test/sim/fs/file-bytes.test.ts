@@ -15,7 +15,7 @@ function sized(content: readonly number[], length: number): number[] {
   return Array.from({ length }, (_, at) => content[at] ?? 0);
 }
 
-it("keeps its content when copies of it are modified", () => {
+it("keeps its content when copies of it are modified", { tags: ["slow"] }, () => {
   fc.assert(
     fc.property(fc.array(call, { maxLength: 40 }), (calls) => {
       const files = Array.from({ length: 6 }, () => ({ bytes: new FileBytes(), expected: [] as number[] }));

@@ -261,34 +261,38 @@ describe("the faults of a virtual disk", () => {
     expect(outcomes).toEqual(new Set([true, false]));
   });
 
-  it("if a node is killed during a large write, the file may get only the first pages of it", async () => {
-    const sizes = new Set<number>();
-    for (let seed = 0; seed < 40; seed++) {
-      const world = new World(`cut-${seed}`);
-      const disk = world.disk();
-      const machine = world.simulation.host(
-        "node",
-        async (host) => {
-          const handle = await host.fs("local").open("/a", CREATE);
-          if (host.incarnation === 2) {
-            sizes.add((await handle.stat()).size);
-            return;
-          }
-          disk.stall();
-          await handle.write(new Uint8Array(10_000), 0, 10_000, 1_000);
-          expect.unreachable();
-        },
-        { mounts: { local: disk } },
-      );
-      world.simulation.at(1_000_000_000, () => machine.kill());
-      world.simulation.at(2_000_000_000, () => {
-        disk.release();
-        machine.restart();
-      });
-      await world.run();
-    }
-    expect([...sizes].sort((a, b) => a - b)).toEqual([0, 4_096, 8_192, 11_000]);
-  });
+  it(
+    "if a node is killed during a large write, the file may get only the first pages of it",
+    { tags: ["slow"] },
+    async () => {
+      const sizes = new Set<number>();
+      for (let seed = 0; seed < 40; seed++) {
+        const world = new World(`cut-${seed}`);
+        const disk = world.disk();
+        const machine = world.simulation.host(
+          "node",
+          async (host) => {
+            const handle = await host.fs("local").open("/a", CREATE);
+            if (host.incarnation === 2) {
+              sizes.add((await handle.stat()).size);
+              return;
+            }
+            disk.stall();
+            await handle.write(new Uint8Array(10_000), 0, 10_000, 1_000);
+            expect.unreachable();
+          },
+          { mounts: { local: disk } },
+        );
+        world.simulation.at(1_000_000_000, () => machine.kill());
+        world.simulation.at(2_000_000_000, () => {
+          disk.release();
+          machine.restart();
+        });
+        await world.run();
+      }
+      expect([...sizes].sort((a, b) => a - b)).toEqual([0, 4_096, 8_192, 11_000]);
+    },
+  );
 });
 
 describe("the time of a virtual disk", () => {
@@ -303,21 +307,25 @@ describe("the time of a virtual disk", () => {
     return elapsed;
   }
 
-  it("is limited by the bandwidth and by the operations per second, which all callers share", async () => {
-    const megabyte = new Uint8Array(1024 * 1024);
-    const bulk = await timeOf({ profile: NETWORK }, async (handle) => {
-      await Promise.all(
-        Array.from({ length: 30 }, (_, at) => handle.write(megabyte, 0, megabyte.length, at * megabyte.length)),
-      );
-    });
-    expect(bulk).toBeGreaterThan((30 * megabyte.length * 1e9) / NETWORK.bandwidth);
-    expect(bulk).toBeLessThan((30 * megabyte.length * 1e9) / NETWORK.bandwidth + 20_000_000);
-    const small = await timeOf({ profile: NETWORK }, async (handle) => {
-      await Promise.all(Array.from({ length: 3_000 }, (_, at) => handle.write(megabyte, 0, 512, at * 512)));
-    });
-    expect(3_000 / (small / 1e9)).toBeLessThan(NETWORK.iops * 1.05);
-    expect(3_000 / (small / 1e9)).toBeGreaterThan(NETWORK.iops * 0.5);
-  });
+  it(
+    "is limited by the bandwidth and by the operations per second, which all callers share",
+    { tags: ["slow"] },
+    async () => {
+      const megabyte = new Uint8Array(1024 * 1024);
+      const bulk = await timeOf({ profile: NETWORK }, async (handle) => {
+        await Promise.all(
+          Array.from({ length: 30 }, (_, at) => handle.write(megabyte, 0, megabyte.length, at * megabyte.length)),
+        );
+      });
+      expect(bulk).toBeGreaterThan((30 * megabyte.length * 1e9) / NETWORK.bandwidth);
+      expect(bulk).toBeLessThan((30 * megabyte.length * 1e9) / NETWORK.bandwidth + 20_000_000);
+      const small = await timeOf({ profile: NETWORK }, async (handle) => {
+        await Promise.all(Array.from({ length: 3_000 }, (_, at) => handle.write(megabyte, 0, 512, at * 512)));
+      });
+      expect(3_000 / (small / 1e9)).toBeLessThan(NETWORK.iops * 1.05);
+      expect(3_000 / (small / 1e9)).toBeGreaterThan(NETWORK.iops * 0.5);
+    },
+  );
 
   it("is short for cached data and long for other data", async () => {
     await onDisk(
@@ -368,15 +376,19 @@ describe("the determinism of a virtual disk", () => {
     return (await world.run()).fingerprint;
   }
 
-  it("the same seed gives the same fingerprint, with or without a trace; different content gives another one", async () => {
-    await fc.assert(
-      fc.asyncProperty(fc.nat(), async (seed) => {
-        const first = await fingerprintOf(`d-${seed}`, true, "one");
-        expect(await fingerprintOf(`d-${seed}`, false, "one")).toBe(first);
-        expect(await fingerprintOf(`d-${seed}`, true, "two")).not.toBe(first);
-        expect(await fingerprintOf(`e-${seed}`, true, "one")).not.toBe(first);
-      }),
-      { numRuns: 10, seed: 1 },
-    );
-  });
+  it(
+    "the same seed gives the same fingerprint, with or without a trace; different content gives another one",
+    { tags: ["slow"] },
+    async () => {
+      await fc.assert(
+        fc.asyncProperty(fc.nat(), async (seed) => {
+          const first = await fingerprintOf(`d-${seed}`, true, "one");
+          expect(await fingerprintOf(`d-${seed}`, false, "one")).toBe(first);
+          expect(await fingerprintOf(`d-${seed}`, true, "two")).not.toBe(first);
+          expect(await fingerprintOf(`e-${seed}`, true, "one")).not.toBe(first);
+        }),
+        { numRuns: 10, seed: 1 },
+      );
+    },
+  );
 });

@@ -58,62 +58,66 @@ describe("connections", () => {
     expect(took("connected", "received")).toBeLessThan(2.5);
   });
 
-  it("deliver messages once and in order, even if links lose, duplicate and reorder packets", async () => {
-    const rates = fc.record({
-      seed: fc.integer({ min: 0, max: 1_000_000 }),
-      loss: fc.integer({ min: 0, max: 250_000 }),
-      duplication: fc.integer({ min: 0, max: 300_000 }),
-      reordering: fc.integer({ min: 0, max: 500_000 }),
-      count: fc.integer({ min: 1, max: 60 }),
-      size: fc.integer({ min: 4, max: 3000 }),
-      window: fc.integer({ min: 1, max: 20_000 }),
-    });
-    let lost = 0;
-    let repeated = 0;
-    await fc.assert(
-      fc.asyncProperty(rates, async ({ seed, loss, duplication, reordering, count, size, window }) => {
-        const connections = { receiveWindow: window, sendBuffer: window, timeout: 300 * SECOND, attempts: 8 };
-        const world = new World({ seed: String(seed), net: { connections } });
-        world.network.override({}, { loss, duplication, reordering });
-        let forth: number[] = [];
-        const back: number[] = [];
-        world.host(
-          "server",
-          serving(async (connection, host) => {
-            const reading = readAll(connection).then((all) => {
-              forth = all;
+  it(
+    "deliver messages once and in order, even if links lose, duplicate and reorder packets",
+    { tags: ["slow"] },
+    async () => {
+      const rates = fc.record({
+        seed: fc.integer({ min: 0, max: 1_000_000 }),
+        loss: fc.integer({ min: 0, max: 250_000 }),
+        duplication: fc.integer({ min: 0, max: 300_000 }),
+        reordering: fc.integer({ min: 0, max: 500_000 }),
+        count: fc.integer({ min: 1, max: 60 }),
+        size: fc.integer({ min: 4, max: 3000 }),
+        window: fc.integer({ min: 1, max: 20_000 }),
+      });
+      let lost = 0;
+      let repeated = 0;
+      await fc.assert(
+        fc.asyncProperty(rates, async ({ seed, loss, duplication, reordering, count, size, window }) => {
+          const connections = { receiveWindow: window, sendBuffer: window, timeout: 300 * SECOND, attempts: 8 };
+          const world = new World({ seed: String(seed), net: { connections } });
+          world.network.override({}, { loss, duplication, reordering });
+          let forth: number[] = [];
+          const back: number[] = [];
+          world.host(
+            "server",
+            serving(async (connection, host) => {
+              const reading = readAll(connection).then((all) => {
+                forth = all;
+              });
+              for (let n = 0; n < count; n++) {
+                await connection.send(numberToBytes(n, size));
+                if (n % 7 === 0) await host.clock.sleep(MILLISECOND);
+              }
+              await reading;
+              connection.close();
+            }),
+          );
+          world.host("client", async (host) => {
+            await host.clock.sleep(10 * MILLISECOND);
+            const connection = await host.net.connect(SERVER);
+            host.spawn("sender", async () => {
+              for (let n = 0; n < count; n++) await connection.send(numberToBytes(n, size));
+              for (let n = 0; n < count; n++) back.push(bytesToNumber(await connection.receive()));
+              connection.close();
             });
-            for (let n = 0; n < count; n++) {
-              await connection.send(numberToBytes(n, size));
-              if (n % 7 === 0) await host.clock.sleep(MILLISECOND);
-            }
-            await reading;
-            connection.close();
-          }),
-        );
-        world.host("client", async (host) => {
-          await host.clock.sleep(10 * MILLISECOND);
-          const connection = await host.net.connect(SERVER);
-          host.spawn("sender", async () => {
-            for (let n = 0; n < count; n++) await connection.send(numberToBytes(n, size));
-            for (let n = 0; n < count; n++) back.push(bytesToNumber(await connection.receive()));
-            connection.close();
           });
-        });
-        await world.run();
-        const expected = Array.from({ length: count }, (_, n) => n);
-        expect(forth).toEqual(expected);
-        expect(back).toEqual(expected);
-        const counters = world.network.counters();
-        expect(counters.underWay).toBe(0);
-        lost += counters.droppedBy.loss;
-        repeated += counters.duplicated;
-      }),
-      { numRuns: 150 },
-    );
-    expect(lost).toBeGreaterThan(300);
-    expect(repeated).toBeGreaterThan(300);
-  });
+          await world.run();
+          const expected = Array.from({ length: count }, (_, n) => n);
+          expect(forth).toEqual(expected);
+          expect(back).toEqual(expected);
+          const counters = world.network.counters();
+          expect(counters.underWay).toBe(0);
+          lost += counters.droppedBy.loss;
+          repeated += counters.duplicated;
+        }),
+        { numRuns: 150 },
+      );
+      expect(lost).toBeGreaterThan(300);
+      expect(repeated).toBeGreaterThan(300);
+    },
+  );
 
   it("copy messages, so that later changes by the sender have no effect", async () => {
     const world = new World();

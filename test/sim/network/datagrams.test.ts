@@ -59,7 +59,7 @@ describe("datagrams", () => {
     expect([...sent]).toEqual([77, 77, 77]);
   });
 
-  it("stay in order unless reordering is configured", async () => {
+  it("stay in order unless reordering is configured", { tags: ["slow"] }, async () => {
     const orderOf = async (reordering: number, seed: string): Promise<number[]> => {
       const world = new World({ seed, net: { profile: "region" } });
       world.network.override({}, { reordering });

@@ -170,6 +170,7 @@ async function ordeal(
 describe("replicated log on a simulated disk", () => {
   it.each(["strict", "ordered", "lossy", "none"] as const)(
     "keeps synced entries and never restores truncated ones, under the %s crash model",
+    { tags: ["slow"] },
     async (model) => {
       let recoveries = 0;
       let cutShort = 0;

@@ -38,96 +38,100 @@ describe.each(DISKS)("replicated log on a $name", (provider) => {
     for (const disk of disks.splice(0)) await disk.dispose();
   });
 
-  it("behaves like a list of entries under truncation, trimming, resets and reopening", async () => {
-    const action = fc.oneof(
-      {
-        weight: 8,
-        arbitrary: fc.record({
-          kind: fc.constant("append"),
-          count: fc.integer({ min: 1, max: 4 }),
-          size: fc.nat(150),
-          raise: fc.nat(5),
-        }),
-      },
-      {
-        weight: 3,
-        arbitrary: fc.record({
-          kind: fc.constant("sync"),
-          count: fc.constant(0),
-          size: fc.constant(0),
-          raise: fc.constant(0),
-        }),
-      },
-      {
-        weight: 6,
-        arbitrary: fc.record({
-          kind: fc.constantFrom("truncate", "drop", "read", "reset", "reopen"),
-          count: fc.nat(12),
-          size: fc.nat(80),
-          raise: fc.nat(5),
-        }),
-      },
-    );
-    await fc.assert(
-      fc.asyncProperty(fc.array(action, { maxLength: 40 }), async (actions) => {
-        const disk = provider.create();
-        disks.push(disk);
-        const model = new LogModel();
-        let log = await openLog(await disk.restart());
-        let epoch = 1;
-        for (const { kind, count, size, raise } of actions) {
-          if (raise === 0) epoch++;
-          const { lsn } = model.last;
-          switch (kind) {
-            case "append": {
-              const entries = Array.from({ length: count }, (_, i) => entry(epoch, lsn + 1 + i, "x".repeat(size)));
-              model.entries.push(...entries);
-              const appending = log.append(entries);
-              if (size % 2 === 0) await appending;
-              break;
+  it(
+    "behaves like a list of entries under truncation, trimming, resets and reopening",
+    { tags: ["slow"] },
+    async () => {
+      const action = fc.oneof(
+        {
+          weight: 8,
+          arbitrary: fc.record({
+            kind: fc.constant("append"),
+            count: fc.integer({ min: 1, max: 4 }),
+            size: fc.nat(150),
+            raise: fc.nat(5),
+          }),
+        },
+        {
+          weight: 3,
+          arbitrary: fc.record({
+            kind: fc.constant("sync"),
+            count: fc.constant(0),
+            size: fc.constant(0),
+            raise: fc.constant(0),
+          }),
+        },
+        {
+          weight: 6,
+          arbitrary: fc.record({
+            kind: fc.constantFrom("truncate", "drop", "read", "reset", "reopen"),
+            count: fc.nat(12),
+            size: fc.nat(80),
+            raise: fc.nat(5),
+          }),
+        },
+      );
+      await fc.assert(
+        fc.asyncProperty(fc.array(action, { maxLength: 40 }), async (actions) => {
+          const disk = provider.create();
+          disks.push(disk);
+          const model = new LogModel();
+          let log = await openLog(await disk.restart());
+          let epoch = 1;
+          for (const { kind, count, size, raise } of actions) {
+            if (raise === 0) epoch++;
+            const { lsn } = model.last;
+            switch (kind) {
+              case "append": {
+                const entries = Array.from({ length: count }, (_, i) => entry(epoch, lsn + 1 + i, "x".repeat(size)));
+                model.entries.push(...entries);
+                const appending = log.append(entries);
+                if (size % 2 === 0) await appending;
+                break;
+              }
+              case "sync":
+                await log.sync();
+                expect(log.synced).toBe(lsn);
+                break;
+              case "truncate":
+                model.truncateAfter(Math.max(model.base.lsn, lsn - count));
+                await log.truncateAfter(model.last.lsn);
+                expect(log.synced).toBeGreaterThanOrEqual(Math.min(log.synced, model.last.lsn));
+                break;
+              case "drop": {
+                const limit = model.base.lsn + count;
+                await log.dropBefore(limit);
+                expect(log.first).toBeLessThanOrEqual(Math.max(limit, model.base.lsn + 1));
+                model.drop(model.at(log.base.lsn));
+                break;
+              }
+              case "reset":
+                if (count > 3) break;
+                model.reset({ epoch, lsn: lsn + size - 40 < 0 ? 0 : lsn + size - 40 });
+                await log.reset(model.base);
+                break;
+              case "read":
+                expect(await readLog(log)).toEqual(model.described);
+                break;
+              case "reopen":
+                await log.close();
+                log = await openLog(await disk.restart());
+                expect(log.synced).toBe(lsn);
+                break;
             }
-            case "sync":
-              await log.sync();
-              expect(log.synced).toBe(lsn);
-              break;
-            case "truncate":
-              model.truncateAfter(Math.max(model.base.lsn, lsn - count));
-              await log.truncateAfter(model.last.lsn);
-              expect(log.synced).toBeGreaterThanOrEqual(Math.min(log.synced, model.last.lsn));
-              break;
-            case "drop": {
-              const limit = model.base.lsn + count;
-              await log.dropBefore(limit);
-              expect(log.first).toBeLessThanOrEqual(Math.max(limit, model.base.lsn + 1));
-              model.drop(model.at(log.base.lsn));
-              break;
-            }
-            case "reset":
-              if (count > 3) break;
-              model.reset({ epoch, lsn: lsn + size - 40 < 0 ? 0 : lsn + size - 40 });
-              await log.reset(model.base);
-              break;
-            case "read":
-              expect(await readLog(log)).toEqual(model.described);
-              break;
-            case "reopen":
-              await log.close();
-              log = await openLog(await disk.restart());
-              expect(log.synced).toBe(lsn);
-              break;
+            expect(log.last).toEqual(model.last);
+            expect(log.base).toEqual(model.base);
+            expect(log.epochs()).toEqual(model.boundaries);
+            for (const each of model.entries) expect(log.epochAt(each.lsn)).toBe(each.epoch);
+            if (kind === "reopen") expect(await readLog(log)).toEqual(model.described);
           }
-          expect(log.last).toEqual(model.last);
-          expect(log.base).toEqual(model.base);
-          expect(log.epochs()).toEqual(model.boundaries);
-          for (const each of model.entries) expect(log.epochAt(each.lsn)).toBe(each.epoch);
-          if (kind === "reopen") expect(await readLog(log)).toEqual(model.described);
-        }
-        expect(await readLog(log)).toEqual(model.described);
-        await log.close();
-      }),
-      { numRuns: provider.name === "memory" ? 150 : 10 },
-    );
-  });
+          expect(await readLog(log)).toEqual(model.described);
+          await log.close();
+        }),
+        { numRuns: provider.name === "memory" ? 150 : 10 },
+      );
+    },
+  );
 });
 
 describe("replicated log", () => {
@@ -321,7 +325,7 @@ describe("replicated log", () => {
     await log.close();
   });
 
-  it("reports damage in synced entries as corruption and does not change them", async () => {
+  it("reports damage in synced entries as corruption and does not change them", { tags: ["slow"] }, async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.double({ min: 0, max: 0.999, noNaN: true }),

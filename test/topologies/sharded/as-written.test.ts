@@ -15,7 +15,7 @@ function leaderOf(story: ShardStory, group: number): string {
 }
 
 describe("each part of the proposal as written", () => {
-  test("reads from any replica can return values overwritten long ago", async () => {
+  test("reads from any replica can return values overwritten long ago", { tags: ["slow"] }, async () => {
     await new ShardStory(withSwitch("any-replica")).run(async (story) => {
       await story.do({ op: "write", key: "a", value: "old" });
       await story.sleep(500);
@@ -30,22 +30,26 @@ describe("each part of the proposal as written", () => {
     });
   });
 
-  test("a hash finds shards that own ranges: moving a range loses a key that another shard stores, and a scan misses it", async () => {
-    await new ShardStory(withSwitch("hash-over-ranges")).run(async (story) => {
-      const keys = ["a", "b", "c", "m", "n", "z"];
-      for (const key of keys) expect(await story.do({ op: "write", key, value: key })).toBe("ok");
-      const found = (await story.do({ op: "scan", from: "a", limit: 9 })).match(/\["\w"/g) ?? [];
-      expect(found.length).toBeLessThan(keys.length);
-      let read: string[] = [];
-      for (let move = 0; move < 9 && !read.includes("ok"); move++) {
-        await story.operate("move-shard", leaderOf(story, 1 + (move % 3)));
-        read = await Promise.all(keys.map((key) => story.do({ op: "read", key })));
-      }
-      expect(read).toContain("ok");
-    });
-  });
+  test(
+    "a hash finds shards that own ranges: moving a range loses a key that another shard stores, and a scan misses it",
+    { tags: ["slow"] },
+    async () => {
+      await new ShardStory(withSwitch("hash-over-ranges")).run(async (story) => {
+        const keys = ["a", "b", "c", "m", "n", "z"];
+        for (const key of keys) expect(await story.do({ op: "write", key, value: key })).toBe("ok");
+        const found = (await story.do({ op: "scan", from: "a", limit: 9 })).match(/\["\w"/g) ?? [];
+        expect(found.length).toBeLessThan(keys.length);
+        let read: string[] = [];
+        for (let move = 0; move < 9 && !read.includes("ok"); move++) {
+          await story.operate("move-shard", leaderOf(story, 1 + (move % 3)));
+          read = await Promise.all(keys.map((key) => story.do({ op: "read", key })));
+        }
+        expect(read).toContain("ok");
+      });
+    },
+  );
 
-  test("a fixed primary accepts no more changes once another node leads", async () => {
+  test("a fixed primary accepts no more changes once another node leads", { tags: ["slow"] }, async () => {
     await new ShardStory(withSwitch("fixed-primary")).run(async (story) => {
       expect(await story.do({ op: "write", key: "a", value: "1" })).toBe("ok");
       const leader = leaderOf(story, 1);

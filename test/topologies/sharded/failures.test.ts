@@ -89,7 +89,7 @@ describe("a range that nobody serves while it moves", () => {
     return (clock.monotonic() - since) / SECOND;
   };
 
-  test("soon stays with its owner if both the coordinator and the next owner fail", async () => {
+  test("soon stays with its owner if both the coordinator and the next owner fail", { tags: ["slow"] }, async () => {
     await new ShardStory(shardedReadIndex, APART).run(async (story) => {
       await story.do({ op: "write", key: "a", value: "1" });
       const moved = story.operate("move-shard", "node-2");

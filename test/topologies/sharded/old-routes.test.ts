@@ -30,7 +30,7 @@ async function find(
 }
 
 describe("a client that still has its first route", () => {
-  test("is sent on by every former owner once, and then finds the key", async () => {
+  test("is sent on by every former owner once, and then finds the key", { tags: ["slow"] }, async () => {
     await apart().run(async (story) => {
       await story.do({ op: "write", key: "a", value: "1" });
       const client = shardedReadIndex.connect(story.host, story.cluster.config);

@@ -153,14 +153,18 @@ describe("the order of fencing", () => {
   const pauses = fc.array(fc.integer({ min: 0, max: 60 }), { minLength: 20, maxLength: 40 });
   const sealsAt = fc.integer({ min: 0, max: 400 });
 
-  test("loses no acknowledged write if the fence is checked after the sync and before the answer", async () => {
-    await fc.assert(
-      fc.asyncProperty(fc.string(), pauses, sealsAt, async (seed, waits, at) => {
-        expect(await lost(seed, waits, at, "after")).toEqual([]);
-      }),
-      { numRuns: 60 },
-    );
-  });
+  test(
+    "loses no acknowledged write if the fence is checked after the sync and before the answer",
+    { tags: ["slow"] },
+    async () => {
+      await fc.assert(
+        fc.asyncProperty(fc.string(), pauses, sealsAt, async (seed, waits, at) => {
+          expect(await lost(seed, waits, at, "after")).toEqual([]);
+        }),
+        { numRuns: 60 },
+      );
+    },
+  );
 
   test("loses acknowledged writes if the fence is checked before the write", async () => {
     let missed = 0;

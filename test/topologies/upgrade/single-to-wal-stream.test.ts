@@ -35,27 +35,31 @@ test("a single node becomes a cluster with its data, and clients keep their sess
   `);
 });
 
-test("each step of WAL streaming succeeds, or is refused for a foreseen reason as long as the node is alone", async () => {
-  await new Story(singleToWalStream).run(async (story) => {
-    const [start, ...steps] = [...singleToWalStream.actions].reverse();
-    const refusedSteps = async (): Promise<readonly string[]> => {
-      const refused: string[] = [];
-      for (const { name, refusals = [] } of steps) {
-        for (const node of ["node-1", "node-2"]) {
-          const outcome = await story.operate(name, node);
-          if (outcome === "done") continue;
-          expect(refusals).toContain(outcome.replace(/^.*: /, ""));
-          refused.push(`${name} ${node}`);
+test(
+  "each step of WAL streaming succeeds, or is refused for a foreseen reason as long as the node is alone",
+  { tags: ["slow"] },
+  async () => {
+    await new Story(singleToWalStream).run(async (story) => {
+      const [start, ...steps] = [...singleToWalStream.actions].reverse();
+      const refusedSteps = async (): Promise<readonly string[]> => {
+        const refused: string[] = [];
+        for (const { name, refusals = [] } of steps) {
+          for (const node of ["node-1", "node-2"]) {
+            const outcome = await story.operate(name, node);
+            if (outcome === "done") continue;
+            expect(refusals).toContain(outcome.replace(/^.*: /, ""));
+            refused.push(`${name} ${node}`);
+          }
         }
-      }
-      return refused;
-    };
-    expect(await refusedSteps()).toHaveLength(2 * steps.length);
-    expect(await story.operate(start?.name ?? "", "node-2")).toBe("done");
-    await story.ready();
-    expect(await refusedSteps()).not.toContain("failover node-2");
-  });
-});
+        return refused;
+      };
+      expect(await refusedSteps()).toHaveLength(2 * steps.length);
+      expect(await story.operate(start?.name ?? "", "node-2")).toBe("done");
+      await story.ready();
+      expect(await refusedSteps()).not.toContain("failover node-2");
+    });
+  },
+);
 
 test(
   "the data survives a crash at any moment of the conversion, and the operator can repeat the step",

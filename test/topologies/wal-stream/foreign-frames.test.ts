@@ -123,25 +123,28 @@ test("a connection on which nobody introduces himself is closed after a while", 
   });
 });
 
-test("nodes with empty disks do not found a cluster while another node is silent, because it may have the data", async () => {
-  const outcome = await new Story(walStreamAsync).run(async (story) => {
-    await story.write("k", "a");
-    await story.level();
-    story.say("node-3 is killed; the others are wiped, and come back");
-    story.machine("node-3").kill();
-    for (const node of ["node-1", "node-2"]) story.machine(node).wipe();
-    for (const node of ["node-1", "node-2"]) story.machine(node).restart();
-    await story.sleep(1_000);
-    story.say("node-3 comes back");
-    story.machine("node-3").restart();
-    await story.sleep(1_000);
-    await story.read("k", { role: "replica", choice: 1 });
-    await story.operate("promote", "node-3");
-    await story.ready();
-    await story.agree();
-    await story.read("k", { role: "replica", choice: 0 });
-  });
-  expect(outcome).toMatchInlineSnapshot(`
+test(
+  "nodes with empty disks do not found a cluster while another node is silent, because it may have the data",
+  { tags: ["slow"] },
+  async () => {
+    const outcome = await new Story(walStreamAsync).run(async (story) => {
+      await story.write("k", "a");
+      await story.level();
+      story.say("node-3 is killed; the others are wiped, and come back");
+      story.machine("node-3").kill();
+      for (const node of ["node-1", "node-2"]) story.machine(node).wipe();
+      for (const node of ["node-1", "node-2"]) story.machine(node).restart();
+      await story.sleep(1_000);
+      story.say("node-3 comes back");
+      story.machine("node-3").restart();
+      await story.sleep(1_000);
+      await story.read("k", { role: "replica", choice: 1 });
+      await story.operate("promote", "node-3");
+      await story.ready();
+      await story.agree();
+      await story.read("k", { role: "replica", choice: 0 });
+    });
+    expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     node-3 is killed; the others are wiped, and come back
@@ -160,4 +163,5 @@ test("nodes with empty disks do not found a cluster while another node is silent
       node-3 finds node-1 up to date at 1
     read k from replica 0: ok "a" at 6/1"
   `);
-});
+  },
+);

@@ -81,7 +81,7 @@ function planOf(topology: string, seed: number, faults: readonly PlannedFault[])
 const run = (plan: Plan): Promise<RunReport> => runPlan(plan, { drain: new NodeDrain() });
 
 // ../hazards/ has crashes and partitions.
-test("every mode keeps its promises if one disk is lost", async () => {
+test("every mode keeps its promises if one disk is lost", { tags: ["slow"] }, async () => {
   const property = fc.asyncProperty(
     mode,
     fc.nat(1000),

@@ -150,26 +150,30 @@ test("a change that timed out may still be published, and later changes of the s
   `);
 });
 
-test("in the document's version, a client is told in time that its change is not acknowledged, even if others write on", async () => {
-  const story = new Story(walStreamSemiAsWritten);
-  await story.run(async () => {
-    story.cut(["node-1", "client"], ["node-2", "node-3"]);
-    // Some change is always being written.
-    story.disk("node-1").slowDown(1_000);
-    const since = story.host.clock.monotonic();
-    let outcome = false;
-    const writing = Array.from({ length: 4 }, async (_, client) => {
-      for (let round = 0; !outcome; round++) {
-        void story.write(`k${client}-${round}`, "v");
-        await story.sleep(10);
-      }
+test(
+  "in the document's version, a client is told in time that its change is not acknowledged, even if others write on",
+  { tags: ["slow"] },
+  async () => {
+    const story = new Story(walStreamSemiAsWritten);
+    await story.run(async () => {
+      story.cut(["node-1", "client"], ["node-2", "node-3"]);
+      // Some change is always being written.
+      story.disk("node-1").slowDown(1_000);
+      const since = story.host.clock.monotonic();
+      let outcome = false;
+      const writing = Array.from({ length: 4 }, async (_, client) => {
+        for (let round = 0; !outcome; round++) {
+          void story.write(`k${client}-${round}`, "v");
+          await story.sleep(10);
+        }
+      });
+      await story.write("k", "a");
+      outcome = true;
+      expect(story.host.clock.monotonic() - since).toBeLessThan(2.5 * SECOND);
+      await Promise.all(writing);
     });
-    await story.write("k", "a");
-    outcome = true;
-    expect(story.host.clock.monotonic() - since).toBeLessThan(2.5 * SECOND);
-    await Promise.all(writing);
-  });
-});
+  },
+);
 
 test("changes are refused while too many of them wait for replicas", async () => {
   const outcome = await new Story(walStreamSemi, { settings: { unpublishedEntries: 2 } }).run(async (story) => {

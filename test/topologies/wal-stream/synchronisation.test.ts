@@ -38,7 +38,7 @@ test("a replica that was disconnected catches up from the log", async () => {
 describe("all data is copied", () => {
   const value = "v".repeat(500);
 
-  test("to a replica with an empty disk while changes continue", async () => {
+  test("to a replica with an empty disk while changes continue", { tags: ["slow"] }, async () => {
     const story = new Story(walStreamSemi, { settings: { chunkBytes: 512 } });
     await story.run(async () => {
       await story.quietly(async () => {
@@ -54,7 +54,7 @@ describe("all data is copied", () => {
     });
   });
 
-  test("if the log no longer has the entries that a replica needs", async () => {
+  test("if the log no longer has the entries that a replica needs", { tags: ["slow"] }, async () => {
     const settings = { keptBytes: 4_096, mostKeptBytes: 8_192, segmentBytes: 1_024 };
     const outcome = await new Story(walStreamAsync, { settings }).run(async (story) => {
       story.say("node-3 is killed, and many writes follow");
@@ -110,7 +110,7 @@ describe("all data is copied", () => {
     });
   });
 
-  test("if a connected replica lags so far that the log exceeds its maximum size", async () => {
+  test("if a connected replica lags so far that the log exceeds its maximum size", { tags: ["slow"] }, async () => {
     const settings = { keptBytes: 4_096, mostKeptBytes: 8_192, segmentBytes: 1_024, silence: 60_000_000_000 };
     const story = new Story(walStreamAsync, { settings });
     await story.run(async () => {
@@ -230,7 +230,7 @@ describe("all data is copied", () => {
     expect(story.events("full-sync-began")).toHaveLength(3);
   });
 
-  test("also to a new replica whose disk takes longer than that", async () => {
+  test("also to a new replica whose disk takes longer than that", { tags: ["slow"] }, async () => {
     const story = new Story(walStreamAsync, { settings: { copySilence: 400 * MILLISECOND } });
     await story.run(async () => {
       for (let round = 0; round < 20; round++) await story.write(`k${round}`, "v".repeat(50_000));

@@ -62,7 +62,7 @@ describe("EDN is converted to plain data", () => {
     expect(parseLeadingEdn("  ")).toEqual({ value: undefined, rest: "" });
   });
 
-  test("reads back what an EDN writer wrote", () => {
+  test("reads back what an EDN writer wrote", { tags: ["slow"] }, () => {
     const scalar = fc.oneof(
       fc.constant(null),
       fc.boolean(),

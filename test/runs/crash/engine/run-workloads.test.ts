@@ -15,7 +15,7 @@ async function problemsOf(size: "random" | "large", count: number, careless: Par
   return failures.flatMap(({ problem }) => problem.map(({ id }) => id));
 }
 
-test("a sound engine passes short and large workloads", async () => {
+test("a sound engine passes short and large workloads", { tags: ["slow"] }, async () => {
   expect(await problemsOf("random", 10)).toEqual([]);
   expect(await problemsOf("large", 1)).toEqual([]);
 });
@@ -27,15 +27,19 @@ test("a checkpoint without the newest writes is noticed", async () => {
   expect(await problemsOf("random", 40, { Checkpoint: forgetful })).toContain("crash-problem-checkpoint");
 });
 
-test("a log that gets its name before the one before is durable is noticed, where syncs are slow", async () => {
-  const hasty = class extends WriteAheadLog {
-    override retire = () => Promise.resolve();
-  };
-  const parts = { ...defaultEngineParts, WriteAheadLog: hasty };
-  const options = { drain: new NodeDrain(), parts, seed: 1, bound: 40, nestedEvery: 0, nestedBound: 0 };
-  const { failures } = await new Explorer(crashWorkloads.get("slow-syncs") as CrashWorkload, options).explore();
-  expect(failures).toHaveLength(1);
-});
+test(
+  "a log that gets its name before the one before is durable is noticed, where syncs are slow",
+  { tags: ["slow"] },
+  async () => {
+    const hasty = class extends WriteAheadLog {
+      override retire = () => Promise.resolve();
+    };
+    const parts = { ...defaultEngineParts, WriteAheadLog: hasty };
+    const options = { drain: new NodeDrain(), parts, seed: 1, bound: 40, nestedEvery: 0, nestedBound: 0 };
+    const { failures } = await new Explorer(crashWorkloads.get("slow-syncs") as CrashWorkload, options).explore();
+    expect(failures).toHaveLength(1);
+  },
+);
 
 test("what a reader has seen must survive like an acknowledged write", () => {
   const ledger = new Ledger();

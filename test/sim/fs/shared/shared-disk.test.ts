@@ -713,32 +713,36 @@ describe("locks on a shared disk", () => {
 });
 
 describe("the determinism of a shared disk", () => {
-  it("the same seed gives the same fingerprint, even with packet loss, duplicates and crashes", async () => {
-    const run = async (seed: string): Promise<string> => {
-      const both = new Shared({}, seed);
-      const random = both.world.simulation.kernel.random("test/loss");
-      both.carrier.rule = () => random.pick([0, 1, 1, 1, 1, 2]);
-      for (const name of ["a", "b"]) {
-        both.node(name, async (fs, host) => {
-          const draws = host.random("operations");
-          for (let round = 0; round < 30; round++) {
-            const path = `/${draws.below(3)}`;
-            const which = draws.below(4);
-            if (which === 0) await codeOf(writeFile(fs, path, text(`${name}${round}`), true));
-            else if (which === 1) await codeOf(fs.unlink(path));
-            else if (which === 2) await codeOf(readText(fs, path));
-            else await fs.readdir("/");
-          }
-        });
+  it(
+    "the same seed gives the same fingerprint, even with packet loss, duplicates and crashes",
+    { tags: ["slow"] },
+    async () => {
+      const run = async (seed: string): Promise<string> => {
+        const both = new Shared({}, seed);
+        const random = both.world.simulation.kernel.random("test/loss");
+        both.carrier.rule = () => random.pick([0, 1, 1, 1, 1, 2]);
+        for (const name of ["a", "b"]) {
+          both.node(name, async (fs, host) => {
+            const draws = host.random("operations");
+            for (let round = 0; round < 30; round++) {
+              const path = `/${draws.below(3)}`;
+              const which = draws.below(4);
+              if (which === 0) await codeOf(writeFile(fs, path, text(`${name}${round}`), true));
+              else if (which === 1) await codeOf(fs.unlink(path));
+              else if (which === 2) await codeOf(readText(fs, path));
+              else await fs.readdir("/");
+            }
+          });
+        }
+        both.at(5, () => both.disk.crashServer());
+        both.at(6, () => both.disk.restartServer());
+        return (await both.run()).fingerprint;
+      };
+      for (let seed = 0; seed < 5; seed++) {
+        const first = await run(`s${seed}`);
+        expect(await run(`s${seed}`)).toBe(first);
+        expect(await run(`t${seed}`)).not.toBe(first);
       }
-      both.at(5, () => both.disk.crashServer());
-      both.at(6, () => both.disk.restartServer());
-      return (await both.run()).fingerprint;
-    };
-    for (let seed = 0; seed < 5; seed++) {
-      const first = await run(`s${seed}`);
-      expect(await run(`s${seed}`)).toBe(first);
-      expect(await run(`t${seed}`)).not.toBe(first);
-    }
-  });
+    },
+  );
 });

@@ -15,13 +15,17 @@ function readFromLaggingFollowers(topology: Topology): Promise<string> {
   });
 }
 
-test("a read must cover what was committed when it began, even if that is about other keys", async () => {
-  class Unconfirmed extends defaultRaftParts.Reads {
-    protected override admit(): undefined {
-      return undefined;
+test(
+  "a read must cover what was committed when it began, even if that is about other keys",
+  { tags: ["slow"] },
+  async () => {
+    class Unconfirmed extends defaultRaftParts.Reads {
+      protected override admit(): undefined {
+        return undefined;
+      }
     }
-  }
-  const hasty = raft({ ...raftReadIndex, settings: {}, parts: { ...defaultRaftParts, Reads: Unconfirmed } });
-  await expect(readFromLaggingFollowers(hasty)).rejects.toThrow("reads-cover-commits");
-  await expect(readFromLaggingFollowers(raftReadIndex)).resolves.toContain("read other from replica 1: ok");
-});
+    const hasty = raft({ ...raftReadIndex, settings: {}, parts: { ...defaultRaftParts, Reads: Unconfirmed } });
+    await expect(readFromLaggingFollowers(hasty)).rejects.toThrow("reads-cover-commits");
+    await expect(readFromLaggingFollowers(raftReadIndex)).resolves.toContain("read other from replica 1: ok");
+  },
+);

@@ -77,21 +77,25 @@ async function forgotten(story: RaftStory, node: string): Promise<void> {
   expect(files(story, node, /^\/raft\/(log|store)-1\//)).toEqual([]);
 }
 
-test("a node deletes its damaged data even if it restarts as soon as it is a voter again", async () => {
-  await new RaftStory(raftReadIndex).run(async (story) => {
-    const node = await stopped(story);
-    rot(story, node, LOG, 300);
-    story.machine(node).restart();
-    await story.until(() => story.events("node-joined").length === 1);
-    story.machine(node).powerLoss();
-    story.machine(node).restart();
-    await story.ready();
-    await forgotten(story, node);
-  });
-});
+test(
+  "a node deletes its damaged data even if it restarts as soon as it is a voter again",
+  { tags: ["slow"] },
+  async () => {
+    await new RaftStory(raftReadIndex).run(async (story) => {
+      const node = await stopped(story);
+      rot(story, node, LOG, 300);
+      story.machine(node).restart();
+      await story.until(() => story.events("node-joined").length === 1);
+      story.machine(node).powerLoss();
+      story.machine(node).restart();
+      await story.ready();
+      await forgotten(story, node);
+    });
+  },
+);
 
 describe("acknowledged data that is damaged is fetched from the other nodes, and neither truncated nor served", () => {
-  test("if an entry in the middle of the log is damaged", async () => {
+  test("if an entry in the middle of the log is damaged", { tags: ["slow"] }, async () => {
     expect(await repaired(LOG, 300)).toMatchInlineSnapshot(`
       "node-2 loses power
       a bit of /raft/log-1/000000000001-000001.log of node-2 flips
@@ -104,8 +108,11 @@ describe("acknowledged data that is damaged is fetched from the other nodes, and
     `);
   });
 
-  test("if the last entry is damaged, although no later entry proves that it was synced", async () => {
-    expect(await repaired(LOG, -4)).toMatchInlineSnapshot(`
+  test(
+    "if the last entry is damaged, although no later entry proves that it was synced",
+    { tags: ["slow"] },
+    async () => {
+      expect(await repaired(LOG, -4)).toMatchInlineSnapshot(`
       "node-2 loses power
       a bit of /raft/log-1/000000000001-000001.log of node-2 flips
         node-2 has damaged data: corruption in log segment 000000000001-000001.log at offset 1041, behind entry 1/21: a record's checksum does not match
@@ -115,9 +122,10 @@ describe("acknowledged data that is damaged is fetched from the other nodes, and
         node-1 has the voters node-1 node-3 and the learners node-2#...
         node-2 becomes a voter"
     `);
-  });
+    },
+  );
 
-  test("if the start of the log is damaged", async () => {
+  test("if the start of the log is damaged", { tags: ["slow"] }, async () => {
     expect(await repaired(LOG, 20)).toMatchInlineSnapshot(`
       "node-2 loses power
       a bit of /raft/log-1/000000000001-000001.log of node-2 flips
@@ -130,7 +138,7 @@ describe("acknowledged data that is damaged is fetched from the other nodes, and
     `);
   });
 
-  test("if a table is damaged", async () => {
+  test("if a table is damaged", { tags: ["slow"] }, async () => {
     expect(await repaired(TABLE, 30, { writeBufferBytes: 512 })).toMatchInlineSnapshot(`
       "node-2 loses power
       a bit of /raft/store-1/000013.sst of node-2 flips
@@ -144,7 +152,7 @@ describe("acknowledged data that is damaged is fetched from the other nodes, and
     `);
   });
 
-  test("if the term and vote are damaged", async () => {
+  test("if the term and vote are damaged", { tags: ["slow"] }, async () => {
     expect(await repaired(STATE, 12)).toMatchInlineSnapshot(`
       "node-2 loses power
       a bit of /raft/STATE of node-2 flips
@@ -203,7 +211,7 @@ test("damage found while a node recovers from a full disk is repaired too", asyn
   });
 });
 
-test("a torn end of the log is truncated, because it was never acknowledged", async () => {
+test("a torn end of the log is truncated, because it was never acknowledged", { tags: ["slow"] }, async () => {
   const story = new RaftStory(raftReadIndex);
   await story.run(async () => {
     const leader = await story.leader();
@@ -222,7 +230,7 @@ test("a torn end of the log is truncated, because it was never acknowledged", as
   });
 });
 
-test("a damaged node neither votes nor counts until it has all data again", async () => {
+test("a damaged node neither votes nor counts until it has all data again", { tags: ["slow"] }, async () => {
   const story = new RaftStory(raftReadIndex);
   await story.run(async () => {
     const node = await stopped(story);

@@ -103,17 +103,21 @@ test(
   },
 );
 
-test("a primary that is cut off acknowledges nothing, and is not let run alone when the person reaches only it", async () => {
-  await new Pair().run(async (story) => {
-    await story.begin();
-    const first = story.cut(["node-1", "client"], ["node-2", "person"]);
-    await story.runs("node-2", "alone");
-    story.cut(["node-1", "client", "person"], ["node-2"]);
-    first.remove();
-    await story.sleep(10_000);
-    expect(await story.write("k", "b")).toBe("unknown: replication-timeout");
-  });
-});
+test(
+  "a primary that is cut off acknowledges nothing, and is not let run alone when the person reaches only it",
+  { tags: ["slow"] },
+  async () => {
+    await new Pair().run(async (story) => {
+      await story.begin();
+      const first = story.cut(["node-1", "client"], ["node-2", "person"]);
+      await story.runs("node-2", "alone");
+      story.cut(["node-1", "client", "person"], ["node-2"]);
+      first.remove();
+      await story.sleep(10_000);
+      expect(await story.write("k", "b")).toBe("unknown: replication-timeout");
+    });
+  },
+);
 
 describe("when the node that ran alone is lost before the other has caught up", () => {
   async function swap(story: Pair): Promise<void> {
@@ -139,7 +143,7 @@ describe("when the node that ran alone is lost before the other has caught up", 
     },
   );
 
-  test("a person who forgets that loses a write, and an invariant says so", async () => {
+  test("a person who forgets that loses a write, and an invariant says so", { tags: ["slow"] }, async () => {
     const told = new Pair(forgetful).run(async (story) => {
       await swap(story);
       await story.runs("node-2", "alone");
