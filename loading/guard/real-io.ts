@@ -4,7 +4,7 @@ import { nodeBinding } from "../../programs/node/patches/patches.ts";
 import type { Kernel } from "../../sim/kernel.ts";
 import { StrictModeError } from "../../sim/strict-mode.ts";
 import { callersOf, ownerOfSite } from "../call-sites.ts";
-import { replaceMethod } from "./replace-method.ts";
+import { replaceMethod, type AnyMethod } from "./replace-method.ts";
 
 const FILES = 'reaches the real disk; use openLog(host), openValues(host, …) or host.fs("local")';
 const NETWORK = "reaches the real network; use serveCalls(host, …), serveMessages(host, …) or host.net";
@@ -84,15 +84,16 @@ export function refuseRealIo(kernel: Kernel): (() => void)[] {
 }
 
 function refuse(object: object, name: string, label: string, reason: string): () => void {
-  return replaceMethod(object, name, function handle(original, self, args): unknown {
-    const called = running?.guard.active === true ? nameCall(callersOf(handle, FRAMES), label) : undefined;
+  function handle(original: AnyMethod, self: unknown, args: unknown[]): unknown {
+    const called = nameCall(callersOf(handle, FRAMES), label);
     if (called === undefined) return original.apply(self, args);
     const error = new StrictModeError(called, reason);
     // Crash the node first: code that reads a file usually catches errors, and would take this for a missing file.
     const task = running?.current;
     task?.incarnation.fail(task, error);
     throw error;
-  });
+  }
+  return replaceMethod(object, name, handle, () => running?.guard.active === true);
 }
 
 /** Names the function of Node that the user's code called; undefined if the caller is Faultline or Node's loader. */

@@ -12,6 +12,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { gzip, gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
+import { replaceMethod } from "../../../loading/guard/replace-method.ts";
 import { firstCrash, runDesign, storeWith } from "./support.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-io-"));
@@ -58,4 +59,15 @@ test.each<[string, string, () => unknown]>([
 test("Node's functions that only compute stay allowed", async () => {
   const design = storeWith((_host, _log, key) => createHash("sha1").update(gzipSync(key)).digest());
   expect((await runDesign(design)).verdict).toBe("holds");
+});
+
+test("outside a run, a guarded function is called directly, so that crash tests still find the user's line", () => {
+  const module = { findCaller: () => new Error("for its stack").stack?.split("\n")[2] };
+  replaceMethod(
+    module,
+    "findCaller",
+    () => "guarded",
+    () => false,
+  );
+  expect(module.findCaller()).toContain("real-io.test.ts");
 });
