@@ -1,8 +1,8 @@
 import { relative } from "node:path";
-import { setEnvironmentData } from "node:worker_threads";
+import { parentPort, setEnvironmentData } from "node:worker_threads";
 import { checkedMessage } from "../messages/english.ts";
 import { runPlan } from "../scenarios/run-plan.ts";
-import { warnings, type Warning } from "../host/warnings.ts";
+import { warnings } from "../host/warnings.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import { summarizeRun } from "../cases/plan-runner.ts";
 import { drawPlan } from "../runs/draw-plan.ts";
@@ -21,14 +21,14 @@ import { placeOfCrash } from "../loading/thrown-at.ts";
 import { redirectConsole } from "./shell/user-console.ts";
 import { databases } from "./workers/prepared-databases.ts";
 import { serveSeeds, type Watched } from "./workers/serve-seeds.ts";
-import type { SeedJob, SeedResult } from "./workers/worker-messages.ts";
+import type { SeedJob, SeedResult, WorkerNote } from "./workers/worker-messages.ts";
 import { surveyDesign } from "../scenarios/design-survey.ts";
 
-/** The warnings to send with the next result. */
-const unsent: Warning[] = [];
 warnings.printWith((warning) => {
   // The main thread has loaded the same files, and has warned of their keys.
-  if (warning.kind !== "ignored-key") unsent.push(warning);
+  if (warning.kind === "ignored-key") return;
+  // A warning may say why a run does not end, so it must not wait for the result.
+  parentPort?.postMessage({ type: "warning", warning } satisfies WorkerNote);
 });
 
 /**
@@ -69,10 +69,10 @@ async function runSeed(job: SeedJob, { onEvent, onPrepare, onEnd }: Watched): Pr
     if (exact.failure?.reason === report.failure.reason) report = exact;
   }
   const divergence = job.compare === true ? { divergence: formatMessage(await describeDivergence(draw)) } : {};
-  const diagnostics = { crash: describeCrash(report, crashes), warnings: unsent.splice(0) };
+  const crash = describeCrash(report, crashes);
   const { failure, events, time } = report;
   const summary = { ...summarizeRun(plan, report, crashes), seed: job.seed, failure, events, time };
-  return { ...summary, ...surveyed, ...diagnostics, seconds: (performance.now() - begun) / 1000, ...divergence };
+  return { ...summary, ...surveyed, crash, seconds: (performance.now() - begun) / 1000, ...divergence };
 }
 
 async function drawerOf(

@@ -1,6 +1,13 @@
 /** Something that a user wrote which is legal, but may not mean what the user thinks. */
 export interface Warning {
-  readonly kind: "ignored-key" | "short-duration" | "unknown-host" | "short-name" | "memory-only" | "late-import";
+  readonly kind:
+    | "ignored-key"
+    | "short-duration"
+    | "short-sleeps"
+    | "unknown-host"
+    | "short-name"
+    | "memory-only"
+    | "late-import";
   /** The file, field or function that was given it. */
   readonly where: string;
   /** The key, the number of nanoseconds, the host, or the mode that a short name means. */
@@ -34,6 +41,7 @@ function printToConsole({ kind, where, key, known = [] }: Warning): void {
   const problem = {
     "ignored-key": `ignores '${key}'; it knows ${known.join(", ")}`,
     "short-duration": `is ${key} nanoseconds; for milliseconds, write ${key} * MILLISECOND`,
+    "short-sleeps": `keeps pausing for ${key} nanoseconds, which makes runs slow; if you mean milliseconds, write ${key} * MILLISECOND`,
     "unknown-host": `names '${key}', which is no host; the hosts are ${known.join(", ")}`,
     "short-name": `means ${key}`,
     "late-import": "awaits import(), for which the simulation does not wait; import at the top of the file",

@@ -33,7 +33,6 @@ export interface SeedJob {
 /** The result of a seed: the part of its report that is sent between threads. */
 export interface SeedResult extends SearchedRun {
   readonly failure: RunFailure | undefined;
-  readonly warnings?: readonly Warning[];
   readonly events: number;
   /** True time at the end of the run, in nanoseconds. */
   readonly time: number;
@@ -60,9 +59,7 @@ export interface ToWorker {
   readonly job: SeedJob;
 }
 
-/** Sent when the program has loaded. A thread that exits before this message could not start. */
-export interface WorkerNote {
-  readonly type: "ready";
-}
+/** "ready" is sent when the program has loaded. A thread that exits before that message could not start. */
+export type WorkerNote = { readonly type: "ready" } | { readonly type: "warning"; readonly warning: Warning };
 
 export type FromWorker = FromThread<SeedResult, WorkerNote>;

@@ -1,14 +1,21 @@
 /**
- * Notices code that is legal, but probably not meant. Correct code may do the same, so that becomes an event of a
- * traced run, which the story of a failure shows. No verdict depends on it.
+ * Notices code that is legal, but probably not meant. Correct code may do the same, so that becomes a warning, or an
+ * event of a traced run, which the story of a failure shows. No verdict depends on it.
  */
-import type { Recorder } from "../../host/host.ts";
+import type { Host, Recorder } from "../../host/host.ts";
+import { MICROSECOND } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
+import { warnings } from "../../host/warnings.ts";
 import { isEvent, type HarnessEvent } from "../../runs/events.ts";
 import type { Kernel } from "../../sim/kernel.ts";
+import type { Task } from "../../sim/task.ts";
 import { callersOf, ownerOfSite } from "../call-sites.ts";
 import { lineOfError } from "../thrown-at.ts";
 import { replaceMethod } from "./replace-method.ts";
+
+/** As a number of milliseconds, this would be ten seconds. */
+const SHORT_SLEEP = 10 * MICROSECOND;
+const SHORT_SLEEPS_IN_A_ROW = 10_000;
 
 /** Traces the first read of each field that a promise does not have. @returns the function that ends this */
 export function tracePromiseReads(kernel: Kernel): () => void {
@@ -18,7 +25,7 @@ export function tracePromiseReads(kernel: Kernel): () => void {
     const isNew = kernel.guard.active && typeof field === "string" && !(field in target) && !traced.has(field);
     if (isNew && ownerOfSite(callersOf(get, 1)[0]) === "user") {
       traced.add(field);
-      const event: HarnessEvent = { kind: "promise-read", field, place: lineOfCaller(kernel) };
+      const event: HarnessEvent = { kind: "promise-read", field, place: lineOfCaller(kernel) ?? "" };
       kernel.traceWorld(kernel.current?.incarnation.host ?? "", event);
     }
     return Reflect.get(target, field, promise);
@@ -33,16 +40,49 @@ export function locateUnknownFields(recorder: Recorder, kernel: Kernel): void {
     const event = given as TraceEvent;
     if (!isEvent(event, "unknown-field-read")) return original.call(self, event, ...rest);
     // The console looks for special fields in what it prints, while no simulated code counts as running.
-    return kernel.guard.active ? original.call(self, { ...event, place: lineOfCaller(kernel) }) : undefined;
+    return kernel.guard.active ? original.call(self, { ...event, place: lineOfCaller(kernel) ?? "" }) : undefined;
   });
 }
 
-function lineOfCaller({ guard }: Kernel): string {
-  // A test runner formats the stack with its own code, which may use the real machine.
+/**
+ * Warns if a task keeps sleeping for what may have been meant as milliseconds. Such a run can take hours, so the
+ * warning cannot wait for its verdict.
+ */
+export function warnOfShortSleeps(host: Host, kernel: Kernel): void {
+  const counts = new WeakMap<Task, number>();
+  // The stack of a task that `every` has started does not lead back to the user's code.
+  const spawnsByName = new Map<unknown, Error>();
+  replaceMethod(host, "spawn", (original, self, [name, run]) => {
+    if (!spawnsByName.has(name)) spawnsByName.set(name, new Error("spawned here"));
+    return original.call(self, name, run);
+  });
+  replaceMethod(host.clock, "sleep", (original, self, [given]) => {
+    const duration = given as number;
+    const task = kernel.current;
+    if (task === undefined) return original.call(self, duration);
+    const count = duration > 0 && duration <= SHORT_SLEEP ? (counts.get(task) ?? 0) + 1 : 0;
+    counts.set(task, count);
+    if (count === SHORT_SLEEPS_IN_A_ROW) {
+      outsideSimulation(kernel, () => {
+        const where = lineOfCaller(kernel) ?? lineOfError(spawnsByName.get(task.name)) ?? task.name;
+        warnings.add({ kind: "short-sleeps", where, key: String(duration) });
+      });
+    }
+    return original.call(self, duration);
+  });
+}
+
+function lineOfCaller(kernel: Kernel): string | undefined {
+  return outsideSimulation(kernel, () => lineOfError(new Error("called here")));
+}
+
+/** A test runner formats stacks and prints warnings with its own code, which may use the real machine. */
+function outsideSimulation<Result>({ guard }: Kernel, step: () => Result): Result {
+  const wasActive = guard.active;
   guard.active = false;
   try {
-    return lineOfError(new Error("read here")) ?? "";
+    return step();
   } finally {
-    guard.active = true;
+    guard.active = wasActive;
   }
 }

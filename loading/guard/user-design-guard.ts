@@ -9,10 +9,9 @@ import { connectInspector } from "../inspector.ts";
 import { lineOfError } from "../thrown-at.ts";
 import { ConsoleEvents } from "./console-events.ts";
 import { locateCrash, traceStall } from "./awaits.ts";
-import { locateUnknownFields, tracePromiseReads } from "./likely-mistakes.ts";
+import { locateUnknownFields, tracePromiseReads, warnOfShortSleeps } from "./likely-mistakes.ts";
 import { refuseRealIo } from "./real-io.ts";
 import { SharedStateCheck } from "./shared-state.ts";
-import { refuseShortSleeps } from "./short-sleeps.ts";
 
 /** V8's ten frames may all lie in the engine or in Node, and then an error has no line of the user. */
 const STACK_FRAMES = 30;
@@ -46,9 +45,9 @@ export class UserDesignGuard implements DesignGuard {
     };
   }
 
-  watchHost({ clock, recorder }: Host, kernel: Kernel): void {
-    refuseShortSleeps(clock, kernel);
-    if (recorder !== undefined) locateUnknownFields(recorder, kernel);
+  watchHost(host: Host, kernel: Kernel): void {
+    warnOfShortSleeps(host, kernel);
+    if (host.recorder !== undefined) locateUnknownFields(host.recorder, kernel);
   }
 
   supervise(simulate: SimulateWith, options: SimulatePlanOptions): Promise<SimulatedRun> {

@@ -1,5 +1,4 @@
 import type { Condition } from "../../engine/index.ts";
-import { withOrigin } from "../../host/error-origin.ts";
 import type { Host } from "../../host/host.ts";
 import type { Duration } from "../../host/time.ts";
 import { checkDuration, checkHost, misuseError } from "./misuse.ts";
@@ -10,16 +9,10 @@ export function every(host: Host, name: string, pause: Duration, step: () => unk
   checkHost(usage, host);
   if (typeof (step as unknown) !== "function") throw misuseError(usage, "a function as its fourth argument", step);
   checkDuration(usage, pause);
-  // The stack of the task does not lead back to the user's code.
-  const started = new Error("started here");
   host.spawn(name, async () => {
     while (!host.stop.requested) {
       await step();
-      try {
-        await host.clock.sleep(pause);
-      } catch (error) {
-        throw withOrigin(error, started);
-      }
+      await host.clock.sleep(pause);
     }
   });
 }

@@ -44,6 +44,12 @@ test.each([
   expect(complaint).toContain(`${name}.mjs:${line}`);
 });
 
+test("a design that polls very often gets one warning from the workers, and passes", async () => {
+  const { code, err } = await faultline(`run primary-crash --seeds 1 --design ${MISTAKES}/milliseconds.mjs`);
+  expect(err.match(/milliseconds.mjs:\d+ keeps pausing/g)).toHaveLength(1);
+  expect(code).toBe(0);
+});
+
 test("a design with failover is told that no node has become the primary", async () => {
   const serve = () => Promise.resolve(() => Promise.resolve({ ok: true as const }));
   expect(await complaintAbout({ ...ONE_NODE, failover: true, serve })).toContain("to call report()");
