@@ -1,10 +1,13 @@
 /** No type checker protects a design in JavaScript, and a client would take a wrong reply for lost data. */
 import { withOrigin, type ErrorOrigin } from "../host/error-origin.ts";
+import { similarNames } from "../host/similar-names.ts";
 import type { ClientOperation, DataValue } from "./operation.ts";
 import { previewValue } from "./preview-value.ts";
 import type { ClientReply } from "./protocol.ts";
 
 const SHAPES = "return { ok: true, value }, failed(code, message), uncertain(code, message) or notPrimary()";
+
+const SYNONYMS_OF_VALUE = ["v", "result", "data", "found", "body", "payload"];
 
 type ReplyFields = Readonly<Partial<Record<"ok" | "value" | "position" | "outcome" | "code" | "message", unknown>>>;
 
@@ -61,11 +64,17 @@ function findProblem(op: ClientOperation["op"], reply: unknown): string | undefi
   if (!ok || ok instanceof Promise) return `'ok' must be true or false: ${SHAPES}`;
   if (position !== null && typeof position !== "number") return "'position' must be a number";
   const rule = VALUES[op];
-  // A further field is harmless, unless it has taken the place of the value.
-  const unknown = "value" in reply ? undefined : Object.keys(reply).find((key) => key !== "ok" && key !== "position");
-  if (rule !== undefined && unknown !== undefined) return `'${unknown}' is unknown, and 'value' is missing`;
+  const misnamed = rule === undefined || "value" in reply ? undefined : findMisnamedValue(reply, rule);
+  if (misnamed !== undefined) return `'${misnamed}' is unknown, and 'value' is missing`;
   if (value === null || (isPlain(value) && (rule?.fits(value) ?? true))) return undefined;
   return `'value' must be ${rule?.expected ?? "null or left out"}`;
+}
+
+/** The answer for a missing key needs no value, and may have further fields, such as a version or the node's name. */
+function findMisnamedValue(reply: object, { fits }: ValueRule): string | undefined {
+  return Object.keys(reply)
+    .filter((field) => SYNONYMS_OF_VALUE.includes(field) || similarNames(field, ["value"]).length > 0)
+    .find((field) => fits(Reflect.get(reply, field)));
 }
 
 function isPlain(value: unknown): boolean {

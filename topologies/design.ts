@@ -138,7 +138,7 @@ function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: r
   let fields: CommonFields = {};
   let ready = false;
   const report: ReportState = (state) => {
-    if (typeof (state as unknown) !== "object") throw misuseError("report({ role })", "an object", state);
+    if (typeof (state as unknown) === "string") throw misuseError("report({ role })", "an object", state);
     const { role: next = role, ...changes } = state;
     if (!ROLES.some((rule) => rule.role === next))
       throw new TypeError(`cannot report the role '${next}'; use primary, leader or replica`);

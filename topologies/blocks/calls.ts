@@ -14,9 +14,6 @@ const MESSAGE_PORT = 7901;
 const LONG_MESSAGE_PORT = 7902;
 export const BLOCK_PORTS: readonly number[] = [CALL_PORT, MESSAGE_PORT, LONG_MESSAGE_PORT];
 
-const awaitedCall = createAwaitCheck("call");
-const awaitedQuorum = createAwaitCheck("call.quorum");
-
 /**
  * A node's handlers, keyed by the name of the call. Requests and replies are plain values that {@link Codec} can
  * encode.
@@ -156,6 +153,8 @@ export function createCaller<Handlers extends CallHandlers<Handlers>>(host: Host
     }
     return replies;
   };
+  const awaitedCall = createAwaitCheck("call", host);
+  const awaitedQuorum = createAwaitCheck("call.quorum", host);
   const checkedCall: Call<Handlers> = (to, name, request, timeout) => {
     checkName("call(node, name, request)", name);
     return awaitedCall(call(to, name, request, timeout));

@@ -1,5 +1,4 @@
 import { Mutex } from "../../engine/index.ts";
-import { checkKeys } from "../../host/check-keys.ts";
 import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import { decodeUtf8, encodeUtf8 } from "../../host/utf8.ts";
@@ -65,7 +64,7 @@ async function recoverLog<Entry extends KeyEntry>(host: Host): Promise<DurableLo
   }
 
   function read(key: string, length = entries.length): string | null {
-    if (typeof (key as unknown) === "object") throw misuseError("log.read(key)", "a string", key);
+    if ((key as unknown) instanceof Object) throw misuseError("log.read(key)", "a string", key);
     return entries[indexesByKey.get(key)?.findLast((index) => index < length) ?? -1]?.value ?? null;
   }
 
@@ -86,10 +85,8 @@ async function recoverLog<Entry extends KeyEntry>(host: Host): Promise<DurableLo
   return {
     entries,
     read,
-    async append(added, options = {}) {
+    async append(added, { sync = true } = {}) {
       checkEntries(added, entries.at(-1));
-      checkKeys("log.append", options, { sync: 0 });
-      const { sync = true } = options;
       const first = entries.length + 1;
       const stored = added.map((entry, at) => ({
         epoch: entry.epoch ?? 0,
@@ -132,7 +129,7 @@ function checkEntries(added: unknown, last: KeyEntry | undefined): void {
   if (!Array.isArray(added)) throw misuseError(usage, "an array of entries", added);
   let previous = last?.epoch ?? 0;
   for (const entry of added as unknown[]) {
-    if (typeof entry !== "object" || entry === null) throw misuseError(usage, "objects as entries", entry);
+    if (entry === undefined || entry === null) throw misuseError(usage, "objects as entries", entry);
     const epoch = (entry as KeyEntry).epoch ?? 0;
     if (!Number.isSafeInteger(epoch) || epoch < 0) throw misuseError(usage, "a whole number as the epoch", epoch);
     if (epoch < previous)

@@ -91,7 +91,7 @@ async function openSession(
 
 function connect(host: Host, service: ServiceName, session?: () => number): Coordinator {
   const caller = createCaller<ServiceCalls>(host);
-  const awaited = createAwaitCheck(`each call of the ${service}`);
+  const awaited = createAwaitCheck(`each call of the ${service}`, host);
   const call: Call<ServiceCalls> = (to, name, request) => awaited(caller(to, name, request));
   return {
     get<Value>(key: string, ...rest: unknown[]) {

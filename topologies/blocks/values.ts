@@ -43,7 +43,7 @@ async function recoverValues<Values extends object>(host: Host, initial: Values)
   return {
     get: (name) => current()[name],
     set(changes) {
-      if (typeof (changes as unknown) !== "object") throw misuseError("set({ name: value })", "an object", changes);
+      if (typeof (changes as unknown) === "string") throw misuseError("set({ name: value })", "an object", changes);
       recorder?.trace({ kind: "values-saving" } satisfies BlockEvent, changes);
       return file.change(
         changes,

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { every, failed, Mutex, notPrimary, openLog, openValues, serveCalls } from "../../../topologies/index.ts";
+import type { Design, Host } from "../../../topologies/index.ts";
 import { firstCrash, ONE_NODE, runDesign, sourceAt, storeWith } from "./support.ts";
 
 test.each([
@@ -20,10 +21,12 @@ test.each([
   expect(source).toContain("const handler");
 });
 
+const askItself = (host: Host) => serveCalls(host, { Get: () => ({ count: 1 }) })(host.name, "Get", undefined);
+
 test.each<[string, Parameters<typeof storeWith>[0]]>([
   ["must never decrease", (_, log) => log.append([{ epoch: 2 }, { epoch: 1 }])],
   ["an array of entries", (_, log) => log.append({} as never)],
-  ["did you mean 'sync'", (_, log) => log.append([], { synk: false } as never)],
+  ["await it before you use 'count'", (host): unknown => Reflect.get(askItself(host), "count")],
   ["contains a promise", (_, log) => log.append([{ value: Promise.resolve() as never }])],
   ["await it before you use 'entries'", (host): unknown => Reflect.get(openLog(host), "entries")],
   ["the node's host", () => openLog(undefined as never)],
@@ -39,6 +42,29 @@ test.each<[string, Parameters<typeof storeWith>[0]]>([
   const { error, source } = await firstCrash(storeWith(step));
   expect(error).toContain(problem);
   expect(source).toContain(problem);
+});
+
+test("a correct design may use the building blocks and answer in unusual ways", async () => {
+  const design: Design = {
+    ...ONE_NODE,
+    async serve(host, _config, report) {
+      const log = await openLog(host);
+      const call = serveCalls(host, { Ping: () => ({ alive: true }) });
+      const ping: Promise<unknown> & { settled?: boolean } = call(host.name, "Ping", undefined);
+      if (ping.settled !== true) await ping;
+      await log.append(["started" as never], true as never);
+      log.read(null as never);
+      report(false as never);
+      return async (operation) => {
+        if (operation.op === "write") await log.append([operation], { fsync: true } as never);
+        const value = operation.op === "read" ? log.read(operation.key) : null;
+        return value === null ? { ok: true, found: false, node: host.name } : { ok: true, value };
+      };
+    },
+  };
+  const { verdict, operations } = await runDesign(design);
+  expect(verdict).toBe("holds");
+  expect(operations).toContainEqual(expect.objectContaining({ op: "read", outcome: "ok", value: null }));
 });
 
 test("an error in a promise that nobody awaits has its line", async () => {
