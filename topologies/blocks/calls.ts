@@ -131,6 +131,7 @@ function encodeRequest(codec: Codec, type: string, request: unknown): Uint8Array
 export function createCaller<Handlers extends CallHandlers<Handlers>>(host: Host): Caller<Handlers> {
   const codec = new Codec();
   const call: Call<Handlers> = async (to, type, request, timeout = SECOND) => {
+    if (typeof (to as unknown) !== "string") throw misuseError("call(node, name, request)", "the name of a node", to);
     const bytes = encodeRequest(codec, type, request);
     try {
       return codec.decode(await host.net.request({ host: to, port: CALL_PORT }, bytes, { deadline: timeout })) as never;

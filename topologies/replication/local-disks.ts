@@ -18,6 +18,8 @@ export function toleratesLostDisks(max: FaultLimit, ...damage: readonly FaultKin
 
 /** Returns the names of a cluster's nodes, in order. */
 export function nodeNames({ replicas }: ClusterConfig): string[] {
+  if (typeof (replicas as unknown) !== "number")
+    throw new TypeError("nodeNames(config) takes the second argument of serve(host, config)");
   return Array.from({ length: replicas + 1 }, (_, index) => `node-${index + 1}`);
 }
 

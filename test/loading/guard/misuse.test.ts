@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { every, failed, Mutex, notPrimary, openLog, openValues, serveCalls } from "../../../topologies/index.ts";
-import type { Design, Host } from "../../../topologies/index.ts";
+import { nodeNames, type Design, type Host } from "../../../topologies/index.ts";
 import { firstCrash, ONE_NODE, runDesign, sourceAt, storeWith } from "./support.ts";
 
 test.each([
@@ -37,6 +37,8 @@ test.each<[string, Parameters<typeof storeWith>[0]]>([
   ["cannot encode", (host) => serveCalls(host, { Get: () => new Map() })("node-1", "Get", undefined)],
   ["has only Get", (host) => serveCalls(host, { Get: () => 1 })("node-1", "get" as "Get", undefined)],
   ["neither a node", (host) => serveCalls(host, { Get: () => 1 }).quorum(["n9"], 1, "Get", undefined)],
+  ["the name of a node", (host) => serveCalls(host, { Get: () => 1 })(undefined as never, "Get", undefined)],
+  ["second argument of serve", (host) => nodeNames(host as never)],
   ["ENOENT", async (host) => void (await host.fs("local").stat("/missing"))],
 ])("a crash inside a building block has the user's line: %s", async (problem, step) => {
   const { error, source } = await firstCrash(storeWith(step));
