@@ -1,10 +1,11 @@
+import { partitionPoint } from "../../host/partition-point.ts";
 import { type EventOf, type TraceKind } from "../../runs/events.ts";
 import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
 import { isService } from "./bookkeeping.ts";
 import { Presence, type EventSelection } from "./event-selection.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { listPositions } from "./row-position.ts";
-import type { Repeats, RowTone, Sequence, SequenceArrow, SequenceRow } from "./sequence.ts";
+import type { RecordRange, Repeats, RowTone, Sequence, SequenceArrow, SequenceRow } from "./sequence.ts";
 import { MAX_PROMPT_DELIVERY, type Transmission } from "./transmissions.ts";
 
 /** Hidden events get a row if they take this share of the time that the rows span, or if they are this many. */
@@ -28,22 +29,36 @@ const FAULTS: ReadonlySet<string> = new Set<TraceKind>([
 
 const NO_STEPS: readonly number[] = [];
 
-/** Turns selected records into rows and arrows. @param found contains 1 for each record of the followed thing */
-export function arrangeRows(
-  run: IndexedRun,
-  selection: EventSelection,
-  found: Uint8Array,
-): Pick<Sequence, "rows" | "arrows"> {
-  const selected = selection.list();
+export interface ArrangedRows extends Pick<Sequence, "rows" | "arrows"> {
+  /** The machines that the rows and arrows touch. */
+  readonly hosts: ReadonlySet<string>;
+}
+
+interface ArrangeOptions {
+  /** The records to arrange. No message may travel across its ends. */
+  readonly range: RecordRange;
+  /** The time that the rows of the whole level span. */
+  readonly span: number;
+  /** Contains 1 for each record of the followed thing. */
+  readonly found: Uint8Array;
+}
+
+/** Turns selected records into rows and arrows. */
+export function arrangeRows(run: IndexedRun, selection: EventSelection, options: ArrangeOptions): ArrangedRows {
+  const selected = selection.list(options.range);
   const merged = mergeRows(run, selection, selected);
-  const rows = listRows(run, selection, { selected, merged }, found);
-  return { rows, arrows: listArrows(run, selection, { rows, merged }, found) };
+  const rows = listRows(run, selection, { selected, merged }, options);
+  const arrows = listArrows(run, selection, { rows, merged }, options);
+  const hosts = new Set<string>();
+  for (const row of rows) if (row.kind === "event" && row.host !== "") hosts.add(row.host);
+  for (const { from, to } of arrows) hosts.add(from).add(to);
+  return { rows, arrows, hosts };
 }
 
 interface Arrangement {
   readonly selected: readonly number[];
   /** See {@link mergeRows}. */
-  readonly merged: Int32Array;
+  readonly merged: ReadonlyMap<number, number>;
   readonly rows: readonly SequenceRow[];
 }
 
@@ -51,11 +66,13 @@ function listRows(
   run: IndexedRun,
   selection: EventSelection,
   { selected, merged }: Omit<Arrangement, "rows">,
-  found: Uint8Array,
+  { span, found }: ArrangeOptions,
 ): SequenceRow[] {
   const repeats = new Map<number, Repeats>();
-  for (const [record, repeated] of selection.repeats) repeats.set(rowRecordOf(merged, record), repeated);
-  const span = selected.length === 0 ? 0 : run.at(selected.at(-1) ?? 0).time - run.at(selected[0] ?? 0).time;
+  for (const record of selected) {
+    const repeated = selection.repeats.get(record);
+    if (repeated !== undefined) repeats.set(rowRecordOf(merged, record), repeated);
+  }
   const rows: SequenceRow[] = [];
   let previous = Infinity;
   let previousTime = Infinity;
@@ -68,7 +85,7 @@ function listRows(
       hidden = record - firstHidden;
     }
     previous = record;
-    if (merged[record] !== KEPT) continue;
+    if (merged.has(record)) continue;
     const { time, host } = run.at(record);
     const duration = time - previousTime;
     const isLong = duration > MAX_PROMPT_DELIVERY && (hidden >= MIN_GAP_EVENTS || duration > MIN_GAP_SHARE * span);
@@ -86,13 +103,15 @@ function listArrows(
   run: IndexedRun,
   selection: EventSelection,
   { rows, merged }: Omit<Arrangement, "selected">,
-  found: Uint8Array,
+  { range, found }: ArrangeOptions,
 ): SequenceArrow[] {
-  const positions = listPositions(rows, run.records.length);
+  const positions = listPositions(rows, range);
+  const countSentBefore = (record: number): number => partitionPoint(run.messages.all, ({ sent }) => sent < record);
+  const messages = run.messages.all.slice(countSentBefore(range.first), countSentBefore(range.last + 1));
   const arrows: SequenceArrow[] = [];
   /** The places between rows at which a sloped arrow reaches each machine. */
   const tips = new Map<string, Set<number>>();
-  for (const { from, to, sent, ended, fate, answered } of run.messages.all) {
+  for (const { from, to, sent, ended, fate, answered } of messages) {
     const last = ended ?? sent;
     if (!selection.has(sent) && !selection.has(last)) continue;
     // The row of a service's answer has room for only one arrow.
@@ -100,8 +119,8 @@ function listArrows(
     const isHarm = run.harms.has(sent) || run.harms.has(answered ?? last);
     const tone = isHarm ? "harm" : toneOf(run, sent, found);
     const file = (run.at(sent).data as EventOf<"message-sent">).aboutFile;
-    const start = positions[rowRecordOf(merged, sent)] as number;
-    let end = positions[rowRecordOf(merged, last)] as number;
+    const start = positions[rowRecordOf(merged, sent) - range.first] as number;
+    let end = positions[rowRecordOf(merged, last) - range.first] as number;
     // A level arrow would seem to overtake an earlier message that arrives just below its row.
     if (end - start === 0.5 && selection.has(sent) && tips.get(to)?.has(end) !== true) end = start;
     if (!Number.isInteger(end)) tips.set(to, (tips.get(to) ?? new Set<number>()).add(end));
@@ -111,26 +130,24 @@ function listArrows(
 }
 
 /** Returns the record in whose row a record is shown. */
-function rowRecordOf(merged: Int32Array, record: number): number {
-  const other = merged[record] as number;
-  return other < 0 ? record : rowRecordOf(merged, other);
+function rowRecordOf(merged: Arrangement["merged"], record: number): number {
+  const other = merged.get(record);
+  return other === undefined || other === BETWEEN_ROWS ? record : rowRecordOf(merged, other);
 }
 
-/** The record has a row. */
-const KEPT = -1;
 /** The record is an arrival that only the tip of its arrow shows. */
-const BETWEEN_ROWS = -2;
+const BETWEEN_ROWS = -1;
 
 /**
  * Lets the records of one message share a row wherever that hides nothing of the order. An arrival keeps its row if the
  * receiver did or heard something else while the message travelled. A prompt call of a service has only the row of
  * its answer, which is when it takes effect.
  *
- * @returns for each record, the record whose row it shares, KEPT or BETWEEN_ROWS
+ * @returns for each record without a row, the record whose row it shares, or BETWEEN_ROWS
  */
-function mergeRows(run: IndexedRun, { presence }: EventSelection, selected: readonly number[]): Int32Array {
-  const merged = new Int32Array(run.records.length).fill(KEPT);
-  const canMerge = (record: number): boolean => presence[record] === Presence.SHOWN && merged[record] === KEPT;
+function mergeRows(run: IndexedRun, { presence }: EventSelection, selected: readonly number[]): Map<number, number> {
+  const merged = new Map<number, number>();
+  const canMerge = (record: number): boolean => presence[record] === Presence.SHOWN && !merged.has(record);
   const isPrompt = (first: number, last: number): boolean =>
     run.at(last).time - run.at(first).time <= MAX_PROMPT_DELIVERY;
   const lastActive = new Map<string, number>();
@@ -147,21 +164,21 @@ function mergeRows(run: IndexedRun, { presence }: EventSelection, selected: read
       presence[answer] !== Presence.HIDDEN &&
       isPrompt(message.sent, answer)
     ) {
-      if (canMerge(record)) merged[record] = answer;
+      if (canMerge(record)) merged.set(record, answer);
       continue;
     }
     if (message?.sent === record) {
       if (before === message.invoked && run.messages.byRecord[before] === message && canMerge(record))
-        merged[record] = before;
+        merged.set(record, before);
     } else if (message?.ended === record) {
       const { sent, answered, fate } = message;
       const isDirect =
         presence[sent] !== Presence.HIDDEN && isPrompt(sent, record) && run.messages.byRecord[sent] === message;
-      if (canMerge(record) && answered !== undefined && answered === selected[at + 1]) merged[record] = answered;
+      if (canMerge(record) && answered !== undefined && answered === selected[at + 1]) merged.set(record, answered);
       if (isDirect && fate === "delivered" && canMerge(record) && (lastActive.get(host) ?? -1) <= sent) {
-        merged[record] = BETWEEN_ROWS;
+        merged.set(record, BETWEEN_ROWS);
         active = sent;
-      } else if (isDirect && before === sent && canMerge(sent)) merged[sent] = record;
+      } else if (isDirect && before === sent && canMerge(sent)) merged.set(sent, record);
     }
     lastActive.set(host, active);
   }
@@ -169,7 +186,7 @@ function mergeRows(run: IndexedRun, { presence }: EventSelection, selected: read
 }
 
 /** Returns a service's answer to a request that arrived at the first try. A loss and a retransmission need their rows. */
-function findServiceAnswer(run: IndexedRun, request: Transmission): number | undefined {
+export function findServiceAnswer(run: IndexedRun, request: Transmission): number | undefined {
   if (!isService(request.to) || request.fate !== "delivered") return undefined;
   return run.originalOf(request).sent === request.sent ? run.replyTo(request)?.sent : undefined;
 }

@@ -1,5 +1,5 @@
 import type { IndexedRun } from "./indexed-run.ts";
-import type { Repeats } from "./sequence.ts";
+import type { RecordRange, Repeats } from "./sequence.ts";
 import type { Transmission } from "./transmissions.ts";
 
 /** A record that is merely shown may share a row with the other end of its message. */
@@ -22,9 +22,9 @@ export class EventSelection {
     return this.presence[record] !== Presence.HIDDEN;
   }
 
-  list(): number[] {
+  list({ first, last }: RecordRange = { first: 0, last: this.presence.length - 1 }): number[] {
     const records: number[] = [];
-    for (let record = 0; record < this.presence.length; record++) if (this.has(record)) records.push(record);
+    for (let record = first; record <= last; record++) if (this.has(record)) records.push(record);
     return records;
   }
 

@@ -1,5 +1,5 @@
 import { partitionPoint } from "../../host/partition-point.ts";
-import type { RowPosition, SequenceRow } from "./sequence.ts";
+import type { RecordRange, RowPosition, SequenceRow } from "./sequence.ts";
 
 /** Returns the row of a record or of its gap. Any other record lies half a row before the next row. */
 export function positionOf(rows: readonly SequenceRow[], record: number): RowPosition {
@@ -8,14 +8,14 @@ export function positionOf(rows: readonly SequenceRow[], record: number): RowPos
   return row !== undefined && (row.kind === "gap" ? row.first : row.record) <= record ? place : place - 0.5;
 }
 
-/** Returns {@link positionOf} for all records of a run, in one pass. */
-export function listPositions(rows: readonly SequenceRow[], records: number): Float64Array {
-  const positions = new Float64Array(records).fill(rows.length - 0.5);
-  let record = 0;
+/** Returns {@link positionOf} for each record of a range, in one pass. */
+export function listPositions(rows: readonly SequenceRow[], range: RecordRange): Float64Array {
+  const positions = new Float64Array(range.last - range.first + 1).fill(rows.length - 0.5);
+  let record = range.first;
   rows.forEach((row, place) => {
     const first = row.kind === "gap" ? row.first : row.record;
     const last = row.kind === "gap" ? row.last : row.record;
-    for (; record <= last; record++) positions[record] = record < first ? place - 0.5 : place;
+    for (; record <= last; record++) positions[record - range.first] = record < first ? place - 0.5 : place;
   });
   return positions;
 }

@@ -3,11 +3,11 @@ import { printable } from "../../messages/printable.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { eventField } from "../../runs/events.ts";
 import { OPERATOR, VERIFIER } from "../../runs/machine-names.ts";
-import { arrangeRows } from "./arrange-rows.ts";
 import { selectDistinct } from "./distinct-events.ts";
 import { EventSelection, Presence } from "./event-selection.ts";
 import { Followables, nameWrite, parseWrite, type FollowTarget } from "./follow.ts";
 import { IndexedRun } from "./indexed-run.ts";
+import { LevelRows } from "./level-rows.ts";
 import { findCopyLifetimes, findFileLifetimes, findPrimaries } from "./lifetimes.ts";
 import { findNeighbours } from "./neighbours.ts";
 import { selectRelated, type Trail } from "./related-events.ts";
@@ -38,6 +38,7 @@ interface Following extends Trail, Pick<Sequence, "matches" | "problems"> {
   /** The selected record, if the query depends on it. */
   readonly origin: { readonly selected: number | undefined } | undefined;
   related?: EventSelection;
+  readonly levels: Partial<Record<SequenceLevel, LevelRows>>;
 }
 
 /** Selects and describes the rows of one run. The page, the terminal and JSON all get their rows here. */
@@ -66,15 +67,13 @@ export class RunSequence {
     const { run } = this;
     const { level, opened = [], pinned = [], scope } = options;
     const following = this.follow(options);
-    const selection = new EventSelection(run, this.selectLevel(options, following));
-    const { presence } = selection;
-    if (level === "all") presence.fill(Presence.OWN_ROW);
-    for (const { first, last } of opened) presence.fill(Presence.OWN_ROW, first, last + 1);
+    const arrange = (): LevelRows => this.arrangeLevel(options, following);
+    const ofLevel = scope === undefined ? (following.levels[level] ??= arrange()) : arrange();
+    const selection = new EventSelection(run, ofLevel.selection);
+    for (const { first, last } of opened) selection.presence.fill(Presence.OWN_ROW, first, last + 1);
     for (const record of pinned) if (record in run.records) selection.require(record);
-    if (scope !== undefined)
-      for (const record of run.records) if (!scope(record)) presence[record.index] = Presence.HIDDEN;
-    const { rows, arrows } = arrangeRows(run, selection, following.found);
-    const lanes = this.listLanes({ rows, arrows });
+    const { rows, arrows, hosts } = ofLevel.extendTo(selection);
+    const lanes = this.listLanes(hosts);
     const bars = [
       ...this.listLifetimes(level, rows),
       ...following.lifetimes,
@@ -148,6 +147,16 @@ export class RunSequence {
     return this.run.messages.byRecord[record];
   }
 
+  private arrangeLevel(options: SequenceOptions, following: Following): LevelRows {
+    const { run } = this;
+    const { level, scope } = options;
+    const selection = new EventSelection(run, this.selectLevel(options, following));
+    if (level === "all") selection.presence.fill(Presence.OWN_ROW);
+    if (scope !== undefined)
+      for (const record of run.records) if (!scope(record)) selection.presence[record.index] = Presence.HIDDEN;
+    return new LevelRows(run, selection, following.found);
+  }
+
   private selectLevel({ level, scope }: SequenceOptions, following: Following): EventSelection | undefined {
     const distinct = (): EventSelection => (this.distinct ??= selectDistinct(this.run));
     if (level === "related") return (following.related ??= selectRelated(this.run, following, distinct));
@@ -167,6 +176,7 @@ export class RunSequence {
     this.following = {
       text: follow,
       origin: isRelative ? { selected } : undefined,
+      levels: {},
       followed,
       isOfStory: followed?.query === subject?.query,
       found,
@@ -211,10 +221,7 @@ export class RunSequence {
     return [...files].flatMap((file) => findFileLifetimes(this.run.records, file));
   }
 
-  private listLanes({ rows, arrows }: Pick<Sequence, "rows" | "arrows">): string[] {
-    const used = new Set<string>();
-    for (const row of rows) if (row.kind === "event" && row.host !== "") used.add(row.host);
-    for (const { from, to } of arrows) used.add(from).add(to);
+  private listLanes(used: ReadonlySet<string>): string[] {
     const { clients, nodes, disks } = this.run.source.machines;
     const users = clients.filter((client) => client !== OPERATOR && client !== VERIFIER);
     // A shared disk stands between its readers and its writer, so that their arrows do not cross other lanes.

@@ -28,7 +28,7 @@ export interface SequenceOptions {
   readonly pinned?: readonly number[] | undefined;
   /** The record to which "status:past" and "status:future" refer. */
   readonly selected?: number | undefined;
-  /** Limits the sequence to some records, such as those of a period. */
+  /** Limits the level to some records, such as those of a period. */
   readonly scope?: ((record: TraceRecord) => boolean) | undefined;
 }
 
