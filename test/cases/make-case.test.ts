@@ -78,7 +78,7 @@ test("run saves a case for each invariant, and no further one while these fail",
   await answer(words);
   expect(
     casesIn(folder)
-      .map(({ shows }) => shows.detail)
+      .map(({ shows }) => String(shows.detail))
       .sort(),
   ).toEqual(["deep", "shallow"]);
 });
@@ -95,7 +95,7 @@ test("a test leaves the case of another bug that the same seed has found", async
   }
   expect(
     casesIn(cases)
-      .map(({ shows }) => shows.detail)
+      .map(({ shows }) => String(shows.detail))
       .sort(),
   ).toEqual(["first", "second"]);
 });
