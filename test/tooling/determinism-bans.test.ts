@@ -203,7 +203,7 @@ describe("bans in simulated code", () => {
 describe("rules on promises and sorting", () => {
   it("report unhandled promises, misused promises, and numbers that are sorted as text", { tags: ["slow"] }, () => {
     const file = "test/tooling/fixtures/promises/promises.ts";
-    const { stdout } = spawnSync(process.execPath, [linter, "--no-ignore", "--format", "unix", file], {
+    const { stdout } = spawnSync(process.execPath, [linter, "--type-aware", "--no-ignore", "--format", "unix", file], {
       cwd: root,
       encoding: "utf8",
     });
