@@ -160,6 +160,9 @@ export function labelOf(run: IndexedRun, { index, data }: TraceRecord, language:
   const message = run.messages.byRecord[index];
   if (message === undefined) {
     if (isEvent(data, "fault-began")) return printable(faultName(String(eventField(data, "fault")), language));
+    // Each group has its own terms, and one bar covers all groups of a node. Two nodes would seem to lead the same term.
+    if (data.kind === "became-leader" && eventField(data, "group") !== undefined)
+      return say(language, "lane-label-group-leader");
     const label = fitting([`lane-label-${data.kind}`], messageOf(data).params);
     return label === undefined ? "" : renderPlainly(run, label, language);
   }

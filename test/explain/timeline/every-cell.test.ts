@@ -46,3 +46,10 @@ test(
     }
   },
 );
+
+test("the leaders of different groups do not seem to share a term", { tags: ["slow"] }, async () => {
+  const run = new RunSequence(await recordedPlan(planOf("calm-move-shard", "sharded:read-index", 1)));
+  const sequence = run.select({ level: "related" });
+  const leaders = sequence.bars.filter(({ kind }) => kind === "primary");
+  expect(new Set(leaders.map((bar) => run.describeBar(bar, sequence, "en")))).toEqual(new Set(["leads a group"]));
+});
