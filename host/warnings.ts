@@ -37,7 +37,7 @@ class Warnings {
 
 export const warnings = new Warnings();
 
-function printToConsole({ kind, where, key, known = [] }: Warning): void {
+export function printToConsole({ kind, where, key, known = [] }: Warning): void {
   const problem = {
     "ignored-key": `ignores '${key}'; it knows ${known.join(", ")}`,
     "short-duration": `is ${key} nanoseconds; for milliseconds, write ${key} * MILLISECOND`,

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { printToConsole, warnings } from "../../../host/warnings.ts";
 import { assertHolds } from "../../../library/test/index.ts";
 import { faultline } from "../../cli/support/faultline.ts";
 import { ONE_NODE } from "./support.ts";
@@ -13,6 +14,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Returns what a test is told about a design, on one line. */
 async function complaintAbout(design: string | typeof ONE_NODE): Promise<string> {
+  // A command that an earlier test has run in this process would otherwise still get the warnings.
+  warnings.printWith(printToConsole);
   const warn = vi.spyOn(console, "warn").mockReturnValue();
   onTestFinished(() => warn.mockRestore());
   const error = await assertHolds("primary-crash", { design, seeds: 1, tries: 0, cases: folder }).then(
