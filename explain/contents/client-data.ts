@@ -9,7 +9,7 @@ const REGISTER_OPERATIONS: ReadonlySet<string> = new Set(["read", "write", "cas"
 const SEVERAL_KEYS: ReadonlySet<string> = new Set(["transfer", "deposit", "read-accounts", "txn", "scan"]);
 
 /** The keys and values that clients have used so far. They tell a client's data from a design's own. */
-export class ClientData {
+export class ClientDataFinder {
   /** Whether each key is a register, whose values have labels, rather than a counter, set, account or list. */
   readonly isRegister = new Map<string, boolean>();
   readonly deleted = new Set<string>();

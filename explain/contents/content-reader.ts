@@ -5,7 +5,7 @@ import { decodeOperation } from "../../topologies/decode-operation.ts";
 import { isReadOnly } from "../../topologies/operation.ts";
 import type { Pair } from "../picture/insides.ts";
 import { pairsOfOperation, shownValue } from "../picture/stored-pairs.ts";
-import type { ClientData } from "./client-data.ts";
+import type { ClientDataFinder } from "./client-data.ts";
 import type { ContentValue } from "./contents.ts";
 import { readBytes, readText } from "./formats/embedded.ts";
 
@@ -29,11 +29,11 @@ export class ContentReader {
   readonly writes = new Map<string, Pair>();
   /** Whether there was data that may hide further keys and values. */
   hasUndecoded = false;
-  private readonly clients: ClientData;
+  private readonly clients: ClientDataFinder;
   private readonly isCompiled: boolean;
   private readonly ancestors = new Set<unknown>();
 
-  constructor(clients: ClientData, isCompiled: boolean) {
+  constructor(clients: ClientDataFinder, isCompiled: boolean) {
     this.clients = clients;
     this.isCompiled = isCompiled;
   }

@@ -10,7 +10,7 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import type { NumberingExhibit } from "../../topologies/events.ts";
 import { shownValue } from "../picture/stored-pairs.ts";
 import { CallPlaces, type CallLocator } from "./call-places.ts";
-import { ClientData, keysOfCall, writesOfCall } from "./client-data.ts";
+import { ClientDataFinder, keysOfCall, writesOfCall } from "./client-data.ts";
 import { ContentReader } from "./content-reader.ts";
 import type { ContentGap, Contents, ContentValue, RecordContent } from "./contents.ts";
 import { baseName, readDiskReply, readDiskRequest, readWrites } from "./formats/files.ts";
@@ -33,7 +33,7 @@ interface DraftedMessage {
 /** Records what the records of a trace said and stored. */
 export class ContentRecorder implements DataObserver {
   private readonly drafts = new Map<TraceRecord, ContentDraft>();
-  private readonly clients = new ClientData();
+  private readonly clients = new ClientDataFinder();
   private readonly stored = new StoredContents();
   private readonly snapshots = new SnapshotReader();
   private readonly places: CallPlaces | undefined;

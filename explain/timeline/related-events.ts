@@ -21,7 +21,7 @@ const SAME_CHANGES: ReadonlyMap<string, TraceKind> = new Map<TraceKind, TraceKin
 ]);
 
 /** A followed thing, and where it occurs in the run. */
-export interface Trail {
+export interface FollowedEvents {
   readonly followed: Followable | undefined;
   /** Whether it is what the story is about, or nothing is followed. */
   readonly isOfStory: boolean;
@@ -35,7 +35,7 @@ export interface Trail {
  * Selects the story's steps and whatever carries, stores or removes the followed thing. For the story's own subject, it
  * adds the exchange that directly caused each step, and ends with the story.
  */
-export function selectRelated(run: IndexedRun, trail: Trail, distinct: () => EventSelection): EventSelection {
+export function selectRelated(run: IndexedRun, trail: FollowedEvents, distinct: () => EventSelection): EventSelection {
   const selection = new EventSelection(run);
   selection.addSteps();
   const steps = [...run.steps.keys(), ...run.harms];
@@ -75,7 +75,7 @@ export function selectRelated(run: IndexedRun, trail: Trail, distinct: () => Eve
 }
 
 /** A key is written and deleted many times, but only the operations from those of the story on concern the story. */
-function findStart(run: IndexedRun, { followed, found }: Trail, steps: readonly number[]): number {
+function findStart(run: IndexedRun, { followed, found }: FollowedEvents, steps: readonly number[]): number {
   if (followed?.kind === "key") return Math.min(...steps);
   const told = steps.find(
     (step) => found[step] === 1 && run.messages.otherEnds.has(step) && !isRead(eventField(run.at(step).data, "op")),

@@ -122,7 +122,7 @@ function endsTruncation(run: IndexedRun, record: TraceRecord): boolean {
 /** A service traces only the beginning of a long value. The record's content has the rest. */
 function storesLongValue(run: IndexedRun, { index, host, data }: TraceRecord): boolean {
   if (!isService(host) || !isEvent(data, "key-stored")) return false;
-  return String(data.value).endsWith("…") && run.contents.of(index)?.body !== undefined;
+  return String(eventField(data, "value")).endsWith("…") && run.contents.of(index)?.body !== undefined;
 }
 
 /** Returns the write that a sync has made durable, if there is exactly one. */

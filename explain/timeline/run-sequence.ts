@@ -10,7 +10,7 @@ import { IndexedRun } from "./indexed-run.ts";
 import { LevelRows } from "./level-rows.ts";
 import { findCopyLifetimes, findFileLifetimes, findPrimaries } from "./lifetimes.ts";
 import { findNeighbours } from "./neighbours.ts";
-import { selectRelated, type Trail } from "./related-events.ts";
+import { selectRelated, type FollowedEvents } from "./related-events.ts";
 import { positionOf } from "./row-position.ts";
 import { describeRecord, labelOf } from "./row-text.ts";
 import { RunSearch } from "./search-run.ts";
@@ -33,7 +33,7 @@ import type { Transmission } from "./transmissions.ts";
 const MAX_READABLE_OPERATIONS = 20;
 
 /** The result of the last query, which stays the same while a reader changes the level or opens gaps. */
-interface Following extends Trail, Pick<Sequence, "matches" | "problems"> {
+interface Following extends FollowedEvents, Pick<Sequence, "matches" | "problems"> {
   readonly text: string;
   /** The selected record, if the query depends on it. */
   readonly origin: { readonly selected: number | undefined } | undefined;

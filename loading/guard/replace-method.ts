@@ -15,7 +15,7 @@ export function replaceMethod(
 ): () => void {
   const original: unknown = Reflect.get(object, name);
   if (typeof original !== "function") return () => undefined;
-  const replacement = new Proxy(original as AnyMethod, {
+  const replacement = new Proxy(original, {
     get apply() {
       return isActive() ? handle : Reflect.apply;
     },

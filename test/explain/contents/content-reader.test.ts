@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { ClientData } from "../../../explain/contents/client-data.ts";
+import { ClientDataFinder } from "../../../explain/contents/client-data.ts";
 import { ContentReader } from "../../../explain/contents/content-reader.ts";
 import { contentText } from "../../../explain/contents/content-text.ts";
 import { readFilePart } from "../../../explain/contents/formats/files.ts";
@@ -15,7 +15,7 @@ const padded = (value: string): string => paddedValue({ value, bytes: 40 });
 
 /** Reads data after clients have written x = v1, y = old-v1, and "both" to either key, and have deleted y. */
 function read(data: unknown, isCompiled = false) {
-  const clients = new ClientData();
+  const clients = new ClientDataFinder();
   for (const call of ["write x v1", "write y old-v1", "write x both", "write y both", "delete y"]) {
     const [op = "", key, value] = call.split(" ");
     clients.noteInvoked({ kind: "client-invoked", process: 0, op, key, value });
