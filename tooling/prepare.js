@@ -1,6 +1,6 @@
 /**
- * Builds everything after `npm ci` in a checkout, for `npm pack`, and in the clone that npm makes of a git URL. Only
- * the last two get the declarations, because a checkout has the sources.
+ * Builds everything for `npm pack`, and in the clone that npm makes of a git URL. After `npm ci` in a checkout, it builds
+ * only the command line and the library: a checkout needs no declarations, and builds the page when it first writes one.
  *
  * package.json calls this as "postprepare", which npm runs only for the project that it installs in. With a script called
  * "prepare", npm would warn everyone who installs the archive, although it never runs there, and build a git URL twice.
@@ -15,6 +15,7 @@ import { buildPage } from "./build-page.js";
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 /** npm sets this variable while it prepares the clone of a git URL, and does not run "prepack" there. */
 const isGitDependency = process.env["_PACOTE_NO_PREPARE_"] !== undefined;
+const isForPackage = isGitDependency || process.argv.includes("--pack");
 
 /**
  * Links `faultline` into node_modules/.bin. npm scripts and old versions of npx look for commands there, but npm links only
@@ -49,6 +50,6 @@ linkCommand();
 announce("the command line (1 of 3)");
 await buildCommandLine();
 announce("the library (2 of 3)");
-await buildLibrary({ declarations: isGitDependency || process.argv.includes("--pack") });
+await buildLibrary({ declarations: isForPackage });
 announce("the report page (3 of 3)");
-await buildPage();
+if (isForPackage) await buildPage();
