@@ -1,10 +1,11 @@
 /**
  * Measures how long the playground takes from a click to the frame that shows its effect, in a new session and in a
  * long one:
- * `npm run bench:ui`, once the page is built.
+ * `npm run bench:ui`.
  */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { buildPage } from "../../tooling/build-page.js";
 import { launchChromium } from "../../tooling/programs/chromium.js";
 
 const DESIGNS = ["raft:read-index", "sharded:read-index"];
@@ -81,6 +82,7 @@ export async function measurePlayground(browser, address) {
 }
 
 if (pathToFileURL(process.argv[1] ?? "").href === import.meta.url) {
+  await buildPage();
   const browser = await launchChromium();
   const address = pathToFileURL(join(import.meta.dirname, "../../dist/page/report.html")).href;
   await measurePlayground(browser, address).finally(() => browser.close());
