@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { otherNodes } from "../../tooling/programs/other-nodes.js";
@@ -56,6 +56,8 @@ export async function checkGitInstall(folder, repository) {
   const { status, stdout } = await run(["script", "--quiet", "--return", "--command", command, "/dev/null"], folder);
   check("npm install of a git URL", status === 0, stdout);
   check("it says what it builds, once", stdout.match(/building the library/g)?.length === 1, stdout);
+  const isInstalled = (/** @type {string} */ path) => existsSync(join(folder, "node_modules/faultline/dist", path));
+  check("it has the declarations and the page", ["lib/topologies.d.ts", "page/report.html"].every(isInstalled));
   await checkScenario(join(folder, "node_modules/.bin/faultline"), folder, "faultline run ./partition.mjs from it");
 }
 

@@ -149,7 +149,7 @@ export const pictures = {
     });
   },
 
-  // This reads the page that `npm ci` or `npm run build` has built, because other jobs of the gate are using it.
+  // This reads the page that `npm run build` or the step `start` has built, because other jobs of the gate are using it.
   async check() {
     const outdated = await visitScreens(({ path }, _, text) =>
       Promise.resolve(readState().pictures[path]?.text !== text),
