@@ -191,8 +191,10 @@ export default {
   options: {
     // Examples import the package by its name, as users do.
     doNotFollow: { path: "node_modules|^examples/" },
-    // These are programs under test, some of which import each other in a cycle on purpose, and templates.
-    exclude: { path: "^(test/programs/node/differential|test/loading/guard/mistakes|cli/project/templates)/" },
+    // These are programs under test, some of which import each other in a cycle on purpose, and designs that import the package.
+    exclude: {
+      path: "^(test/programs/node/differential|test/loading/guard/mistakes|cli/project/templates)/|small-store",
+    },
     skipAnalysisNotInRules: true,
     tsPreCompilationDeps: true,
     enhancedResolveOptions: { exportsFields: ["exports"], conditionNames: ["import", "node", "default"] },

@@ -4,13 +4,13 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
 import { ExitCode } from "../cli/shell/exit-code.ts";
 import { readSuiteReport, type SuiteReportEntry } from "../report/suite-report.ts";
 import { parseCase, type Case } from "../runs/case.ts";
 import { changeSource, EDITS, replacementsOf, type Edit, type Replacement } from "./flaws/designs.ts";
-import { FLAWS, type Flaw } from "./flaws/flaws.ts";
+import { FLAWS, nameFlaw, type Flaw } from "./flaws/flaws.ts";
 import { median, print } from "./measure.ts";
+import { readOptions, refuse } from "./options.ts";
 import { timeCommand } from "./time-command.ts";
 
 const USAGE = `usage: npm run bench flaws -- [options]
@@ -34,36 +34,13 @@ interface MeasuredCase {
   readonly seconds: number;
 }
 
-function refuse(message: string): never {
-  console.error(message);
-  process.exit(ExitCode.USAGE);
-}
-
-function readOptions() {
-  try {
-    return parseArgs({
-      options: {
-        seed: { type: "string", default: "1" },
-        runs: { type: "string", default: "100" },
-        tries: { type: "string", default: "200" },
-        only: { type: "string", default: "" },
-        controls: { type: "boolean", default: false },
-        reuse: { type: "boolean", default: false },
-      },
-    }).values;
-  } catch (error) {
-    return refuse(`${(error as Error).message}\n${USAGE}`);
-  }
-}
-
-const nameOf = ({ design, name }: Flaw): string => `${design}-${name}`;
-const folderOf = (flaw: Flaw): string => join("out", "flaws", `seed-${Number(options.seed)}`, nameOf(flaw));
+const folderOf = (flaw: Flaw): string => join("out", "flaws", `seed-${Number(options.seed)}`, nameFlaw(flaw));
 const readJson = (path: string): unknown => JSON.parse(readFileSync(path, "utf8"));
 const isCatch = (outcome: CaseOutcome): boolean => CATCHES.some((each) => each === outcome);
 
 function runCommand(flaw: Flaw, words: readonly string[]): ReturnType<typeof timeCommand> {
   const result = timeCommand(".", [...words, "--workers", "1"], folderOf(flaw));
-  if (result.status === null || result.status > ExitCode.UNKNOWN) refuse(`${nameOf(flaw)}: ${result.stderr.trim()}`);
+  if (result.status === null || result.status > ExitCode.UNKNOWN) refuse(`${nameFlaw(flaw)}: ${result.stderr.trim()}`);
   return result;
 }
 
@@ -158,8 +135,17 @@ function printTotals(all: readonly MeasuredCase[]): void {
   ]);
 }
 
-const options = readOptions();
-const chosen = FLAWS.filter((flaw) => options.only.split(",").some((beginning) => nameOf(flaw).startsWith(beginning)));
+const options = readOptions(USAGE, {
+  seed: { type: "string", default: "1" },
+  runs: { type: "string", default: "100" },
+  tries: { type: "string", default: "200" },
+  only: { type: "string", default: "" },
+  controls: { type: "boolean", default: false },
+  reuse: { type: "boolean", default: false },
+});
+const chosen = FLAWS.filter((flaw) =>
+  options.only.split(",").some((beginning) => nameFlaw(flaw).startsWith(beginning)),
+);
 if (chosen.length === 0) refuse(`no flaw begins with ${options.only}`);
 // The first start may bundle the sources, which must not be measured.
 timeCommand(".", ["--version"]);
@@ -168,12 +154,16 @@ const measured: MeasuredCase[] = [];
 for (const flaw of chosen) {
   const saved = huntFlaw(flaw);
   if (saved === undefined) {
-    printRow(nameOf(flaw), [` no case; the broken rule: ${flaw.rule}`]);
+    printRow(nameFlaw(flaw), [` no case; the broken rule: ${flaw.rule}`]);
     continue;
   }
   const result = measureCase(flaw, saved);
   measured.push(result);
   const repaired = result.repaired.find((outcome) => outcome !== "passes") ?? "passes";
-  printRow(nameOf(flaw), [...EDITS.map((edit) => result.edited.get(edit) ?? "–"), repaired, result.seconds.toFixed(1)]);
+  printRow(nameFlaw(flaw), [
+    ...EDITS.map((edit) => result.edited.get(edit) ?? "–"),
+    repaired,
+    result.seconds.toFixed(1),
+  ]);
 }
 printTotals(measured);

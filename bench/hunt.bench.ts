@@ -9,6 +9,7 @@ import { ExitCode } from "../cli/shell/exit-code.ts";
 import { UsageError, wordsOf, type Sentence } from "../terminal/usage-error.ts";
 import { plantedBugs, plantedDesignBugs } from "../scenarios/bugs/catalogue.ts";
 import { geometricMean } from "./measure.ts";
+import { refuse } from "./options.ts";
 import { timeCommand } from "./time-command.ts";
 
 const USAGE = `usage: npm run bench hunt -- [COMMIT] [options]
@@ -27,11 +28,6 @@ const HUNTS = [
 
 /** Seconds of processor time. "missing" if the version lacks the scenario or bug, "failed" if it did not succeed. */
 type Measured = number | "missing" | "failed";
-
-function refuse(message: string): never {
-  console.error(message);
-  process.exit(ExitCode.USAGE);
-}
 
 function readOptions() {
   try {

@@ -71,6 +71,7 @@ export const DESIGNS = {
       timeout: [["deadline: SECOND", "deadline: 0.8 * SECOND"]],
     },
   },
+  store: { file: "bench/flaws/small-store.ts", edits: {} },
 } satisfies Record<string, CorrectDesign>;
 
 export type DesignName = keyof typeof DESIGNS;

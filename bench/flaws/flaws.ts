@@ -9,6 +9,8 @@ export interface Flaw {
   readonly change: Replacement;
 }
 
+export const nameFlaw = ({ design, name }: Flaw): string => `${design}-${name}`;
+
 export const FLAWS: readonly Flaw[] = [
   {
     design: "failover",

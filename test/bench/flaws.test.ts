@@ -1,12 +1,16 @@
 import { expect, test } from "vitest";
 import { changeSource, EDITS, replacementsOf } from "../../bench/flaws/designs.ts";
 import { FLAWS } from "../../bench/flaws/flaws.ts";
+import { TUNED_STORAGE_FLAWS } from "../../bench/flaws/storage-flaws.ts";
 
-test.each(FLAWS)("$design $name changes one line of today's design, and each edit still fits", ({ design, change }) => {
-  const correct = changeSource(design, []).split("\n");
-  const flawed = changeSource(design, [change]);
-  expect(flawed.split("\n").filter((line, place) => line !== correct[place])).toHaveLength(1);
-  for (const edit of EDITS.map((name) => replacementsOf(design, name)).filter((each) => each !== undefined)) {
-    expect(changeSource(design, [change, ...edit])).not.toBe(flawed);
-  }
-});
+test.each([...FLAWS, ...TUNED_STORAGE_FLAWS])(
+  "$design $name changes one line of today's design, and each edit still fits",
+  ({ design, change }) => {
+    const correct = changeSource(design, []).split("\n");
+    const flawed = changeSource(design, [change]);
+    expect(flawed.split("\n").filter((line, place) => line !== correct[place])).toHaveLength(1);
+    for (const edit of EDITS.map((name) => replacementsOf(design, name)).filter((each) => each !== undefined)) {
+      expect(changeSource(design, [change, ...edit])).not.toBe(flawed);
+    }
+  },
+);
