@@ -3,7 +3,7 @@ import { MAX_DATAGRAM_BYTES, type Datagram, type DatagramSocket } from "../../ho
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { decodeUtf8, encodeUtf8 } from "../../host/utf8.ts";
 import { trace, type BlockEvent, type NumberingExhibit } from "../../topologies/events.ts";
-import type { ClientOperation } from "../../topologies/operation.ts";
+import { isReadOnly, type ClientOperation } from "../../topologies/operation.ts";
 import type { ClientReply } from "../../topologies/protocol.ts";
 import { failed } from "../../topologies/refusal.ts";
 import { sendRequest } from "../../topologies/send-request.ts";
@@ -155,7 +155,7 @@ export class MaelstromNode implements TopologyNode {
     const guessLeader = shared.guess?.watchOperation(this.host.name);
     const reply = shared.workload.decodeReply(operation.op, await this.request(body));
     // A follower may answer reads locally, so use reads to guess the leader only while there is no guess yet.
-    if (reply.ok && (operation.op !== "read" || shared.likelyLeader === undefined)) guessLeader?.();
+    if (reply.ok && (!isReadOnly(operation) || shared.likelyLeader === undefined)) guessLeader?.();
     if (reply.ok) shared.answered.add(operation.op);
     return reply;
   }

@@ -1,10 +1,11 @@
 /**
- * Maelstrom's messages and its workload lin-kv, as doc/protocol.md and doc/workloads.md of jepsen-io/maelstrom define
- * them.
+ * Maelstrom's messages and its workloads lin-kv and txn-list-append, as doc/protocol.md and doc/workloads.md of
+ * jepsen-io/maelstrom define them. The requests `delete` and `scan` are Faultline's own.
  */
 
+import * as v from "valibot";
 import { fieldsOf } from "../../host/message-name.ts";
-import type { ClientOperation } from "../../topologies/operation.ts";
+import type { ClientOperation, DataValue } from "../../topologies/operation.ts";
 import type { ClientReply } from "../../topologies/protocol.ts";
 import { failed, uncertain } from "../../topologies/refusal.ts";
 import { MalformedOutput } from "./limits.ts";
@@ -87,6 +88,18 @@ const UNCHANGED: Pick<Numbering, "encode" | "decode"> = {
   decode: (value) => (typeof value === "string" ? value : undefined),
 };
 
+/** A list and a register may have the same name in a scenario, but a program may keep both in one table. */
+const LIST_PREFIX = "list/";
+
+/** Go encodes an empty slice as null, so both schemas take null for an empty list. */
+const PAIRS = v.nullable(v.array(v.strictTuple([v.string(), v.unknown()])), []);
+const STEPS = v.array(
+  v.union([
+    v.strictTuple([v.literal("append"), v.unknown(), v.number()]),
+    v.strictTuple([v.literal("r"), v.unknown(), v.nullable(v.array(v.number()), [])]),
+  ]),
+);
+
 /** Translates the operations of one run into requests, and their replies back. */
 export class LinKv {
   private readonly keys: typeof UNCHANGED;
@@ -103,34 +116,77 @@ export class LinKv {
   /** Returns undefined for what the workload cannot express, such as a compare-and-set that expects no value. */
   encodeRequest(operation: ClientOperation): Body | undefined {
     const { keys, values } = this;
-    if (operation.op === "read") return { type: "read", key: keys.encode(operation.key) };
-    if (operation.op === "write")
-      return { type: "write", key: keys.encode(operation.key), value: values.encode(operation.value) };
-    if (operation.op !== "cas" || operation.from === null) return undefined;
-    const { key, from, to } = operation;
-    return { type: "cas", key: keys.encode(key), from: values.encode(from), to: values.encode(to) };
+    const { op: type } = operation;
+    switch (type) {
+      case "read":
+      case "delete":
+        return { type, key: keys.encode(operation.key) };
+      case "write":
+        return { type, key: keys.encode(operation.key), value: values.encode(operation.value) };
+      case "cas": {
+        const { key, from, to } = operation;
+        if (from === null) return undefined;
+        return { type, key: keys.encode(key), from: values.encode(from), to: values.encode(to) };
+      }
+      case "scan":
+        return { type, from: operation.from, limit: operation.limit };
+      case "txn":
+        return {
+          type,
+          txn: operation.steps.map(([f, key, element = null]) => [f, keys.encode(LIST_PREFIX + key), element]),
+        };
+      default:
+        return undefined;
+    }
   }
 
-  /** @throws MalformedOutput if the reply is of the wrong type */
+  /** @throws MalformedOutput if the reply has the wrong type or form */
   decodeReply(op: ClientOperation["op"], reply: Body): ClientReply {
-    const { type, value = null, code = 0, text } = reply;
-    if (type === `${op}_ok`) {
-      // A value that nobody wrote is passed on, so that the checkers report it.
-      const found = op !== "read" || value === null ? null : (this.values.decode(value) ?? JSON.stringify(value));
-      return { ok: true, value: found, position: null };
-    }
-    if (type !== "error")
-      throw new MalformedOutput(
-        `answered a ${op} with ${excerpt(JSON.stringify(reply), 80)}`,
-        `use the type ${op}_ok or error`,
-        op,
-      );
+    const { type, code = 0, text } = reply;
+    if (type === `${op}_ok`) return { ok: true, value: this.decodeResult(op, reply), position: null };
+    if (type !== "error") refuseReply(op, reply, `use the type ${op}_ok or error`);
     const message = typeof text === "string" ? excerpt(text) : "";
-    if (op === "read" && code === KEY_DOES_NOT_EXIST) return { ok: true, value: null, position: null };
+    if ((op === "read" || op === "delete") && code === KEY_DOES_NOT_EXIST)
+      return { ok: true, value: null, position: null };
     if (op === "cas" && (code === KEY_DOES_NOT_EXIST || code === PRECONDITION_FAILED))
       return failed("mismatch", message);
     const definite = DEFINITE_ERRORS.get(code);
     if (definite !== undefined) return failed(definite, message);
     return uncertain(code === 0 ? "timeout" : `error-${Number(code)}`, message);
   }
+
+  private decodeResult(op: ClientOperation["op"], reply: Body): DataValue {
+    switch (op) {
+      case "read": {
+        const { value = null } = reply;
+        return value === null ? null : this.decodeValue(value);
+      }
+      case "scan": {
+        const pairs = v.safeParse(PAIRS, reply["pairs"]);
+        if (!pairs.success) refuseReply(op, reply, "give it pairs: [[key, value], ...]");
+        return pairs.output.map(([key, value]) => [key, this.decodeValue(value)]);
+      }
+      case "txn": {
+        const steps = v.safeParse(STEPS, reply["txn"]);
+        if (!steps.success) refuseReply(op, reply, 'repeat its txn, with the list of numbers in each step "r"');
+        return steps.output.map(([f, key, value]) => [f, this.decodeListKey(key), value]);
+      }
+      default:
+        return null;
+    }
+  }
+
+  /** A value that nobody wrote is passed on, so that the checkers report it. */
+  private decodeValue(value: unknown): string {
+    return this.values.decode(value) ?? JSON.stringify(value);
+  }
+
+  private decodeListKey(key: unknown): string {
+    const name = this.keys.decode(key) ?? "";
+    return name.startsWith(LIST_PREFIX) ? name.slice(LIST_PREFIX.length) : JSON.stringify(key);
+  }
+}
+
+function refuseReply(op: string, reply: Body, advice: string): never {
+  throw new MalformedOutput(`answered a ${op} with ${excerpt(JSON.stringify(reply), 80)}`, advice, op);
 }

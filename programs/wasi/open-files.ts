@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import { isFileSystemError } from "../../host/file-system-error.ts";
 import { OpenFlag, type FileHandle, type FileStat, type FileSystem } from "../../host/file-system.ts";
+import type { RandomStream } from "../../host/random.ts";
 import {
   CallError,
   FD_FLAG,
@@ -41,8 +42,12 @@ type Descriptor = (File | Directory | { readonly type: "stream" }) & { flags: nu
 export class OpenFiles {
   private readonly fs: FileSystem;
   private readonly descriptors = new Map<number, Descriptor>();
+  private readonly random: RandomStream;
+  private readonly ranks = new Map<string, number>();
 
-  constructor(fs: FileSystem) {
+  /** @param random decides the order of listings */
+  constructor(fs: FileSystem, random: RandomStream) {
+    this.random = random;
     this.fs = fs;
     const usual = { flags: 0, rights: RIGHT.ALL };
     for (const fd of [STDIN, STDOUT, STDERR]) this.descriptors.set(fd, { ...usual, type: "stream" });
@@ -142,7 +147,7 @@ export class OpenFiles {
   async list(fd: number, first: number): Promise<DirectoryEntry[]> {
     const directory = this.findDirectory(fd);
     if (first === 0 || directory.entries === undefined) {
-      const names = await this.fs.readdir(directory.path);
+      const names = this.orderNames(await this.fs.readdir(directory.path));
       directory.entries = await Promise.all(names.map((name) => this.describeEntry(fd, name)));
     }
     return directory.entries.slice(first);
@@ -166,6 +171,13 @@ export class OpenFiles {
     for (const each of this.descriptors.values())
       if (each.type === "directory" && `${each.path}/`.startsWith(`${from}/`))
         each.path = to + each.path.slice(from.length);
+  }
+
+  /** Like the hashes by which ext4 lists names, the ranks are arbitrary, but the same in the next listing. */
+  private orderNames(names: readonly string[]): string[] {
+    const { ranks, random } = this;
+    for (const name of names) if (!ranks.has(name)) ranks.set(name, random.uint32());
+    return names.toSorted((a, b) => (ranks.get(a) as number) - (ranks.get(b) as number));
   }
 
   private async describeEntry(fd: number, name: string): Promise<DirectoryEntry> {

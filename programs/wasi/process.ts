@@ -30,7 +30,7 @@ export class WasiProcess {
 
   constructor(host: Host, fs: FileSystem, listener: Listener) {
     this.host = host;
-    this.files = new OpenFiles(fs);
+    this.files = new OpenFiles(fs, host.random("order of listings"));
     this.listener = listener;
   }
 

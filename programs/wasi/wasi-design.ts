@@ -34,13 +34,17 @@ export interface WasiOptions extends Pick<
   readonly mount?: SharedMount;
   /** "any" (the default): clients ask any node. "first": clients treat the first node as a fixed primary. */
   readonly clients?: "any" | "first";
-  /** The requests that the program knows. Default: all three. */
-  readonly operations?: readonly ("read" | "write" | "cas")[];
+  /**
+   * The requests that the program knows. Default: "read", "write" and "cas". "scan" needs `strings`, and "txn" is an
+   * atomic batch of appends and reads.
+   */
+  readonly operations?: readonly ("read" | "write" | "cas" | "delete" | "scan" | "txn")[];
   /** Whether keys and values are the scenario's texts, in their full length. By default they are small integers. */
   readonly strings?: boolean;
 }
 
-const OPERATIONS = ["read", "write", "cas"] as const;
+const LIN_KV = ["read", "write", "cas"] as const;
+const OPERATIONS = [...LIN_KV, "delete", "scan", "txn"] as const;
 /** Each node takes a thread of the real machine. */
 const MAX_NODES = 25;
 const nodeCount = v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(MAX_NODES));
@@ -62,7 +66,10 @@ const OPTIONS: Readonly<Record<keyof WasiOptions, readonly [v.GenericSchema, str
   env: [v.union([v.function(), variables]), "an object whose values are strings"],
   disk: [v.picklist(["local", "shared", "none"]), '"local", "shared" or "none"'],
   clients: [v.picklist(["any", "first"]), '"any" or "first"'],
-  operations: [v.array(v.picklist(OPERATIONS)), 'a list of "read", "write" and "cas"'],
+  operations: [
+    v.array(v.picklist(OPERATIONS)),
+    'a list of "read", "write", "cas", "delete", "scan" and "txn" (an atomic batch)',
+  ],
   strings: [v.boolean(), "true or false"],
 
   mount: undefined,
@@ -138,7 +145,7 @@ export function wasiDesign(file: string | URL, options: WasiOptions = {}): Desig
     ...fields,
     promises: fields.promises ?? [...DEFAULT_PROMISES, { property: "reads-answered", unless: "faults" }],
     faultModel: fields.faultModel ?? tolerates(...COMMON_FAULTS.filter((kind) => !spared.includes(kind))),
-    operations: fields.operations ?? OPERATIONS,
+    operations: fields.operations ?? LIN_KV,
     leaderless: clients === "any",
     roles: (clients === "any" ? OPTIONAL_ROLES : ROLES).map((rule) =>
       rule.role === "disk" && sharedDisk !== undefined ? { ...rule, holders: () => [sharedDisk] } : rule,
@@ -163,6 +170,8 @@ function checkOptions(options: WasiOptions): void {
     const [schema = v.unknown(), expected = ""] = OPTIONS[option as keyof WasiOptions] ?? [];
     if (value !== undefined && !v.is(schema, value)) throw new TypeError(`wasiDesign: '${option}' must be ${expected}`);
   }
+  if (options.operations?.includes("scan") === true && options.strings !== true)
+    throw new TypeError(`wasiDesign: "scan" needs strings: true, because numbered keys have another order`);
   if (options.mount === undefined) return;
   if (options.disk !== "shared") throw new TypeError(`wasiDesign: 'mount' needs disk: "shared"`);
   checkKeys(
