@@ -1,5 +1,6 @@
 import type { Catalogue } from "./english.ts";
 import cases from "./zh-CN/cases.json" with { type: "json" };
+import charts from "./zh-CN/charts.json" with { type: "json" };
 import checkers from "./zh-CN/checkers.json" with { type: "json" };
 import choice from "./zh-CN/choice.json" with { type: "json" };
 import claims from "./zh-CN/claims.json" with { type: "json" };
@@ -27,6 +28,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   // A null prototype makes this large object much faster to build; see english.ts.
   __proto__: null,
   ...cases,
+  ...charts,
   ...checkers,
   ...choice,
   ...claims,

@@ -1,6 +1,7 @@
 import type { Message } from "../host/text/message.ts";
 import { outcomeTexts } from "../runs/crash/states/outcome-texts.ts";
 import cases from "./en/cases.json" with { type: "json" };
+import charts from "./en/charts.json" with { type: "json" };
 import checkers from "./en/checkers.json" with { type: "json" };
 import choice from "./en/choice.json" with { type: "json" };
 import claims from "./en/claims.json" with { type: "json" };
@@ -29,6 +30,7 @@ const messages = {
   // 70 ms and 40 MB in each thread.
   __proto__: null,
   ...cases,
+  ...charts,
   ...checkers,
   ...choice,
   ...claims,

@@ -62,9 +62,12 @@ export function recordedNote({ rows, recorded }: HazardTable, language: Language
 }
 
 /** Names a row below its heading: "local reads". */
-export function rowName({ topology, group }: HazardRow, language: Language): string {
+export function rowName({ topology, group, family }: HazardRow, language: Language): string {
   if (group === "own") return topology;
-  return say(language, `hazard-row-${topology}`);
+  if (topology === "single") return say(language, "hazard-row-single");
+  const name = say(language, `mode-name-${topology}`);
+  // The headings of WAL streaming already contain the first part of the name, such as "asynchronous".
+  return family === "wal-stream" ? name.replace(/^.*?(, |，)/, "") : name;
 }
 
 /** Names the outcome of a cell: "loses some". */

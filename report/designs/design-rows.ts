@@ -7,7 +7,7 @@ import {
   unverifiedFailures,
   type FigureId,
 } from "../../evaluation/figures/definitions.ts";
-import { compareFigures, figureOf, MIN_SEEDS, type Figure } from "../../evaluation/figures/figures.ts";
+import { figureOf, MIN_SEEDS, type Figure } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { outlinedDesign } from "../../evaluation/saved/outline.ts";
 import { FAILURE_KINDS, type FailureKind } from "../../evaluation/system.ts";
@@ -117,7 +117,13 @@ export function tablesOf(rows: readonly DesignRow[]): { readonly group: FigureGr
   });
 }
 
-/** Returns the designs that are best in a figure: the best one, and those that cannot be told apart from it. */
+/**
+ * A figure within this share of the best one is marked too. A test of significance would not do: if the best design's
+ * seeds scatter widely, it cannot be told apart from designs that are far behind.
+ */
+export const NEAR_BEST = 0.05;
+
+/** Returns the designs that are best in a figure, or within {@link NEAR_BEST} of it. */
 export function bestIn(id: FigureId, rows: readonly DesignRow[]): ReadonlySet<string> {
   const all = rows.flatMap((row) => {
     const figure = figureIn(row, id);
@@ -133,7 +139,7 @@ export function bestIn(id: FigureId, rows: readonly DesignRow[]): ReadonlySet<st
   if (all.some(({ figure }) => figure.seeds.length < MIN_SEEDS)) return new Set();
   return new Set(
     candidates
-      .filter(({ figure }) => figure === best.figure || compareFigures(figure, best.figure).is === "same")
+      .filter(({ figure }) => Math.abs(figure.value - best.figure.value) <= NEAR_BEST * best.figure.value)
       .map(({ row }) => row.design),
   );
 }

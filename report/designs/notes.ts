@@ -5,11 +5,11 @@ import type { System } from "../../evaluation/system.ts";
 import { machinesOf, MAX_SIMULATED_MACHINES } from "../../evaluation/deployment.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { say, type Language } from "../../messages/render.ts";
-import type { DesignRow } from "./design-rows.ts";
+import { NEAR_BEST, type DesignRow } from "./design-rows.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 
-/** Marks the best design of a column, and those that cannot be told apart from it. */
+/** Marks the best design of a column, and those that are nearly as good. */
 export const BEST = "*";
 
 /**
@@ -62,7 +62,7 @@ export function notesOf(rows: readonly DesignRow[], measurements: Measurements, 
       ),
   );
   return [
-    say(language, "designs-legend", { best: BEST }),
+    say(language, "designs-legend", { best: BEST, percent: NEAR_BEST * 100 }),
     say(language, "designs-assumed"),
     say(language, "designs-arithmetic"),
     ...methodOf(measurements, language),

@@ -10,6 +10,7 @@ import {
   type HazardEntry,
 } from "../../report/hazard-table.ts";
 import { cellRuns, cellWords, groupName, legendOf, rowName } from "../../report/hazard-text.ts";
+import { fullName } from "../../messages/design-names.ts";
 import { languages } from "../../messages/render.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
@@ -86,6 +87,13 @@ test.each(languages)("every row has a name of its own in %s, which is no id", (l
   const names = recorded.rows.map((row) => `${groupName(row, language)} ${rowName(row, language)}`);
   expect(new Set(names).size).toBe(names.length);
   expect(names.filter((name) => /hazard-|:/.test(name))).toEqual([]);
+});
+
+test.each(languages)("a row and its heading spell the name that the mode has everywhere else in %s", (language) => {
+  const letters = (name: string): string => name.replaceAll(/\P{L}/gu, "");
+  for (const row of recorded.rows.filter(({ group }) => group !== "single")) {
+    expect(letters(groupName(row, language) + rowName(row, language))).toBe(letters(fullName(row.topology, language)));
+  }
 });
 
 describe("the recorded runs, which `npm run renew` saves,", () => {

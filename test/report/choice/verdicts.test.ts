@@ -54,7 +54,7 @@ describe("the verdicts on designs", () => {
       "en",
     );
     expect(headline).toBe(
-      "Choose WAL streaming (asynchronous), if you accept lost writes and outages of 15 min until a person acts. This depends on how far replicas lag (replication.lag).",
+      "Choose WAL streaming (asynchronous, manual failover), if you accept lost writes and outages of 15 min until a person acts. This depends on how far replicas lag (replication.lag).",
     );
   });
 

@@ -7,11 +7,26 @@ import { cellText } from "../../../report/designs/figure-text.ts";
 import { roundValue } from "../../../messages/format-figure.ts";
 import { notesOf } from "../../../report/designs/notes.ts";
 import { measured } from "../../evaluation/support/measured.ts";
+import { changed } from "../support/changed-measurements.ts";
 
 test("having lost nothing earns no star without the promise to lose nothing", () => {
   const rows = designRows(measured({ "wal-stream:async": {}, "raft:read-index": {} }));
   expect([...bestIn("lost-time", rows)]).toEqual(["raft:read-index"]);
   expect(cellText(rows[0] as DesignRow, "lost-time", "en")).toEqual({ value: "0", below: "not promised" });
+});
+
+test("a design far behind the best earns no star, however widely the seeds of the best scatter", () => {
+  const rates: Record<string, number[]> = {
+    "sharded:read-index": [58, 59, 61, 65, 104, 109],
+    "raft:lease": [75, 75, 75, 75, 75, 75],
+    "wal-stream:full": [59, 59, 62, 66, 54, 54],
+  };
+  const scattered = changed((batch) => {
+    const rate = rates[batch.design];
+    return rate && batch.experiment === "rate" ? { ...batch, values: { rate } } : undefined;
+  });
+  const best = bestIn("highest-rate", designRows(scattered, ["highest-rate"]));
+  expect([...best]).toEqual(["raft:lease", "sharded:read-index"]);
 });
 
 test("a cell without a figure says why, and is never zero", () => {
