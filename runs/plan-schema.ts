@@ -163,6 +163,8 @@ const awaitedStep = v.lazy((input): v.GenericSchema<Step> => {
 const plannedFault = v.strictObject({
   at: duration,
   lasts: duration,
+  fromStart: v.exactOptional(v.boolean()),
+  afterPrevious: v.exactOptional(v.boolean()),
   duringWrite: v.boolean(),
   duringChange: v.exactOptional(v.picklist(SHARD_CHANGES)),
   moment: v.exactOptional(v.strictObject({ kind: v.picklist(MOMENT_KINDS), nth: positive })),

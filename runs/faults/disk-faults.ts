@@ -13,15 +13,16 @@ export interface StruckDisk {
  * Makes some of a disk's calls fail until the fault ends.
  *
  * @param perMillion of a million calls that the fault can strike, the number that it does strike
- * @param calls spares all other calls
+ * @param limits the only calls to strike, and the most times to do so
  */
 export function failCalls(
   { host, disk }: StruckDisk,
   fault: DiskFault,
   perMillion: number,
-  calls?: readonly DiskCall[],
+  limits: { readonly calls?: readonly DiskCall[] | undefined; readonly times?: number | undefined } = {},
 ): Effect {
-  const rule = disk.faults.add({ fault, perMillion, ...(calls === undefined ? {} : { calls }) });
+  const { calls, times = Infinity } = limits;
+  const rule = disk.faults.add({ fault, perMillion, times, ...(calls === undefined ? {} : { calls }) });
   return { hosts: [host], fired: () => rule.fired > 0, end: () => disk.faults.remove(rule) };
 }
 

@@ -127,6 +127,10 @@ function* faultsAlone(plan: Plan): Generator<Plan> {
       const { duringChange: _change, ...atOnce } = fault;
       yield { ...plan, faults: plan.faults.with(index, atOnce) };
     }
+    if (fault.afterPrevious !== undefined) {
+      const { afterPrevious: _afterPrevious, ...independent } = fault;
+      yield { ...plan, faults: plan.faults.with(index, independent) };
+    }
     for (const sooner of withLessWaiting(fault)) yield { ...plan, faults: plan.faults.with(index, sooner) };
     if (fault.duringWrite) yield { ...plan, faults: plan.faults.with(index, { ...fault, duringWrite: false }) };
     for (const simpler of withSimplerSettings(fault.fault)) {

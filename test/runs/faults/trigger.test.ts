@@ -120,3 +120,23 @@ test("a mistake in a step is reported at its place", () => {
   const misspelt = { ...fault, trigger: { step: { mesage: "read", edge: "sent" }, nth: 1 } };
   expect(() => parsePlan({ ...planOf([writer]), faults: [misspelt] })).toThrow(/trigger\.step\.mess?age/);
 });
+
+test("a fault from the start strikes before the node is ready, and its successor strikes the recovery", async () => {
+  const atSync = (nth: number) => waiting({ kind: "kill" }, { step: { call: "fsync", edge: "ends" }, nth });
+  const faults = [
+    { ...atSync(2), fromStart: true },
+    { ...atSync(1), fromStart: true, afterPrevious: true },
+  ];
+  const { report } = await traced(parsePlan(planOf([writer], { topology: "single", faults })));
+  const [first, second] = report.faults.map(({ strike }) => strike);
+  expect(second.from).toBeGreaterThan(first.to);
+  expect(second.to).toBeLessThan(report.faultsFrom);
+  expect(report.verdict).toBe("holds");
+});
+
+test("a disk error with a limit fails only the call at which it is aimed", async () => {
+  const error = { kind: "disk-error", code: "EIO", when: "before", perMillion: 1_000_000, times: 1 } as const;
+  const plan = planWith("single", waiting(error, { step: { call: "fsync", edge: "begins" }, nth: 2 }));
+  const { records } = await traced({ ...plan, unbounded: true });
+  expect(records.filter(({ data }) => data["injected"] === true)).toMatchObject([{ data: { kind: "fsync-failed" } }]);
+});
