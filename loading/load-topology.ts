@@ -188,7 +188,7 @@ function mistypedFields(word: string, parsed: v.InferOutput<typeof topologySchem
     ),
     ...roles.flatMap((each) => misspeltFields(`${word}: roles`, each, ["role", "holders", "whenVacant"])),
     ...actions.flatMap((each) => misspeltFields(`${word}: actions`, each, ACTION_FIELDS)),
-    ...misspeltFields(`${word}: faultModel`, faultModel, ["within"]),
+    ...misspeltFields(`${word}: faultModel`, faultModel, ["within", "keepsRunning"]),
   ];
 }
 

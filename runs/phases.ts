@@ -1,7 +1,10 @@
 import { SECOND, type Duration } from "../host/time.ts";
 import type { Machine } from "../sim/machine.ts";
 import type { Simulation } from "../sim/simulation.ts";
+import type { Topology } from "../topologies/topology.ts";
 import type { Cluster } from "./cluster.ts";
+import { failsDiskCalls, toleratesRestarts } from "./faults/excuse.ts";
+import type { FaultReport } from "./faults/fault-report.ts";
 import type { Nemesis } from "./faults/nemesis.ts";
 import type { Plan } from "./plan.ts";
 
@@ -91,6 +94,14 @@ export class Phases {
     const isUnattended = topology.onCall !== undefined && onCall === undefined;
     const core = isUnattended ? [...new Set(cores.flat())] : (cores[healing.core % cores.length] ?? []);
     nemesis.heal(core);
+    if (mayNeedRestart(topology, nemesis.reports())) nemesis.restarts.restartSurvivors();
     this.healed = { at: simulation.kernel.now, core };
   }
+}
+
+/** Whether there were disk errors from which the design does not promise to recover by itself. */
+function mayNeedRestart({ promises, faultModel }: Topology, faults: readonly FaultReport[]): boolean {
+  const errors = faults.filter((fault) => fault.fate === "fired" && failsDiskCalls(fault));
+  const promisesProgress = promises.some(({ property }) => property === "progress");
+  return toleratesRestarts(faultModel) && errors.some(({ beyond }) => beyond || !promisesProgress);
 }

@@ -1,3 +1,4 @@
+import type { FileSystemErrorCode } from "../host/file-system-error.ts";
 import type { Kernel } from "./kernel.ts";
 import type { Task } from "./task.ts";
 
@@ -16,6 +17,8 @@ export class Incarnation {
   readonly tasks = new Set<Task>();
   /** Crashes the node. Set by the machine. */
   onFailure: (task: Task, error: unknown) => void = () => undefined;
+  /** True time at which a disk last told the process that it is full or broken; undefined if none has. */
+  diskErrorAt: number | undefined;
   private readonly kernel: Kernel;
   private end_: IncarnationEnded | undefined;
   private frozen = false;
@@ -62,6 +65,11 @@ export class Incarnation {
     }
     this.kernel.enter(task);
     action();
+  }
+
+  /** Called when a disk call fails. Errors that a sound disk gives too, such as ENOENT, are ignored. */
+  noteFailedCall(code: FileSystemErrorCode): void {
+    if (code === "EIO" || code === "ENOSPC") this.diskErrorAt = this.kernel.now;
   }
 
   /** Crashes the node, because one of its functions threw when a device called it as part of `task`. */

@@ -116,6 +116,8 @@ export type FaultLimit = "any" | "minority" | number;
 export interface FaultModel {
   /** On how many hosts each kind is tolerated; a kind that is missing is not tolerated at all. */
   readonly within: ReadonlyMap<FaultKind, FaultLimit>;
+  /** Whether a node that stops on a tolerated disk error counts as crashed. By default, it may stop. */
+  readonly keepsRunning?: boolean;
 }
 
 /**
@@ -135,5 +137,5 @@ export function withLeases(model: FaultModel, reliesOnLeases: boolean): FaultMod
   const within = new Map(model.within);
   if (reliesOnLeases) within.delete("suspend");
   else within.set("suspend", "any");
-  return { within };
+  return { ...model, within };
 }

@@ -69,10 +69,11 @@ export async function locateCrash(
   simulate: SimulateWith,
   options: SimulatePlanOptions,
 ): Promise<void> {
-  const [crash] = result.crashes;
+  // A stop on a disk error is usually no finding, so its place is not worth a second run.
+  const crash = result.crashes.find(({ diskErrorAt }) => diskErrorAt === undefined);
   if (crash === undefined || failure !== undefined || thrownAt(crash.error) !== undefined) return;
   const { run, ended } = await followAwaits(simulate, options, [crash.host], crash.event);
-  const [again] = run.result.crashes;
+  const again = run.result.crashes.find(({ event }) => event === crash.event);
   if (again === undefined) return;
   const rejected = ended.find(
     ({ awaited }) => connectInspector()?.readHidden(awaited, /^\[\[PromiseResult/)[0]?.[1] === again.error,

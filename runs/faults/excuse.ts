@@ -1,20 +1,40 @@
+import type { FaultModel } from "../../topologies/fault-model.ts";
 import type { FaultReport } from "./fault-report.ts";
 import { definitionOf } from "./fault-table.ts";
 
 /**
  * What faults beyond a mode's fault model excuse.
  *
- * - `progress`: nodes may stop, refuse or be late, but must lose nothing and give no wrong answer.
+ * - `outage`: nodes may stop on a disk error, refuse or be late. They must lose nothing, give no wrong answer, and work
+ *   again after the healing.
+ * - `progress`: also any crash, and a cluster that never works again.
  * - `harm`: also lost writes and wrong answers, apart from values that nobody wrote.
  */
-export type Excuse = "nothing" | "progress" | "harm";
+export type Excuse = "nothing" | "outage" | "progress" | "harm";
 
 /** Whether a fault went beyond the fault model, and a node could not have protected the data by stopping. */
-export function excusesHarm({ beyond, planned: { fault } }: FaultReport): boolean {
-  return beyond && definitionOf(fault.kind).isCleanFailure?.(fault) !== true;
+export function excusesHarm(report: FaultReport): boolean {
+  const { fault } = report.planned;
+  return excusesAnything(report) && definitionOf(fault.kind).isCleanFailure?.(fault) !== true;
 }
 
-export function excuseOf(faults: readonly FaultReport[]): Excuse {
-  if (faults.some(excusesHarm)) return "harm";
-  return faults.some(({ beyond }) => beyond) ? "progress" : "nothing";
+export function excuseOf(faults: readonly FaultReport[], model: FaultModel): Excuse {
+  const beyond = faults.filter(excusesAnything);
+  if (beyond.length === 0) return "nothing";
+  if (beyond.some(excusesHarm)) return "harm";
+  return beyond.every(failsDiskCalls) && toleratesRestarts(model) ? "outage" : "progress";
+}
+
+export function failsDiskCalls({ planned }: FaultReport): boolean {
+  return definitionOf(planned.fault.kind).failsCalls === true;
+}
+
+/** Whether all nodes may be restarted at once, which a recovery from disk errors can require. */
+export function toleratesRestarts({ within }: FaultModel): boolean {
+  return within.get("kill") === "any";
+}
+
+/** A fault that damages data through the calls that it strikes has done nothing if it struck none. */
+function excusesAnything({ beyond, fate, planned }: FaultReport): boolean {
+  return beyond && !(fate === "vain" && definitionOf(planned.fault.kind).damage === "possible");
 }

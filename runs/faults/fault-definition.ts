@@ -96,6 +96,8 @@ interface FaultTraits<Target extends keyof Targets, Of extends SettingDefinition
    * are reconnected.
    */
   readonly separates?: true;
+  /** Whether it makes calls on a disk fail with an error. A node may stop on that error, and is then restarted. */
+  readonly failsCalls?: true;
   /**
    * Whether each call that it strikes reports the failure, and nothing is destroyed. Beyond a fault model, such a fault
    * excuses only a lack of progress. Default false.

@@ -23,9 +23,12 @@ export function collectEvidence(run: EndedRun, budget: CheckBudget | undefined):
   const { cluster, operations, verification } = world;
   const faults = world.nemesis.reports();
   const healedAt = world.healedAt();
+  const stops = world.nemesis.restarts.stops.map(
+    ({ host, time }) => ({ kind: "kill", hosts: [host], from: time, to: time }) as const,
+  );
   return {
     topology,
-    excuse: excuseOf(faults),
+    excuse: excuseOf(faults, topology.faultModel),
     operations,
     observed,
     crashes: result.crashes,
@@ -41,7 +44,7 @@ export function collectEvidence(run: EndedRun, budget: CheckBudget | undefined):
     ),
     patience: plan.clients.map(({ patience }) => patience),
     calmUntil: firstStrike(faults),
-    strikes: strikesOnCluster(faults, plan),
+    strikes: [...strikesOnCluster(faults, plan), ...stops],
     outage: loneOutage(topology, plan, faults),
     isSlowed: plan.priorities === true,
     steps: undisturbedSteps(faults),

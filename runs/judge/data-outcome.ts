@@ -110,7 +110,7 @@ export function dataOutcomeOf(verdict: Verdict, found: readonly FoundHarm[], rea
 /** Marks a harm that broke no promise if faults beyond the fault model excuse it. */
 export function withExcuse(found: FoundHarm, excuse: Excuse): FoundHarm {
   const isOfProgress = found.harm === "failed-reads" || found.harm === "offline";
-  const isExcused = excuse === "harm" || (excuse === "progress" && isOfProgress);
+  const isExcused = excuse === "harm" || (excuse !== "nothing" && isOfProgress);
   return found.allowed && isExcused ? { ...found, beyondModel: true } : found;
 }
 

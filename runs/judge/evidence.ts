@@ -23,7 +23,10 @@ export interface Evidence {
   readonly crashes: readonly NodeCrash[];
   /** True time at which the first fault struck or an operator first acted; Infinity if nothing happened. */
   readonly calmUntil: number;
-  /** The faults that struck nodes or disks, with the true times of their beginning and end. Default none. */
+  /**
+   * The faults that struck nodes or disks, with the true times of their beginning and end. A stop after a disk error
+   * counts as a kill. Default none.
+   */
   readonly strikes?: readonly {
     readonly kind: FaultKind;
     readonly hosts: readonly string[];

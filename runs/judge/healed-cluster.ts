@@ -168,3 +168,10 @@ export function missingRecovery(
   }
   return [findingAt("no-recovery", "", time, { within, healed: healing.at })];
 }
+
+/** Finds data that the only node cannot read any more; see `VerifierSurroundings.mustBeReadable`. */
+export function findUnreadableStore({ healing, time }: Evidence): Finding[] {
+  if (healing?.isUnreadable !== true || healing.unread === undefined) return [];
+  const message = { id: "finding-unreadable-store", params: healing.unread };
+  return [{ ...findingAt("no-recovery", "", time, {}), message }];
+}

@@ -6,7 +6,6 @@ import { staleReads, type StaleRead } from "../../checkers/staleness.ts";
 import { foreignValues } from "../../checkers/values.ts";
 import { staleVersions, unflushedReads, type DurableVersion } from "../../checkers/versions.ts";
 import type { Duration } from "../../host/time.ts";
-import { describeError } from "../../sim/failure.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { epochOf, placeOf } from "../../topologies/position.ts";
 import type { ModePromise } from "../../topologies/promises.ts";
@@ -14,11 +13,19 @@ import { isEvent, type TraceKind } from "../events.ts";
 import type { Finding } from "../scenario.ts";
 import type { PromiseCount } from "../tested.ts";
 import { betweenRollbacks, lossesBeyondBound } from "./bounded-loss.ts";
+import { findUnexplainedCrashes } from "./crashes.ts";
 import { withExcuse, type FoundHarm, type UntestedReason } from "./data-outcome.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingAt, findingFrom, findingOf } from "./findings.ts";
 import { answersOfFormerPrimaries, CHANGES_OF_PRIMARY } from "./former-primaries.ts";
-import { divergedReplicas, divergence, lostChanges, missingRecovery, undoneReads } from "./healed-cluster.ts";
+import {
+  divergedReplicas,
+  divergence,
+  findUnreadableStore,
+  lostChanges,
+  missingRecovery,
+  undoneReads,
+} from "./healed-cluster.ts";
 import { findHarms } from "./harms.ts";
 import { OrderSearch } from "./order-search.ts";
 import { laggingAnswers } from "./lagging-answers.ts";
@@ -93,7 +100,8 @@ export function judge(evidence: Evidence): RunJudgement {
         )
       : brokenPromise(promise, evidence, registers, orders, undecided),
   );
-  if (excuse === "progress" && topology.promises.some(({ property }) => property === "converges")) {
+  const mayLag = excuse === "outage" || excuse === "progress";
+  if (mayLag && topology.promises.some(({ property }) => property === "converges")) {
     // A replica may stay behind, but not hold other data at the same position.
     findings.push(...divergedReplicas(evidence).filter(({ kind }) => kind === "divergence"));
   }
@@ -102,10 +110,10 @@ export function judge(evidence: Evidence): RunJudgement {
     if (findings.length === 0) findings.push(...distinct(parts.flatMap(laggingAnswers)));
     findings.push(...incompleteAnswers(evidence));
   }
+  if (excuse === "nothing" || excuse === "outage") {
+    findings.push(...findUnexplainedCrashes(evidence), ...findUnreadableStore(evidence));
+  }
   if (excuse === "nothing") {
-    for (const { host, time, task, error } of evidence.crashes) {
-      findings.push(findingAt("node-crashed", host, time, { host, task, error: describeError(error) }));
-    }
     findings.push(...brokenInvariants(evidence));
     findings.push(...refusedSteps(evidence), ...incompleteSteps(evidence));
     const unrecovered = healing !== undefined && healing.recovered === undefined;

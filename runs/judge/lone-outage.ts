@@ -43,8 +43,8 @@ export function loneOutage(topology: Topology, plan: Plan, faults: readonly Faul
 /**
  * Returns the changes that the other nodes must serve. Clients that give up early, or wait for all replicas, may fail.
  */
-export function attemptsAfterTakeover({ outage, operations, patience = [] }: Evidence): RecordedOperation[] {
-  if (outage === undefined) return [];
+export function attemptsAfterTakeover({ outage, excuse, operations, patience = [] }: Evidence): RecordedOperation[] {
+  if (outage === undefined || excuse !== "nothing") return [];
   return operations.filter(({ by, request, readOnly, sync, process, invoked, returned }) => {
     if (by !== "client" || request !== undefined || readOnly || sync === "full") return false;
     const isWithin = invoked >= outage.from + outage.within && (returned?.time ?? Infinity) < outage.to;

@@ -22,6 +22,7 @@ export function isBinding(promise: ModePromise, { excuse, suspended = false, ope
   if (needsReplicas && operations.some(({ sync }) => sync === "async")) return false;
   if (suspended && promise.property === "fresh-as-asked" && promise.unless === "suspend") return false;
   if (excuse === "harm") return promise.property === "values-written";
+  if (excuse === "outage" && promise.property === "progress") return true;
   return excuse === "nothing" || !OF_PROGRESS.has(promise.property);
 }
 

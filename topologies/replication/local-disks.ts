@@ -13,7 +13,7 @@ import type { ClusterConfig, Placement, ReplicaReport } from "../topology.ts";
 export function toleratesLostDisks(max: FaultLimit, ...damage: readonly FaultKind[]): FaultModel {
   const within = new Map<FaultKind, FaultLimit>(tolerates(...COMMON_AND_FOREIGN, "disk-full").within);
   for (const kind of ["wipe", ...damage] as const) within.set(kind, max);
-  return { within };
+  return { within, keepsRunning: true };
 }
 
 /** Returns the names of a cluster's nodes, in order. */

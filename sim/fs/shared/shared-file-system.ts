@@ -315,6 +315,7 @@ export class SharedFileSystem implements FileSystem {
     this.client.parts.kernel.link(cause);
     this.client.parts.kernel.fingerprint.mix(errnoNumber(code));
     this.report({ kind: `${call}-failed`, path, code, injected: false, applied: false });
+    this.incarnation.noteFailedCall(code);
     return new FileSystemError(code, call, path, destination);
   }
 
