@@ -86,8 +86,14 @@ export interface FileHandle {
   /** Makes the file's data durable, and the metadata that is needed to read it back (the size). */
   datasync(): Promise<void>;
 
-  /** Shortens the file to `length` bytes, or extends it with zeros. */
+  /** Shortens the file to `length` bytes, or extends it with zeros, for which no space is reserved. */
   truncate(length: number): Promise<void>;
+
+  /** Reserves the space of a range, like `fallocate`. Only simulated local disks have it. */
+  allocate?(position: number, length: number): Promise<void>;
+
+  /** Sets or clears the flag APPEND, like `fcntl`. Only simulated disks have it. */
+  setAppend?(appends: boolean): void;
 
   stat(): Promise<FileStat>;
 

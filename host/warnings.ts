@@ -7,6 +7,7 @@ export interface Warning {
     | "unknown-host"
     | "short-name"
     | "memory-only"
+    | "integers-refused"
     | "late-import";
   /** The file, field or function that was given it. */
   readonly where: string;
@@ -45,6 +46,7 @@ export function printToConsole({ kind, where, key, known = [] }: Warning): void 
     "unknown-host": `names '${key}', which is no host; the hosts are ${known.join(", ")}`,
     "short-name": `means ${key}`,
     "late-import": "awaits import(), for which the simulation does not wait; import at the top of the file",
+    "integers-refused": `answers only with errors, such as '${key}'; if it expects strings, use wasiDesign(FILE, { strings: true })`,
     "memory-only": `writes no file, so a crash loses its data; to test it without crashes, use wasiDesign(FILE, { disk: "none" })`,
   }[kind];
   // oxlint-disable-next-line determinism/globals -- every platform has a console, and no run depends on what it shows

@@ -3,6 +3,7 @@ import type { MessageName } from "../host/message-name.ts";
 import type { Network } from "../host/network.ts";
 import type { LocalHost } from "../host/host.ts";
 import type { IncarnationEnded, Incarnation } from "./incarnation.ts";
+import type { MachineClock } from "./machine-clock.ts";
 import type { Processor } from "./processor.ts";
 
 /** A task that waits without a time limit, as listed in the report of a deadlock. */
@@ -26,8 +27,8 @@ export interface Device {
 
 /** A disk, or the client of a remote disk, that machines can mount. */
 export interface MountableDisk extends Device {
-  /** Returns the file system for one incarnation. */
-  mount(incarnation: Incarnation): FileSystem;
+  /** Returns the file system for one incarnation, whose machine has this clock. */
+  mount(incarnation: Incarnation, clock?: MachineClock): FileSystem;
   /**
    * Called when the machine loses power. The crash model decides which unsynced data is kept, lost, torn or reordered.
    */

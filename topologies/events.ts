@@ -24,6 +24,10 @@ export type CommonEvent = Events<{
   "program-logged": { line: string; level?: "warn" | "error" | undefined };
   /** A user's handler has read a field that no operation has, at this FILE:LINE. Only recorded runs have it. */
   "unknown-field-read": { field: string; known: string; place: string };
+  /** A WASI program has answered with an error that has a text. Only recorded runs have it. */
+  "program-erred": { op: string; key: string; text: string };
+  /** The functions in which a WASI program has just trapped or panicked, innermost first. Only recorded runs have it. */
+  "program-stack": { frames: string };
   /** A WASI program ended by itself. `status` is missing after a trap; `panic` is the first line of its panic. */
   "program-ended": { status: number | undefined; panic: string | undefined };
   /** An operator names either a `step` of a procedure, or a whole `action` with its `outcome`. */

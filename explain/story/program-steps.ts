@@ -49,10 +49,27 @@ export function programClues(
   );
   const lost = losses.flatMap(({ record }) => lossesAt(run, record));
   return [
+    ...errorClues(run, at, node),
     ...(write === undefined ? fileClues(run, lost) : unsyncedAnswerClues(run, at, write, lost)),
     ...(write === undefined ? [] : loneAnswerClue(run, at)),
     ...lines.reverse().map((record, age) => ({ record, weight: age === 0 ? Weight.IMPORTANT : Weight.HELPFUL })),
   ];
+}
+
+/**
+ * Returns the latest stack and the latest error text of a program. Beside a wrong answer they are only background.
+ *
+ * @param node the node of the marked step, if it has one
+ */
+function errorClues(run: ToldRun, at: StoryRecord, node: string | undefined): Clue[] {
+  const own = run.trace.records.slice(0, at.index + 1).filter(({ host }) => node === undefined || host === node);
+  const end = own.findLast((record) => is(record, "program-ended"));
+  const stack = own.findLast((record) => is(record, "program-stack") && record.event === end?.event);
+  const error = own.findLast(
+    (record) => is(record, "program-erred") && (!is(at, "client-refused") || record.data.key === at.data.key),
+  );
+  const weight = is(at, "client-answered") ? Weight.HELPFUL : Weight.ESSENTIAL;
+  return [stack, stack && end, error].flatMap((record) => (record === at ? [] : clueAt(record, weight)));
 }
 
 /** Returns the lines that a program has logged since it started, without a panic and the stack that follows it. */

@@ -18,13 +18,11 @@ export const WHENCE = { START: 0, CURRENT: 1, END: 2 } as const;
 export const [STDIN, STDOUT, STDERR] = [0, 1, 2] as const;
 
 /**
- * The disk's root is preopened under two names. Go resolves relative paths in the first preopened directory, but C and
- * Rust resolve them in "/", so their relative paths would fail without the second name.
+ * The disk's root is preopened under two names: its mount point, and "/".
+ * Go resolves relative paths in the first preopened directory, but C and Rust resolve them in "/", so their relative
+ * paths would fail without the second name.
  */
-export const PREOPENED: ReadonlyMap<number, string> = new Map([
-  [3, "/data"],
-  [4, "/"],
-]);
+export const PREOPENED = { MOUNT_POINT: 3, ROOT: 4 } as const;
 
 /** A call that fails with an error number, which the program is free to handle. */
 export class CallError extends Error {

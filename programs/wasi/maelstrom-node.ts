@@ -2,8 +2,8 @@ import type { Host } from "../../host/host.ts";
 import { MAX_DATAGRAM_BYTES, type Datagram, type DatagramSocket } from "../../host/network.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { decodeUtf8, encodeUtf8 } from "../../host/utf8.ts";
-import { trace, type BlockEvent, type NumberingExhibit } from "../../topologies/events.ts";
-import { isReadOnly, type ClientOperation } from "../../topologies/operation.ts";
+import { trace, type BlockEvent, type CommonEvent, type NumberingExhibit } from "../../topologies/events.ts";
+import { isReadOnly, keysText, type ClientOperation } from "../../topologies/operation.ts";
 import type { ClientReply } from "../../topologies/protocol.ts";
 import { failed } from "../../topologies/refusal.ts";
 import { sendRequest } from "../../topologies/send-request.ts";
@@ -33,6 +33,7 @@ const ROLES = new Map<unknown, Role>([
 ]);
 
 const WITHOUT_CAS = ` (if it knows no cas, give wasiDesign the option operations: ["read", "write"])`;
+const WITHOUT_INTEGERS = " (if it expects strings as keys and values, give wasiDesign the option strings: true)";
 
 interface PendingRequest {
   readonly id: number;
@@ -113,23 +114,38 @@ export class MaelstromNode implements TopologyNode {
     // succeed.
     await host.clock.sleep(host.random("start of the program").below(MILLISECOND));
     const ending = await this.process.run(shared.threadOf(host.name), shared.settings.command);
-    const mayLackCas = !shared.answered.has("cas") && [...this.pending.values()].some(({ type }) => type === "cas");
-    const words = this.log.reportEnd(ending) + (mayLackCas ? WITHOUT_CAS : "");
-    // A program that ends before any client or fault has reached it was not tested. A later end is a finding.
-    throw host.incarnation === 1 && !this.isReady ? new ProgramStopped(words) : new Error(`the program ${words}`);
+    throw this.createFailure(this.log.reportEnd(ending) + this.suggestOption());
+  }
+
+  /** A program that fails before any client or fault has reached it was not tested. A later failure is a crash. */
+  private createFailure(words: string): Error {
+    const isUntested = this.host.incarnation === 1 && !this.isReady && !this.process.hasMetDiskError;
+    return isUntested ? new ProgramStopped(words) : new Error(`the program ${words}`);
+  }
+
+  /** Names the option that may help a program which has ended at a kind of request that it never answered. */
+  private suggestOption(): string {
+    const { answered, settings } = this.shared;
+    const isAtFirst = (op: string): boolean =>
+      !answered.has(op) && [...this.pending.values()].some(({ type }) => type === op);
+    if (this.process.hasMetDiskError) return "";
+    if (isAtFirst("read") && this.host.incarnation === 1 && !settings.strings) return WITHOUT_INTEGERS;
+    return isAtFirst("cas") ? WITHOUT_CAS : "";
   }
 
   private async initialize(): Promise<void> {
     const { host } = this;
     const isFirst = host.incarnation === 1;
     const silence = `did not answer init within ${INIT_TIMEOUT / SECOND} s; print init_ok with in_reply_to and a newline, and flush`;
+    const giveUp = (): void => {
+      if (!this.process.isWaitingForDisk && !this.process.hasMetDiskError) this.shared.stop(host.name, silence);
+    };
     // The timeout applies only to the first start. After a restart, a fault may delay the answer indefinitely.
-    const timer = isFirst ? host.clock.timer(INIT_TIMEOUT, () => this.shared.stop(host.name, silence)) : undefined;
+    const timer = isFirst ? host.clock.timer(INIT_TIMEOUT, giveUp) : undefined;
     const reply = await this.request({ type: "init", node_id: host.name, node_ids: this.shared.settings.nodes });
     timer?.cancel();
     if (reply["type"] === "init_ok") return;
-    const words = `answered init with ${excerpt(JSON.stringify(reply))} instead of init_ok`;
-    throw isFirst ? new ProgramStopped(words) : new Error(`the program ${words}`);
+    throw this.createFailure(`answered init with ${excerpt(JSON.stringify(reply))} instead of init_ok`);
   }
 
   /**
@@ -157,7 +173,16 @@ export class MaelstromNode implements TopologyNode {
     // A follower may answer reads locally, so use reads to guess the leader only while there is no guess yet.
     if (reply.ok && (!isReadOnly(operation) || shared.likelyLeader === undefined)) guessLeader?.();
     if (reply.ok) shared.answered.add(operation.op);
+    else if (reply.code !== "mismatch") this.noteError(operation, reply.code, reply.message);
     return reply;
+  }
+
+  private noteError(operation: ClientOperation, code: string, text: string): void {
+    if (code !== "unavailable" && code !== "timeout" && !this.process.hasMetDiskError)
+      this.shared.firstError ??= text || code;
+    if (text === "") return;
+    const event: CommonEvent = { kind: "program-erred", op: operation.op, key: keysText(operation), text };
+    this.host.recorder?.trace(event);
   }
 
   /** Never settles if the program does not answer. The simulated client has a timeout of its own. */

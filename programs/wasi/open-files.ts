@@ -14,6 +14,7 @@ import {
   WHENCE,
   type FILE_TYPE,
 } from "./abi.ts";
+import { MAX_WRITTEN, MEBIBYTE } from "./limits.ts";
 
 /** A path relative to an open directory. */
 export interface Place {
@@ -28,7 +29,6 @@ export type DirectoryEntry = Pick<Stat, "type" | "inode"> & { readonly name: str
 interface File {
   readonly type: "file";
   readonly handle: FileHandle;
-  readonly appends: boolean;
   position: number | undefined;
 }
 interface Directory {
@@ -44,19 +44,21 @@ export class OpenFiles {
   private readonly descriptors = new Map<number, Descriptor>();
   private readonly random: RandomStream;
   private readonly ranks = new Map<string, number>();
+  private isMountPointKnown: boolean;
 
   /** @param random decides the order of listings */
-  constructor(fs: FileSystem, random: RandomStream) {
+  constructor(fs: FileSystem, random: RandomStream, isFirstStart: boolean) {
+    this.isMountPointKnown = !isFirstStart;
     this.random = random;
     this.fs = fs;
     const usual = { flags: 0, rights: RIGHT.ALL };
     for (const fd of [STDIN, STDOUT, STDERR]) this.descriptors.set(fd, { ...usual, type: "stream" });
-    for (const fd of PREOPENED.keys()) this.descriptors.set(fd, { ...usual, type: "directory", path: "/" });
+    for (const fd of Object.values(PREOPENED)) this.descriptors.set(fd, { ...usual, type: "directory", path: "/" });
   }
 
   async open(place: Place, how: number, rights: number, flags: number): Promise<number> {
-    const opened = await this.openPath(this.resolve(place), how, rights, flags);
-    let fd = Math.max(...PREOPENED.keys()) + 1;
+    const opened = await this.openPath(await this.resolve(place), how, rights, flags);
+    let fd = PREOPENED.ROOT + 1;
     while (this.descriptors.has(fd)) fd++;
     this.descriptors.set(fd, { ...opened, flags, rights });
     return fd;
@@ -77,6 +79,10 @@ export class OpenFiles {
     this.descriptors.set(to, moved);
   }
 
+  isOpen(fd: number): boolean {
+    return this.descriptors.has(fd);
+  }
+
   describe(fd: number): Pick<Descriptor, "type" | "flags" | "rights"> {
     const { type, flags, rights } = this.find(fd);
     return { type, flags, rights };
@@ -86,6 +92,7 @@ export class OpenFiles {
     // As on Linux, a descriptor keeps the flags for syncing with which it was opened.
     const [descriptor, changeable] = [this.find(fd), FD_FLAG.APPEND | FD_FLAG.NONBLOCK];
     descriptor.flags = (descriptor.flags & ~changeable) | (flags & changeable);
+    if (descriptor.type === "file") descriptor.handle.setAppend?.((flags & FD_FLAG.APPEND) !== 0);
   }
 
   /** Without a position, reads at that of the descriptor and advances it. The same holds for {@link write}. */
@@ -100,12 +107,14 @@ export class OpenFiles {
 
   async write(fd: number, data: Uint8Array, position: number | undefined): Promise<number> {
     const [file, { flags, rights }] = [this.findFile(fd), this.find(fd)];
-    const whence = (flags & FD_FLAG.APPEND) === 0 ? WHENCE.CURRENT : WHENCE.END;
-    const from = file.appends ? 0 : checkOffset(position ?? (await this.seek(fd, 0, whence)));
+    const appends = (flags & FD_FLAG.APPEND) !== 0;
+    // A pwrite appends too, but must not move a position that is only known as "the end of the file".
+    if (position !== undefined) await this.seek(fd, 0, WHENCE.CURRENT);
+    const from = appends ? 0 : checkOffset(position ?? (await this.seek(fd, 0, WHENCE.CURRENT)));
     const done = await file.handle.write(data, 0, data.length, from);
-    if (position === undefined) file.position = file.appends ? undefined : from + done;
+    if (position === undefined) file.position = appends ? undefined : from + done;
     // Record the position now: a later read must start after this write, even if another descriptor appends more.
-    if (file.appends && (rights & RIGHT.READ) !== 0) await this.seek(fd, 0, WHENCE.CURRENT);
+    if (appends && (rights & RIGHT.READ) !== 0) await this.seek(fd, 0, WHENCE.CURRENT);
     if ((flags & FD_FLAG.SYNC) !== 0) await file.handle.sync();
     else if ((flags & FD_FLAG.DSYNC) !== 0) await file.handle.datasync();
     return done;
@@ -131,8 +140,19 @@ export class OpenFiles {
     await this.findFile(fd).handle.truncate(checkOffset(size));
   }
 
-  async extend(fd: number, size: number): Promise<void> {
-    if ((await this.statOpen(fd)).size < size) await this.truncate(fd, size);
+  async allocate(fd: number, position: number, length: number): Promise<void> {
+    const { handle } = this.findFile(fd);
+    if (length <= 0) throw new CallError("EINVAL");
+    if ((this.find(fd).rights & RIGHT.WRITE) === 0) throw new CallError("EBADF");
+    const end = checkOffset(checkOffset(position) + length);
+    await this.seek(fd, 0, WHENCE.CURRENT);
+    if (handle.allocate !== undefined) return await handle.allocate(position, length);
+    if (end > MAX_WRITTEN) throw new CallError("ENOTSUP");
+    // A network disk cannot reserve space, so write zeros, as glibc does there.
+    for (let { size } = await handle.stat(); size < end;) {
+      const zeros = new Uint8Array(Math.min(end - size, MEBIBYTE));
+      size += await handle.write(zeros, 0, zeros.length, size);
+    }
   }
 
   async statOpen(fd: number): Promise<Stat> {
@@ -147,30 +167,36 @@ export class OpenFiles {
   async list(fd: number, first: number): Promise<DirectoryEntry[]> {
     const directory = this.findDirectory(fd);
     if (first === 0 || directory.entries === undefined) {
-      const names = this.orderNames(await this.fs.readdir(directory.path));
-      directory.entries = await Promise.all(names.map((name) => this.describeEntry(fd, name)));
+      const names = [".", "..", ...this.orderNames(await this.fs.readdir(directory.path))];
+      directory.entries = await Promise.all(names.map((name) => this.describeEntry(directory, name)));
     }
     return directory.entries.slice(first);
   }
 
-  stat(place: Place): Promise<Stat> {
-    return this.fs.stat(this.resolve(place));
+  async stat(place: Place): Promise<Stat> {
+    return await this.fs.stat(await this.resolve(place));
   }
 
-  change(call: "mkdir" | "rmdir" | "unlink", place: Place): Promise<void> {
-    return this.fs[call](this.resolve(place));
+  async change(call: "mkdir" | "rmdir" | "unlink", place: Place): Promise<void> {
+    const isFirstUse = place.fd === PREOPENED.MOUNT_POINT && !this.isMountPointKnown;
+    const path = await this.resolve(place);
+    // For C and Rust, the relative path "data" is the mount point. A new store expects that it can create that folder.
+    if (call === "mkdir" && path === "/" && isFirstUse) return;
+    await this.fs[call](path);
   }
 
-  link(existing: Place, created: Place): Promise<void> {
-    return this.fs.link(this.resolve(existing), this.resolve(created));
+  async link(existing: Place, created: Place): Promise<void> {
+    await this.fs.link(await this.resolve(existing), await this.resolve(created));
   }
 
   async rename(source: Place, destination: Place): Promise<void> {
-    const [from, to] = [this.resolve(source), this.resolve(destination)];
+    const from = await this.resolve(source);
+    const to = await this.resolve(destination);
     await this.fs.rename(from, to);
+    const moved = posix.join(from, "/");
     for (const each of this.descriptors.values())
-      if (each.type === "directory" && `${each.path}/`.startsWith(`${from}/`))
-        each.path = to + each.path.slice(from.length);
+      if (each.type === "directory" && `${each.path}/`.startsWith(moved))
+        each.path = posix.resolve(to, each.path.slice(moved.length));
   }
 
   /** Like the hashes by which ext4 lists names, the ranks are arbitrary, but the same in the next listing. */
@@ -180,9 +206,9 @@ export class OpenFiles {
     return names.toSorted((a, b) => (ranks.get(a) as number) - (ranks.get(b) as number));
   }
 
-  private async describeEntry(fd: number, name: string): Promise<DirectoryEntry> {
+  private async describeEntry({ path }: Directory, name: string): Promise<DirectoryEntry> {
     try {
-      return { ...(await this.stat({ fd, path: name })), name };
+      return { ...(await this.fs.stat(posix.join(path, name))), name };
     } catch (error) {
       if (!isFileSystemError(error)) throw error;
       // Another machine may just have deleted the file. Its name was listed, and some libraries would skip inode 0.
@@ -192,8 +218,8 @@ export class OpenFiles {
 
   private async openPath(path: string, how: number, rights: number, flags: number): Promise<File | Directory> {
     if ((how & OPEN_FLAG.DIRECTORY) !== 0) {
-      if ((await this.fs.stat(path)).type !== "directory") throw new CallError("ENOTDIR");
-      return { type: "directory", path };
+      await this.requireDirectory(path);
+      return { type: "directory", path: posix.resolve(path) };
     }
     const writes = (rights & RIGHT.WRITE) !== 0;
     const appends = writes && (flags & FD_FLAG.APPEND) !== 0;
@@ -206,18 +232,32 @@ export class OpenFiles {
         : OpenFlag.CREATE | ((how & OPEN_FLAG.EXCLUSIVE) === 0 ? 0 : OpenFlag.EXCLUSIVE)) |
       ((how & OPEN_FLAG.TRUNCATE) === 0 ? 0 : OpenFlag.TRUNCATE);
     try {
-      return { type: "file", handle: await this.fs.open(path, mode), appends, position: 0 };
+      return { type: "file", handle: await this.fs.open(path, mode), position: 0 };
     } catch (error) {
-      if (isFileSystemError(error, "EISDIR") && mode === OpenFlag.READ) return { type: "directory", path };
+      if (isFileSystemError(error, "EISDIR") && mode === OpenFlag.READ)
+        return { type: "directory", path: posix.resolve(path) };
       throw error;
     }
   }
 
-  private resolve({ fd, path }: Place): string {
-    const inside = posix.join(`.${this.findDirectory(fd).path}`, path);
+  /** Returns the path on the disk. It keeps a final slash, with which the disk accepts only a directory. */
+  private async resolve({ fd, path }: Place): Promise<string> {
+    const start = this.findDirectory(fd).path;
     if (path === "") throw new CallError("ENOENT");
-    if (path.startsWith("/") || `${inside}/`.startsWith("../")) throw new CallError("ENOTCAPABLE");
-    return posix.resolve("/", inside);
+    if (path.startsWith("/")) throw new CallError("ENOTCAPABLE");
+    this.isMountPointKnown ||= fd === PREOPENED.MOUNT_POINT;
+    let reached = start;
+    for (const name of path.split("/")) {
+      if (name === ".." && reached === "/") throw new CallError("ENOTCAPABLE");
+      // Joining removes these two names, so the disk would not notice that what precedes them is no directory.
+      if ((name === "." || name === "..") && reached !== start) await this.requireDirectory(reached);
+      reached = posix.join(reached, name);
+    }
+    return path.endsWith("/") ? posix.join(reached, "/") : reached;
+  }
+
+  private async requireDirectory(path: string): Promise<void> {
+    if ((await this.fs.stat(path)).type !== "directory") throw new CallError("ENOTDIR");
   }
 
   private find(fd: number): Descriptor {

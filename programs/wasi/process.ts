@@ -19,8 +19,14 @@ interface Listener {
 /** A program may ask to sleep for centuries, which a timer cannot hold. It goes back to sleep if it wakes early. */
 const LONGEST_SLEEP = 60 * MINUTE;
 
+/** The errors that come from the state of a disk, and not from a wrong call. */
+const DISK_ERRORS = ["EIO", "ENOSPC", "EROFS", "ENODEV", "ENXIO", "ESTALE", "ETIMEDOUT"];
+
 /** A WASI program on a simulated host, whose files, clocks and random numbers it gets. */
 export class WasiProcess {
+  /** Whether the disk has failed a call, or has written less than the program asked for. */
+  hasMetDiskError = false;
+  isWaitingForDisk = false;
   private readonly host: Host;
   private readonly files: OpenFiles;
   private readonly listener: Listener;
@@ -30,7 +36,7 @@ export class WasiProcess {
 
   constructor(host: Host, fs: FileSystem, listener: Listener) {
     this.host = host;
-    this.files = new OpenFiles(fs, host.random("order of listings"));
+    this.files = new OpenFiles(fs, host.random("order of listings"), host.incarnation === 1);
     this.listener = listener;
   }
 
@@ -89,11 +95,17 @@ export class WasiProcess {
   private async callFiles(method: keyof OpenFiles, args: readonly unknown[]): Promise<Result> {
     if (method === "write") this.listener.wroteFile?.();
     const files = this.files as Record<keyof OpenFiles, (...args: never[]) => unknown>;
+    this.isWaitingForDisk = true;
     try {
-      return { value: await files[method](...(args as never[])) };
+      const value = await files[method](...(args as never[]));
+      this.hasMetDiskError ||= method === "write" && value !== (args[1] as Uint8Array).length;
+      return { value };
     } catch (error) {
-      if (error instanceof CallError || isFileSystemError(error)) return { error: error.code };
-      throw error;
+      if (!(error instanceof CallError || isFileSystemError(error))) throw error;
+      this.hasMetDiskError ||= DISK_ERRORS.includes(error.code);
+      return { error: error.code };
+    } finally {
+      this.isWaitingForDisk = false;
     }
   }
 }

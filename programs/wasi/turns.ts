@@ -21,7 +21,7 @@ export type Call =
   | { readonly kind: "wait"; readonly until: number; readonly forInput: boolean }
   | { readonly kind: "random"; readonly length: number }
   | { readonly kind: "file"; readonly method: keyof OpenFiles; readonly args: readonly unknown[] }
-  | { readonly kind: "ended"; readonly status?: number; readonly trap?: string }
+  | { readonly kind: "ended"; readonly status?: number; readonly trap?: string; readonly stack?: string }
   | { readonly kind: "stopped"; readonly reason: string };
 
 /** A call, and what the program has printed since its previous one. */
@@ -36,6 +36,7 @@ export interface Command {
   readonly args: readonly string[];
   /** Each has the form NAME=VALUE. */
   readonly env: readonly string[];
+  readonly mountPoint: string;
 }
 
 export interface Result {

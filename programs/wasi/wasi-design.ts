@@ -26,10 +26,12 @@ export interface WasiOptions extends Pick<
   readonly args?: PerCluster<readonly string[]>;
   readonly env?: PerCluster<Readonly<Record<string, string>>>;
   /**
-   * The disk mounted at /data: "local" (the default) gives each node its own disk, and "shared" gives all nodes the
+   * The program's disk: "local" (the default) gives each node its own disk, and "shared" gives all nodes the
    * same disk. "none" is for in-memory programs: it leaves kills and power losses out of the default faults.
    */
   readonly disk?: "local" | "shared" | "none";
+  /** Where the program finds its disk. Default: "/data". With "/", the name "data" is like any other. */
+  readonly mountPoint?: string;
   /** The mount options of the shared disk. */
   readonly mount?: SharedMount;
   /** "any" (the default): clients ask any node. "first": clients treat the first node as a fixed primary. */
@@ -65,6 +67,10 @@ const OPTIONS: Readonly<Record<keyof WasiOptions, readonly [v.GenericSchema, str
   args: [v.union([v.function(), v.array(v.string())]), "a list of strings"],
   env: [v.union([v.function(), variables]), "an object whose values are strings"],
   disk: [v.picklist(["local", "shared", "none"]), '"local", "shared" or "none"'],
+  mountPoint: [
+    v.pipe(v.string(), v.regex(/^\/$|^(\/(?!\.\.?(\/|$))[^/]+)+$/)),
+    'an absolute path such as "/var/lib/store"',
+  ],
   clients: [v.picklist(["any", "first"]), '"any" or "first"'],
   operations: [
     v.array(v.picklist(OPERATIONS)),
@@ -104,6 +110,7 @@ export function wasiDesign(file: string | URL, options: WasiOptions = {}): Desig
     env = {},
     disk = "local",
     mount = {},
+    mountPoint = "/data",
     clients = "any",
     strings = false,
     ...fields
@@ -132,6 +139,7 @@ export function wasiDesign(file: string | URL, options: WasiOptions = {}): Desig
     // The program is not told the name of its file, so that renaming the file changes no run.
     const command = {
       module,
+      mountPoint,
       args: ["node", ...given.args],
       env: Object.entries(given.env).map((pair) => pair.join("=")),
     };
@@ -164,7 +172,14 @@ export function wasiDesign(file: string | URL, options: WasiOptions = {}): Desig
 }
 
 function checkOptions(options: WasiOptions): void {
-  const synonyms = { replicas: "nodes", faults: "faultModel", arguments: "args", variables: "env", shared: "disk" };
+  const synonyms = {
+    replicas: "nodes",
+    faults: "faultModel",
+    arguments: "args",
+    variables: "env",
+    shared: "disk",
+    leaderless: "clients",
+  };
   checkKeys("wasiDesign", options, OPTIONS, { strict: true, synonyms });
   for (const [option, value] of Object.entries(options)) {
     const [schema = v.unknown(), expected = ""] = OPTIONS[option as keyof WasiOptions] ?? [];

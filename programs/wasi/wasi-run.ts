@@ -30,6 +30,8 @@ export class WasiRun implements ProgramRun {
   /** Undefined if the roles are known. */
   guess: LeaderGuess | undefined;
   unknownNode: string | undefined;
+  /** The first error reply that neither an election nor the disk explains. */
+  firstError: string | undefined;
   hasWrittenFile = false;
   private hasRestarted = false;
   private readonly threads: readonly ProgramThread[];
@@ -72,9 +74,11 @@ export class WasiRun implements ProgramRun {
   }
 
   async close(): Promise<void> {
-    const { name, nodes: known } = this.settings;
+    const { name, nodes: known, strings } = this.settings;
     if (this.unknownNode !== undefined)
       warnings.add({ kind: "unknown-host", where: `${name}: dest`, key: this.unknownNode, known });
+    if (this.firstError !== undefined && this.answered.size === 0 && !this.hasRestarted && !strings)
+      warnings.add({ kind: "integers-refused", where: name, key: this.firstError });
     if (this.hasRestarted && this.answered.has("write") && !this.hasWrittenFile) this.settings.onMemoryLost();
     await Promise.all(this.threads.map((thread) => thread.release()));
   }

@@ -32,6 +32,7 @@ export function copyVolume(original: Volume, kernel: Kernel): Volume {
     } else {
       const file = target as FileInode;
       file.size = inode.size;
+      file.holes = inode.holes;
       file.freed = inode.freed;
       file.unsynced.copyFrom(inode.unsynced);
     }

@@ -1,8 +1,10 @@
 import type { FileSystemStat } from "../../host/file-system.ts";
+import type { WallTime } from "../../host/time.ts";
 import type { Kernel } from "../kernel.ts";
 import type { DataEntry, WriteFate } from "./data-entry.ts";
 import { DirectoryInode, type AnyInode, type DirectoryOperation, type FileInode } from "./inode.ts";
 import { Errno } from "./errno.ts";
+import { holesOutside } from "./holes.ts";
 import { PAGE_BYTES, pagesOf } from "./page.ts";
 import { PageCache } from "./page-cache.ts";
 import { SlabPool } from "./slab.ts";
@@ -59,6 +61,8 @@ export abstract class InodeTable {
   refusals = 0;
   /** Called when a clean file or directory becomes dirty. */
   onDirty: () => void = () => undefined;
+  /** Returns the time for a changed file, or undefined for the true time. */
+  readClock: () => WallTime | undefined = () => undefined;
   protected nextInode = 2;
   protected nextOrder = 0;
   private usedPages = 0;
@@ -109,11 +113,12 @@ export abstract class InodeTable {
     return { totalBytes: this.capacity, freeBytes: this.freeBytes };
   }
 
-  protected resize(file: FileInode, size: number): void {
-    if (size === file.size) return;
-    this.usedPages += pagesOf(size) - pagesOf(file.size);
-    if (this.usedPages > this.maxUsedPages) this.maxUsedPages = this.usedPages;
+  protected resize(file: FileInode, size: number, holes = file.holes): void {
+    const before = file.usedPages;
     file.size = size;
+    file.holes = holes;
+    this.usedPages += file.usedPages - before;
+    if (this.usedPages > this.maxUsedPages) this.maxUsedPages = this.usedPages;
   }
 
   protected changed(file: FileInode): void {
@@ -125,7 +130,7 @@ export abstract class InodeTable {
   }
 
   protected touch(inode: AnyInode): void {
-    inode.modified = RUN_BEGINS + Math.floor(this.kernel.now / 1_000);
+    inode.modified = this.readClock() ?? RUN_BEGINS + Math.floor(this.kernel.now / 1_000);
     inode.change++;
     inode.changedBy = this.kernel.event;
   }
@@ -240,7 +245,7 @@ export abstract class InodeTable {
     if (inode.links > 0 || inode.opens > 0 || inode.removed) return;
     if (inode.type === "file" && !inode.freed) {
       inode.freed = true;
-      this.usedPages -= pagesOf(inode.size);
+      this.usedPages -= inode.usedPages;
       this.cache.drop(inode);
     }
     if (inode.durableLinks > 0) return;
@@ -279,7 +284,9 @@ export abstract class InodeTable {
     this.usedPages = 0;
     for (const inode of this.inodes.values()) {
       if (inode.type !== "file") continue;
-      this.usedPages += pagesOf(inode.size);
+      // A crash may have undone the truncation that made a hole.
+      inode.holes = holesOutside(inode.holes, pagesOf(inode.size), Infinity);
+      this.usedPages += inode.usedPages;
       inode.unsynced.evict();
     }
   }

@@ -1,4 +1,6 @@
 import { FileBytes } from "./file-bytes.ts";
+import { countHolePages, NO_HOLES } from "./holes.ts";
+import { pagesOf } from "./page.ts";
 import { UnsyncedData } from "./unsynced-data.ts";
 
 export abstract class Inode {
@@ -35,6 +37,7 @@ export class FileInode extends Inode {
   readonly unsynced: UnsyncedData;
   /** The size in the live image. */
   size = 0;
+  holes = NO_HOLES;
   /** Whether the file's space in the live image is free again, because no name or handle uses it. */
   freed = false;
   /** One byte per page, 1 if the page is cached; undefined if none is. */
@@ -53,6 +56,11 @@ export class FileInode extends Inode {
     super(number);
     this.bytes = bytes;
     this.unsynced = new UnsyncedData(bytes);
+  }
+
+  /** The space that the file takes in the live image. */
+  get usedPages(): number {
+    return pagesOf(this.size) - countHolePages(this.holes);
   }
 }
 

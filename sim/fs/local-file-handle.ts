@@ -16,7 +16,7 @@ export class LocalFileHandle implements FileHandle {
   private readonly path: string;
   private readonly directory: DirectoryInode;
   private readonly name: string;
-  private readonly flags: number;
+  private flags: number;
   private closed = false;
   /** The file's count of lost writes when this handle last reported them. See {@link FileInode.lostWrites}. */
   lostWrites: number;
@@ -99,6 +99,23 @@ export class LocalFileHandle implements FileHandle {
         traceDisk(kernel, mount.incarnation.host, { kind: "file-truncated", path: this.path, length });
       this.announce();
     });
+  }
+
+  allocate(position: number, length: number): Promise<void> {
+    const { mount, file, path } = this;
+    const valid = position >= 0 && length > 0 && (this.flags & OpenFlag.WRITE) !== 0;
+    return this.call("ftruncate", valid, () => {
+      const { size } = file;
+      mount.disk.volume.allocate(file, position, length);
+      mount.disk.kernel.fingerprint.mixNumber(file.size);
+      if (file.size === size) return;
+      mount.report({ kind: "file-truncated", path, length: file.size });
+      this.announce();
+    });
+  }
+
+  setAppend(appends: boolean): void {
+    this.flags = appends ? this.flags | OpenFlag.APPEND : this.flags & ~OpenFlag.APPEND;
   }
 
   stat(): Promise<FileStat> {

@@ -11,6 +11,7 @@ import type { RandomStream } from "../../host/random.ts";
 import type { MountableDisk, Wait } from "../device.ts";
 import type { IncarnationEnded, Incarnation } from "../incarnation.ts";
 import type { Kernel } from "../kernel.ts";
+import type { MachineClock } from "../machine-clock.ts";
 import { copyVolume } from "./copy-volume.ts";
 import type { CrashReport } from "./crash.ts";
 import { crashChoices, type CrashChoice } from "./crash-choice.ts";
@@ -90,6 +91,8 @@ export class VirtualDisk implements MountableDisk {
   private readonly cutRandom: RandomStream;
   private readonly writeBackRandom: RandomStream;
   private readonly watchers: Watchers<DirectoryInode>;
+  /** The clock that dates files. A disk that several machines mount has the true time, like a file server. */
+  private clock: MachineClock | undefined;
   private readonly mounts = new Map<Incarnation, LocalFileSystem>();
   private readonly hosts = new Set<string>();
 
@@ -113,12 +116,13 @@ export class VirtualDisk implements MountableDisk {
     this.volume = this.format();
   }
 
-  mount(incarnation: Incarnation): FileSystem {
+  mount(incarnation: Incarnation, clock?: MachineClock): FileSystem {
     let mount = this.mounts.get(incarnation);
     if (mount === undefined) {
       mount = new LocalFileSystem(this, incarnation);
       this.mounts.set(incarnation, mount);
       this.hosts.add(incarnation.host);
+      this.clock = this.hosts.size === 1 ? clock : undefined;
     }
     return mount;
   }
@@ -234,6 +238,7 @@ export class VirtualDisk implements MountableDisk {
   }
 
   private attach(volume: Volume): Volume {
+    volume.readClock = () => this.clock?.wall();
     volume.onChange = (directory, name, type) => {
       this.watchers.announce(directory, { type, name });
     };

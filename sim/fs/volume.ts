@@ -2,6 +2,7 @@ import type { FileStat } from "../../host/file-system.ts";
 import { TRUNCATION, type WriteFate } from "./data-entry.ts";
 import { Errno } from "./errno.ts";
 import type { FileBytes } from "./file-bytes.ts";
+import { findEndOfRoom, holesOutside } from "./holes.ts";
 import { DirectoryInode, FileInode, type AnyInode, type DirectoryOperation } from "./inode.ts";
 import { InodeTable, rememberLatest } from "./inode-table.ts";
 import { PAGE_BYTES, pagesOf } from "./page.ts";
@@ -269,19 +270,18 @@ export class Volume extends InodeTable {
       file.unsynced.durable.unmask(position, count);
       this.cache.discard(file, position, count);
     }
-    this.resize(file, Math.max(file.size, position + count));
+    this.occupy(file, position, count);
     file.unsynced.append({ position, length: count, slab, start, sizeAfter: file.size, direct, fate });
     this.changed(file);
     return count;
   }
 
-  /** @throws Errno ENOSPC, EFBIG */
+  /** As on Linux, a file that grows in this way takes no space until it is written. @throws Errno EFBIG */
   truncate(file: FileInode, length: number): void {
     if (length > this.options.maxFileBytes) throw new Errno("EFBIG");
-    if (length > file.size && (pagesOf(length) - pagesOf(file.size)) * PAGE_BYTES > this.freeBytes) {
-      throw this.full();
-    }
-    this.resize(file, length);
+    const from = pagesOf(file.size);
+    const to = pagesOf(length);
+    this.resize(file, length, to > from ? [...file.holes, { from, to }] : holesOutside(file.holes, to, Infinity));
     file.unsynced.append({
       position: length,
       length: TRUNCATION,
@@ -293,12 +293,27 @@ export class Volume extends InodeTable {
     this.changed(file);
   }
 
+  /** Reserves the space of a range, and extends the file to its end. @throws Errno ENOSPC, EFBIG */
+  allocate(file: FileInode, position: number, length: number): void {
+    const end = position + length;
+    if (end > this.options.maxFileBytes) throw new Errno("EFBIG");
+    if (this.roomFor(file, position, length) < length) throw this.full();
+    if (end > file.size) this.truncate(file, end);
+    this.occupy(file, position, length);
+  }
+
+  private occupy(file: FileInode, position: number, length: number): void {
+    const end = position + length;
+    const holes = holesOutside(file.holes, Math.floor(position / PAGE_BYTES), pagesOf(end));
+    this.resize(file, Math.max(file.size, end), holes);
+  }
+
   private roomFor(file: FileInode, position: number, length: number): number {
     if (position >= this.options.maxFileBytes) throw new Errno("EFBIG");
     const wanted = Math.min(length, this.options.maxFileBytes - position);
-    const allocated = pagesOf(file.size) * PAGE_BYTES;
-    if (position + wanted <= allocated) return wanted;
-    const room = allocated + this.freeBytes - position;
+    const first = Math.floor(position / PAGE_BYTES);
+    const end = findEndOfRoom(file.holes, pagesOf(file.size), first, this.freeBytes / PAGE_BYTES);
+    const room = end * PAGE_BYTES - position;
     if (room <= 0) throw this.full();
     return Math.min(wanted, room);
   }

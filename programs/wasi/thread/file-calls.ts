@@ -7,8 +7,8 @@ import { scatter, sumLengths } from "./memory.ts";
 
 const [STAT_BYTES, FDSTAT_BYTES, ENTRY_BYTES] = [64, 24, 24];
 
-export function createFileCalls(guest: Guest): WasiCalls {
-  return { ...createTransferCalls(guest), ...createDescriptorCalls(guest), ...createPathCalls(guest) };
+export function createFileCalls(guest: Guest, mountPoint: string): WasiCalls {
+  return { ...createTransferCalls(guest), ...createDescriptorCalls(guest, mountPoint), ...createPathCalls(guest) };
 }
 
 function ask<Method extends keyof OpenFiles>(
@@ -40,8 +40,10 @@ function createTransferCalls(guest: Guest): WasiCalls {
     fd_read(fd: number, at: number, count: number, result: number) {
       const buffers = memory.vectors(at, count);
       while (fd === STDIN && guest.input.length === 0 && sumLengths(buffers) > 0) {
-        guest.countPoll();
-        if (!isInputBlocking) return ERRNO.EAGAIN;
+        if (!isInputBlocking) {
+          guest.countPoll();
+          return ERRNO.EAGAIN;
+        }
         guest.wait(Infinity, true);
       }
       memory.set32(result, fd === STDIN ? guest.readInput(buffers) : read(fd, buffers));
@@ -62,11 +64,12 @@ function createTransferCalls(guest: Guest): WasiCalls {
   };
 }
 
-function createDescriptorCalls(guest: Guest): WasiCalls {
+function createDescriptorCalls(guest: Guest, mountPoint: string): WasiCalls {
   const { memory } = guest;
   return {
     fd_advise: (fd: number) => tell(guest, "describe", fd),
-    fd_allocate: (fd: number, from: bigint, length: bigint) => tell(guest, "extend", fd, Number(from + length)),
+    fd_allocate: (fd: number, from: bigint, length: bigint) =>
+      tell(guest, "allocate", fd, Number(from), Number(length)),
     fd_close: (fd: number) => tell(guest, "close", fd),
     fd_datasync: (fd: number) => tell(guest, "sync", fd, "datasync"),
     fd_sync: (fd: number) => tell(guest, "sync", fd, "sync"),
@@ -85,11 +88,11 @@ function createDescriptorCalls(guest: Guest): WasiCalls {
       stat.writeUInt32LE(RIGHT.ALL, 16);
     },
     fd_prestat_get(fd: number, result: number) {
-      memory.set32(result + 4, namePreopened(fd).length);
+      memory.set32(result + 4, Buffer.byteLength(namePreopened(fd, mountPoint)));
       memory.set32(result, 0);
     },
     fd_prestat_dir_name: (fd: number, at: number, length: number) =>
-      void memory.bytes(at, length).write(namePreopened(fd)),
+      void memory.bytes(at, length).write(namePreopened(fd, mountPoint)),
     fd_readdir(fd: number, at: number, length: number, cookie: bigint, result: number) {
       const first = Number(cookie);
       const entries = ask(guest, "list", fd, first).map((entry, index) => encodeEntry(entry, first + index + 1));
@@ -132,10 +135,10 @@ function createPathCalls(guest: Guest): WasiCalls {
   };
 }
 
-function namePreopened(fd: number): string {
-  const name = PREOPENED.get(fd);
-  if (name === undefined) throw new CallError("EBADF");
-  return name;
+function namePreopened(fd: number, mountPoint: string): string {
+  if (fd === PREOPENED.MOUNT_POINT) return mountPoint;
+  if (fd === PREOPENED.ROOT) return "/";
+  throw new CallError("EBADF");
 }
 
 function writeStat({ memory }: Guest, at: number, { type, inode, links, size, modified }: Stat): undefined {

@@ -11,6 +11,9 @@ import { createProcessCalls } from "./process-calls.ts";
 
 const { port, turn } = workerData as ThreadData;
 
+// Rust's own functions for a panic would fill the ten frames that V8 keeps by default.
+Error.stackTraceLimit = 50;
+
 /** The reply that starts the next program, once the current one has been abandoned. */
 let next: Reply | undefined;
 
@@ -47,7 +50,7 @@ function createImport(guest: Guest, call: WasiCalls[string] | undefined): (...ar
 
 function run(command: Command, first: Reply): void {
   const guest = new Guest(exchange, first);
-  const calls = { ...createProcessCalls(guest, command), ...createFileCalls(guest) };
+  const calls = { ...createProcessCalls(guest, command), ...createFileCalls(guest, command.mountPoint) };
   const imports = wasm.Module.imports(command.module).map(
     ({ name }) => [name, createImport(guest, calls[name])] as const,
   );
@@ -63,7 +66,8 @@ function run(command: Command, first: Reply): void {
     guest.ask({ kind: "ended", status: 0 });
   } catch (error) {
     const reason = error instanceof Error ? error.message : "uncaught exception";
-    guest.ask(error instanceof ProgramStopped ? { kind: "stopped", reason } : { kind: "ended", trap: reason });
+    const stack = error instanceof Error ? (error.stack ?? "") : "";
+    guest.ask(error instanceof ProgramStopped ? { kind: "stopped", reason } : { kind: "ended", trap: reason, stack });
   }
 }
 

@@ -1,6 +1,6 @@
 /** The calls of WASI for arguments, variables, clocks, waiting, random numbers and the end of the program. */
 
-import { CallError, STDIN } from "../abi.ts";
+import { CallError, ERRNO, STDIN } from "../abi.ts";
 import type { Command } from "../turns.ts";
 import type { Guest, WasiCalls } from "./guest.ts";
 import type { Memory } from "./memory.ts";
@@ -65,9 +65,14 @@ function offsetOf(guest: Guest, clock: number): bigint {
   return clock === CLOCK.WALL ? guest.wallOffset : UPTIME;
 }
 
+/** Returns the error number that a poll reports for a descriptor, or 0 if the descriptor is open. */
+function checkDescriptor(guest: Guest, fd: number): number {
+  return guest.ask({ kind: "file", method: "isOpen", args: [fd] }) === true ? 0 : ERRNO.EBADF;
+}
+
 /** Waits until one of the subscriptions is ready, writes an event for each that is, and returns their number. */
 function poll(guest: Guest, list: Buffer, events: number): number {
-  const subscriptions: { id: bigint; type: number; due: number; isInput: boolean }[] = [];
+  const subscriptions: { id: bigint; type: number; due: number; isInput: boolean; error: number }[] = [];
   for (let at = 0; at < list.length; at += SUBSCRIPTION_BYTES) {
     const [id, type, subject] = [list.readBigUInt64LE(at), list.readUInt8(at + 8), list.readUInt32LE(at + 16)];
     const isInput = type === EVENT.READ && subject === STDIN;
@@ -77,16 +82,18 @@ function poll(guest: Guest, list: Buffer, events: number): number {
       const [time, isAbsolute] = [list.readBigUInt64LE(at + 24), (list.readUInt8(at + 40) & 1) === 1];
       due = isAbsolute ? Number(time - offsetOf(guest, subject)) : guest.now + Number(time);
     }
-    subscriptions.push({ id, type, due, isInput });
+    const error = type === EVENT.CLOCK || isInput ? 0 : checkDescriptor(guest, subject);
+    subscriptions.push({ id, type, due, isInput, error });
   }
   const until = Math.min(...subscriptions.map(({ due }) => due));
   const forInput = subscriptions.some(({ isInput }) => isInput);
   guest.countPoll();
   while (guest.now < until && !(forInput && guest.input.length > 0)) guest.wait(until, forInput);
   const ready = subscriptions.filter(({ due, isInput }) => (isInput ? guest.input.length > 0 : due <= guest.now));
-  for (const [index, { id, type, isInput }] of ready.entries()) {
+  for (const [index, { id, type, isInput, error }] of ready.entries()) {
     const event = guest.memory.bytes(events + index * EVENT_BYTES, EVENT_BYTES).fill(0);
     event.writeBigUInt64LE(id, 0);
+    event.writeUInt16LE(error, 8);
     event.writeUInt8(type, 10);
     if (isInput) event.writeUInt32LE(guest.input.length, 16);
   }

@@ -14,7 +14,7 @@ export class SharedFileHandle implements FileHandle {
   private readonly path: string;
   private readonly directory: number;
   private readonly name: string;
-  private readonly flags: number;
+  private flags: number;
   private closed = false;
 
   constructor(
@@ -115,6 +115,10 @@ export class SharedFileHandle implements FileHandle {
       await mount.client.data.truncate(cached, length, caller);
       return () => undefined;
     });
+  }
+
+  setAppend(appends: boolean): void {
+    this.flags = appends ? this.flags | OpenFlag.APPEND : this.flags & ~OpenFlag.APPEND;
   }
 
   stat(): Promise<FileStat> {

@@ -64,6 +64,27 @@ describe("a virtual disk", () => {
     });
   });
 
+  it("reserves space for an allocated range, but not for one that a truncation has added", async () => {
+    await onDisk(
+      async (fs, _host, _world, disk) => {
+        const handle = await fs.open("/a", CREATE);
+        const block = new Uint8Array(4 * 4096);
+        await handle.truncate(100 * 4096);
+        expect(disk.volume.usedBytes).toBe(0);
+        await handle.allocate?.(50 * 4096, 2 * 4096);
+        expect(await handle.write(block, 0, block.length, 4096)).toBe(2 * 4096);
+        expect(await codeOf(handle.write(block, 0, 1, 0))).toBe("ENOSPC");
+        expect(await handle.write(block, 0, block.length, 50 * 4096)).toBe(2 * 4096);
+        await handle.truncate(10 * 4096);
+        expect(disk.volume.usedBytes).toBe(2 * 4096);
+        await handle.close();
+        await fs.unlink("/a");
+        expect(disk.volume.usedBytes).toBe(0);
+      },
+      { capacity: 4 * 4096 },
+    );
+  });
+
   it("is full at its capacity, writes as much as fits, and recovers when files are removed", async () => {
     await onDisk(
       async (fs, _host, _world, disk) => {
@@ -72,7 +93,7 @@ describe("a virtual disk", () => {
         expect(await handle.write(block, 0, block.length, 0)).toBe(block.length);
         expect(await handle.write(block, 0, block.length, block.length)).toBe(4096);
         expect(await codeOf(handle.write(block, 0, 1, 4 * 4096))).toBe("ENOSPC");
-        expect(await codeOf(handle.truncate(5 * 4096))).toBe("ENOSPC");
+        expect(await codeOf(handle.allocate?.(0, 5 * 4096) as Promise<void>)).toBe("ENOSPC");
         expect(await codeOf(fs.open("/b", CREATE))).toBe("ENOSPC");
         expect(await codeOf(fs.mkdir("/d"))).toBe("ENOSPC");
         expect(await handle.write(block, 0, 10, 0)).toBe(10);
