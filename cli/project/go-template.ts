@@ -7,7 +7,8 @@ export const GO_TEMPLATE = {
     { name: "wal/wal.go", purpose: "init-go-log" },
     { name: "go.mod", purpose: "init-go-module" },
   ],
-  build: "GOOS=wasip1 GOARCH=wasm go build -o store.wasm .",
+  // Without the two flags, the program has another hash in each folder and after each commit, and replays warn of that.
+  build: "GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -o store.wasm .",
 } as const;
 
 const BUILD_STEPS = `\
@@ -20,7 +21,7 @@ const BUILD_STEPS = `\
         working-directory: "."
 `;
 
-/** Fits a common template to a Go project. The workflow must build the program, and the protocol has no delete. */
+/** Fits a common template to a Go project. The workflow must build the program, and its store has no delete. */
 export function adaptToGo(template: string): string {
   return template.replace(/- run: npm ci\r?\n/, (line) => line + BUILD_STEPS).replace("delete: 1", "delete: 0");
 }

@@ -2,9 +2,10 @@
 package main
 
 import (
-	"encoding/binary"
+	"encoding/json"
 	"flag"
-	"log"
+	"io"
+	"os"
 
 	"github.com/syndtr/goleveldb/leveldb"
 	"github.com/syndtr/goleveldb/leveldb/opt"
@@ -12,56 +13,67 @@ import (
 	"store/maelstrom"
 )
 
+// Request has the fields of all requests. Unlike in maelstrom.Body, keys and values may be integers or strings.
+type Request struct {
+	Type                 string
+	MsgID                int64    `json:"msg_id"`
+	NodeIDs              []string `json:"node_ids"`
+	Key, Value, From, To any
+	Limit                int
+	Txn                  [][3]any
+}
+
 func main() {
 	var options opt.Options
 	flag.IntVar(&options.WriteBuffer, "memtable-bytes", opt.DefaultWriteBuffer, "the size of a full memtable")
 	flag.IntVar(&options.CompactionL0Trigger, "level0-tables", opt.DefaultCompactionL0Trigger, "when to compact")
 	flag.Parse()
-	node := maelstrom.Start()
 
-	answer := answerAsReplica
-	if node.ID == node.IDs[0] {
-		db, err := leveldb.OpenFile("/data", &options)
-		if err != nil {
-			panic(err)
+	var db *leveldb.DB
+	for input := json.NewDecoder(os.Stdin); ; {
+		var message struct {
+			Src, Dest string
+			Body      Request
 		}
-		answer = func(request maelstrom.Body) maelstrom.Fields { return apply(db, request) }
-	}
-	for request := range node.Messages {
-		node.Reply(request, answer(request.Body))
+		err := input.Decode(&message)
+		if err == io.EOF {
+			return
+		}
+		must(err)
+		request := message.Body
+		reply := maelstrom.Fields{"type": "init_ok"}
+		if request.Type != "init" {
+			if reply, err = answer(db, request); err != nil {
+				reply = maelstrom.Error(maelstrom.Abort, err.Error())
+			}
+		} else if message.Dest == request.NodeIDs[0] {
+			db, err = leveldb.OpenFile("/data", &options)
+			must(err)
+		}
+		reply["in_reply_to"] = request.MsgID
+		node := maelstrom.Node{ID: message.Dest}
+		node.Send(message.Src, reply)
 	}
 }
 
-func answerAsReplica(request maelstrom.Body) maelstrom.Fields {
+// answer carries out a request. A replica has no db of its own.
+func answer(db *leveldb.DB, request Request) (maelstrom.Fields, error) {
+	if db != nil {
+		return apply(db, request)
+	}
 	if request.Type != "read" {
-		return maelstrom.Error(maelstrom.TemporarilyUnavailable, "not the primary")
+		return maelstrom.Error(maelstrom.TemporarilyUnavailable, "not the primary"), nil
 	}
 	db, err := leveldb.OpenFile("/data", &opt.Options{ReadOnly: true})
 	if err != nil {
-		return abort(err)
+		return nil, err
 	}
 	defer db.Close()
 	return apply(db, request)
 }
 
-// apply loads the key, carries out the request, and saves the key if that has changed it.
-func apply(db *leveldb.DB, request maelstrom.Body) maelstrom.Fields {
-	key, data := binary.AppendVarint(nil, request.Key), maelstrom.Map{}
-	if value, err := db.Get(key, nil); err == nil {
-		data[request.Key], _ = binary.Varint(value)
-	} else if err != leveldb.ErrNotFound {
-		return abort(err)
+func must(err error) {
+	if err != nil {
+		panic(err)
 	}
-	reply := data.Apply(request)
-	if request.Type != "read" && reply["type"] != "error" {
-		if err := db.Put(key, binary.AppendVarint(nil, data[request.Key]), &opt.WriteOptions{Sync: true}); err != nil {
-			panic(err)
-		}
-	}
-	return reply
-}
-
-func abort(err error) maelstrom.Fields {
-	log.Print(err)
-	return maelstrom.Error(maelstrom.Abort, err.Error())
 }

@@ -22,8 +22,6 @@ export function provideCompilers(folder) {
   const variables = {
     PATH: [folder, dirname(fromCondaForge([GO], "go")), process.env["PATH"]].join(delimiter),
     GOPROXY: "off",
-    // Without the temporary paths, a program is the same in each run of the gate, and Go can reuse what it compiled.
-    GOFLAGS: "-trimpath -buildvcs=false",
   };
   for (const compiler of ["rustc", "clang"]) {
     try {

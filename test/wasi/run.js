@@ -65,7 +65,8 @@ async function buildExamples() {
   await shell(`cp -r node_modules/faultline/examples/{${EXAMPLES.join()}} .`);
   addDebianModules(project);
   await shell("go mod vendor && cp goleveldb/_storage/*.go vendor/github.com/syndtr/goleveldb/leveldb/storage/");
-  for (const name of EXAMPLES) await shell(`GOOS=wasip1 GOARCH=wasm go build -o ${name}/store.wasm ./${name}`);
+  for (const name of EXAMPLES)
+    await shell(`GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -o ${name}/store.wasm ./${name}`);
 }
 
 const parts = { ...FIRST_TIER, ...SECOND_TIER };

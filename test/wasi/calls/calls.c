@@ -30,9 +30,12 @@ static void show_stat(int result, struct stat *found) {
   if (result == 0 && SHOW(S_ISREG(found->st_mode))) SHOW(found->st_size * 100 + found->st_nlink);
 }
 
+// node:wasi lists neither "." nor "..". linux.c tests those.
+static int is_named(const struct dirent *entry) { return entry->d_name[0] != '.'; }
+
 static void list(const char *path) {
   struct dirent **entries;
-  int count = scandir(path, &entries, NULL, alphasort);
+  int count = scandir(path, &entries, is_named, alphasort);
   for (int at = 0; at < count; at++) show(entries[at]->d_name, entries[at]->d_type);
   SHOW(count);
 }
