@@ -286,7 +286,10 @@ const topologySchema = v.partial(
       reportsRecovery: v.boolean(),
       services: v.array(v.picklist(SERVICES), required("topology-list")),
       faultModel: v.looseObject(
-        { within: v.map(v.picklist(FAULT_KINDS, required("topology-fault")), faultLimit) },
+        {
+          within: v.map(v.picklist(FAULT_KINDS, required("topology-fault")), faultLimit),
+          keepsRunning: v.optional(v.boolean()),
+        },
         required("topology-fault-model"),
       ),
       roles: v.array(v.looseObject({ role: v.string(), holders: method }), required("topology-list")),

@@ -135,6 +135,7 @@ const subject = v.strictObject({
   choice: natural,
   count: v.exactOptional(positive),
   zones: v.exactOptional(positive),
+  mount: v.exactOptional(v.picklist(["local", "shared"])),
   and: v.exactOptional(v.strictObject({ role: subjectRole, choice: natural })),
 });
 

@@ -1,3 +1,4 @@
+import { aimAtMount } from "../runs/faults/draw-faults.ts";
 import { defineScenario, DISK_FAULTS, drawChaos, drawCluster, hold, MILLISECOND, scanClients } from "./kit.ts";
 import { registerClients } from "./workloads/register.ts";
 
@@ -30,6 +31,7 @@ export const brokenDisk = defineScenario({
     const drawn = drawCluster(limits);
     const keys = limits.between(1, onlyErrors ? 60 : 6);
     const common = { keys, steps, pause: [0, pause], readFrom: "primary" } as const;
+    const chaos = drawChaos(random("faults"), { steps, pause, classes });
     return {
       ...drawn,
       cluster: { ...drawn.cluster, engine: { ...drawn.cluster.engine, ...(onlyErrors ? ON_DISK : {}) } },
@@ -42,7 +44,8 @@ export const brokenDisk = defineScenario({
         }),
         ...scanClients(random("scan"), { ...common, clients: onlyErrors ? 1 : 0, limit: [1, 10] }),
       ],
-      ...drawChaos(random("faults"), { steps, pause, classes }),
+      ...chaos,
+      faults: random("mount").chance(1, 2) ? aimAtMount(chaos.faults, "shared") : chaos.faults,
       // Some modes need a person to replace a primary whose disk is gone.
       onCall: { reaction: 200 * MILLISECOND },
       unbounded: true,

@@ -82,6 +82,13 @@ export function wipeServer(disk: SharedDisk): Effect {
   return effect;
 }
 
+/** Cuts the power of a shared disk's server, and starts it with older files when the fault ends. */
+export function restoreServer(disk: SharedDisk, restoreDisk: (host: string) => void): Effect {
+  const effect = crashServer(disk);
+  if (effect.fired()) restoreDisk(disk.server.host);
+  return effect;
+}
+
 /** Makes the server of a shared disk forget who holds which lock. */
 export function loseLocks(disk: SharedDisk): Effect {
   const lost = disk.loseLocks();

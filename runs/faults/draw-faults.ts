@@ -6,6 +6,7 @@ import type { Plan } from "../plan.ts";
 import type { Fault, FaultSubject, PlannedFault } from "./fault.ts";
 import { definitionOf } from "./fault-table.ts";
 import { MOMENT_KINDS } from "./moment.ts";
+import { strikesDisks } from "./targets.ts";
 
 /** Which faults a plan may have. */
 export interface SwarmOptions {
@@ -69,6 +70,13 @@ export function drawFaultOf(random: RandomStream, kind: DrawnKind): Fault {
     .filter(([, { drawn }]) => drawn.length > 0)
     .map(([name, { drawn }]) => [name, drawn.length === 1 ? drawn[0] : random.pick(drawn)]);
   return { kind, ...Object.fromEntries(values) } as Fault;
+}
+
+/** Chooses the disk of a node that the disk faults among `faults` strike. */
+export function aimAtMount(faults: readonly PlannedFault[], mount: "local" | "shared"): PlannedFault[] {
+  return faults.map((planned) =>
+    strikesDisks(definitionOf(planned.fault.kind)) ? { ...planned, on: { ...planned.on, mount } } : planned,
+  );
 }
 
 export interface ChaosOptions {

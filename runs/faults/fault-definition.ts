@@ -59,7 +59,7 @@ export interface StrikeContext {
   readonly healed: (from: string, to: string) => boolean;
   /** Returns a new name for the machine of a program that does not belong to the cluster. */
   readonly newForeignHost: () => string;
-  /** Replaces the content of a host's own disk by the snapshot that was taken for this fault; see `snapshotAge`. */
+  /** Replaces the content of a host's disk by the snapshot that was taken for this fault; see `snapshotAge`. */
   readonly restoreDisk: (host: string) => void;
   /** Has an operator carry out an action on some nodes. A local one is on the first node's side of every partition. */
   readonly operate: (action: string, nodes: readonly string[], isLocal: boolean) => Effect;

@@ -52,6 +52,16 @@ export class FaultGuard {
     return this.atlas.allows(fault.kind, hosts);
   }
 
+  /** Whether the fault model allows a fault that is addressed to a node to strike the shared disk. */
+  allowsOnSharedDisk(fault: Fault): boolean {
+    const { localDisks, population } = this.world;
+    const definition = definitionOf(fault.kind);
+    const destroys = definition.damage !== undefined && definition.isCleanFailure?.(fault) !== true;
+    // A design with both kinds of disks usually survives damage to a node's own disk by relying on the shared one.
+    if (destroys && localDisks.size > 0) return false;
+    return this.allows(fault, population.nodes);
+  }
+
   /** Records the state of all nodes before a fault stops some of them: their state counts until they return. */
   beforeStrike(): void {
     this.nodes.sample(this.world.population.states());

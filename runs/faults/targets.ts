@@ -5,6 +5,7 @@ import type { Machine } from "../../sim/machine.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { MemberChange, NodeState, RoleRule } from "../../topologies/topology.ts";
+import type { AnyDisk } from "./conditions.ts";
 import type { FaultSubject, PlannedFault } from "./fault.ts";
 import type { FaultDefinition, Targets } from "./fault-definition.ts";
 import { definitionOf } from "./fault-table.ts";
@@ -18,6 +19,8 @@ export interface TargetCluster {
   /** Nodes' own disks, by host. */
   readonly localDisks: ReadonlyMap<string, VirtualDisk>;
   readonly sharedDisk: SharedDisk | undefined;
+  /** The disk of a cluster file system, which nodes share without a server. Default none. */
+  readonly posixDisk?: VirtualDisk | undefined;
   /** See the topology's function of the same name. */
   readonly electorates?: (nodes: ReadonlyMap<string, NodeState>) => readonly (readonly string[])[];
   /** See the topology's field of the same name. */
@@ -49,27 +52,67 @@ export interface Population {
 }
 
 /** Whether a fault can ever strike anything in this world. */
-export function applies({ on, fault }: PlannedFault, world: TargetCluster): boolean {
+export function applies(planned: PlannedFault, world: TargetCluster): boolean {
+  const { on, fault } = planned;
   const definition = definitionOf(fault.kind);
   if (definition.strikes === "disk-server") return world.sharedDisk !== undefined;
   if (fault.kind === "operator" && !world.actions.has(fault.action)) return false;
   if (on.role === "operator") return definition.strikes === "network";
   if (on.role === "client" && !strikesClients(definition)) return false;
-  return possibleHosts(on, world.population).some((host) => canBeStruck(host, definition, world));
+  return struckHosts(planned, world, possibleHosts(on, world.population)).length > 0;
 }
 
-/** The hosts that a fault strikes if it strikes now, in order of name. */
-export function struckHosts({ on, fault }: PlannedFault, world: TargetCluster): string[] {
+/**
+ * The hosts that a fault strikes if it strikes now, in order of name. A fault of a node's shared disk strikes the server.
+ *
+ * @param addressed replaces the hosts that the fault is addressed to
+ */
+export function struckHosts(
+  { on, fault }: PlannedFault,
+  world: TargetCluster,
+  addressed: readonly string[] = hostsOf(on, world.population),
+): string[] {
   const definition = definitionOf(fault.kind);
   if (definition.strikes === "disk-server") return world.sharedDisk === undefined ? [] : [world.sharedDisk.server.host];
-  return hostsOf(on, world.population).filter((host) => canBeStruck(host, definition, world));
+  const hosts = strikesDisks(definition) ? addressed.flatMap((host) => findDiskHost(host, on, world) ?? []) : addressed;
+  return [...new Set(hosts)].filter((host) => canBeStruck(host, definition, world)).sort();
+}
+
+/** Returns the machine with the disk that a fault means when it is addressed to `host`. */
+function findDiskHost(host: string, { mount }: FaultSubject, world: TargetCluster): string | undefined {
+  const { machines, localDisks, sharedDisk } = world;
+  const machine = machines.get(host);
+  if (machine === undefined || (localDisks.has(host) && mount !== "shared")) return host;
+  if (mount === "local") return undefined;
+  return sharedDisk !== undefined && machine.disks.includes(sharedDisk) ? sharedDisk.server.host : host;
+}
+
+/** Whether a fault is addressed only to nodes, but strikes the disk that they share. */
+export function reachesSharedDisk(
+  { on, fault }: PlannedFault,
+  hosts: readonly string[],
+  world: TargetCluster,
+): boolean {
+  const server = world.sharedDisk?.server.host;
+  if (server === undefined || !strikesDisks(definitionOf(fault.kind))) return false;
+  return hosts.includes(server) && !hostsOf(on, world.population).includes(server);
+}
+
+export function strikesDisks({ strikes }: FaultDefinition): boolean {
+  return strikes === "disk" || strikes === "own-disk";
+}
+
+/** Returns the nodes' own disks, and the shared disk under the name of its server. */
+export function disksByHost({ localDisks, sharedDisk }: TargetCluster): ReadonlyMap<string, AnyDisk> {
+  const disks = new Map<string, AnyDisk>(localDisks);
+  return sharedDisk === undefined ? disks : disks.set(sharedDisk.server.host, sharedDisk);
 }
 
 /** What a kind of fault strikes on a host; undefined if the host has no such thing. */
 export function targetOn(
   host: string,
   { strikes }: FaultDefinition,
-  { machines, localDisks, sharedDisk }: TargetCluster,
+  { machines, localDisks, sharedDisk, posixDisk }: TargetCluster,
 ): Targets[keyof Targets] | undefined {
   switch (strikes) {
     case "process":
@@ -79,7 +122,9 @@ export function targetOn(
       return localDisks.has(host) ? machines.get(host) : undefined;
     case "disk": {
       const disk = localDisks.get(host) ?? (sharedDisk?.server.host === host ? sharedDisk : undefined);
-      return disk === undefined ? undefined : { host, disk };
+      if (disk !== undefined) return { host, disk };
+      const isMounted = posixDisk !== undefined && machines.get(host)?.disks.includes(posixDisk) === true;
+      return isMounted ? { host, disk: posixDisk } : undefined;
     }
     case "disk-server":
       return sharedDisk;
@@ -89,7 +134,7 @@ export function targetOn(
   }
 }
 
-export function canBeStruck(host: string, definition: FaultDefinition, world: TargetCluster): boolean {
+function canBeStruck(host: string, definition: FaultDefinition, world: TargetCluster): boolean {
   if ("strikeDiskServer" in definition && host === world.sharedDisk?.server.host) return true;
   return targetOn(host, definition, world) !== undefined;
 }

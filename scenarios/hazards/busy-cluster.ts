@@ -92,7 +92,7 @@ export function slowPrimary(lasts: Duration): PlannedFault {
     at: 0,
     lasts,
     duringWrite: false,
-    on: { role: "primary", choice: 0 },
+    on: { role: "primary", choice: 0, mount: "local" },
     fault: { kind: "disk-slow", factor: 3 },
   };
 }

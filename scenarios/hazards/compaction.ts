@@ -1,3 +1,4 @@
+import { aimAtMount } from "../../runs/faults/draw-faults.ts";
 import { defineScenario, drawFaults, MILLISECOND, reader, type Duration, type PlannedFault } from "../kit.ts";
 import { expectFinding } from "../shared-disk/expectations.ts";
 import { ANY_ROLE, busyClients, busyCluster, eagerWriter, KEYS, slowPrimary } from "./busy-cluster.ts";
@@ -27,7 +28,7 @@ export const compactionHazard = defineScenario({
     // Without a replica that applies writes late, whether reads are stale would be luck.
     const lagging: PlannedFault = {
       ...slowReplicas,
-      on: { role: "replica", choice: draws.below(60) },
+      on: { role: "replica", choice: draws.below(60), mount: "local" },
       fault: { kind: "disk-slow", factor: 3 },
     };
     // These are brief, so that they seldom cause a failover, whose harm would be blamed on this hazard.
@@ -53,7 +54,7 @@ export const compactionHazard = defineScenario({
       eagerReader,
     ];
     return {
-      ...busyCluster(random, clients, [slowReplicas, lagging, slowPrimary(SPAN), ...others]),
+      ...busyCluster(random, clients, [slowReplicas, lagging, slowPrimary(SPAN), ...aimAtMount(others, "local")]),
       // On faster disks, a read would hardly ever last until a compaction ends.
       disks: { local: "network", shared: "network" },
     };

@@ -22,7 +22,7 @@ export const manifestHazard = defineScenario({
       at: draws.below(SPAN / 20),
       lasts: draws.between(SPAN / 3, SPAN / 2),
       duringWrite: false,
-      on: { role: "replica", choice: draws.below(60) },
+      on: { role: "replica", choice: draws.below(60), mount: "local" },
       fault: { kind: draws.pick(["kill", "power-loss", "wipe"] as const) },
     };
     const slowCopy: PlannedFault = {

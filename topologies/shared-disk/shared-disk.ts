@@ -60,6 +60,7 @@ const AS_WRITTEN_PROMISES: readonly ModePromise[] = [
 
 /** The promises of the careful mode. They are fixed: see {@link ModePromise}. */
 const CAREFUL_PROMISES: readonly ModePromise[] = [
+  { property: "reads-answered", unless: "faults" },
   { property: "values-written" },
   { property: "staleness-bounded", bound: DEFAULT_SETTINGS.stalenessBound },
   { property: "session-reads", positions: "exact" },

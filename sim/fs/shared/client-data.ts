@@ -151,6 +151,8 @@ export class ClientData {
       } catch (thrown) {
         if (!(thrown instanceof Errno)) throw thrown;
         cached.failure ??= thrown;
+        // Cached pages would go on showing bytes that the server never got (`nfs_set_pageerror` in Linux).
+        if (thrown.code === "EIO" || thrown.code === "ENOSPC") cached.pages.clear();
       }
       // Do not retry failed writes: as with any write-back, the failure is reported once.
       cached.dirty = cached.dirty.slice(sending.length);

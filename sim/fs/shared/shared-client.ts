@@ -39,6 +39,7 @@ export interface ClientParts {
   readonly random: RandomStream;
   /** The server's current state. Used only to trace stale answers, never to answer a call. */
   readonly truth: StaleCheck;
+  readonly onCall: ((host: string, call: Caller["call"], edge: "begins" | "ends", path: string) => void) | undefined;
 }
 
 /** Reads the server's state without the network, so that the trace can say which cached answers were stale. */

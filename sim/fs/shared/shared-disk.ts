@@ -14,7 +14,8 @@ import type { MountableDisk, PacketCarrier, Wait } from "../../device.ts";
 import { EventKind } from "../../event-kind.ts";
 import type { IncarnationEnded, Incarnation } from "../../incarnation.ts";
 import type { Kernel } from "../../kernel.ts";
-import { settleEverything, type CrashReport } from "../crash.ts";
+import { copyVolume } from "../copy-volume.ts";
+import type { CrashReport } from "../crash.ts";
 import { crashChoices, type CrashChoice } from "../crash-choice.ts";
 import { cutPower } from "../cut-power.ts";
 import { DeviceQueue } from "../device-queue.ts";
@@ -22,11 +23,12 @@ import { DiskCounters } from "../disk-counters.ts";
 import { traceDisk, type DiskEvent } from "../disk-events.ts";
 import { DiskFaults } from "../disk-faults.ts";
 import { NETWORK, NVME } from "../disk-profile.ts";
-import type { DirectoryInode } from "../inode.ts";
 import { Media } from "../media.ts";
+import { changedNames, filesByPath } from "../path-of.ts";
 import { MountCache } from "./mount-cache.ts";
 import { RemoteCalls } from "./remote-calls.ts";
-import { SharedClient } from "./shared-client.ts";
+import { replaceFiles } from "./replace-files.ts";
+import { SharedClient, type ClientParts } from "./shared-client.ts";
 import { SharedFileSystem } from "./shared-file-system.ts";
 import { SharedServer, type ExportMode } from "./shared-server.ts";
 import { StallGate } from "../stall-gate.ts";
@@ -111,6 +113,8 @@ export class SharedDisk implements MountableDisk {
   readonly media: Media;
   readonly gate: StallGate;
   readonly server: SharedServer;
+  /** Called when a node's call begins, and when it has succeeded. Set it before any node mounts the disk. */
+  onCall: ClientParts["onCall"];
   private readonly carrier: PacketCarrier;
   private readonly options: SharedDiskOptions;
   private readonly crashRandom: RandomStream;
@@ -209,20 +213,21 @@ export class SharedDisk implements MountableDisk {
 
   /** Removes all files, as if the disk had been replaced. Call it while the server is down. */
   erase(): void {
-    const { volume } = this;
-    const empty = (directory: DirectoryInode): void => {
-      for (const [name, { inode }] of [...directory.entries]) {
-        if (inode.type === "file") {
-          volume.unlink(directory, name);
-          continue;
-        }
-        empty(inode);
-        volume.rmdir(directory, name);
-      }
-    };
-    empty(volume.root);
-    settleEverything(volume);
+    replaceFiles(this.volume);
     this.report(this.server.host, { kind: "disk-wiped", disk: this.name });
+  }
+
+  /** Takes a snapshot of the device for {@link restore}, without disturbing anything. */
+  snapshot(): Volume {
+    return copyVolume(this.volume, this.kernel);
+  }
+
+  /** Replaces all files by what a power loss leaves of a snapshot. Call it while the server is down. */
+  restore(snapshot: Volume): void {
+    const { kernel, name, volume, server } = this;
+    cutPower({ kernel, name, volume: snapshot }, this.crashRandom, undefined);
+    this.report(server.host, { kind: "disk-restored", disk: name, ...changedNames(filesByPath(volume), snapshot) });
+    replaceFiles(volume, snapshot);
   }
 
   restartServer(): void {
@@ -309,6 +314,7 @@ export class SharedDisk implements MountableDisk {
         boot,
         calls,
         cache,
+        onCall: this.onCall,
         queue: new DeviceQueue(kernel, NVME, kernel.random(`disk/${name}/client/${host}/latency`)),
         random: kernel.random(`disk/${name}/client/${host}#${boot}/write-back`),
         truth: {

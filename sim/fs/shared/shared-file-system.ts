@@ -273,8 +273,9 @@ export class SharedFileSystem implements FileSystem {
   ): Promise<T> {
     const { incarnation, client } = this;
     if (!incarnation.alive) return never();
-    const { kernel, queue } = client.parts;
+    const { kernel, queue, host, onCall } = client.parts;
     const task = incarnation.currentTask;
+    onCall?.(host, call, "begins", path);
     return new Promise<T>((resolve, reject) => {
       const completeWith = (action: () => void): void => {
         if (!incarnation.alive) return;
@@ -297,6 +298,7 @@ export class SharedFileSystem implements FileSystem {
               fail(thrown);
               return;
             }
+            onCall?.(host, call, "ends", path);
             resolve(value);
           });
         },
