@@ -44,7 +44,7 @@ export function ClaimItem({
   const proof = proofOf(item);
   const source = judged ? "claim-judged-here" : "claim-recorded";
   return (
-    <li class={asked ? "claim asked" : "claim"} id={`claim-${claim.id}`}>
+    <li class={asked ? "claim asked" : "claim"} data-claim={claim.id}>
       <h3>
         <b class={`claim-${verdict}`}>{page.say(`verdict-${verdict}`)}</b> · {claimStatement(claim, language)}
       </h3>

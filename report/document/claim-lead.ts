@@ -5,7 +5,7 @@ import { claimSentences, evidenceShows, type ClaimSentence } from "../describe-c
 import type { Language } from "../../messages/render.ts";
 import { outcomeOf, type DocumentClaim } from "./document-claims.ts";
 
-export function isAmiss({ verdict }: DocumentClaim): boolean {
+function isAmiss({ verdict }: DocumentClaim): boolean {
   return verdict === "refuted" || verdict === "qualified";
 }
 

@@ -7,6 +7,7 @@ import { bugTitle } from "../../messages/bugs.ts";
 import { isMessageId } from "../../messages/english.ts";
 import { languages, say, type Language } from "../../messages/render.ts";
 import { claimList } from "./claim-list.ts";
+import { writeFindings } from "./main-findings.ts";
 import { quoting } from "./quoted-figures.ts";
 
 /** A page of the documentation that is generated, as a whole or in parts. */
@@ -20,7 +21,7 @@ export interface GeneratedPage {
 }
 
 export const GENERATED_PAGES: readonly GeneratedPage[] = languages.flatMap((language): GeneratedPage[] => {
-  const pathOf = (name: string): string => `docs/${name}${language === "en" ? "" : `.${language}`}.md`;
+  const pathOf = (name: string): string => `docs/${fileOf(name, language)}`;
   return [
     {
       path: pathOf("claim-list"),
@@ -33,6 +34,10 @@ export const GENERATED_PAGES: readonly GeneratedPage[] = languages.flatMap((lang
   ];
 });
 
+function fileOf(name: string, language: Language): string {
+  return language === "en" ? `${name}.md` : `${name}.${language}.md`;
+}
+
 /**
  * Replaces what stands between `<!-- generated: NAME -->` and `<!-- end -->`. The rest of a page is written by hand.
  */
@@ -43,9 +48,10 @@ function withParts(page: string, language: Language): string {
   );
 }
 
-/** @param name "checklist DESIGN", "library", or a message that quotes figures */
+/** @param name "main-findings", "checklist DESIGN", "library", or a message that quotes figures */
 function partNamed(name: string, language: Language): string {
   const [kind, design] = name.split(" ");
+  if (name === "main-findings") return writeFindings(language, fileOf("claim-list", language));
   if (isMessageId(name)) return quoting(name, language);
   if (kind !== "checklist" && kind !== "library") throw new Error(`The generated part "${name}" has no text.`);
   const mechanisms: readonly Mechanism[] = MECHANISMS[design as DesignFamily];

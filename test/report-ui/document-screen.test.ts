@@ -5,23 +5,37 @@ import { DocumentScreen } from "../../report-ui/document/document-screen.tsx";
 import { claimAddress } from "../../report-ui/shell/links.ts";
 import { claimsShownBy } from "../../report/document/claim-lead.ts";
 import { documentClaims } from "../../report/document/document-claims.ts";
+import { MAIN_FINDINGS } from "../../report/document/main-findings.ts";
 import { english } from "../../messages/english.ts";
 import { parseMomentCode } from "../../explain/timeline/moment-code.ts";
 import { draw } from "./support/drawn.ts";
 
 const open = (address: string) => draw(h(DocumentScreen, { report: undefined }), address);
 const page = open(claimAddress("RA-2"));
-const claims = [page, open("#document?verdict=confirmed")].flatMap((each) => each.all(".claim"));
-
-test(
-  "only refuted and qualified claims are shown, unless the address names another claim or its section",
-  { tags: ["slow"] },
-  () => {
-    expect(new Set(page.all("b").map(({ text }) => text))).toEqual(new Set(["refuted", "qualified"]));
-    expect(open(claimAddress("RA-9")).all(".asked")[0]?.text).toMatch(/^confirmed/);
-    expect(open("#document?section=table").text).toContain(english["claim-T-raft-use"]);
-  },
+const claims = ["confirmed", "qualified", "refuted"].flatMap((verdict) =>
+  open(`#document?verdict=${verdict}`).all(".all-claims")[0].all(".claim"),
 );
+
+test("the page says that its verdicts were recorded, and then gives each finding its correction and its run", () => {
+  const first = open("#document");
+  const findings = first.all(".main-finding");
+  expect(findings).toHaveLength(5);
+  expect(first.text.split(findings[0].text)[0]).toContain(english["document-not-judged"]);
+  for (const [place, { id, run, shows }] of MAIN_FINDINGS.entries()) {
+    const finding = findings[place];
+    expect(finding.all("q")[0].text).not.toBe("");
+    expect(finding.all(".is-correction")[0].text).toContain(
+      english[`review-correction-${id}`].split("`").at(-1)?.trim(),
+    );
+    expect(parseMomentCode(finding.all("a")[0].attributes.get("href") ?? "")).toMatchObject({ ...run, finding: shows });
+  }
+});
+
+test("other claims are listed only if the address names them or their section", { tags: ["slow"] }, () => {
+  expect(page.all(".all-claims")[0].all(".claim")).toEqual([]);
+  expect(open(claimAddress("RA-9")).all(".asked")[0]?.text).toMatch(/^confirmed/);
+  expect(open("#document?section=table").text).toContain(english["claim-T-raft-use"]);
+});
 
 test("the address of a claim marks it, and its verdict stands beside what the document said", () => {
   const [claim, ...others] = page.all(".asked");
@@ -35,7 +49,7 @@ test("the address of a claim marks it, and its verdict stands beside what the do
 test("every claim with a verdict names its evidence, and each that does not hold is corrected", () => {
   const having = (...verdicts: string[]) => claims.filter((claim) => verdicts.includes(claim.all("b")[0]?.text ?? ""));
   const lacking = (part: string, ...verdicts: string[]) =>
-    having(...verdicts).flatMap((claim) => (claim.all(part).length > 0 ? [] : [claim.attributes.get("id")]));
+    having(...verdicts).flatMap((claim) => (claim.all(part).length > 0 ? [] : [claim.attributes.get("data-claim")]));
   expect(having("refuted").length).toBeGreaterThan(0);
   expect(claims.filter((claim) => claim.all("li").length + claim.all(".claim-proof")[0].all("a").length === 0)).toEqual(
     [],

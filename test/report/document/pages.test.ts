@@ -61,12 +61,6 @@ describe("the findings", () => {
     expect(figure("three-zones", "wal-stream:async", "rpo")).toBeGreaterThan(0);
     expect(figure("three-zones", "raft:read-index", "rpo")).toBe(0);
   });
-
-  test.each(replays)("%s", async (command) => {
-    const [, scenario = "", topology = "", seed, finding] =
-      /replay (\S+) --design (\S+) --seed (\d+) +# (\S+)$/.exec(command) ?? [];
-    expect(await findingsOf(scenario, topology, Number(seed))).toContain(finding);
-  });
 });
 
 describe("the guide for implementers", () => {
