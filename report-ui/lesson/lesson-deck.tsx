@@ -299,7 +299,7 @@ function Compared({ lesson, found }: { readonly lesson: Lesson; readonly found: 
 /** Draws the cluster of a slide. On the way from the slide before, it plays what happens in between. */
 function SlidePicture({ slide }: { readonly slide: Slide }) {
   const language = usePage().language.value;
-  const { film, at, hide, zoom, run, kind } = slide;
+  const { film, at, hide, show, zoom, run, kind } = slide;
   const playback = useMemo(() => new Playback(film, at), [film]);
   useLayoutEffect(() => {
     if (kind === "step") playback.travelTo(at);
@@ -320,6 +320,7 @@ function SlidePicture({ slide }: { readonly slide: Slide }) {
         topology={run.topology}
         language={language}
         hide={isQuiet ? [...hide, "messages"] : hide}
+        show={show}
         zoom={zoom}
         maxWidth={drawingWidth(slide)}
         legend

@@ -2,6 +2,7 @@ import * as v from "valibot";
 import { FIGURE_IDS } from "../../evaluation/figures/definitions.ts";
 import type { PlanDraft } from "../../scenarios/complete-scenario.ts";
 import { CHALLENGES } from "../challenges/challenge.ts";
+import { EXTRA_PARTS } from "../picture/shapes.ts";
 import { FIGURES, isCount } from "./figures.ts";
 
 /**
@@ -44,6 +45,8 @@ const mark = v.strictObject({
   file: v.exactOptional(v.string()),
   /** The first key of a range. It needs no host. */
   range: v.exactOptional(v.string()),
+  /** A request, by the index of its log entry. It needs no host. */
+  request: v.exactOptional(v.string()),
   /** The group of the key or entry in a sharded cluster. */
   group: v.exactOptional(v.string()),
   tone: v.exactOptional(v.picklist(["look", "wrong", "good"])),
@@ -141,10 +144,13 @@ const lesson = v.strictObject({
       /** The keys to follow. Operations on others are not drawn. */
       keys: v.exactOptional(v.array(v.string())),
       hide: v.exactOptional(hide),
+      show: v.exactOptional(v.array(v.picklist(EXTRA_PARTS))),
     }),
   ),
   /** Ignored. This field is accepted only so that older lessons still load. */
   board: v.exactOptional(v.unknown()),
+  /** A harm that the client caused. It replaces the verdict on the store, which would call such a run safe. */
+  harm: v.exactOptional(text),
   explanation: v.array(text),
   /** How to predict the outcome of another run. */
   rule: text,
@@ -156,6 +162,8 @@ const lesson = v.strictObject({
       challenge: v.exactOptional(v.picklist(CHALLENGES)),
       design: v.string(),
       nodes: v.exactOptional(v.pipe(v.number(), v.integer(), v.minValue(1))),
+      /** Offers payments and retries instead of writes and reads. It needs a mode of Raft. */
+      requests: v.exactOptional(v.literal("payments")),
       task: text,
       /** What the reader will see. A challenge explains that itself. */
       solution: v.exactOptional(text),
@@ -216,7 +224,9 @@ function checkMoments(path: string, moments: readonly LessonMoment[]): void {
       if (other === undefined || ids.slice(0, at).includes(other)) continue;
       throw new LessonError(`${path}.${at}: '${other}' is no moment listed before this one`);
     }
-    const lost = marks.findIndex(({ host, range }) => (host === undefined) === (range === undefined));
-    if (lost >= 0) throw new LessonError(`${path}.${at}.marks.${lost}: give either a host or a range`);
+    const lost = marks.findIndex(
+      ({ host, range, request }) => [host, range, request].filter((each) => each !== undefined).length !== 1,
+    );
+    if (lost >= 0) throw new LessonError(`${path}.${at}.marks.${lost}: give either a host, a range or a request`);
   }
 }

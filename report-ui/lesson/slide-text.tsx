@@ -78,7 +78,7 @@ export function SlideText({ lesson, slide, answered, onAnswer }: Props) {
           <h2 class="lesson-question">
             {page.say("lesson-answer", { letter: letterOf(right), answer: tell(right.text) })}
           </h2>
-          {outcome}
+          {lesson.harm === undefined ? outcome : <p class="lesson-harm">✘ {tell(lesson.harm)}</p>}
           {paragraphs(lesson.explanation)}
           <p class="lesson-rule">
             <b>{page.say("lesson-rule")}</b> {tell(lesson.rule)}
@@ -91,8 +91,13 @@ export function SlideText({ lesson, slide, answered, onAnswer }: Props) {
       );
     }
     case "exercise": {
-      const { challenge, design = "", nodes, task, solution } = exercise ?? {};
-      const settings = { design, ...(nodes === undefined ? {} : { nodes: String(nodes) }), lesson: lesson.id };
+      const { challenge, design = "", nodes, requests, task, solution } = exercise ?? {};
+      const settings = {
+        design,
+        ...(nodes === undefined ? {} : { nodes: String(nodes) }),
+        ...(requests && { requests }),
+        lesson: lesson.id,
+      };
       const address = challenge ? challengeAddress(challenge, settings) : formatRoute({ at: "playground", settings });
       return (
         <>

@@ -3,7 +3,7 @@ import type { Language } from "../../messages/render.ts";
 import { Film } from "../../explain/picture/film.ts";
 import { clientsByMachine } from "../../runs/plan.ts";
 import type { Mark, Target } from "../picture/marks.ts";
-import type { Part } from "../picture/shapes.ts";
+import type { ExtraPart, Part } from "../picture/shapes.ts";
 import type { FoundRuns, Shown } from "./hunt.ts";
 import type { ComparedDesign, Lesson, LessonMark, LessonMoment } from "./lesson.ts";
 import { fill, INSTANT, momentOf, tellIn, type LessonStory } from "./story.ts";
@@ -22,12 +22,13 @@ export interface Slide {
   /** The trace record at which the picture stands. */
   readonly at: number;
   readonly hide: readonly Part[];
+  readonly show: readonly ExtraPart[];
   /** The node to enlarge, if it is the only node of the run. */
   readonly zoom: string | undefined;
   /** The step that the picture belongs to. */
   readonly moment: LessonMoment | undefined;
   /** The design, if it is not the lesson's own. */
-  readonly design?: ComparedDesign;
+  readonly design?: ComparedDesign | undefined;
 }
 
 /**
@@ -49,17 +50,25 @@ export function slidesOf(lesson: Lesson, { own, compared }: FoundRuns): Slide[] 
       design,
     }));
   });
-  const closing = (kind: Slide["kind"], phase: Slide["phase"]): Slide => ({ ...decided, id: kind, kind, phase });
+  const closing = (kind: Slide["kind"]): Slide => ({ ...decided, id: kind, kind, phase: "explain" });
+  // The exercise stands beside a picture of its own design, if the lesson has one.
+  const tried = [...steps, ...others].find(({ run }) => run.topology === lesson.exercise?.design) ?? first;
+  const exercise: Slide = {
+    ...tried,
+    id: "exercise",
+    kind: "exercise",
+    phase: "try",
+    moment: undefined,
+    design: undefined,
+  };
   return [
     ...steps.slice(0, seen).map((step): Slide => ({ ...step, phase: "look" })),
     { ...asked, id: "question", kind: "question", phase: "predict" },
     ...steps.slice(seen),
-    closing("explanation", "explain"),
+    closing("explanation"),
     ...others,
-    ...(hasTable(lesson) ? [closing("comparison", "explain")] : []),
-    ...(lesson.exercise === undefined
-      ? []
-      : [{ ...closing("exercise", "try"), at: first.at, hide: first.hide, moment: undefined }]),
+    ...(hasTable(lesson) ? [closing("comparison")] : []),
+    ...(lesson.exercise === undefined ? [] : [exercise]),
   ];
 }
 
@@ -78,7 +87,7 @@ function stepsOf({ picture = {} }: Lesson, run: Shown): Slide[] {
     .map(({ moment, record }) => {
       const hide = moment.hide ?? picture.hide ?? [];
       const at = momentOf({ moment, record });
-      return { id: moment.id, kind: "step", phase: "run", run, film, at, hide, zoom, moment };
+      return { id: moment.id, kind: "step", phase: "run", run, film, at, hide, show: picture.show ?? [], zoom, moment };
     });
 }
 
@@ -113,7 +122,8 @@ export function marksOf(slide: Slide, language: Language): Mark[] {
 }
 
 function targetsOf(mark: LessonMark, story: LessonStory, { film, at }: Slide): Target[] {
-  const { part, key, entry, table, file, range } = mark;
+  const { part, key, entry, table, file, range, request } = mark;
+  if (request !== undefined) return [{ request: Number(fill(request, story)) }];
   if (range !== undefined) return [{ range: fill(range, story) }];
   const host = fill(mark.host ?? "", story);
   const group = mark.group === undefined ? {} : { group: Number(fill(mark.group, story)) };

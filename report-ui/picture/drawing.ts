@@ -1,3 +1,4 @@
+import type { LoggedRequest } from "../../explain/picture/raft-checks.ts";
 import type { Scene } from "../../explain/picture/scene.ts";
 import type { Part } from "./shapes.ts";
 import type { Words } from "./words.ts";
@@ -6,6 +7,8 @@ import type { Words } from "./words.ts";
 export interface Drawing {
   readonly scene: Scene;
   readonly keys: readonly string[];
+  /** Without them, the picture has no row of requests. */
+  readonly requests?: readonly LoggedRequest[] | undefined;
   readonly words: Words;
   readonly shows: (part: Part) => boolean;
 }

@@ -50,7 +50,9 @@ export function CardView({
   return (
     <g class={`machine is-${kind} ${look}`} data-host={id} style={at(card)} {...(action && pressable(action, id))}>
       {action && <title>{action.label(id)}</title>}
-      {kind !== "ranges" && <rect class="frame" width={width} height={height} rx={kind === "client" ? 21 : 9} />}
+      {kind !== "ranges" && kind !== "requests" && (
+        <rect class="frame" width={width} height={height} rx={kind === "client" ? 21 : 9} />
+      )}
       <g aria-hidden="true">
         {shapes.map((shape) => shape.look !== "" && <ShapeView key={shape.id} shape={shape} />)}
         {flows.map(([from, to]) => {
@@ -97,7 +99,7 @@ export function ShapeView({ shape }: { readonly shape: Shape }) {
   );
 }
 
-function Arrow({ route, look }: { readonly route: Route; readonly look: string }) {
+export function Arrow({ route, look }: { readonly route: Route; readonly look: string }) {
   return (
     <g class={`arrow ${look}`}>
       <path d={pathOf(route)} />
@@ -306,7 +308,7 @@ export function Marks({ marks, stage }: { readonly marks: readonly Mark[]; reado
             stage.height - 21,
             card.look.includes("opened") && box !== card
               ? box.y + box.height + 6
-              : card.y + card.height + (card.kind === "client" || card.kind === "ranges" ? 1 : -5),
+              : card.y + card.height + (card.kind === "node" || card.kind === "disk" ? -5 : 1),
           );
         return (
           <g key={JSON.stringify(on)} class={`mark ${tone}`}>

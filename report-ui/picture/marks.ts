@@ -14,7 +14,9 @@ export type Target =
   /** A path on the shared disk. */
   | { readonly host: string; readonly file: string }
   /** The range that begins with this key. */
-  | { readonly range: string };
+  | { readonly range: string }
+  /** The request in the log entry with this index. */
+  | { readonly request: number };
 
 /** Highlights an element of the picture. */
 export interface Mark {
@@ -30,7 +32,8 @@ export function locateTarget(
   target: Target,
   cards: readonly Card[],
 ): { readonly box: Box; readonly card: Card } | undefined {
-  const card = cards.find(({ id, kind }) => ("host" in target ? id === target.host : kind === "ranges"));
+  const row = "request" in target ? "requests" : "ranges";
+  const card = cards.find(({ id, kind }) => ("host" in target ? id === target.host : kind === row));
   if (card === undefined) return undefined;
   const id = idOf(target);
   const shape = card.shapes.find((each) => each.id === id);
@@ -69,6 +72,7 @@ export function gapsBelow(box: Box, card: Card, end: number): (readonly [from: n
 function idOf(target: Target): string | undefined {
   const group = "group" in target ? ` of ${target.group}` : "";
   if ("range" in target) return `range ${target.range}`;
+  if ("request" in target) return `request ${target.request}`;
   if ("part" in target) return target.part;
   if ("key" in target) return `key${group} ${target.key}`;
   if ("entry" in target) return `entry ${target.entry}${group}`;

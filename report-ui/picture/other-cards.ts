@@ -5,6 +5,8 @@ import { groupLook } from "./node-card.ts";
 import { fitted, label, PAD, rowOf, SMALL, widthOf, type Content, type Shape } from "./shapes.ts";
 
 export const CLIENT_HEIGHT = 40;
+/** A request is as wide as a short caption below it, and five requests fit on a phone. */
+const REQUEST_WIDTH = 79;
 
 export function clientCard({ host, operation }: ClientScene, width: number, { words, scene }: Drawing): Content {
   const refusers = scene.nodes.filter(({ refusals }) => refusals.some(({ client }) => client === host));
@@ -129,4 +131,21 @@ export function rangesCard(width: number, { scene: { ranges }, words }: Drawing)
     return [range, { id: `move ${from}`, look: `chip moving ${groupLook(move.to)}`, ...box, y: 38, height: 6 }];
   });
   return { look: "", shapes: [label("name", words.say("picture-keys"), 0, 9), ...shapes], height: 46 };
+}
+
+/** Draws the latest requests in the order of the log, each with its id and with what the nodes made of it. */
+export function requestsCard(width: number, { requests = [], words }: Drawing): Content {
+  const chips = requests.toReversed().map((request) => {
+    const { name, note } = words.request(request);
+    return {
+      id: `request ${request.entry}`,
+      look: request.isRepeated ? "chip request repeated" : "chip request",
+      text: name,
+      lines: [{ text: note }],
+      width: Math.max(REQUEST_WIDTH, widthOf(name) + 12),
+      entry: request.entry,
+    };
+  });
+  const row = rowOf("requests", chips, { x: 0, y: 24, width, height: 34 }, (one, other) => one.entry - other.entry);
+  return { look: "", shapes: [label("name", words.say("picture-requests"), 0, 0), ...row], height: 63 };
 }

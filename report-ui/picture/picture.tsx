@@ -3,8 +3,10 @@ import { useMemo, useRef } from "preact/hooks";
 import { familyOf } from "../../topologies/family.ts";
 import type { Language } from "../../messages/render.ts";
 import type { Film } from "../../explain/picture/film.ts";
+import { readRaftChecks } from "../../explain/picture/raft-checks.ts";
 import type { MessageScene } from "../../explain/picture/scene.ts";
 import { useSize } from "../shell/use-size.ts";
+import { FencedMessages } from "./fenced-messages.tsx";
 import {
   CardView,
   LinkSign,
@@ -20,7 +22,7 @@ import {
 import { legendOf, looksOf, type LegendEntry } from "./legend.ts";
 import type { Mark } from "./marks.ts";
 import { networkOf } from "./network.ts";
-import { widthOf, type Part } from "./shapes.ts";
+import { widthOf, type ExtraPart, type Part } from "./shapes.ts";
 import { stageOf } from "./stage.ts";
 import { hasEpochs, Words } from "./words.ts";
 import "./picture.css";
@@ -50,6 +52,7 @@ export interface PictureProps {
   /** With more room than this, the drawing is enlarged instead of widened. */
   readonly maxWidth?: number | undefined;
   readonly hide?: readonly Part[] | undefined;
+  readonly show?: readonly ExtraPart[] | undefined;
   /** Shows only this node, large: its memtable, its log in the page cache and on the disk, and its levels. */
   readonly zoom?: string | undefined;
   readonly marks?: readonly Mark[] | undefined;
@@ -71,6 +74,7 @@ export function Picture({
   height: whole,
   maxWidth = Infinity,
   hide = [],
+  show = [],
   zoom,
   marks = [],
   onNode,
@@ -84,7 +88,10 @@ export function Picture({
   const legendHeight = useSize(below, "clientHeight", 0);
   const height = whole === undefined ? undefined : whole - legendHeight;
   const words = useMemo(() => named ?? new Words(language), [named, language]);
-  const all = film.at(typeof moment === "number" ? moment : moment.value);
+  const at = typeof moment === "number" ? moment : moment.value;
+  const all = film.at(at);
+  const requests = show.includes("requests") ? readRaftChecks(film.index.run).requestsAt(at) : undefined;
+  const fenced = show.includes("fenced") ? readRaftChecks(film.index.run).fencedAt(at) : [];
   const scene = {
     ...all,
     messages: hide.includes("messages") ? [] : all.messages,
@@ -93,9 +100,9 @@ export function Picture({
   const time = Math.max(scene.time, now?.value ?? 0);
   // Between two beats (visible changes of state), only messages move, so the layout of everything else is memoized.
   const stage = useMemo(() => {
-    const drawing = { scene, keys: film.keys, words, shows: (part: Part) => !hide.includes(part) };
+    const drawing = { scene, keys: film.keys, requests, words, shows: (part: Part) => !hide.includes(part) };
     return stageOf(drawing, { width, height: height ?? Infinity }, zoom);
-  }, [scene.nodes, words, width, height, zoom, hide.join()]);
+  }, [scene.nodes, requests?.length, words, width, height, zoom, hide.join()]);
   const network = useMemo(() => networkOf(scene, stage, onLink !== undefined), [stage, onLink === undefined]);
   // A mark stays in the legend once it has been seen, or the legend would flicker while the film plays.
   const seen = useMemo(() => new Set<string>(), [film, zoom, hide.join()]);
@@ -135,6 +142,7 @@ export function Picture({
         {still}
         <Timers scene={scene} stage={stage} words={words} now={time} />
         <Messages scene={scene} stage={stage} words={words} action={onMessage} />
+        <FencedMessages messages={fenced} stage={stage} words={words} />
         <Marks marks={marks} stage={stage} />
       </svg>
       <div ref={below}>{legend && explained}</div>
@@ -142,6 +150,12 @@ export function Picture({
         {words.say("picture", { time })}
         <ul>
           {told}
+          {requests?.map((request) => (
+            <li key={`request ${request.entry}`}>{Object.values(words.request(request)).join(" ")}</li>
+          ))}
+          {fenced.map((message) => (
+            <li key={`fenced ${message.to}`}>{`${message.from} → ${message.to}: ${words.fenced(message)}`}</li>
+          ))}
           {scene.timers.map((timer, place) => (
             <li key={`timer ${place}`}>{words.timer(timer, time)}</li>
           ))}

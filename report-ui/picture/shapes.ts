@@ -22,10 +22,10 @@ export interface Shape extends Box {
   readonly title?: string;
 }
 
-/** A machine, or the bar of key ranges. */
+/** A machine, the bar of key ranges, or the row of requests. */
 export interface Card extends Box {
   readonly id: string;
-  readonly kind: "node" | "client" | "disk" | "ranges";
+  readonly kind: "node" | "client" | "disk" | "ranges" | "requests";
   readonly look: string;
   readonly shapes: readonly Shape[];
   /** Arrows between its shapes, by their ids. */
@@ -47,6 +47,10 @@ export type Part =
   | "votes"
   | "timers"
   | "manifest";
+
+/** The parts of a picture that are drawn only on request: the ids in Raft's log, and messages refused for their term. */
+export const EXTRA_PARTS = ["requests", "fenced"] as const;
+export type ExtraPart = (typeof EXTRA_PARTS)[number];
 
 /** The space between a card's edge and its content, and between two shapes. */
 export const PAD = 10;

@@ -3,7 +3,7 @@ import type { NodeScene } from "../../explain/picture/scene.ts";
 import type { Drawing } from "./drawing.ts";
 import { nodeCard } from "./node-card.ts";
 import { openedNode } from "./opened-node.ts";
-import { CLIENT_HEIGHT, clientCard, diskCard, rangesCard } from "./other-cards.ts";
+import { CLIENT_HEIGHT, clientCard, diskCard, rangesCard, requestsCard } from "./other-cards.ts";
 import type { Card } from "./shapes.ts";
 
 /** The layout of all cards. The drawing is afterwards scaled to the space that the page has for it. */
@@ -19,6 +19,7 @@ export interface Stage {
 
 const MARGIN = 14;
 const BETWEEN = 16;
+const CAPTION = 22;
 /**
  * The space reserved above each node for the name of its side of a partition, so that a partition does not shift the
  * layout.
@@ -120,6 +121,12 @@ function arranged(groups: readonly (readonly NodeScene[])[], rows: number, drawi
     const content = rangesCard(wide.width, drawing);
     cards.push({ id: "", kind: "ranges", ...content, ...wide, y });
     y += content.height;
+  }
+  if (drawing.requests !== undefined) {
+    const content = requestsCard(wide.width, drawing);
+    // No caption needs the gap above this row, but its own captions need room below it.
+    cards.push({ id: "", kind: "requests", ...content, ...wide, y: y - gap });
+    y += content.height - gap + CAPTION;
   }
   const [left = 0, right] = sizes;
   return { width, height: y, cards, aisle: right === undefined ? undefined : (width + left - right) / 2 };

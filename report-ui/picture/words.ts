@@ -3,6 +3,7 @@ import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { isMessageId, type MessageId } from "../../messages/english.ts";
 import { faultName, render, type Language } from "../../messages/render.ts";
 import type { Pair } from "../../explain/picture/insides.ts";
+import type { FencedMessage, LoggedRequest } from "../../explain/picture/raft-checks.ts";
 import type {
   CellScene,
   CopyScene,
@@ -130,6 +131,17 @@ export class Words {
       client: this.name("client", client),
       code: this.word("code", code),
     });
+  }
+
+  request({ id, isRepeated }: LoggedRequest): { readonly name: string; readonly note: string } {
+    return {
+      name: this.say("picture-request-id", { id }),
+      note: this.say(isRepeated ? "picture-request-repeated" : "picture-request-applied"),
+    };
+  }
+
+  fenced({ kind, term, receiverTerm }: FencedMessage): string {
+    return this.say(`picture-fenced-${kind}`, { term, receiverTerm });
   }
 
   /** "group 1 · leader · term 2". */

@@ -31,7 +31,7 @@ interface ControlProps {
   readonly chosen: Signal<string>;
 }
 
-function actsSoFar(live: LiveRun): readonly Act[] {
+export function actsSoFar(live: LiveRun): readonly Act[] {
   return live.acts.value.slice(0, live.done.value);
 }
 
@@ -42,7 +42,9 @@ function outagesNow(live: LiveRun): Outage[] {
 
 /** Returns what a click on a machine does. */
 function powerDeed(outages: readonly Outage[], host: string): Deed {
-  return { kind: openOutage(outages, host) === undefined ? "off" : "on", host };
+  const outage = openOutage(outages, host);
+  if (outage === undefined) return { kind: "off", host };
+  return { kind: outage.isSuspension ? "wake" : "on", host };
 }
 
 /** Returns what a click on a link does. */
@@ -111,6 +113,8 @@ export function Machines({ live, chosen }: ControlProps) {
   const { nodes, all } = serversOf(session);
   const outages = outagesNow(live);
   const actions = (Object.keys(ACTIONS) as (keyof typeof ACTIONS)[]).filter((action) => hasAction(session, action));
+  // A stopped clock matters to a lease. The challenges assume that all clocks run.
+  const canSuspend = session.design === "raft:lease" && page.settings["challenge"] === undefined;
   const row = (title: string, hosts: readonly string[], cell: (host: string) => [Deed, string, boolean?]) => (
     <tr key={title}>
       <th scope="row">{title}</th>
@@ -162,9 +166,11 @@ export function Machines({ live, chosen }: ControlProps) {
           </thead>
           <tbody>
             {nodes.length > 1 &&
+              session.requests === undefined &&
               row(page.say("playground-read-from"), nodes, (from) => [{ kind: "read", key, from }, `${key} ?`])}
             {row(page.say("playground-power"), all, (host) => {
               const deed = powerDeed(outages, host);
+              if (deed.kind === "wake") return [deed, page.say("playground-is-suspended"), true];
               return [
                 deed,
                 page.say(deed.kind === "on" ? "playground-is-off" : "playground-is-on"),
@@ -177,6 +183,15 @@ export function Machines({ live, chosen }: ControlProps) {
                 const state = page.say(isCut ? "playground-is-cut" : "playground-is-linked");
                 return [{ kind: isCut ? "rejoin" : "isolate", host }, state, isCut];
               })}
+            {canSuspend &&
+              row(
+                page.say("playground-suspend"),
+                nodes.filter((host) => powerDeed(outages, host).kind !== "on"),
+                (host) =>
+                  openOutage(outages, host) === undefined
+                    ? [{ kind: "suspend", host }, "❚❚"]
+                    : [{ kind: "wake", host }, "▶", true],
+              )}
             {actions.map((action) =>
               row(page.say(`playground-${action}`), nodes, (host) => [
                 { kind: "operate", host, action },

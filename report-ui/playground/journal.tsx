@@ -63,7 +63,9 @@ function useLines(live: LiveRun): Line[] {
     if ("key" in act) {
       const request = results?.requests[number];
       const written =
-        request?.reads === false && page.say("playground-write", { key: act.key, value: request.value ?? "" });
+        act.kind === "write" &&
+        request !== undefined &&
+        page.say("playground-write", { key: act.key, value: request.value ?? "" });
       return { act, deed: written || deed, result: answerOf(request, shown, page) };
     }
     if (act.kind === "drop") return { act, deed, result: { text: page.say("playground-dropped"), look: "faint" } };

@@ -7,7 +7,7 @@ import type { LiveEngine } from "../engine-room/engine.ts";
 import type { Stretch, StretchRequest } from "../engine-room/messages.ts";
 import { Results } from "./results.ts";
 import { startOf, USER } from "./session-plan.ts";
-import { KEYS, MAX_ACTS, MAX_UNTIL, untilAfter, type Deed, type Session } from "./session.ts";
+import { KEYS, MAX_ACTS, MAX_UNTIL, PAID, untilAfter, type Deed, type Session } from "./session.ts";
 
 /** How many milliseconds one beat, which is one visible change in the run, takes at normal speed. */
 const BEAT = 110;
@@ -235,7 +235,7 @@ export class LiveRun {
       if (to < end || known !== undefined) this.rerun.value = { reached: known ?? 0, end };
       const stretch = await this.ask({ wanted: "stretch", session, known, to, planned: end });
       if (stretch === undefined) break;
-      [take, known] = [extended(take, stretch), stretch.reached];
+      [take, known] = [extended(take, stretch, session), stretch.reached];
       if (to < end) continue;
       this.present(take, known, shown);
       break;
@@ -248,7 +248,7 @@ export class LiveRun {
     const known = this.take.peek() === undefined ? undefined : this.reached.peek();
     const stretch = await this.ask({ wanted: "stretch", session: this.session.peek(), known, to, maxRecords });
     if (stretch === undefined) return;
-    const take = extended(this.take.peek(), stretch);
+    const take = extended(this.take.peek(), stretch, this.session.peek());
     this.present(take, stretch.reached, shown ?? (stretch.isNew ? this.now.peek() : undefined));
   }
 
@@ -295,7 +295,11 @@ export class LiveRun {
 }
 
 /** Appends a newly simulated part to `former`, or returns a new `Take` if the part begins a new run. */
-function extended(former: Take | undefined, { isNew, machines, news, faultsFrom }: Stretch): Take {
+function extended(
+  former: Take | undefined,
+  { isNew, machines, news, faultsFrom }: Stretch,
+  { requests }: Session,
+): Take {
   const before = isNew ? undefined : former;
   const run = before?.run ?? emptyRun(machines);
   addNews(run, news);
@@ -303,7 +307,7 @@ function extended(former: Take | undefined, { isNew, machines, news, faultsFrom 
   const take = before ?? {
     run,
     faultsFrom,
-    film: new Film(run, { machines: [...machines.nodes, USER], keys: KEYS }),
+    film: new Film(run, { machines: [...machines.nodes, USER], keys: requests === "payments" ? [PAID] : KEYS }),
     results: new Results(),
   };
   take.results.add(news.records);

@@ -18,6 +18,7 @@ import { Choice, LinkChoice, Machines, pictureActions, Requests, Traffic } from 
 import { Journal, LastResult } from "./journal.tsx";
 import { LiveRun } from "./live-run.ts";
 import { OtherRuns } from "./other-runs.tsx";
+import { PaymentButtons, PaymentCount } from "./payments.tsx";
 import { toJson } from "./saved-file.ts";
 import { addressSettingsOf, sessionOf } from "./session-address.ts";
 import { planOfSession, USER } from "./session-plan.ts";
@@ -58,7 +59,7 @@ export function PlaygroundScreen() {
   const otherRuns = useMemo(() => <OtherRuns />, []);
   const own = ownDesignsOf(page.report);
   const choose = (design: string, nodes: number): void => {
-    const next = newSession(design, nodes);
+    const next = newSession(design, nodes, session.requests);
     begin(next);
     page.set(addressSettingsOf(next));
   };
@@ -157,6 +158,7 @@ function Cluster({ live, restart }: { readonly live: LiveRun; readonly restart: 
       unsubscribe();
     };
   }, [live]);
+  const isPaying = live.session.peek().requests === "payments";
   const chosen = useSignal<string>(KEYS[0]);
   const opened = useSignal<MessageScene | undefined>(undefined);
   useEffect(() => live.now.subscribe(() => (opened.value = undefined)), [live]);
@@ -164,7 +166,7 @@ function Cluster({ live, restart }: { readonly live: LiveRun; readonly restart: 
     <div class="live" data-design={familyOf(live.session.peek().design)}>
       <div class="live-stage" aria-busy={live.isBehind}>
         <div class="live-bar">
-          <Requests live={live} chosen={chosen} />
+          {isPaying ? <PaymentButtons live={live} /> : <Requests live={live} chosen={chosen} />}
           {opened.value ? <MessageDetails live={live} message={opened.value} /> : <LastResult live={live} />}
         </div>
         <Stage live={live} opened={opened} />
@@ -173,11 +175,11 @@ function Cluster({ live, restart }: { readonly live: LiveRun; readonly restart: 
       </div>
       <div class="live-side">
         <Machines live={live} chosen={chosen} />
-        <CurrentVerdict live={live} />
+        {isPaying ? <PaymentCount live={live} /> : <CurrentVerdict live={live} />}
         <Journal live={live} restart={restart} />
         <details class="live-more">
           <summary>{page.say("playground-more")}</summary>
-          <Traffic live={live} />
+          {!isPaying && <Traffic live={live} />}
           <LinkChoice live={live} />
           <Share live={live} />
         </details>
@@ -237,7 +239,7 @@ function Share({ live }: { readonly live: LiveRun }) {
 function Stage({ live, opened }: { readonly live: LiveRun; readonly opened: Signal<MessageScene | undefined> }) {
   const page = usePage();
   const [take, failure, language] = [live.take.value, live.problem.value, page.language.value];
-  const { design } = live.session.peek();
+  const { design, requests } = live.session.peek();
   const actions = useMemo(() => {
     const open = (message: MessageScene): void => {
       live.freeze();
@@ -265,6 +267,8 @@ function Stage({ live, opened }: { readonly live: LiveRun; readonly opened: Sign
           topology={design}
           language={language}
           zoom={take.film.nodes.length === 1 ? take.film.nodes[0] : undefined}
+          hide={requests === "payments" ? ["log"] : []}
+          show={requests === "payments" ? ["requests", "fenced"] : ["fenced"]}
           legend
           height={take.film.nodes.length > Math.max(...NODE_COUNTS) ? LARGE_CLUSTER : undefined}
           {...actions}

@@ -11,6 +11,7 @@ import {
   MIN_NODES,
   MODES,
   newSession,
+  PAID,
   serversOf,
   untilAfter,
   type Act,
@@ -18,10 +19,11 @@ import {
 } from "./session.ts";
 
 /** Returns the settings of a session's address: `design=raft:lease&nodes=5&did=900000.off.node-1_950000.write.x`. */
-export function addressSettingsOf({ design, nodes, acts }: Session): Record<string, string | undefined> {
+export function addressSettingsOf({ design, nodes, requests, acts }: Session): Record<string, string | undefined> {
   return {
     design,
     nodes: nodes === newSession().nodes ? undefined : String(nodes),
+    requests,
     did: acts.length > 0 ? acts.map(codeOf).join("_") : undefined,
     // Removes the setting of an older link.
     until: undefined,
@@ -55,7 +57,7 @@ export function sessionOf(settings: ScreenSettings): ReadSession {
   if (!topologies.has(mode)) return { session: newSession(), invalid: { name: "design", value: design } };
   if (nodes !== undefined && !isWithin(nodes, MIN_NODES, MAX_NODES))
     return { session: newSession(mode), invalid: { name: "nodes", value: nodes } };
-  const session = newSession(mode, nodes === undefined ? undefined : Number(nodes));
+  const session = newSession(mode, nodes === undefined ? undefined : Number(nodes), settings["requests"]);
   if (until !== undefined && !isWithin(until, 1, MAX_UNTIL / SECOND))
     return { session, invalid: { name: "until", value: until } };
   const end = until === undefined ? MAX_UNTIL : Number(until) * SECOND;
@@ -85,6 +87,9 @@ function actOf(code: string, session: Session, { nodes, all }: ReturnType<typeof
     case "isolate":
     case "rejoin":
       return all.includes(first) ? { at, kind, host: first } : undefined;
+    case "suspend":
+    case "wake":
+      return nodes.includes(first) ? { at, kind, host: first } : undefined;
     case "cut":
     case "heal":
       return all.includes(first) && all.includes(second) && first !== second
@@ -99,12 +104,18 @@ function actOf(code: string, session: Session, { nodes, all }: ReturnType<typeof
     case "write":
     case "read":
     case "read-replica":
-      if (!KEYS.some((key) => key === first)) return undefined;
+      if (session.requests === "payments" || !KEYS.some((key) => key === first)) return undefined;
       if (second === "") return { at, kind, key: first };
       return kind === "read" && nodes.includes(second) ? { at, kind, key: first, from: second } : undefined;
-    case "repair":
+    case "pay":
+    case "pay-lose-first":
+    case "pay-lose-all":
+    case "pay-again":
+      return session.requests === "payments" && first === PAID ? { at, kind, key: PAID } : undefined;
     case "quiet":
     case "busy":
+      return session.requests === "payments" ? undefined : { at, kind };
+    case "repair":
       return { at, kind };
     default:
       return undefined;

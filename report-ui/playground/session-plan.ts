@@ -3,7 +3,7 @@ import { familyOf } from "../../topologies/family.ts";
 import type { FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
 import { PLAN_SCHEMA, type ClientPlan, type ClientStep, type Plan } from "../../runs/plan.ts";
 import { machines } from "../../scenarios/machines.ts";
-import { isBusy, outagesOf, serversOf, type Act, type Session } from "./session.ts";
+import { isBusy, isPayment, outagesOf, serversOf, type Act, type Session } from "./session.ts";
 
 /** The machines of the client in the background, and of the reader's requests. */
 const APP = "app";
@@ -15,6 +15,13 @@ export const NO_KEY = "~";
 const APP_EVERY: Duration = 500 * MILLISECOND;
 const APP_PATIENCE: Duration = 400 * MILLISECOND;
 const USER_PATIENCE: Duration = 2 * SECOND;
+/** For how long nothing reaches the reader's client after a payment. The client gives up each attempt after a second. */
+const ANSWERS_LOST: Partial<Record<Act["kind"], Duration>> = {
+  "pay-lose-first": SECOND + 10 * MILLISECOND,
+  "pay-lose-all": USER_PATIENCE,
+};
+/** The reader's machine is the second of the clients' machines. */
+const USER_SUBJECT: FaultSubject = { role: "client", choice: 1 };
 /** With these sizes, a few writes fill a memtable, so that flushes and compactions can be watched. */
 const VALUE_BYTES = 200;
 const ENGINE = { writeBufferBytes: 1_024, level0CompactionTrigger: 3 };
@@ -73,7 +80,7 @@ export function planOfSession(session: Session, reach: Duration = session.until)
 function clientsOf({ acts, until }: Session, reach: Duration): ClientPlan[] {
   const client = (machine: string, name: string, step: Request): ClientPlan => ({
     name,
-    workload: "register",
+    workload: step.operation.op === "increment" ? "counter" : "register",
     patience: machine === APP ? APP_PATIENCE : USER_PATIENCE,
     machine,
     ...(name === machine ? { keepAlive: true, healthChecks: true } : {}),
@@ -117,6 +124,7 @@ function userRequests(acts: readonly Act[]): Request[] {
   return acts.flatMap((act): Request[] => {
     if (!("key" in act)) return [];
     const { at, key, kind } = act;
+    if (isPayment(act)) return [{ wait: 0, at, operation: { op: "increment", key, delta: 1 } }];
     if (kind === "write") return [{ wait: 0, at, operation: write(key, ++writes) }];
     const read = { wait: 0, at, operation: { op: "read", key } } as const;
     if ("from" in act) return [{ ...read, target: { role: "replica", choice: 0, node: act.from } }];
@@ -134,11 +142,19 @@ function faultsOf(session: Session): PlannedFault[] {
   const subject = (host = ""): FaultSubject =>
     nodes.includes(host) ? { role: "node", choice: nodes.indexOf(host) } : { role: "disk", choice: 0 };
   // An outage that the user has not ended lasts until Faultline repairs the cluster for the final check.
-  const outages = outagesOf(acts, all).map(({ hosts: [host, other], from, to = until + FINAL_CHECK }): PlannedFault => {
+  const outages = outagesOf(acts, all).flatMap((outage): PlannedFault[] => {
+    const { hosts, isSuspension, from, to = until + FINAL_CHECK } = outage;
+    const [host, other] = hosts;
+    const on = subject(host);
     const when = { at: from, lasts: to - from, duringWrite: false };
-    return other === undefined
-      ? { ...when, on: subject(host), fault: { kind: "power-loss" } }
-      : { ...when, on: { ...subject(host), and: subject(other) }, fault: { kind: "partition", shape: "between" } };
+    if (other !== undefined)
+      return [{ ...when, on: { ...on, and: subject(other) }, fault: { kind: "partition", shape: "between" } }];
+    if (!isSuspension) return [{ ...when, on, fault: { kind: "power-loss" } }];
+    // A suspended virtual machine receives nothing. Without the partition, it would wake to a queue of messages.
+    return [
+      { ...when, on, fault: { kind: "partition", shape: "from-nodes" } },
+      { ...when, on, fault: { kind: "suspend" } },
+    ];
   });
   const steps = acts.flatMap((act): PlannedFault[] => {
     if (act.kind !== "operate" && act.kind !== "drop") return [];
@@ -146,5 +162,10 @@ function faultsOf(session: Session): PlannedFault[] {
     if (act.kind === "drop") return [{ ...step, fault: { kind: "packet-loss", perMillion: 0, packet: act.packet } }];
     return [{ ...step, fault: { kind: "operator", action: act.action, local: true } }];
   });
-  return [...outages, ...steps].sort((one, other) => one.at - other.at);
+  const losses = acts.flatMap(({ at, kind }): PlannedFault[] => {
+    const lasts = ANSWERS_LOST[kind];
+    if (lasts === undefined) return [];
+    return [{ at, lasts, duringWrite: false, on: USER_SUBJECT, fault: { kind: "partition", shape: "incoming" } }];
+  });
+  return [...outages, ...steps, ...losses].sort((one, other) => one.at - other.at);
 }

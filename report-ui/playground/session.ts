@@ -1,11 +1,17 @@
 import { SECOND, type Duration } from "../../host/time.ts";
 import { ENGINE_ACTIONS } from "../../runs/faults/engine-actions.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
+import { familyOf } from "../../topologies/family.ts";
 import type { Topology } from "../../topologies/topology.ts";
+
+/** The ways to send a payment. "pay-again" sends the last payment as a new request. */
+export const PAYMENTS = ["pay", "pay-lose-first", "pay-lose-all", "pay-again"] as const;
+/** The counter to which each payment adds one. */
+export const PAID = "paid";
 
 /** What a reader can do to a cluster. */
 export type Deed =
-  | { readonly kind: "off" | "on" | "isolate" | "rejoin"; readonly host: string }
+  | { readonly kind: "off" | "on" | "suspend" | "wake" | "isolate" | "rejoin"; readonly host: string }
   | { readonly kind: "cut" | "heal"; readonly host: string; readonly other: string }
   | { readonly kind: "operate"; readonly host: string; readonly action: string }
   /** Drops a message. `packet` is its number in the trace, and `host` is a server that sends or receives it. */
@@ -14,6 +20,7 @@ export type Deed =
   | { readonly kind: "write" | "read-replica"; readonly key: string }
   /** Without `from`, the client looks for the primary. */
   | { readonly kind: "read"; readonly key: string; readonly from?: string }
+  | { readonly kind: (typeof PAYMENTS)[number]; readonly key: string }
   /** "quiet" and "busy" stop and start the client in the background. */
   | { readonly kind: "repair" | "quiet" | "busy" };
 
@@ -24,6 +31,8 @@ export type Act = Deed & { readonly at: Duration };
 export interface Session {
   readonly design: string;
   readonly nodes: number;
+  /** What the reader sends, if not writes and reads. */
+  readonly requests?: "payments";
   /** In order of time. */
   readonly acts: readonly Act[];
   /** When the clients stop and the final check begins. It moves on with the time shown. */
@@ -53,8 +62,14 @@ export const MAX_NODES = 9;
 export const MAX_UNTIL: Duration = 600 * SECOND;
 export const MAX_ACTS = 500;
 
-export function newSession(design: string = MODES.raft[0], nodes = 3): Session {
-  return { design, nodes, acts: [], until: untilAfter(0) };
+export function newSession(design: string = MODES.raft[0], nodes = 3, requests?: string): Session {
+  const session = { design, nodes, acts: [], until: untilAfter(0) };
+  // The picture can show the ids of requests only for Raft.
+  return requests === "payments" && familyOf(design) === "raft" ? { ...session, requests } : session;
+}
+
+export function isPayment({ kind }: Deed): boolean {
+  return PAYMENTS.some((each) => each === kind);
 }
 
 /**
@@ -82,9 +97,10 @@ export function serversOf(session: Pick<Session, "design" | "nodes">): {
   return { nodes, all: placed.sharedDisk === undefined ? nodes : [...nodes, placed.sharedDisk] };
 }
 
-/** A time in which a machine has no power (one host), or a link is cut (two). */
+/** A time in which a machine has no power or is suspended (one host), or a link is cut (two). */
 export interface Outage {
   readonly hosts: readonly string[];
+  readonly isSuspension: boolean;
   readonly from: Duration;
   /** undefined while it lasts. */
   to: Duration | undefined;
@@ -96,11 +112,11 @@ export function outagesOf(acts: readonly Act[], servers: readonly string[]): Out
   // Track the ongoing outages separately. Searching all outages for each action would take quadratic time.
   let lasting: Outage[] = [];
   for (const act of acts) {
-    const begins = act.kind === "off" || act.kind === "cut" || act.kind === "isolate";
+    const begins = ["off", "suspend", "cut", "isolate"].includes(act.kind);
     for (const hosts of act.kind === "repair" ? lasting.map((each) => each.hosts) : subjectsOf(act, servers)) {
       const open = openOutage(lasting, ...hosts);
       if (begins && open === undefined) {
-        const outage = { hosts, from: act.at, to: undefined };
+        const outage = { hosts, isSuspension: act.kind === "suspend", from: act.at, to: undefined };
         outages.push(outage);
         lasting.push(outage);
       }
@@ -123,6 +139,8 @@ function subjectsOf(act: Act, servers: readonly string[]): (readonly string[])[]
   switch (act.kind) {
     case "off":
     case "on":
+    case "suspend":
+    case "wake":
       return [[act.host]];
     case "cut":
     case "heal":

@@ -47,6 +47,21 @@ export async function takeLessons(page, address, { check, checkAccess }) {
   check("each of their steps fits into the window", tooLarge.length === 0, tooLarge);
   check("each picture is enlarged for a projector", scales.length > 0 && Math.min(...scales) >= 1.2, scales);
 
+  await page.goto(`${address}#lesson?name=lease&step=fenced`);
+  await reach("fenced");
+  const refused = await slide.locator(".fenced text").allTextContents();
+  check(
+    "the refused message stays in the picture, with both terms",
+    /AppendEntries.*1 < 2/.test(refused.join()),
+    refused,
+  );
+  await page.goto(`${address}#lesson?name=retry&step=explanation`);
+  await reach("explanation");
+  check(
+    "a double payment is shown with its requests, and is not called safe",
+    (await slide.locator(".request").count()) === 3 && (await slide.locator(".data-sentence").count()) === 0,
+  );
+
   // An address from before the pictures.
   await page.goto(`${address}#lesson?name=vanishing-table&part=predict`);
   await reach("question");

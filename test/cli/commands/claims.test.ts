@@ -44,11 +44,11 @@ test("--json prints the recorded verdicts", async () => {
   expect(JSON.parse(out)).toMatchObject({ claims: [{ id: "SD-28", verdict: "refuted" }] });
 });
 
-test("a claim that is not entirely right comes with what the document should have said", async () => {
+test("a claim that is not entirely right comes with a suggested wording", async () => {
   const { out } = await answer("claims SD-2 SD-28");
   const [right, wrong] = out.split("\n  SD-28");
-  expect(right).not.toContain("it should have said");
-  expect(wrong).toMatch(/refuted · literature: refuted\n[^]*it should have said: Read-only replicas take no lock/);
+  expect(right).not.toContain("suggested wording");
+  expect(wrong).toMatch(/refuted · literature: refuted\n[^]*suggested wording: Read-only replicas take no lock/);
 });
 
 test("--run judges a claim, and leaves it undecided after too few seeds", { tags: ["slow"] }, async () => {

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../../host/time.ts";
 import { Film } from "../../../explain/picture/film.ts";
+import { momentAtTime } from "../../../explain/picture/history.ts";
+import { readRaftChecks } from "../../../explain/picture/raft-checks.ts";
 import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
 import { parseLessons } from "../../../report-ui/lesson/lesson.ts";
 import { sessionOf } from "../../../report-ui/playground/session-address.ts";
@@ -11,19 +13,25 @@ import { around } from "./node-engine.ts";
 const lessons = parseLessons(readLessons());
 
 /** Does a lesson's exercise in the playground, an act every three seconds. Returns the reader's answers and the last picture. */
-async function exercise(name: string, acts: string, otherDesign?: string) {
-  const { design = "", nodes = 3 } = lessons.find(({ id }) => id === name)?.exercise ?? {};
+async function exercise(name: string, acts: string) {
+  const { design = "", nodes = 3, requests = "" } = lessons.find(({ id }) => id === name)?.exercise ?? {};
   const did = acts.split(" ").map((act, place) => `${(place + 1) * 3 * SECOND}.${act}`);
-  const { session, invalid } = sessionOf({ design: otherDesign ?? design, nodes: String(nodes), did: did.join("_") });
-  const { recording } = await carryOut({ subject: { plan: planOfSession(session) }, wanted: "recording" }, around);
+  const { session, invalid } = sessionOf({ design, requests, nodes: String(nodes), did: did.join("_") });
+  const { recording, faultsFrom } = await carryOut(
+    { subject: { plan: planOfSession(session) }, wanted: "recording" },
+    around,
+  );
   if (invalid !== undefined || recording === undefined) throw new Error(`the playground refuses ${acts}`);
   const answers = recording.records
     .filter(({ host, data }) => host === USER && ["client-answered", "client-refused"].includes(data.kind))
-    .slice(0, acts.match(/write|read/g)?.length);
+    .slice(0, acts.match(/write|read|pay/g)?.length);
+  // One second after the last act, the closing reads of the session have not begun.
+  const end = momentAtTime(faultsFrom + (did.length * 3 + 1) * SECOND, recording.records);
   return {
+    scene: new Film(recording, { keys: ["x", "z", "paid"] }).at(end),
+    requests: readRaftChecks(recording).requestsAt(end),
+    fenced: readRaftChecks(recording).fencedAt(end),
     answers: answers.map(({ data }) => (data.kind === "client-answered" ? data["value"] : "none")),
-    leader: recording.records.findLast(({ data }) => data.kind === "became-leader")?.host,
-    copies: recording.records.filter(({ data }) => data.kind === "key-stored" && data["key"] === "x").length,
     store: new Film(recording, { keys: ["x"] }).at(answers.at(-1)?.index ?? 0).nodes[0]?.stores[0],
   };
 }
@@ -45,16 +53,39 @@ test("five Raft nodes can spare two", { tags: ["slow"] }, async () => {
   expect((await exercise("election", acts)).answers).toEqual(["1", "2", "none", "4"]);
 });
 
-test("a leader that is cut off answers no read once its lease is over", { tags: ["slow"] }, async () => {
-  const { leader } = await exercise("lease", "write.x");
-  expect((await exercise("lease", `write.x isolate.${leader} read.x.${leader}`)).answers).toEqual(["1", "none"]);
+test("a suspended leader that wakes is refused for its term, and steps down", { tags: ["slow"] }, async () => {
+  const leaderAfter = async (acts: string) =>
+    (await exercise("lease", acts)).scene.nodes.find(({ role, power }) => role === "leader" && power === "on")?.host;
+  const old = await leaderAfter("write.x");
+  const elected = await leaderAfter(`write.x suspend.${old} write.x`);
+  const { fenced, scene } = await exercise("lease", `write.x suspend.${old} cut.${old}.${elected} wake.${old}`);
+  expect(fenced).toMatchObject([{ kind: "heartbeat", from: old, term: 1, receiverTerm: 2 }]);
+  expect(scene.nodes.filter(({ role }) => role === "leader").map(({ host }) => host)).toEqual([elected]);
+  expect(scene.nodes.map(({ stores }) => stores[0].term)).toEqual([2, 2, 2]);
 });
 
-test("a write that has given up still happens", { tags: ["slow"] }, async () => {
-  expect((await exercise("retry", "isolate.node-1 write.x rejoin.node-1 read.x")).answers).toEqual(["none", "1"]);
+test("a retry with the same ID is skipped, and one with a new ID counts again", { tags: ["slow"] }, async () => {
+  const { answers, requests, scene } = await exercise(
+    "retry",
+    "pay.paid pay-lose-first.paid pay-lose-all.paid pay-again.paid",
+  );
+  expect(answers).toEqual(["1", "1", "none", "1"]);
+  expect(requests.map(({ isRepeated }) => isRepeated)).toEqual([false, false, true, false, false]);
+  expect(requests[2].id).toBe(requests[1].id);
+  expect(scene.nodes[0].stores[0].memory).toMatchObject([{ key: "paid", value: "4" }]);
 });
 
-test("three of five machines store a key with shards, and all five with Raft", { tags: ["slow"] }, async () => {
-  expect((await exercise("why-shard", "write.x")).copies).toBe(3);
-  expect((await exercise("why-shard", "write.x", "raft:read-index")).copies).toBe(5);
+test("two machines take the majority from the shard of z, but not from that of x", { tags: ["slow"] }, async () => {
+  const { scene } = await exercise("why-shard", "write.x write.z");
+  const holdersOf = (key: string) =>
+    scene.nodes
+      .filter(({ stores }) => stores.some(({ memory }) => memory.some((pair) => pair.key === key)))
+      .map(({ host }) => host);
+  const onlyZ = holdersOf("z").filter((host) => !holdersOf("x").includes(host));
+  const both = holdersOf("z").filter((host) => holdersOf("x").includes(host));
+  expect([scene.ranges.length, onlyZ.length, both.length]).toEqual([3, 1, 2]);
+  for (const host of both) {
+    const { answers } = await exercise("why-shard", `write.x write.z off.${onlyZ[0]} off.${host} write.z write.x`);
+    expect(answers, host).toEqual(["1", "2", "none", "4"]);
+  }
 });

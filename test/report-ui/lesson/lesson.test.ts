@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
+import { readRaftChecks } from "../../../explain/picture/raft-checks.ts";
 import { languages } from "../../../messages/render.ts";
 import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
 import type { Engine } from "../../../report-ui/engine-room/engine.ts";
@@ -31,7 +32,8 @@ function textsOf(part: unknown): LessonText[] {
 function cardsOf(slide: Slide): readonly Card[] {
   const { film, at, hide, zoom } = slide;
   const shows = (part: Part): boolean => !hide.includes(part);
-  const drawing = { scene: film.at(at), keys: film.keys, words: new Words("en"), shows };
+  const requests = slide.show.includes("requests") ? readRaftChecks(film.index.run).requestsAt(at) : undefined;
+  const drawing = { scene: film.at(at), requests, keys: film.keys, words: new Words("en"), shows };
   return stageOf(drawing, { width: drawingWidth(slide), height: Infinity }, zoom).cards;
 }
 
@@ -198,7 +200,7 @@ describe("a lesson file", () => {
     ["answers: exactly one must be right", { answers: [] }],
     ["askedAt: there is no moment 'never'", { askedAt: "never" }],
     [
-      "moments.0.marks.0: give either a host or a range",
+      "moments.0.marks.0: give either a host, a range or a request",
       { moments: whole.moments.map((moment) => ({ ...moment, marks: [{ key: "x" }] })) },
     ],
     [

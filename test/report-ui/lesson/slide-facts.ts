@@ -1,4 +1,5 @@
 import type { Pair } from "../../../explain/picture/insides.ts";
+import { readRaftChecks } from "../../../explain/picture/raft-checks.ts";
 import type { CellScene, NodeScene, StoreScene } from "../../../explain/picture/scene.ts";
 import type { Slide } from "../../../report-ui/lesson/slides.ts";
 import { fill } from "../../../report-ui/lesson/story.ts";
@@ -63,6 +64,11 @@ export function factsOf({ film, at, run }: Slide) {
       const { op, key, value: given, outcome } = scene.clients.find((each) => each.host === host)?.operation ?? {};
       return `${op} ${key}${given === undefined ? "" : `=${given}`} ${outcome}`;
     },
+    /** The requests in the log: "2.1 applied". */
+    requests: readRaftChecks(film.index.run)
+      .requestsAt(at)
+      .map(({ id, isRepeated }) => `${id} ${isRepeated ? "skipped" : "applied"}`),
+    fenced: readRaftChecks(film.index.run).fencedAt(at),
     events,
     decisions: (name: string, host?: string) =>
       events("decided", host)

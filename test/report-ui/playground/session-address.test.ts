@@ -55,3 +55,10 @@ test.each([
 ])("%s=%s is named as invalid, and a fresh cluster runs instead", (name, value) => {
   expect(sessionOf({ [name]: value })).toEqual({ session: newSession(), invalid: { name, value } });
 });
+
+test("payments survive in an address, but only on Raft and without writes", () => {
+  const settings = { design: "raft:lease", requests: "payments", did: "1.pay.paid_2.suspend.node-1_3.pay-again.paid" };
+  expect(addressSettingsOf(sessionOf(settings).session)).toEqual(settings);
+  expect(sessionOf({ ...settings, design: "single" }).invalid).toEqual({ name: "did", value: "1.pay.paid" });
+  expect(sessionOf({ ...settings, did: "1.write.x" }).invalid).toEqual({ name: "did", value: "1.write.x" });
+});

@@ -219,10 +219,18 @@ export const REPLICATION: Readonly<Record<string, Sentences>> = {
         expect(slide.named("{fenced.from} {fenced.ownTerm}")).toEqual(slide.named("{stopped.host} {elected.term}"));
         expect(slide.log(STOPPED)).toEqual("x=old x=late");
         expect(slide.copies("x=late")).toEqual(1);
+        expect(slide.fenced).toContainEqual({
+          kind: "append-request",
+          from: slide.named(STOPPED),
+          to: slide.named("{fenced.host}"),
+          term: slide.store(STOPPED).term,
+          receiverTerm: slide.store(ELECTED).term,
+        });
       },
       "repaired: the unconfirmed write is dropped": (slide) => {
         expect(slide.node(STOPPED).role).toEqual("follower");
         expect(slide.copies("x=late")).toEqual(0);
+        expect(slide.fenced).toEqual([]);
         expect(slide.client("alice")).toEqual("write x=late unknown");
         expect(slide.values("x")).toEqual(["new", "new", "new"]);
       },
@@ -250,6 +258,7 @@ export const REPLICATION: Readonly<Record<string, Sentences>> = {
       "twice: a new ID counts again": (slide) => {
         expect(slide.named("{anew.change}")).not.toBe(slide.named("{applied.change}"));
         expect(slide.client("shop")).toEqual("read-counter paid=3 ok");
+        expect(slide.requests.slice(1).join()).toEqual(slide.named("{applied.change} applied,{anew.change} applied"));
       },
       "waiting: the next payment counts without an answer": (slide) => {
         expect(slide.values("paid")).toEqual(["4", "4", "4"]);
@@ -258,6 +267,7 @@ export const REPLICATION: Readonly<Record<string, Sentences>> = {
       "once: the same ID is confirmed, and adds nothing": (slide) => {
         expect(slide.values("paid")).toEqual(["4", "4", "4"]);
         expect(slide.client("shop")).toEqual("increment paid=1 ok");
+        expect(slide.requests.slice(3).join()).toEqual(slide.named("{next.change} applied,{next.change} skipped"));
       },
     },
   },
