@@ -10,7 +10,7 @@ import type { Plan } from "../runs/plan.ts";
 import type { RunReport } from "../runs/run.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import { formatMessage } from "../host/text/translatable.ts";
-import { fitScenario, repeatedFailovers } from "../scenarios/repeated-failovers/scenario.ts";
+import { fitScenario, fittedScenarios } from "../scenarios/fitted.ts";
 import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
 import type { NodeCrash } from "../sim/machine.ts";
 import { findTopology } from "../loading/find-topology.ts";
@@ -81,7 +81,7 @@ async function drawerOf(
 ): Promise<() => Plan> {
   if (plan !== undefined) return () => plan;
   if (trace !== undefined) setEnvironmentData(name, trace);
-  const key = name === SWEEP || name === repeatedFailovers.name ? `${name} ${topology}` : name;
+  const key = name === SWEEP || fittedScenarios.some((each) => each.name === name) ? `${name} ${topology}` : name;
   const options = { drain: new NodeDrain(), onEvent: onPrepare };
   const scenario =
     loaded.get(key) ??

@@ -8,10 +8,11 @@ export interface Warning {
     | "short-name"
     | "memory-only"
     | "integers-refused"
+    | "never-compacted"
     | "late-import";
   /** The file, field or function that was given it. */
   readonly where: string;
-  /** The key, the number of nanoseconds, the host, or the mode that a short name means. */
+  /** The key, the number of nanoseconds or writes, the host, or the mode that a short name means. */
   readonly key: string;
   /** The valid keys or hosts. */
   readonly known?: readonly string[];
@@ -48,6 +49,7 @@ export function printToConsole({ kind, where, key, known = [] }: Warning): void 
     "late-import": "awaits import(), for which the simulation does not wait; import at the top of the file",
     "integers-refused": `answers only with errors, such as '${key}'; if it expects strings, use wasiDesign(FILE, { strings: true })`,
     "memory-only": `writes no file, so a crash loses its data; to test it without crashes, use wasiDesign(FILE, { disk: "none" })`,
+    "never-compacted": `renamed or removed no file in ${key} writes; if it flushes or compacts, lower its limits so that the hunt tests that`,
   }[kind];
   // oxlint-disable-next-line determinism/globals -- every platform has a console, and no run depends on what it shows
   const { console } = globalThis as unknown as { readonly console: { warn(text: string): void } };

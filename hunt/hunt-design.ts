@@ -12,6 +12,8 @@ import { OutputError } from "../files/output-file.ts";
 import { shrinkFailure, tellFailure, toCase, type Shrinking, type ShrunkFailure } from "../cases/make-case.ts";
 import { runQuickly, type PlanRunner } from "../cases/plan-runner.ts";
 import { gravestFinding } from "../runs/finding-table.ts";
+import { warnings } from "../host/warnings.ts";
+import { isNeverCleanedUp } from "../scenarios/storage-faults/survey.ts";
 
 export interface HuntRequest {
   readonly design: Topology;
@@ -89,12 +91,17 @@ function startTimer(seconds: number): () => boolean {
 }
 
 /** Returns undefined if the hunt was interrupted, or if a run of the survey failed. `search` records that failure. */
-async function scheduleFor({ design, run }: HuntRequest, search: Search): Promise<HuntSchedule | undefined> {
+async function scheduleFor({ design, word, run }: HuntRequest, search: Search): Promise<HuntSchedule | undefined> {
   const survey = await surveyGuarded(design, run);
   if (survey === undefined) return undefined;
-  if (!("run" in survey)) return huntSchedule(design, survey);
-  search.count(survey);
-  return undefined;
+  if ("run" in survey) {
+    search.count(survey);
+    return undefined;
+  }
+  // A model seldom compacts at all, whereas a real engine often has limits that no run reaches.
+  if (design.wasiProgram !== undefined && isNeverCleanedUp(survey.storage))
+    warnings.add({ kind: "never-compacted", where: word, key: String(survey.storage.writes) });
+  return huntSchedule(design, survey);
 }
 
 /** Shrinks and saves a failing run. Returns undefined if the run does not repeat, and records that in `search`. */

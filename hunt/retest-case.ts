@@ -15,7 +15,7 @@ import type { Scenario } from "../runs/scenario.ts";
 import type { SuiteCase } from "../runs/suite.ts";
 import { drawVariant } from "../runs/variants.ts";
 import type { DesignSurvey } from "../scenarios/design-survey.ts";
-import { repeatedFailovers, repeatedFailoversOf } from "../scenarios/repeated-failovers/scenario.ts";
+import { fittedScenarios, fitToSurvey } from "../scenarios/fitted.ts";
 import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
 import { UsageError } from "../terminal/usage-error.ts";
 import type { Topology } from "../topologies/topology.ts";
@@ -230,8 +230,8 @@ async function searchScenario(
 async function findScenario(word: string, { design, survey }: RetestContext): Promise<Scenario | undefined> {
   if (word === SWEEP) return new Sweep(design).survey({ drain: new NodeDrain() });
   try {
-    const scenario =
-      word === repeatedFailovers.name ? repeatedFailoversOf(design, await survey()) : await loadScenario(word);
+    const loaded = await loadScenario(word);
+    const scenario = fittedScenarios.includes(loaded) ? fitToSurvey(loaded, design, await survey()) : loaded;
     return canRun(scenario, design) && !isBeyondModel(scenario, design) ? scenario : undefined;
   } catch (error) {
     if (error instanceof UsageError) return undefined;

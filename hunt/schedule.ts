@@ -5,7 +5,7 @@ import type { Scenario } from "../runs/scenario.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { scenarios } from "../scenarios/catalogue.ts";
 import type { DesignSurvey } from "../scenarios/design-survey.ts";
-import { repeatedFailoversOf } from "../scenarios/repeated-failovers/scenario.ts";
+import { fitToSurvey } from "../scenarios/fitted.ts";
 
 /**
  * Why a scenario cannot test a design.
@@ -24,29 +24,37 @@ export interface HuntSchedule {
   runAt(index: number, firstSeed: number): { readonly scenario: Scenario; readonly seed: number };
 }
 
-/** How many turns each scenario has in one cycle. */
-const TURNS: Readonly<Record<string, number>> = {
-  "repeated-failovers": 40,
-  failover: 6,
-  "hot-key": 6,
-  blackouts: 3,
-  register: 3,
-  "hard-failover": 2,
-  "long-outages": 2,
-  "ranked-failover": 2,
-  "stopped-clock": 1,
-  counter: 1,
-  set: 1,
-  bank: 1,
-  "list-append": 1,
-  "calm-requests": 1,
-  "broken-disk": 1,
-  "compaction-race": 1,
-  "stale-manifest": 1,
-};
+/**
+ * Where a design is likely to have its flaws.
+ *
+ * - `failover`: its primary changes, which is where most flaws of replication are.
+ * - `fixedRoles`: no primary changes, so most flaws are where operations overlap, and in the recovery.
+ * - `oneNode`: nothing is replicated, so most flaws are in the storage.
+ */
+type DesignShape = "failover" | "fixedRoles" | "oneNode";
 
-/** A design whose primary never changes has most of its flaws where operations overlap, and in its recovery. */
-const TURNS_WITHOUT_FAILOVER = { ...TURNS, "hot-key": 20, register: 8, blackouts: 5 };
+/** How many turns each scenario has in one cycle. A scenario that needs the survey is also listed in `fitted.ts`. */
+const TURNS: Readonly<Record<string, Readonly<Record<DesignShape, number>>>> = {
+  "repeated-failovers": { failover: 40, fixedRoles: 40, oneNode: 8 },
+  failover: { failover: 6, fixedRoles: 6, oneNode: 2 },
+  "hot-key": { failover: 6, fixedRoles: 20, oneNode: 8 },
+  blackouts: { failover: 3, fixedRoles: 5, oneNode: 5 },
+  register: { failover: 3, fixedRoles: 8, oneNode: 5 },
+  "hard-failover": { failover: 2, fixedRoles: 2, oneNode: 1 },
+  "long-outages": { failover: 2, fixedRoles: 2, oneNode: 1 },
+  "ranked-failover": { failover: 2, fixedRoles: 2, oneNode: 1 },
+  "stopped-clock": { failover: 1, fixedRoles: 1, oneNode: 1 },
+  counter: { failover: 1, fixedRoles: 1, oneNode: 1 },
+  set: { failover: 1, fixedRoles: 1, oneNode: 1 },
+  bank: { failover: 1, fixedRoles: 1, oneNode: 1 },
+  "list-append": { failover: 1, fixedRoles: 1, oneNode: 1 },
+  "calm-requests": { failover: 1, fixedRoles: 1, oneNode: 1 },
+  "broken-disk": { failover: 1, fixedRoles: 1, oneNode: 1 },
+  "compaction-race": { failover: 1, fixedRoles: 1, oneNode: 1 },
+  "stale-manifest": { failover: 1, fixedRoles: 1, oneNode: 1 },
+  "interrupted-reactions": { failover: 10, fixedRoles: 6, oneNode: 0 },
+  "storage-faults": { failover: 4, fixedRoles: 8, oneNode: 60 },
+};
 
 const ABOUT_ENGINE: ReadonlySet<string> = new Set(["compaction-race", "stale-manifest"]);
 
@@ -57,11 +65,17 @@ export function whyUntried(scenario: Scenario, design: Topology, opensEngine: bo
   return isBeyondModel(scenario, design) ? "beyond-model" : undefined;
 }
 
+function shapeOf({ nodes, movesPrimary }: DesignSurvey): DesignShape {
+  if (nodes === 1) return "oneNode";
+  return movesPrimary ? "failover" : "fixedRoles";
+}
+
 /** @param survey what `surveyDesign` found out about the design */
 export function huntSchedule(design: Topology, survey: DesignSurvey): HuntSchedule {
-  const fitted = repeatedFailoversOf(design, survey);
-  const all = Object.entries(survey.movesPrimary ? TURNS : TURNS_WITHOUT_FAILOVER).map(([name, turns]) => {
-    const scenario = name === fitted.name ? fitted : (scenarios.get(name) as Scenario);
+  const shape = shapeOf(survey);
+  const all = Object.entries(TURNS).flatMap(([name, { [shape]: turns }]) => {
+    if (turns === 0) return [];
+    const scenario = fitToSurvey(scenarios.get(name) as Scenario, design, survey);
     return { scenario, turns, reason: whyUntried(scenario, design, survey.opensEngine) };
   });
   const tried = all.filter(({ reason }) => reason === undefined);

@@ -1,4 +1,4 @@
-/** Finds out by one or two runs what a search must know about a design, so that the design need not declare it. */
+/** Finds out by a few runs what a search must know about a design, so that the design need not declare it. */
 
 import type { Step } from "../runs/faults/trigger.ts";
 import { PLAN_SCHEMA } from "../runs/plan.ts";
@@ -10,11 +10,21 @@ import type { Topology } from "../topologies/topology.ts";
 import { machines, MILLISECOND, SECOND } from "./kit.ts";
 import type { ClientPlan, Duration, Fault, FaultSubject, Plan, WorkloadKind } from "./kit.ts";
 import { PRIMARY, strike } from "./schedules/schedule.ts";
+import { surveyStorage, type StorageSurvey } from "./storage-faults/survey.ts";
 import type { SurveyOptions } from "./sweep/survey.ts";
 import { keyedOperations } from "./workloads/keyed-operations.ts";
 
+/** What a scenario that adapts to a design reads of its declarations. */
+export type SurveyedDesign = Pick<Topology, "faultModel" | "operations">;
+
 /** What the runs showed. It is plain data, and the same on every machine. */
-export interface DesignSurvey {
+export interface DesignSurvey extends FailoverSurvey {
+  /** The number of nodes in a plan that asks for three. */
+  readonly nodes: number;
+  readonly storage: StorageSurvey;
+}
+
+interface FailoverSurvey {
   /** The time from the failure of a node until another has taken over its work; undefined if none ever did. */
   readonly takeover: Duration | undefined;
   /** Whether the role of the primary moved to another node. If not, that role says little about a node's work. */
@@ -37,6 +47,10 @@ export const SURVEYED = {
   onCall: { reaction: 200 * MILLISECOND },
 } as const;
 
+/** With these limits, Faultline's engine flushes and compacts within the survey of a design's storage. */
+export const SMALL_ENGINE = { writeBufferBytes: 4096, level0CompactionTrigger: 2, manifestBytes: 512 } as const;
+
+const SHORTEST_TAKEOVER: Duration = 300 * MILLISECOND;
 const CALM: Duration = SECOND;
 const OUTAGE: Duration = 4 * SECOND;
 const WRITES_PER_OUTAGE = 16;
@@ -47,11 +61,31 @@ const WRITES_PER_OUTAGE = 16;
  */
 const KEY = "survey1";
 
+/** Returns the time that scenarios allow for a failover of the design. */
+export function paceOfFailover({ takeover = 0 }: DesignSurvey): Duration {
+  return Math.max(takeover, SHORTEST_TAKEOVER);
+}
+
+export async function surveyDesign(design: Topology, options: DesignSurveyOptions): Promise<DesignSurvey> {
+  const failover = await surveyFailover(design, options);
+  const { beforeRun, ...runOptions } = options;
+  const calm = surveyPlan(design, [], OUTAGE);
+  const cluster = { ...calm.cluster, engine: SMALL_ENGINE };
+  const nodes = design.place(cluster).nodes.length;
+  const [workload = "register"] = supportedWorkloads(design);
+  const storage = await surveyStorage(workload, nodes, async (parts, onStepTaken) => {
+    const plan = { ...calm, cluster, ...parts };
+    await beforeRun?.(plan);
+    return runPlanOn(design, plan, { ...runOptions, unmeasured: true, onStepTaken });
+  });
+  return { ...failover, nodes, storage };
+}
+
 /**
  * Observes a design while its primary fails. If no other node becomes primary, it tries a longer outage, or fails each
  * node in turn.
  */
-export async function surveyDesign(design: Topology, options: DesignSurveyOptions): Promise<DesignSurvey> {
+async function surveyFailover(design: Topology, options: DesignSurveyOptions): Promise<FailoverSurvey> {
   const failsOver = design.failover === true || design.onCall !== undefined || design.takeover !== undefined;
   const everyNode = [0, 1, 2].map((choice): FaultSubject => ({ role: "node", choice }));
   if (design.wasiProgram !== undefined && design.leaderless === true) return surveyProgram(design, everyNode, options);
@@ -68,7 +102,7 @@ async function surveyProgram(
   design: Topology,
   victims: readonly FaultSubject[],
   options: DesignSurveyOptions,
-): Promise<DesignSurvey> {
+): Promise<FailoverSurvey> {
   const brief = await observe(design, victims, OUTAGE, options);
   if (brief.movesPrimary) return brief;
   // Many programs take up to four seconds to notice the loss of their leader.
@@ -85,7 +119,7 @@ async function observe(
   victims: readonly FaultSubject[],
   outage: Duration,
   { beforeRun, ...options }: DesignSurveyOptions,
-): Promise<DesignSurvey & { readonly hasStalled: boolean }> {
+): Promise<FailoverSurvey & { readonly hasStalled: boolean }> {
   const plan = surveyPlan(design, victims, outage);
   await beforeRun?.(plan);
   const nodes = design.place(plan.cluster).nodes.map(({ name }) => name);

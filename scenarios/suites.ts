@@ -71,6 +71,8 @@ const ci: Suite = {
     },
     { scenario: "hard-failover", seeds: 3, ownSeeds: 20 },
     { scenario: "repeated-failovers", seeds: 2, ownSeeds: 100 },
+    { scenario: "interrupted-reactions", seeds: 2, ownSeeds: 20 },
+    { scenario: "storage-faults", seeds: 2, ownSeeds: 20 },
     { scenario: "long-outages", seeds: 4 },
     { scenario: "stopped-clock", seeds: 2 },
     { scenario: "blackouts", seeds: 3 },

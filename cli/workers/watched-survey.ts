@@ -5,7 +5,7 @@ import { isOwnDesign } from "../../topologies/family.ts";
 import type { Plan } from "../../runs/plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { surveyDesign, type DesignSurvey } from "../../scenarios/design-survey.ts";
-import { repeatedFailovers, repeatedFailoversOf } from "../../scenarios/repeated-failovers/scenario.ts";
+import { fittedScenarios, fitToSurvey } from "../../scenarios/fitted.ts";
 import { WorkerPool } from "./worker-pool.ts";
 
 /**
@@ -37,8 +37,8 @@ export async function surveyWatched(topology: string): Promise<DesignSurvey | { 
  * every seed, so that a replay shows where the design hangs.
  */
 export async function fitWatched(scenario: Scenario, topology: string): Promise<Scenario> {
-  if (scenario !== repeatedFailovers) return scenario;
+  if (!fittedScenarios.includes(scenario)) return scenario;
   const survey = await surveyWatched(topology);
-  if (!("unfinished" in survey)) return repeatedFailoversOf(findTopology(topology), survey);
+  if (!("unfinished" in survey)) return fitToSurvey(scenario, findTopology(topology), survey);
   return { ...scenario, plan: () => ({ ...survey.unfinished, chanceSeed: survey.unfinished.seed }) };
 }

@@ -2,7 +2,7 @@
  * What "faultline/test" takes from the bundle of the command line: everything that needs the simulator or the built-in
  * designs, and the class of the errors that it throws. See tooling/shared-modules.js.
  */
-export { fitScenario } from "../../scenarios/repeated-failovers/scenario.ts";
+export { fitScenario } from "../../scenarios/fitted.ts";
 export { checkOperations, checkPlans } from "../../loading/check-fit.ts";
 export { isScenarioModule } from "../../loading/scenario-word.ts";
 export { UsageError, wordsOf } from "../../terminal/usage-error.ts";

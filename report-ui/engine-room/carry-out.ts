@@ -6,7 +6,7 @@ import type { Plan } from "../../runs/plan.ts";
 import { parsePlan } from "../../runs/plan-schema.ts";
 import { scenarios, topologyNamed } from "../../scenarios/catalogue.ts";
 import { completeScenario } from "../../scenarios/complete-scenario.ts";
-import { fitScenario } from "../../scenarios/repeated-failovers/scenario.ts";
+import { fitScenario } from "../../scenarios/fitted.ts";
 import { Sweep, SWEEP } from "../../scenarios/sweep/sweep.ts";
 import type { ToEngineRoom } from "./messages.ts";
 

@@ -1,15 +1,11 @@
 import { supportedWorkloads } from "../../runs/supported-operations.ts";
-import { tolerates } from "../../topologies/fault-model.ts";
-import type { Topology } from "../../topologies/topology.ts";
 import { DEFAULT_LIMIT } from "../define-scenario.ts";
-import { surveyDesign, SURVEYED, type DesignSurvey } from "../design-survey.ts";
-import { COMMON_FAULTS, defineScenario, drawCluster, hold, MILLISECOND, SECOND, type Scenario } from "../kit.ts";
-import type { SurveyOptions } from "../sweep/survey.ts";
+import { paceOfFailover, SURVEYED, type DesignSurvey, type SurveyedDesign } from "../design-survey.ts";
+import { defineScenario, drawCluster, hold, MILLISECOND, SECOND, type Scenario } from "../kit.ts";
 import { failoverClients } from "./clients.ts";
 import { FailoverFaults } from "./faults.ts";
 import { drawCourse } from "./course.ts";
 
-const SHORTEST_TAKEOVER = 300 * MILLISECOND;
 const SHORT_LOGS = { keptBytes: 512, mostKeptBytes: 2048, segmentBytes: 256 };
 
 /**
@@ -17,11 +13,8 @@ const SHORT_LOGS = { keptBytes: 512, mostKeptBytes: 2048, segmentBytes: 256 };
  * Faults at fixed times do that only for designs with certain timeouts, so this scenario takes its pace from a survey
  * of the design.
  */
-export function repeatedFailoversOf(
-  design: Pick<Topology, "faultModel" | "operations">,
-  survey: DesignSurvey,
-): Scenario {
-  const takeover = Math.max(survey.takeover ?? 0, SHORTEST_TAKEOVER);
+export function repeatedFailoversOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
+  const takeover = paceOfFailover(survey);
   const [mainWorkload = "register", ...others] = supportedWorkloads(design);
   return defineScenario({
     name: "repeated-failovers",
@@ -62,17 +55,4 @@ export function repeatedFailoversOf(
       };
     },
   });
-}
-
-/**
- * The entry of the catalogue, for a typical design. Pass it to {@link fitScenario} before drawing the plan of a seed.
- */
-export const repeatedFailovers: Scenario = repeatedFailoversOf(
-  { faultModel: tolerates(...COMMON_FAULTS) },
-  { takeover: SECOND, movesPrimary: true, opensEngine: true, usual: [], rare: [] },
-);
-
-/** Adapts a scenario to a design. Only `repeated-failovers` changes, and it needs survey runs of the design. */
-export async function fitScenario(scenario: Scenario, design: Topology, options: SurveyOptions): Promise<Scenario> {
-  return scenario === repeatedFailovers ? repeatedFailoversOf(design, await surveyDesign(design, options)) : scenario;
 }

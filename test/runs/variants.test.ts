@@ -3,9 +3,9 @@ import { drawPlan } from "../../runs/draw-plan.ts";
 import { parsePlan } from "../../runs/plan-schema.ts";
 import type { Plan } from "../../runs/plan.ts";
 import { drawVariant } from "../../runs/variants.ts";
-import { repeatedFailovers } from "../../scenarios/repeated-failovers/scenario.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
 
-const plan = drawPlan(repeatedFailovers, "raft:lease", 3);
+const plan = drawPlan(scenarios.get("repeated-failovers"), "raft:lease", 3);
 const variants = [1, 2, 3, 4, 5, 6, 7, 8].map((number) => drawVariant(plan, number));
 
 const timesOf = ({ faults, clients }: Plan): number[] => [

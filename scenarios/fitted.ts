@@ -1,0 +1,53 @@
+/** The scenarios that adapt to a design. Each is a function of what the design declares, and of its survey. */
+
+import { tolerates } from "../topologies/fault-model.ts";
+import type { Topology } from "../topologies/topology.ts";
+import { surveyDesign, type DesignSurvey, type SurveyedDesign } from "./design-survey.ts";
+import { interruptedReactionsOf } from "./interrupted-reactions.ts";
+import { COMMON_FAULTS, MILLISECOND, SECOND, type Scenario } from "./kit.ts";
+import { repeatedFailoversOf } from "./repeated-failovers/scenario.ts";
+import { storageFaultsOf } from "./storage-faults/scenario.ts";
+import type { SurveyOptions } from "./sweep/survey.ts";
+
+type FitScenario = (design: SurveyedDesign, survey: DesignSurvey) => Scenario;
+
+const FITS: readonly FitScenario[] = [repeatedFailoversOf, interruptedReactionsOf, storageFaultsOf];
+
+const TYPICAL_DESIGN: SurveyedDesign = { faultModel: tolerates(...COMMON_FAULTS) };
+const TYPICAL_SURVEY: DesignSurvey = {
+  nodes: 3,
+  takeover: SECOND,
+  movesPrimary: true,
+  opensEngine: true,
+  usual: [],
+  rare: [],
+  storage: {
+    writes: 1,
+    valueBytes: 300,
+    writeTime: MILLISECOND,
+    restartTime: SECOND,
+    working: [
+      { call: "pwrite", count: 3 },
+      { call: "fsync", count: 3 },
+    ],
+    recovering: [],
+    writesUntilCleanup: undefined,
+  },
+};
+
+const FIT_OF_ENTRY: ReadonlyMap<Scenario, FitScenario> = new Map(
+  FITS.map((fit) => [fit(TYPICAL_DESIGN, TYPICAL_SURVEY), fit]),
+);
+
+/** The entries of the catalogue, for a typical design. Pass one to {@link fitScenario} before drawing a plan. */
+export const fittedScenarios: readonly Scenario[] = [...FIT_OF_ENTRY.keys()];
+
+/** Adapts a scenario to a design that has been surveyed. Only those of {@link fittedScenarios} change. */
+export function fitToSurvey(scenario: Scenario, design: Topology, survey: DesignSurvey): Scenario {
+  return FIT_OF_ENTRY.get(scenario)?.(design, survey) ?? scenario;
+}
+
+/** Adapts a scenario to a design, and surveys the design if the scenario needs that. */
+export async function fitScenario(scenario: Scenario, design: Topology, options: SurveyOptions): Promise<Scenario> {
+  return FIT_OF_ENTRY.has(scenario) ? fitToSurvey(scenario, design, await surveyDesign(design, options)) : scenario;
+}

@@ -1,0 +1,50 @@
+import { MILLISECOND, type Duration, type RandomStream } from "../kit.ts";
+import type { StorageSurvey } from "./survey.ts";
+
+/** Clients write from `at` on, pause so that the nodes can recover, and read from `readsAt` on. */
+export interface WriteRound {
+  readonly at: Duration;
+  readonly writes: number;
+  readonly readsAt: Duration;
+}
+
+/** What the faults and the clients of a run must agree on. */
+export interface StorageCourse {
+  /** The time between two changes. */
+  readonly period: Duration;
+  readonly patience: Duration;
+  /** Whether the run writes as much data as the design needed for a compaction in the survey. */
+  readonly reachesCleanup: boolean;
+  readonly rounds: readonly WriteRound[];
+  /** The time of the last crash, after which the nodes have only what is on their disks. */
+  readonly lastCrash: Duration;
+  readonly end: Duration;
+}
+
+/** The most keys that are read at the end of a round. The verifier reads all of them at the end of the run. */
+export const READS_PER_ROUND = 6;
+const USUAL_WRITES = 40;
+const MAX_WRITES = 700;
+
+export function drawStorageCourse(random: RandomStream, survey: StorageSurvey, nodes: number): StorageCourse {
+  const period = Math.max(MILLISECOND, 3 * survey.writeTime);
+  const patience = Math.max(50 * MILLISECOND, 5 * period);
+  const pause = patience + 2 * survey.restartTime;
+  const { writesUntilCleanup = 0 } = survey;
+  // Long runs are costly, and the bugs of a log show in short ones too.
+  const reachesCleanup = writesUntilCleanup > 0 && (writesUntilCleanup <= USUAL_WRITES || random.chance(1, 3));
+  const many = Math.max(USUAL_WRITES, reachesCleanup ? writesUntilCleanup + 1 : 0);
+  const rounds: WriteRound[] = [];
+  let at = 0;
+  let writesLeft = nodes === 1 ? MAX_WRITES : 2 * USUAL_WRITES;
+  for (let left = random.pick(nodes === 1 ? [2, 4, 8, 14] : [1, 2, 3]); left > 0; left--) {
+    // A round without writes restarts a store whose log is empty, or that has not synced what it has recovered.
+    const few = rounds.length === 0 ? 3 : random.below(3);
+    const writes = Math.min(writesLeft, random.pick([few, random.between(3, 12), random.between(12, many), many]));
+    const readsAt = at + writes * period + pause;
+    rounds.push({ at, writes, readsAt });
+    writesLeft -= writes;
+    at = readsAt + READS_PER_ROUND * period;
+  }
+  return { period, patience, reachesCleanup, rounds, lastCrash: at, end: at + pause };
+}

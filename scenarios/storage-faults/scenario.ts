@@ -1,0 +1,36 @@
+import { DEFAULT_LIMIT } from "../define-scenario.ts";
+import { SMALL_ENGINE, SURVEYED, type DesignSurvey, type SurveyedDesign } from "../design-survey.ts";
+import { defineScenario, drawCluster, hold, machines, type Scenario } from "../kit.ts";
+import { storageClients } from "./clients.ts";
+import { StorageFaults } from "./faults.ts";
+import { drawStorageCourse } from "./rounds.ts";
+
+/**
+ * Most bugs of storage engines need a crash or an error at one of the few calls of a flush, a compaction or a recovery.
+ * Faults at random times hardly ever meet those, so this scenario aims at the calls that a survey has seen.
+ */
+export function storageFaultsOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
+  return defineScenario({
+    name: "storage-faults",
+    summary: "crashes and disk errors strike the calls of writes, compactions, recoveries and the first start",
+    expectations: hold("single", "shared-disk:careful", "wal-stream:semi", "raft:read-index"),
+    createsSteps: true,
+
+    plan(random) {
+      const limits = random("limits");
+      const course = drawStorageCourse(random("course"), survey.storage, survey.nodes);
+      const engine = limits.chance(1, 2) ? SMALL_ENGINE : drawCluster(limits).cluster.engine;
+      const after = course.end + course.patience;
+      return {
+        // The course is paced by the survey, so it needs the same machines.
+        ...machines("nvme"),
+        cluster: { replicas: 2, engine, settings: SURVEYED.settings },
+        clients: storageClients(random("clients"), design, survey, course),
+        ...new StorageFaults(random("faults"), survey, design.faultModel, course).draw(),
+        onCall: SURVEYED.onCall,
+        healing: { after, core: limits.below(60) },
+        limit: after + DEFAULT_LIMIT,
+      };
+    },
+  });
+}

@@ -1,0 +1,118 @@
+/** Observes how a design uses its disks while it takes many writes, and while it recovers from a crash. */
+
+import type { CallStep } from "../../runs/faults/trigger.ts";
+import type { RunReport } from "../../runs/run.ts";
+import type { StepListener } from "../../runs/world.ts";
+import { ALL_NODES, MILLISECOND, SECOND } from "../kit.ts";
+import type { ClientStep, Duration, Plan, WorkloadKind } from "../kit.ts";
+import { strike } from "../schedules/schedule.ts";
+import { keyedOperations } from "../workloads/keyed-operations.ts";
+
+/** A kind of disk call on a kind of file, and how often all nodes together made it. */
+export interface CountedCall extends Omit<CallStep, "edge"> {
+  readonly count: number;
+}
+
+interface SurveyedWrites {
+  readonly writes: number;
+  readonly valueBytes: number;
+}
+
+export interface StorageSurvey extends SurveyedWrites {
+  /** The median time of a write. */
+  readonly writeTime: Duration;
+  /** The time from a crash of all nodes until a read succeeded. */
+  readonly restartTime: Duration;
+  /** The calls during the writes. */
+  readonly working: readonly CountedCall[];
+  /** The calls between the crash and the first successful read. */
+  readonly recovering: readonly CountedCall[];
+  /** The number of writes until a node renamed or removed a file, as compactions do; undefined if none did. */
+  readonly writesUntilCleanup: number | undefined;
+}
+
+type RunSurvey = (parts: Pick<Plan, "clients" | "faults">, onStepTaken: StepListener) => Promise<RunReport>;
+
+const FOR_CLUSTER: SurveyedWrites = { writes: 60, valueBytes: 300 };
+const FOR_ONE_NODE: SurveyedWrites = { writes: 120, valueBytes: 300 };
+/** A cluster never gets this much data, because its writes cost several times as much as those of one node. */
+const FOR_LARGE_LIMITS: SurveyedWrites = { writes: 600, valueBytes: 2000 };
+const KEYS = 16;
+/** No scenario uses such keys; `design-survey.ts` says why. */
+const KEY_PREFIX = "survey";
+const READ_PAUSES = [0, 5, 10, 20, 40, 80, 160, 320, 640, 1280].map((pause) => pause * MILLISECOND);
+const SLOWEST_RESTART = 3 * SECOND;
+
+export async function surveyStorage(workload: WorkloadKind, nodes: number, run: RunSurvey): Promise<StorageSurvey> {
+  if (nodes > 1) return observeCalls(workload, FOR_CLUSTER, run);
+  const brief = await observeCalls(workload, FOR_ONE_NODE, run);
+  return isNeverCleanedUp(brief) ? observeCalls(workload, FOR_LARGE_LIMITS, run) : brief;
+}
+
+/** Whether the design wrote files, but never renamed or removed one. */
+export function isNeverCleanedUp({ working, writesUntilCleanup }: StorageSurvey): boolean {
+  return writesUntilCleanup === undefined && working.some(({ call }) => call === "pwrite");
+}
+
+async function observeCalls(workload: WorkloadKind, amount: SurveyedWrites, run: RunSurvey): Promise<StorageSurvey> {
+  const calls: (CallStep & { readonly at: Duration })[] = [];
+  const report = await run(planWrites(workload, amount), (step, _host, at) => {
+    if ("call" in step && step.edge === "ends") calls.push({ ...step, at });
+  });
+  const { operations, faultsFrom = 0 } = report;
+  const answered = operations.filter(({ outcome }) => outcome === "ok");
+  const written = answered.filter(({ readOnly }) => !readOnly);
+  const times = written.map(({ invoked, completed }) => completed - invoked).sort((a, b) => a - b);
+  const crashed = report.faults[0]?.strike?.from ?? report.time;
+  const recovered = answered.find(({ invoked }) => invoked > crashed)?.completed ?? crashed + SLOWEST_RESTART;
+  const working = calls.filter(({ at }) => faultsFrom + at <= crashed);
+  const cleanup = working.find(({ call }) => call === "rename" || call === "unlink");
+  return {
+    writes: written.length,
+    valueBytes: amount.valueBytes,
+    writeTime: times[Math.floor(times.length / 2)] ?? MILLISECOND,
+    restartTime: recovered - crashed,
+    working: countCalls(working),
+    recovering: countCalls(calls.slice(working.length).filter(({ at }) => faultsFrom + at <= recovered)),
+    writesUntilCleanup: cleanup && written.filter(({ invoked }) => invoked <= faultsFrom + cleanup.at).length,
+  };
+}
+
+function planWrites(workload: WorkloadKind, { writes, valueBytes }: SurveyedWrites): Pick<Plan, "clients" | "faults"> {
+  const { change, read } = keyedOperations(workload, valueBytes);
+  const steps: ClientStep[] = [
+    ...Array.from({ length: writes }, (_, step) => ({
+      at: 0,
+      wait: 0,
+      operation: change(`${KEY_PREFIX}${step % KEYS}`),
+    })),
+    ...READ_PAUSES.map((wait) => ({ wait, operation: read(`${KEY_PREFIX}0`) })),
+  ];
+  // The first read triggers the crash, because the time that the writes take is unknown.
+  const step = { event: "client-invoked" };
+  const trigger = { step, nth: writes + 1, by: { role: "client", choice: 0 } } as const;
+  return {
+    clients: [{ name: "survey", workload, patience: SECOND, keepAlive: true, steps }],
+    faults: [{ ...strike(0, MILLISECOND, ALL_NODES, { kind: "kill" }), trigger }],
+  };
+}
+
+function countCalls(calls: readonly CallStep[]): CountedCall[] {
+  const counted = new Map<string, CountedCall>();
+  for (const { call, file: path = "" } of calls) {
+    const file = findKindOfFile(path);
+    const key = `${call} ${file}`;
+    counted.set(key, { call, ...(file !== "" && { file }), count: (counted.get(key)?.count ?? 0) + 1 });
+  }
+  return [...counted.values()];
+}
+
+/**
+ * Returns the part of a file's name that other runs will have too: its extension, or else the letters at its start.
+ * Returns "" if even those may come from a number, a hash or a key.
+ */
+function findKindOfFile(path: string): string {
+  const name = path.slice(path.lastIndexOf("/") + 1);
+  const [kind = ""] = /\.[a-z]+$/i.exec(name) ?? /^[a-z]+/i.exec(name) ?? [];
+  return /^[a-f]*$/i.test(kind) || kind.includes(KEY_PREFIX) ? "" : kind;
+}
