@@ -13,12 +13,12 @@ export function isIdempotentInRaft(request: unknown, reply: unknown): boolean {
 }
 
 /**
- * Selects the steps of procedures and of transactions. "open" is excluded, because each duplicate would start another
- * session.
+ * Selects the steps of procedures and of transactions, and the balancer's transfers, which name their term. "open" is
+ * excluded, because each duplicate would start another session.
  */
 export function isIdempotentInShards(request: unknown, reply: unknown): boolean {
-  const { do: command, procedure, join } = fieldsOf(request);
-  if (command === undefined) return join === true || isIdempotentInRaft(request, reply);
+  const { do: command, procedure, join, successor } = fieldsOf(request);
+  if (command === undefined) return join === true || successor !== undefined || isIdempotentInRaft(request, reply);
   return procedure !== undefined || (command !== "open" && fieldsOf(reply)["ok"] === true);
 }
 

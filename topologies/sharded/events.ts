@@ -12,6 +12,7 @@ export type ShardedEvent = Events<{
   "shard-change-began": { procedure: number; what: Procedure["kind"] };
   "shard-map-changed": { generation: number; procedure: number; what: Procedure["kind"]; phase: string };
   "change-cleaned": { group: number; what: "decision" | "lock"; keys: string };
+  "leader-balanced": { group: number; to: string };
   "hot-key": { token: string };
 }>;
 

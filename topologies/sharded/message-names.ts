@@ -3,7 +3,7 @@ import { defaultName, fieldsOf, type MessageName, type SentMessage } from "../..
 import { encodedName, frameName, nameRaftMessage } from "../raft/message-names.ts";
 
 /** These requests have no field that states their kind. Each is recognised by having a field of this name. */
-const READS = ["join", "load", "copy", "changes", "middle", "scan"];
+const READS = ["join", "report", "successor", "copy", "changes", "middle", "scan"];
 
 /** Names the messages of Raft groups that share a connection, and the requests to a group. "g2" is group 2. */
 export function nameShardedMessage(message: SentMessage): MessageName | undefined {
@@ -18,8 +18,8 @@ function requestName(fields: Readonly<Record<string, unknown>>): MessageName | u
   const kind = typeof command === "string" && command !== "change" ? command : READS.find((name) => name in fields);
   const name = [kind, asked?.name, `g${group}`].filter((part) => part !== undefined).join(" ");
   const about = { type: kind ?? asked?.about?.type ?? name, key: asked?.about?.key, group };
-  // The balancer polls the load of every group.
-  return { name, routine: kind === "load", about };
+  // The balancers poll every node.
+  return { name, routine: kind === "report", about };
 }
 
 function groupName(bytes: Uint8Array): MessageName | undefined {

@@ -14,6 +14,7 @@ import { DATA } from "../raft/group/storage.ts";
 import { ScopedHost } from "../scoped-host.ts";
 import type { ClusterConfig, TopologyNode } from "../topology.ts";
 import { ChangeCleaner } from "./client/change-cleaner.ts";
+import { balanceLeaders } from "./coordinator/leader-balancer.ts";
 import type { ProcedureRunner } from "./coordinator/procedure-runner.ts";
 import { trace } from "./events.ts";
 import { GroupMembers } from "./group-members.ts";
@@ -22,12 +23,13 @@ import { groupScope } from "./group-scope.ts";
 import { Inspection, type ShardedNodeState } from "./inspection.ts";
 import { COORDINATOR, foundersOf, groupsOf, seatOf } from "./layout.ts";
 import { ShardMapStore } from "./coordinator/shard-map-store.ts";
+import type { ServedReplica } from "./node-report.ts";
 import { type ShardedParts } from "./parts.ts";
 import { Replica } from "./replica.ts";
 import { Router } from "./client/router.ts";
 import type { ShardedSettings } from "./settings.ts";
 import type { ShardReads } from "./shard/shard-reads.ts";
-import { machineOf, type ServedNode, type ServedReplica, ShardService } from "./shard-service.ts";
+import { machineOf, type ServedNode, ShardService } from "./shard-service.ts";
 
 /** The time between two attempts to ask a group for its members. */
 const RETRY: Duration = 100 * MILLISECOND;
@@ -184,25 +186,22 @@ export class ShardedNode implements TopologyNode, ServedNode {
 
   private serve(group: number, { driver }: Replica): void {
     if (driver === undefined) return;
-    if (group === COORDINATOR) this.startProcedureRunner();
+    if (group === COORDINATOR) this.startCoordinator();
     this.reads.set(group, new this.parts.ShardReads(driver, seatOf(this.settings, group), () => machineOf(driver)));
   }
 
-  /** Carries out changes of the shard map while this node leads the coordinator's group. */
-  private startProcedureRunner(): void {
+  /** Carries out changes of the shard map, and balances leaders, while this node leads the coordinator's group. */
+  private startCoordinator(): void {
     if (this.procedureRunner !== undefined) return;
     const { host, config, settings } = this;
     const driver = (): RaftDriver | undefined => this.replicas.get(COORDINATOR)?.driver;
     const leads = (): boolean => this.phase === "running" && driver()?.leads === true;
     const latest = (): number => driver()?.core.applied ?? 0;
-    const procedureRunner = (this.procedureRunner = new this.parts.ProcedureRunner(
-      host,
-      new ShardMapStore(host, config, settings),
-      leads,
-      latest,
-      settings,
-    ));
+    const mapStore = new ShardMapStore(host, config, settings);
+    const procedureRunner = new this.parts.ProcedureRunner(host, mapStore, leads, latest, settings);
+    this.procedureRunner = procedureRunner;
     host.spawn("conduct", () => procedureRunner.run());
+    if (settings.balanceLeaders) host.spawn("balance leaders", () => balanceLeaders(host, mapStore, leads));
   }
 
   /** Opens an empty replica of a group. The replica gets its vote when the coordinator asks the group to add it. */
@@ -252,13 +251,17 @@ export class ShardedNode implements TopologyNode, ServedNode {
     const { config, settings } = this;
     let host = this.hosts.get(group);
     if (host === undefined) this.hosts.set(group, (host = new GroupHost(this.host, groupScope(group))));
+    const founders = foundersOf(config, settings, group);
+    // Each node is the first founder of about as many groups, so a cluster that starts needs no transfers.
+    const turn = founders[0] === host.name ? "early" : "late";
     const replica: Replica = new Replica({
       host,
       config,
       settings: settings.raft,
       parts: this.partsOf(group),
       shared: { connect: (endpoint) => this.transport.connect(group, endpoint) },
-      founders: foundersOf(config, settings, group),
+      founders,
+      firstCampaign: settings.balanceLeaders && group !== COORDINATOR ? turn : undefined,
       onFailure: (error) => this.fail(error),
       onRemoval: () => this.leave(group, replica).catch((error: unknown) => this.fail(error)),
     });

@@ -35,6 +35,9 @@ export type ShardStep =
 /** How long an operator waits for a step to finish. */
 const TIMEOUT: Duration = 10 * SECOND;
 const RETRY: Duration = 100 * MILLISECOND;
+/** How long an operator waits for a group whose leader is changing. The balancer may move a leader at any time. */
+const LEADER_TIMEOUT: Duration = SECOND;
+const CHANGING_LEADER: ReadonlySet<string | undefined> = new Set(["no-leader", "not-leader", "under-way"]);
 
 /**
  * An operator of a sharded cluster. Steps that name a node act on a range owned by one of the groups that this node
@@ -85,7 +88,7 @@ class Operator {
   /** Replaces a node's replica of one group by a replica on another node. */
   async relocate(from: string): Promise<void> {
     const groups = groupsOf(this.settings);
-    const hosts = await Promise.all(groups.map((group) => this.mapStore.membersOf(group).hosts()));
+    const hosts = await Promise.all(groups.map((group) => this.findHosts(group)));
     const own = groups.filter((_, index) => hosts[index]?.includes(from) === true);
     if (own.length === 0)
       throw new OperationError("failed", "no-member", `${from} has no replica that anybody knows of`);
@@ -118,12 +121,27 @@ class Operator {
 
   /** The hosts of a group's members. Waits for a leader if there is none. */
   private async membersOf(group: number): Promise<readonly string[]> {
+    const hosts = await this.findHosts(group, TIMEOUT);
+    if (hosts === undefined) throw new OperationError("failed", "no-leader", `group ${group} has no leader`);
+    return hosts;
+  }
+
+  /** @returns undefined if the group has no leader in time */
+  private findHosts(group: number, timeout = LEADER_TIMEOUT): Promise<readonly string[] | undefined> {
+    return this.retry(
+      () => this.mapStore.membersOf(group).hosts(),
+      (hosts) => hosts === undefined,
+      timeout,
+    );
+  }
+
+  /** Repeats an attempt while it fails and there is time. @returns the last result */
+  private async retry<T>(attempt: () => Promise<T>, fails: (result: T) => boolean, timeout: Duration): Promise<T> {
     const { clock } = this.host;
-    const until = clock.monotonic() + TIMEOUT;
+    const until = clock.monotonic() + timeout;
     for (;;) {
-      const hosts = await this.mapStore.membersOf(group).hosts();
-      if (hosts !== undefined) return hosts;
-      if (clock.monotonic() > until) throw new OperationError("failed", "no-leader", `group ${group} has no leader`);
+      const result = await attempt();
+      if (!fails(result) || clock.monotonic() > until) return result;
       await clock.sleep(RETRY);
     }
   }
@@ -131,7 +149,11 @@ class Operator {
   /** Asks the leader of a group to hand over to a node. */
   async transfer(to: string): Promise<void> {
     const group = this.pick(groupsOf(this.settings));
-    const problem = await this.mapStore.membersOf(group).handOver(to);
+    const problem = await this.retry(
+      () => this.mapStore.membersOf(group).handOver(to),
+      (code) => CHANGING_LEADER.has(code),
+      LEADER_TIMEOUT,
+    );
     if (problem === undefined) return;
     throw new OperationError(
       "failed",
@@ -201,7 +223,7 @@ class Operator {
   /** Whether the requested change has taken effect. */
   private async isThere(map: ShardMap, request: MapRequest): Promise<boolean> {
     if (request.change === "relocate") {
-      const hosts = await this.mapStore.membersOf(request.group).hosts();
+      const hosts = await this.findHosts(request.group);
       // Another operator may have moved another replica to the same node.
       return hosts?.includes(request.to) === true && !hosts.includes(request.from);
     }

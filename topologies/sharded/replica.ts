@@ -3,7 +3,7 @@ import type { Host } from "../../host/host.ts";
 import type { Listener, Service } from "../../host/network.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
 import { type ControlledNode, serveControl } from "../raft/group/control-service.ts";
-import type { SharedWork } from "../raft/group/driver.ts";
+import type { DriverContext, SharedWork } from "../raft/group/driver.ts";
 import type { RenewalReason } from "../raft/group/lifecycle.ts";
 import { LocalMember } from "../raft/group/local-member.ts";
 import { MembershipAgent } from "../raft/group/membership-agent.ts";
@@ -36,6 +36,7 @@ export interface ReplicaContext {
   readonly shared: SharedWork;
   /** The hosts of the group's first members. */
   readonly founders: readonly string[];
+  readonly firstCampaign: DriverContext["firstCampaign"];
   /** Called after a disk error, damaged data or a bug. */
   readonly onFailure: (error: unknown) => void;
   /** Called when the group has removed this replica, or has not added it within SPARE_TIMEOUT. */
@@ -49,8 +50,8 @@ export class Replica extends LocalMember implements ControlledNode, SnapshotOwne
   private snapshots: Listener | undefined;
 
   constructor(owner: ReplicaContext) {
-    const { host, config, settings, parts, shared } = owner;
-    super({ host, config, settings, parts, shared, codec: new Codec() }, owner.onFailure);
+    const { host, config, settings, parts, shared, firstCampaign } = owner;
+    super({ host, config, settings, parts, shared, firstCampaign, codec: new Codec() }, owner.onFailure);
     this.owner = owner;
   }
 
@@ -95,6 +96,11 @@ export class Replica extends LocalMember implements ControlledNode, SnapshotOwne
     // A change that was accepted under an older token may still wait to enter the log. Until it does, an answer based
     // on the current configuration could turn out to be wrong.
     return driver.coreState().comingConfiguration === undefined ? undefined : "under-way";
+  }
+
+  /** The balancer's successor may already be campaigning, so a second transfer would be accepted but not happen. */
+  refusalOfTransfer(): string | undefined {
+    return this.driver?.coreState().transferTarget === undefined ? undefined : "under-way";
   }
 
   /**

@@ -29,7 +29,9 @@ const DEFAULTS = {
    * larger.
    */
   virtualNodes: 16,
-  /** How often the coordinator balances the load. 0: never. */
+  /** Whether all nodes are made to lead about as many groups. */
+  balanceLeaders: true,
+  /** How often the coordinator balances the load of the groups, by splitting and moving ranges. 0: never. */
   balanceEvery: 0,
   /** A range with more requests than this between two samples is hot. */
   hotAbove: 200,
@@ -49,6 +51,7 @@ export interface ModeSettings {
   readonly reads: "read-index" | "lease" | "local";
   readonly coordinators?: number;
   readonly fixedPrimary?: boolean;
+  readonly balanceLeaders?: boolean;
   readonly placement?: PlacementKind;
   readonly boundaries?: string;
   readonly hashOverRanges?: boolean;

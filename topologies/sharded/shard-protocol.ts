@@ -7,6 +7,7 @@ import { keysOf } from "../operation.ts";
 import { CLIENT_PORT, isNatural } from "../protocol.ts";
 import { sendRequest } from "../send-request.ts";
 import { type ChangeId, decodeShardCommand, ownKeys, type ShardCommand } from "./command.ts";
+import type { ReplicaStatus, ReportRequest } from "./node-report.ts";
 import type { ShardOutcome } from "./outcome.ts";
 import { decodeRoutes, encodeRoutes, type Route } from "./route-table.ts";
 import type { ShardRead } from "./shard/shard-reads.ts";
@@ -16,12 +17,18 @@ export interface ShardRequest {
   readonly group: number;
   /** Asks a node that is not the leader to forward the request, because the client could not reach the leader. */
   readonly relay: boolean;
-  readonly ask: ShardCommand | ShardRead | JoinRequest;
+  readonly ask: ShardCommand | ShardRead | JoinRequest | ReportRequest | SuccessorRequest;
 }
 
 /** Asks a node to open a replica of the group. */
 export interface JoinRequest {
   readonly join: true;
+}
+
+/** Asks the leader of a term to hand its group to a node. The term keeps a delayed request from moving a later leader. */
+export interface SuccessorRequest {
+  readonly successor: string;
+  readonly term: number;
 }
 
 /** The keys for which the asked group must be responsible; none for requests that name no keys. */
@@ -43,7 +50,10 @@ export function keysIn(ask: ShardRequest["ask"]): readonly string[] {
 
 /** A node's reply. */
 export type ShardReply =
-  | Extract<ShardOutcome, { readonly ok: true }>
+  | (Extract<ShardOutcome, { readonly ok: true }> & {
+      /** The answer to a {@link ReportRequest}. */
+      readonly replicas?: readonly ReplicaStatus[];
+    })
   | {
       readonly ok: false;
       /**
@@ -93,7 +103,7 @@ export class ShardProtocol {
   decodeRequest(bytes: Uint8Array): ShardRequest | undefined {
     const fields = this.fields(bytes);
     const { group, relay } = fields;
-    const ask = fields["join"] === true ? { join: true as const } : (decodeShardCommand(fields) ?? readOf(fields));
+    const ask = nodeRequestOf(fields) ?? decodeShardCommand(fields) ?? readOf(fields);
     if (ask === undefined || !isNatural(group) || typeof relay !== "boolean") return undefined;
     return { group, relay, ask };
   }
@@ -132,9 +142,17 @@ export class ShardProtocol {
   }
 }
 
+function nodeRequestOf(
+  fields: Readonly<Record<string, unknown>>,
+): JoinRequest | ReportRequest | SuccessorRequest | undefined {
+  const { join, report, successor, term } = fields;
+  if (join === true) return { join };
+  if (report === "leaders" || report === "load") return { report };
+  return typeof successor === "string" && isNatural(term) ? { successor, term } : undefined;
+}
+
 function readOf(fields: Readonly<Record<string, unknown>>): ShardRead | undefined {
   const { read, epochs, scan, copy, changes, middle } = fields;
-  if (fields["load"] === true) return { load: true };
   if (copy !== undefined) {
     const { procedure, after } = fieldsOf(copy);
     if (!isNatural(procedure)) return undefined;

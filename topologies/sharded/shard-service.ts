@@ -3,30 +3,33 @@ import type { Service } from "../../host/network.ts";
 import { keysOf, keysText } from "../operation.ts";
 import { isDamage } from "../raft/group/disk-error.ts";
 import type { RaftDriver } from "../raft/group/driver.ts";
+import { handOver } from "../raft/group/membership.ts";
 import type { Proposed } from "../raft/group/pending-requests.ts";
 import { DATA } from "../raft/group/storage.ts";
 import { refusalOf, refusedRead } from "../refusal.ts";
 import { serveRequests } from "../serve.ts";
 import { trace } from "./events.ts";
 import { COORDINATOR } from "./layout.ts";
+import { listSuccessors, reportReplicas, type ServedReplica } from "./node-report.ts";
 import type { ShardOutcome } from "./outcome.ts";
 import { type Placement, placementOf } from "./placement.ts";
 import type { Route, RouteTable } from "./route-table.ts";
 import type { ShardedSettings } from "./settings.ts";
 import { ShardMachine } from "./shard/shard-machine.ts";
-import { keysIn, type Refusal, ShardProtocol, type ShardReply, type ShardRequest } from "./shard-protocol.ts";
-import type { ShardReads } from "./shard/shard-reads.ts";
+import {
+  keysIn,
+  type Refusal,
+  ShardProtocol,
+  type ShardReply,
+  type ShardRequest,
+  type SuccessorRequest,
+} from "./shard-protocol.ts";
 
 const NOT_LEADER = "not-leader";
+const DONE = { ok: true, value: null, position: 0 } as const;
 
 /** Refusals by nodes that cannot reach the leader of the group, or do not take part in it. */
 const WITHOUT_LEADER: ReadonlySet<string> = new Set(["not-ready", NOT_LEADER, "unconfirmed"]);
-
-/** One of the node's replicas that takes part in its group. */
-export interface ServedReplica {
-  readonly driver: RaftDriver;
-  readonly reads: ShardReads;
-}
 
 /** A request to a group, and the node's own reply. */
 export type ShardStatement =
@@ -85,17 +88,18 @@ export class ShardService {
     try {
       if ("join" in ask) {
         await node.join(group);
-        return { ok: true, value: null, position: 0 };
+        return DONE;
       }
+      if ("report" in ask) return { ...DONE, replicas: reportReplicas(node.served, ask) };
       const replica = node.served.get(group);
       if (replica === undefined) {
         return refusal("not-ready", `${host.name} has no part in group ${group}, or is ${node.phase}`);
       }
       const { driver, reads } = replica;
-      if ("read" in ask) reads.note(keysOf(ask.read));
-      else if ("do" in ask && ask.do === "change") reads.note(keysOf(ask.operation));
-      if ("load" in ask && !driver.leads) return this.notLeader(driver.leaderHost);
+      if ("successor" in ask) return this.moveLeader(group, driver, ask);
       if (!("do" in ask)) return this.outcomeReply(await reads.find(ask), false);
+      // A follower sends the client on to the leader, so counting the change here too would count it twice.
+      if (ask.do === "change" && driver.leads) reads.note(keysOf(ask.operation));
       const { fullDisk } = driver.storage.store;
       // The entry would only be applied once there is space, long after the client has stopped waiting.
       if (fullDisk !== undefined) return refusal("disk-full", `${fullDisk.message}; free some space`);
@@ -109,6 +113,15 @@ export class ShardService {
       host.trace(refusedRead("read" in ask ? keysText(ask.read) : "", reason));
       return refusal(reason.reason, reason.message);
     }
+  }
+
+  private moveLeader(group: number, driver: RaftDriver, { successor, term }: SuccessorRequest): ShardReply {
+    const isCurrent = driver.core.term === term && listSuccessors(driver).includes(successor);
+    if (!isCurrent || !handOver(driver, successor).done) {
+      return refusal("not-possible", `${successor} cannot take over group ${group} now`);
+    }
+    trace(this.node.host, { kind: "leader-balanced", group, to: successor });
+    return DONE;
   }
 
   /**

@@ -123,7 +123,8 @@ export function sharded({ id, summary, settings: mode, promises, parts = default
       const { balanceEvery, raft } = shardedSettingsOf(config, mode);
       const rate = idleRate(raft);
       // Per heartbeat, a node sends one frame with the heartbeats of the groups that it leads, and one frame with its
-      // answers for the other groups. A cluster with a balancer is never idle, because the balancer keeps polling.
+      // answers for the other groups. The few polls for leaders fit into the margin of the check, but the balancer of
+      // ranges may poll at any rate.
       return balanceEvery === 0 && rate !== undefined ? 2 * rate : undefined;
     },
     leftovers: (config, nodes, namesIn) => shardedLeftovers(config, shardedSettingsOf(config, mode), nodes, namesIn),

@@ -9,8 +9,8 @@ export const SHARD_SWITCHES = {
   "any-replica": { reads: "local" },
   /** `get(key)` reads one key of one shard, so several of them are read one after the other. */
   "naive-reads": { naiveReads: true },
-  /** `shard.primary.put(key, value)` */
-  "fixed-primary": { fixedPrimary: true },
+  /** `shard.primary.put(key, value)`. Nobody would move leaders on purpose if clients cannot follow them. */
+  "fixed-primary": { fixedPrimary: true, balanceLeaders: false },
   /** `coordinator: Coordinator` */
   "one-coordinator": { coordinators: 1 },
 } as const satisfies Readonly<Record<string, Partial<ModeSettings>>>;

@@ -22,6 +22,11 @@ export interface CoreSettings {
    * leader.
    */
   readonly electionTicks: number;
+  /**
+   * Whether a node that hears no leader after its start campaigns in the first or in the second half of the usual range
+   * of timeouts. If a group starts together, its only "early" member nearly always wins. Later timeouts are as usual.
+   */
+  readonly firstCampaign?: "early" | "late" | undefined;
   /** The number of ticks between two heartbeat rounds. */
   readonly heartbeatTicks: number;
   /**

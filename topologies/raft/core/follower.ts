@@ -12,9 +12,18 @@ export class Follower extends RoleState {
   /** Ticks since this node last heard a leader or granted a vote. */
   private elapsed = 0;
   private timeout = 0;
+  /** Whether the timeout follows from the setting `firstCampaign`. */
+  private isFirstTimeout = false;
 
   start(): void {
+    const { settings, now, random } = this.core;
+    const { firstCampaign, electionTicks } = settings;
     this.restartTimeout();
+    if (firstCampaign === undefined || now > 0) return;
+    const half = electionTicks >> 1;
+    // An early node does not take the shortest timeout, because nodes that have only just started may refuse to vote.
+    this.timeout = electionTicks + (firstCampaign === "early" ? half >> 1 : half + random.below(half));
+    this.isFirstTimeout = true;
   }
 
   tick(): void {
@@ -72,6 +81,7 @@ export class Follower extends RoleState {
   restartTimeout(): void {
     this.elapsed = 0;
     this.timeout = this.drawTimeout();
+    this.isFirstTimeout = false;
   }
 
   /**
@@ -90,6 +100,8 @@ export class Follower extends RoleState {
   }
 
   private hear(leader: string): void {
+    // A late node that kept its timeout would be slow to replace this leader.
+    if (this.isFirstTimeout) this.restartTimeout();
     this.elapsed = 0;
     this.core.heardLeader(leader);
   }

@@ -2,7 +2,14 @@ import { Codec } from "../../../host/codec.ts";
 import type { Service } from "../../../host/network.ts";
 import type { SurveyAnswer } from "../../replication/local-disks.ts";
 import { trace } from "../events.ts";
-import { type ControlAnswer, CONTROL_PORT, decodeRequest, envelopeOf, type NodeStatus } from "./control-protocol.ts";
+import {
+  type ControlAnswer,
+  CONTROL_PORT,
+  type ControlRequest,
+  decodeRequest,
+  envelopeOf,
+  type NodeStatus,
+} from "./control-protocol.ts";
 import { isDamage, isDiskError } from "./disk-error.ts";
 import type { DriverContext, RaftDriver } from "./driver.ts";
 import { clusterOf, hostsOf } from "./members.ts";
@@ -20,6 +27,8 @@ export interface ControlledNode {
   readonly spare: boolean;
   /** Returns why the members must not be changed by a request with this fence; undefined if they may. */
   refusalOfChange?(fence: number | undefined): string | undefined;
+  /** Returns why the leadership must not be transferred now; undefined if it may. */
+  refusalOfTransfer?(): string | undefined;
   fail(error: unknown): void;
 }
 
@@ -37,7 +46,7 @@ export function serveControl(node: ControlledNode): Service {
       return encode({ done: false, code: "bad-request" });
     }
     const { driver } = node;
-    const code = request.ask === "add" || request.ask === "remove" ? node.refusalOfChange?.(request.fence) : undefined;
+    const code = findRefusal(node, request);
     if (code !== undefined) return encode({ done: false, code });
     switch (request.ask) {
       case "status":
@@ -54,6 +63,11 @@ export function serveControl(node: ControlledNode): Service {
         return encode(driver === undefined ? NOT_READY : handOver(driver, request.to));
     }
   });
+}
+
+function findRefusal(node: ControlledNode, request: ControlRequest): string | undefined {
+  if (request.ask === "transfer") return node.refusalOfTransfer?.();
+  return request.ask === "add" || request.ask === "remove" ? node.refusalOfChange?.(request.fence) : undefined;
 }
 
 /**

@@ -43,8 +43,7 @@ export class Balancer {
 
   /**
    * @param groups all groups that can own data
-   * @param reported the loads that all of these groups reported; a range that has just moved is in the reports of two
-   * groups
+   * @param reported the loads that the replicas of these groups reported, in which a token may occur several times
    */
   advise({ routes }: RouteTable, groups: readonly number[], reported: TokenLoads): Advice | undefined {
     const loads = summed(reported);

@@ -8,7 +8,7 @@
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
 import { trace } from "../events.ts";
-import { type Advice, Balancer, type TokenLoads, type BalancerAdvice } from "./balancer.ts";
+import { type Advice, Balancer, type BalancerAdvice } from "./balancer.ts";
 import type { GroupAnswer } from "../client/group-caller.ts";
 import { COORDINATOR, foundersOf, groupsOf } from "../layout.ts";
 import type { ShardMapStore, ReadMap } from "./shard-map-store.ts";
@@ -142,10 +142,11 @@ export class ProcedureRunner {
     if (settings.balanceEvery === 0 || now - this.balancedAt < settings.balanceEvery) return;
     this.balancedAt = now;
     const groups = groupsOf(settings).filter((group) => group !== COORDINATOR);
-    const answers = await Promise.all(groups.map((group) => mapStore.ask(group, { load: true })));
-    // Loads can only be compared if every group has reported its own.
-    if (answers.some(({ reply }) => !reply.ok)) return;
-    const loads = answers.flatMap(({ reply }) => (reply.ok ? (reply.value as TokenLoads) : []));
+    // Followers answer reads too, so the load of a group is that of all its replicas.
+    const replicas = [...(await mapStore.collectReports("load")).values()].flat();
+    // Only leaders count changes, so loads can only be compared if the leader of every group has reported.
+    if (!groups.every((group) => replicas.some((replica) => replica.group === group && replica.leads))) return;
+    const loads = replicas.flatMap((replica) => replica.loads);
     const table = tableOf(read.map);
     const advice = this.advise(table, groups, loads);
     if (advice === undefined) return;

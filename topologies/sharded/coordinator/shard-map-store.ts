@@ -1,13 +1,17 @@
 import type { Host } from "../../../host/host.ts";
-import { SECOND, type Duration } from "../../../host/time.ts";
+import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
+import { nodeNames } from "../../replication/local-disks.ts";
+import { timeoutFor } from "../../settings.ts";
 import type { ClusterConfig } from "../../topology.ts";
 import type { Origin } from "../command.ts";
 import { ClientSession } from "../client/client-session.ts";
 import { type GroupAnswer, GroupCaller } from "../client/group-caller.ts";
 import { GroupMembers } from "../group-members.ts";
 import { COORDINATOR, likelyHosts, MAP_KEY } from "../layout.ts";
+import type { NodeReports, ReportRequest } from "../node-report.ts";
 import { initialRoutes } from "../placement.ts";
 import type { ShardedSettings } from "../settings.ts";
+import type { LeaderMove } from "./leader-plan.ts";
 import { initialMap, type ShardMap } from "./shard-map.ts";
 import type { ShardRequest } from "../shard-protocol.ts";
 
@@ -15,6 +19,8 @@ import type { ShardRequest } from "../shard-protocol.ts";
 const EPOCHS = [1];
 /** How long to wait for a group in one step. */
 const TIMEOUT: Duration = 2 * SECOND;
+const REPORT_TIMEOUT: Duration = 500 * MILLISECOND;
+const REPORT_ROUND_TRIPS = 5;
 
 /** A map with the text that was read, which is needed to replace it. */
 export interface ReadMap {
@@ -28,6 +34,8 @@ export interface ReadMap {
  */
 export class ShardMapStore {
   readonly config: ClusterConfig;
+  /** How long to wait for the report of a node. A transfer of leadership fits into this time too. */
+  readonly reportTimeout: Duration;
   private readonly host: Host;
   private readonly caller: GroupCaller;
   private readonly initial: ShardMap;
@@ -38,6 +46,7 @@ export class ShardMapStore {
   constructor(host: Host, config: ClusterConfig, settings: ShardedSettings) {
     this.host = host;
     this.config = config;
+    this.reportTimeout = timeoutFor(config, REPORT_TIMEOUT, REPORT_ROUND_TRIPS);
     this.caller = new GroupCaller(
       host,
       (group) => likelyHosts(config, settings, group),
@@ -76,6 +85,21 @@ export class ShardMapStore {
   /** Asks a node to open a replica of a group. */
   async joinGroup(group: number, node: string): Promise<void> {
     await this.caller.send(node, { group, relay: false, ask: { join: true } }, TIMEOUT);
+  }
+
+  /** Asks every node about its replicas, once. */
+  async collectReports(report: ReportRequest["report"]): Promise<NodeReports> {
+    const request = { group: COORDINATOR, relay: false, ask: { report } };
+    const reports = nodeNames(this.config).map(async (node) => {
+      const reply = await this.caller.send(node, request, this.reportTimeout);
+      return reply.ok && reply.replicas !== undefined ? [[node, reply.replicas] as const] : [];
+    });
+    return new Map((await Promise.all(reports)).flat());
+  }
+
+  /** Asks a leader to hand over, once. The next reports show whether it has. */
+  async moveLeader({ group, term, from, to }: LeaderMove): Promise<void> {
+    await this.caller.send(from, { group, relay: false, ask: { successor: to, term } }, this.reportTimeout);
   }
 
   membersOf(group: number): GroupMembers {

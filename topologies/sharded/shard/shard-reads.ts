@@ -28,8 +28,6 @@ export type ShardRead =
   | { readonly copy: { readonly procedure: number; readonly after: Uint8Array | undefined } }
   /** The next keys that changed during the copy of a range that is now frozen, after the name of one of them. */
   | { readonly changes: { readonly procedure: number; readonly after: string } }
-  /** The requests for each token since the last call, as counted by the leader. */
-  | { readonly load: true }
   /** The median of the tokens in a range that have keys. */
   | { readonly middle: TokenRange };
 
@@ -77,6 +75,11 @@ export class ShardReads extends Reads {
     for (const key of keys) this.meter.note(this.seat.placement.tokenOf(key));
   }
 
+  /** Returns the requests that this replica has counted since the last call. */
+  takeLoads(): TokenLoads {
+    return this.meter.take();
+  }
+
   /** @throws the errors of the engine's reads */
   async find(request: ShardRead): Promise<ShardOutcome> {
     const { driver } = this;
@@ -85,8 +88,10 @@ export class ShardReads extends Reads {
     if (refusal !== undefined) return refused(refusal.code, refusal.message);
     if (driver.ended) return refused("stopping", "the node is stopping");
     driver.reads.serve(read, driver.storage.store.visible.lsn);
-    if ("read" in request) return this.read(request.read, request.epochs);
-    if ("load" in request) return { ok: true, value: this.meter.take(), position: 0 };
+    if ("read" in request) {
+      this.note(keysOf(request.read));
+      return this.read(request.read, request.epochs);
+    }
     if ("scan" in request) return this.scan(request.scan, request.routes);
     if ("changes" in request) return this.changes(request.changes.procedure, request.changes.after);
     return "copy" in request
