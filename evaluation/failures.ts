@@ -70,8 +70,8 @@ interface Failure {
   /** The repair time that ends the failure if the design does not recover by itself. */
   readonly repair: keyof System["repair"];
   /**
-   * Whether the primary is cut off from the other servers for up to `replication.lag` before the failure. Without that
-   * partition, replicas would never lag, and asynchronous replication would look safe.
+   * Whether the other servers receive nothing from the primary for up to `replication.lag` before the failure. Without
+   * that partition, replicas would never lag, and asynchronous replication would look safe.
    */
   readonly lags?: true;
 }
@@ -199,9 +199,15 @@ function spread(seed: number, step: number): number {
   return ((seed * step) % 1_000) / 1_000;
 }
 
+/**
+ * Returns for how long the primary is cut off before it fails. The first seed has the whole lag, so that every
+ * measurement includes the worst case. A partition spares the packets that are on their way, so it begins a one-way
+ * delay before the replicas are to receive their last one.
+ */
 function lagOf({ seed, topology, system }: Trial, kind: FailureKind): Duration {
-  const lags = FAILURES[kind].lags === true && machinesOf(topology, system) > 1;
-  return lags ? Math.round(spread(seed, 619) * system.replication.lag) : 0;
+  if (FAILURES[kind].lags !== true || machinesOf(topology, system) === 1) return 0;
+  const share = 1 - spread(Math.abs(seed - 1), 619);
+  return Math.round(share * system.replication.lag + system.roundTrip["node-node"] / 2);
 }
 
 function writeRateOf({ load }: System): number {
