@@ -64,7 +64,7 @@ const latencies = (...paths: string[]): string[] => paths.flatMap((path) => [`${
 /** All fields of a system file. Their order is that of {@link System}. */
 export const SYSTEM_FIELDS: readonly Field[] = [
   ...fields("whole", 2, 1_000, "machines.count"),
-  ...fields("whole", 2, 9, "machines.copies"),
+  ...fields("whole", 2, 12, "machines.copies"),
   ...fields("whole", 1, 100_000, "machines.shards"),
   ...fields("whole", 1, 9, "machines.zones"),
   ...fields("whole", 1, 256, "machines.cores"),

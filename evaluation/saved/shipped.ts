@@ -7,21 +7,36 @@ import twoMachines from "./many-reads-2-machines.json" with { type: "json" };
 import fiveMachines from "./many-reads-5-machines.json" with { type: "json" };
 import manyReads from "./many-reads.json" with { type: "json" };
 import { seedsOf, type Batch, type Measurements } from "./measurements.ts";
+import groupOfTwelve from "./one-group-12-machines.json" with { type: "json" };
+import groupOfSix from "./one-group-6-machines.json" with { type: "json" };
 import oneRack from "./one-rack.json" with { type: "json" };
 import { unpack } from "./packed.ts";
+import sixMachines from "./six-machines.json" with { type: "json" };
 import threeRegions from "./three-regions.json" with { type: "json" };
 import threeZones from "./three-zones.json" with { type: "json" };
 import twelveMachines from "./twelve-machines.json" with { type: "json" };
 
 const zones = unpack(threeZones);
+const twelveSharded = unpack(twelveMachines);
 
 /** The measurements that the product contains. `npm run renew` writes them, and the gate repeats a sample. */
 export const SHIPPED: Readonly<Record<StandardSystem, Measurements>> = {
   "one-rack": unpack(oneRack),
   "three-zones": zones,
   "three-regions": unpack(threeRegions),
-  "twelve-machines": withUnsharded(unpack(twelveMachines)),
+  "twelve-machines": withUnsharded(twelveSharded),
 };
+
+/**
+ * Clusters in three zones that are larger than "three-zones", smallest first. The measured design uses every machine:
+ * the sharded cluster has a shard for each, and in Raft each is a member of the one group.
+ */
+export const LARGER_CLUSTERS: readonly Measurements[] = [
+  unpack(sixMachines),
+  unpack(groupOfSix),
+  twelveSharded,
+  unpack(groupOfTwelve),
+];
 
 /**
  * For claims: the throughput of some designs in one rack with 95 % reads, also with each cost constant halved and

@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { SIMULATED_FOLDERS } from "../source-folders.js";
-import { differences, outdatedDesigns } from "./figure-differences.js";
+import { differences, mergeBatches, outdatedExperiments } from "./figure-differences.js";
 import { faultline, loadProduct, readText, RenewError, replaceFile, WORK } from "./step.js";
 
 /** Modes that nobody should choose, but about which the evaluated proposal makes claims. */
@@ -19,7 +19,7 @@ const FOR_MANY_READS = ["wal-stream:async", "raft:read-index", "raft:stale-reads
  * @property {object} [system] the content of a system file, if it is none
  * @property {readonly string[][]} lists the designs to measure; an empty list stands for the main designs
  * @property {string} [only] the experiments; by default all
- * @property {readonly string[]} vary the options that measure other costs
+ * @property {readonly string[]} [vary] the options that measure other costs
  * @property {readonly string[]} [sample] what the gate measures again: all main designs in one rack, and on each other system
  *   those that it treats differently
  */
@@ -37,6 +37,13 @@ const SHIPPED = [
     sample: ["wal-stream:semi", "raft:lease"],
   },
   { name: "twelve-machines", lists: [["sharded:read-index"]], vary: ["--vary", "all"], sample: ["sharded:read-index"] },
+  { name: "six-machines", system: inThreeZones(6, 3), lists: [["sharded:read-index"]], only: "rate" },
+  ...[6, 12].map((count) => ({
+    name: `one-group-${count}-machines`,
+    system: inThreeZones(count, count),
+    lists: [["raft:read-index"]],
+    only: "rate",
+  })),
   {
     name: "many-reads",
     system: { load: MANY_READS },
@@ -53,6 +60,16 @@ const SHIPPED = [
     vary: ["--vary", "each"],
   })),
 ];
+
+/**
+ * Returns the system "three-zones" with more machines.
+ *
+ * @param {number} count
+ * @param {number} copies
+ */
+function inThreeZones(count, copies) {
+  return { machines: { count, copies, shards: count, zones: 3 }, roundTrip: { "node-node": "1.2ms" } };
+}
 
 /** @param {Shipped} shipped */
 function pathOf({ name }) {
@@ -82,22 +99,22 @@ export const figures = {
   ignored: ["scenarios/claims"],
 
   async renew() {
-    const { build, packedText, readMeasurements, unpack } = await loadProduct();
+    const { build, FAILURE_KINDS, packedText, readMeasurements, unpack } = await loadProduct();
     const renewed = [];
     for (const each of SHIPPED) {
       const file = join(WORK, `${each.name}-${build}.json`);
       for (const designs of each.lists) measure(each, file, ["--seeds", "1", ...designs]);
       const shipped = unpack(JSON.parse(readText(pathOf(each))));
-      const outdated = outdatedDesigns(shipped, readMeasurements(file));
+      const outdated = outdatedExperiments(shipped, readMeasurements(file), FAILURE_KINDS);
       if (outdated.length === 0) continue;
-      measure(each, file, outdated);
-      measure(each, file, [...each.vary, ...outdated]);
+      for (const { design, experiments, hasFailures } of outdated) {
+        measure({ ...each, only: experiments.join() }, file, [design]);
+        if (!hasFailures && each.vary !== undefined) measure(each, file, [...each.vary, design]);
+      }
       const fresh = readMeasurements(file);
-      const batches = [...new Set(fresh.batches.map(({ design }) => design))].flatMap((design) =>
-        (outdated.includes(design) ? fresh : shipped).batches.filter((batch) => batch.design === design),
-      );
+      const batches = mergeBatches(shipped, fresh, outdated);
       replaceFile(pathOf(each), packedText({ ...fresh, batches }));
-      renewed.push(`${each.name} (${outdated.join(", ")})`);
+      renewed.push(`${each.name} (${[...new Set(outdated.map(({ design }) => design))].join(", ")})`);
     }
     return renewed;
   },

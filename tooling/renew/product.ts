@@ -11,6 +11,7 @@ import { metricNames, ratios } from "../../runs/metrics/catalogue.ts";
 export { build } from "../../files/build.ts";
 export { readMeasurements } from "../../cli/compare/saved-measurements.ts";
 export { packedText, unpack } from "../../evaluation/saved/packed.ts";
+export { FAILURE_KINDS } from "../../evaluation/system.ts";
 export { GENERATED_PAGES } from "../../report/document/pages.ts";
 export { digestClaims, type ClaimDigests } from "./claim-digests.ts";
 export { renewSeeds } from "./seeds.ts";

@@ -27,12 +27,14 @@ test.each(STANDARD_NAMES)("%s has been measured as it is defined, with every des
   expect(lacking).toEqual([]);
 });
 
-test("packed measurements come back as they were, and those of two builds are refused", () => {
+test("packed measurements come back as they were, and a series of two builds is refused", () => {
   const series = { design: "single", experiment: "rate", variation: "engine-halved" } as const;
   const seed = { seed: 1, build: "1234567", date: "2026-12-23", values: { rate: 9 } };
   const all = withSeed(measured({ single: {} }), series, seed);
   expect(unpack(JSON.parse(packedText(all)))).toEqual(all);
-  expect(() => packedText(withSeed(all, series, { ...seed, build: "7654321" }))).toThrow("several builds");
+  const partly = withSeed(all, series, { ...seed, build: "7654321" });
+  expect(new Set(unpack(JSON.parse(packedText(partly))).batches)).toEqual(new Set(partly.batches));
+  expect(() => packedText(withSeed(all, series, { ...seed, seed: 2, build: "7654321" }))).toThrow("several builds");
 });
 
 test.each([1, 2])("measurements of version %i open with the settings that they were made with", (version) => {

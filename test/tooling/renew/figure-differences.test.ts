@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
+import { FAILURE_KINDS } from "../../../evaluation/system.ts";
 import { MILLISECOND } from "../../../host/time.ts";
-import { differences, outdatedDesigns } from "../../../tooling/renew/figure-differences.js";
+import { differences, mergeBatches, outdatedExperiments } from "../../../tooling/renew/figure-differences.js";
 import { measured, type Changes } from "../../evaluation/support/measured.ts";
 
 const shipped = measured({ single: {} });
@@ -20,11 +21,29 @@ test("a sample in which runs are missing confirms nothing", () => {
   expect(differences(shipped, { batches: [] }).wrong).toEqual(["nothing was measured"]);
 });
 
+const both = measured({ single: {}, "raft:lease": {} });
+const repeatedWith = (changes: Changes) => measured({ single: {}, "raft:lease": changes }, undefined, 1);
+
 test("a design is measured again if one value of its first seed has moved at all, and the others are not", () => {
-  const both = measured({ single: {}, "raft:lease": {} });
-  const outdatedWith = (changes: Changes): string[] =>
-    outdatedDesigns(both, measured({ single: {}, "raft:lease": changes }, undefined, 1));
+  const outdatedWith = (changes: Changes) => outdatedExperiments(both, repeatedWith(changes), FAILURE_KINDS);
   expect(outdatedWith({})).toEqual([]);
-  expect(outdatedWith({ load: { writeP50: MILLISECOND + 1 } })).toEqual(["raft:lease"]);
-  expect(outdatedDesigns(shipped, both)).toEqual(["raft:lease"]);
+  expect(outdatedWith({ load: { writeP50: MILLISECOND + 1 } })).toMatchObject([
+    { design: "raft:lease", hasFailures: false },
+  ]);
+  expect(outdatedExperiments(shipped, both, FAILURE_KINDS)).toMatchObject([
+    { design: "raft:lease", hasFailures: false },
+    { design: "raft:lease", hasFailures: true },
+  ]);
+});
+
+test("if one failure has another outcome, all failures of the design are replaced, and its speed is kept", () => {
+  const fresh = repeatedWith({ machine: { lost: 1 } });
+  const merged = mergeBatches(both, fresh, outdatedExperiments(both, fresh, FAILURE_KINDS));
+  const replaced = merged
+    .filter((batch) => fresh.batches.includes(batch))
+    .map(({ design, experiment }) => `${design} ${experiment}`);
+  expect(merged).toHaveLength(both.batches.length);
+  expect(replaced).toContain("raft:lease link");
+  expect(replaced).not.toContain("raft:lease rate");
+  expect(replaced).not.toContain("single machine");
 });
