@@ -2,10 +2,11 @@ import { complexityOf } from "../../raft/checks/complexity.ts";
 import type { Complexity } from "../../topology.ts";
 import type { ShardCommand } from "../command.ts";
 import type { Ownership } from "../shard/ownership.ts";
+import type { ReportRequest } from "../node-report.ts";
 import type { ShardStep } from "../operator.ts";
 import type { ShardedSettings } from "../settings.ts";
 import type { Procedure } from "../coordinator/shard-map.ts";
-import type { JoinRequest } from "../shard-protocol.ts";
+import type { JoinRequest, SuccessorRequest } from "../shard-protocol.ts";
 import type { ShardRead } from "../shard/shard-reads.ts";
 
 type KeysOfEach<Union> = Union extends unknown ? keyof Union : never;
@@ -32,13 +33,16 @@ const COMMANDS: Readonly<Record<ShardCommand["do"], 1>> = {
   fence: 1,
 };
 
-/** The field that identifies each kind of read request. */
-const READS: Readonly<Record<Exclude<KeysOfEach<ShardRead | JoinRequest>, "epochs" | "routes">, 1>> = {
+type UnloggedRequest = ShardRead | JoinRequest | ReportRequest | SuccessorRequest;
+
+/** The field that identifies each kind of request that is no command. */
+const READS: Readonly<Record<Exclude<KeysOfEach<UnloggedRequest>, "epochs" | "routes" | "term">, 1>> = {
   read: 1,
   scan: 1,
   copy: 1,
   changes: 1,
-  load: 1,
+  report: 1,
+  successor: 1,
   middle: 1,
   join: 1,
 };
@@ -61,6 +65,7 @@ const SETTINGS: Readonly<Record<Exclude<keyof ShardedSettings, "raft">, 1>> = {
   placement: 1,
   boundaries: 1,
   virtualNodes: 1,
+  balanceLeaders: 1,
   balanceEvery: 1,
   hotAbove: 1,
   partBytes: 1,
