@@ -64,11 +64,14 @@ export interface NodeScene {
 
 /**
  * - "last": the node is down, and had this value before; "logged": the write is in its log, but not the key's value.
- * - "unsynced" and "unknown" are as in the record of copies.
- * - "lost": the story is about the loss of this write, and the node had it.
+ * - "synced", "unsynced" and "unknown" are as in the record of copies. A synced copy that reads find is "stored".
+ * - "lost": the node had the story's write, and has lost it.
  */
 export type CopyScene = { readonly group?: number | undefined } & (
-  | { readonly pair: Pair; readonly state: "stored" | "outdated" | "last" | "logged" | "lost" | "unsynced" | "unknown" }
+  | {
+      readonly pair: Pair;
+      readonly state: "stored" | "outdated" | "last" | "logged" | "lost" | "synced" | "unsynced" | "unknown";
+    }
   | { readonly table: TableScene }
 );
 

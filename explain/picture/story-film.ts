@@ -96,7 +96,10 @@ export class StoryFilm extends Film {
         const node = { ...whole, refusals: [] };
         const stores = node.stores.filter(({ group }) => group === undefined || groups.has(group));
         const copies = record
-          ? drawCopies(record, node.host, Math.ceil(moment), (pair) => this.index.writes.isOutdated(pair, moment))
+          ? [
+              ...drawCopies(record, node.host, Math.ceil(moment), (pair) => this.index.writes.isOutdated(pair, moment)),
+              ...stores.flatMap((store) => this.drawTables(node.host, store, false)),
+            ]
           : stores.flatMap((store) =>
               this.copiesIn(node, store, moment).map((copy) =>
                 groups.size > 1 ? { ...copy, group: store.group } : copy,
@@ -150,15 +153,20 @@ export class StoryFilm extends Film {
     const isOutdated = store.values.some(({ key, outdated }) => key === write?.key && outdated);
     if (write !== undefined && hadIt && (isWiped || (!hasIt && isOutdated)) && logged === undefined)
       copies.push({ pair: { key: write.key, value: resultOf(write) }, state: "lost" });
-    const named = steps.filter(({ hosts }) => hosts.includes(host)).flatMap(tablesIn);
-    const tables = store.tables.filter(
-      ({ number, answers }) => named.includes(number) || (named.length + gone.length > 0 && answers.length > 0),
-    );
     // A story of a missing file does not depend on the values.
     return [
       ...(write === undefined && steps.flatMap(tablesIn).length > 0 ? [] : copies),
-      ...tables.map((table) => ({ table })),
+      ...this.drawTables(host, store, gone.length > 0),
     ];
+  }
+
+  /** Returns the tables that the steps name on a node. If tables matter there, those with the story's keys count too. */
+  private drawTables(host: string, store: StoreScene, lacksTable: boolean): CopyScene[] {
+    const named = this.focus.steps.filter(({ hosts }) => hosts.includes(host)).flatMap(tablesIn);
+    const tables = store.tables.filter(
+      ({ number, answers }) => named.includes(number) || ((named.length > 0 || lacksTable) && answers.length > 0),
+    );
+    return tables.map((table) => ({ table }));
   }
 
   /** Returns the record of the last wipe of a disk; -1 without one. */
@@ -194,7 +202,7 @@ function drawCopies(
       state: isDown ? "last" : isOutdated({ key, value: current }) ? "outdated" : "stored",
     });
   const pair = { key: storedAs ?? key, value };
-  if (copy === "synced") copies.push({ pair, state: storedAs === undefined ? "logged" : "stored" });
+  if (copy === "synced") copies.push({ pair, state: storedAs === undefined ? "synced" : "stored" });
   else if (copy === "unsynced" || copy === "unknown") copies.push({ pair, state: copy });
   else if (copy === "none" && own.some(hasCopy)) copies.push({ pair, state: "lost" });
   return copies;

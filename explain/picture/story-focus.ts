@@ -25,7 +25,13 @@ export function focusOf(run: PicturedRun, story: Story): StoryFocus {
     ),
   );
   const decisive = decisiveStep(story)?.record ?? 0;
-  const result = operations.find(({ answered = Infinity }) => answered >= decisive);
+  const open = operations.filter(({ answered = Infinity }) => answered >= decisive);
+  if (story.safe && story.copies !== undefined) {
+    // A design may protect a write before it answers. The outcome then shows in a later read, if the story has one.
+    const write = operations.find((each) => isWrite(each) && resultOf(each) === story.copies?.value);
+    return { story, steps, operations, write, result: open.find((each) => each !== write) ?? write };
+  }
+  const [result] = open;
   const writes = operations.filter((each) => isWrite(each) && each !== result);
   const write =
     writes.findLast((each) => resultOf(each) === why.params["value"]) ??

@@ -8,7 +8,7 @@ import type { Miss, StoredMiss } from "./miss.ts";
 import { missedInMove } from "./missed-in-move.ts";
 import { changeClues, commandsIn, namesKey } from "./shard-steps.ts";
 import { holdingClue, storeClue, valueOfVersion } from "./value-clues.ts";
-import { writtenBy } from "./copies/follow-copies.ts";
+import { writtenBy } from "./copies/record-write.ts";
 import { findStoppedMessages, stoppedClue } from "./stopped-messages.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
 import { fromFiles } from "./shared-disk/missed-in-files.ts";

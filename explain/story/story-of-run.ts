@@ -4,6 +4,7 @@ import type { Plan } from "../../runs/plan.ts";
 import { runPlanOn, type RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
+import { HAZARDS } from "../../scenarios/hazards/all.ts";
 import type { RetainedTrace } from "../../sim/trace.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { ContentIndex } from "../contents/content-index.ts";
@@ -15,6 +16,7 @@ import { InsidesRecorder } from "../picture/insides-recorder.ts";
 import type { StoryTrace } from "./events.ts";
 import { FieldHistory } from "./field-history.ts";
 import { findingsAlike, recurrenceIn } from "./needed-faults.ts";
+import { addOwnFiles } from "./own-files.ts";
 import type { Story } from "./story.ts";
 import { tellFinding, tellIllustration, tellProtection } from "./tell.ts";
 import type { ToldRun } from "./told-run.ts";
@@ -56,7 +58,9 @@ export async function storyOfRun(
 ): Promise<Story | undefined> {
   const run = toldRunOf(traced, runner);
   const story = await tell(run, traced, chosen, runner);
-  return story && { ...story, names: plainNamesOf(story, run) };
+  if (story === undefined) return undefined;
+  const hazard = HAZARDS.find(({ column }) => column.name === traced.plan.scenario);
+  return { ...addOwnFiles(run, story, hazard?.id), names: plainNamesOf(story, run) };
 }
 
 async function tell(run: ToldRun, { plan, report, trace }: TracedRun, chosen: Finding | undefined, runner: Runner) {
@@ -77,6 +81,7 @@ export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
   let left = runner.searchEvents ?? SEARCH_EVENTS;
   const { topology, plan, report, trace } = traced;
   const disks = disksOf(topology, plan);
+  const nodes = lanesOf(topology, plan).filter((name) => !disks.includes(name));
   let contents: ContentIndex | undefined;
   const runAgain = async (changed: Plan): Promise<RunReport | undefined> => {
     if (left < report.events) return undefined;
@@ -91,7 +96,7 @@ export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
     isCompiled: topology.wasiProgram !== undefined,
     operations: report.operations,
     machines: {
-      nodes: lanesOf(topology, plan).filter((name) => !disks.includes(name)),
+      nodes,
       disks,
       clients: clientsOf(plan),
     },
@@ -102,7 +107,7 @@ export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
     },
     fieldsUntil: (event, only) => fieldsUntil(traced, Math.min(event, report.events), runner, only),
     async recordCopies(write, last) {
-      const again = new InsidesRecorder([], familyOf(plan.topology) === "other" ? storedDescriber(plan) : undefined);
+      const again = new InsidesRecorder(nodes, familyOf(plan.topology) === "other" ? storedDescriber(plan) : undefined);
       const copies = new CopyRecorder(again, write);
       let event = 0;
       await runPlanOn(topology, plan, {

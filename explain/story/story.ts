@@ -95,7 +95,7 @@ export interface Story {
     /** Present if faults struck before the finding, although it needs none. The steps may show their effects. */
     readonly needless?: true;
   };
-  /** For a lost write or a stale read: the copies of the write, if they are all known. */
+  /** The copies of the write that was lost, missed or protected, if they are all known. */
   readonly copies?: CopyRecord | undefined;
   /** What stands between the steps and `why`: the count of the copies, or why there is none. */
   readonly facts?: readonly Message[] | undefined;

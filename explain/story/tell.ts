@@ -18,9 +18,11 @@ import { followStall } from "./follow-stall.ts";
 import { followCrash, followState } from "./follow-state.ts";
 import { storeClues } from "./follow-stores.ts";
 import { followValue } from "./follow-value.ts";
+import { lineagesOf } from "./lineage.ts";
 import { lostFileClues } from "./lost-files.ts";
 import { neededFaults } from "./needed-faults.ts";
 import { followProgramEnd, programClues } from "./program-steps.ts";
+import { addCopies } from "./protection/acknowledgement.ts";
 import { followProtection } from "./protection/follow-protection.ts";
 import { decisiveStep, MAX_LIFELINE_STEPS, MAX_STEPS, type Story, type StoryStep } from "./story.ts";
 import { recordsIn, type ToldRun } from "./told-run.ts";
@@ -176,12 +178,16 @@ export function tellIllustration(run: ToldRun, shown: Shown): Story {
 }
 
 /** Tells how the design protected the data of a safe run; undefined if the trace proves no danger to it. */
-export function tellProtection(run: ToldRun): Story | undefined {
+export async function tellProtection(base: ToldRun): Promise<Story | undefined> {
+  const run = { ...base, lineageOf: lineagesOf(base) };
   const sources = { ...run, fields: [], reported: undefined };
-  for (const found of followProtection(run)) {
-    const story = compose(sources, found);
-    if (story.explained)
-      return { ...story, safe: true, ...chooseTitle(sources, story, found.titles, found.why.params) };
+  for await (const found of followProtection(run)) {
+    // Recording the copies repeats the run, so the trace must prove the rest of the story first.
+    const proven = compose(sources, found, MAX_STEPS);
+    if (!proven.explained) continue;
+    const story = compose(sources, await addCopies(run, found), MAX_STEPS);
+    const evidence = [...proven.evidence, ...story.evidence];
+    return { ...story, safe: true, ...chooseTitle(sources, { ...proven, evidence }, found.titles, found.why.params) };
   }
   return undefined;
 }

@@ -51,7 +51,7 @@ export async function judgeAttempt({ challenge, plan }: Attempt, drain: Drain): 
   }
   // Test for "no harm" and not for "safe". A run whose only read was refused counts as untested, but that refusal is
   // the protection to explain.
-  const story = report.data.harms.length === 0 ? tellProtection(toldRunOf(traced, { drain })) : undefined;
+  const story = report.data.harms.length === 0 ? await tellProtection(toldRunOf(traced, { drain })) : undefined;
   const protection =
     story !== undefined && PROTECTIONS[challenge].test(story.title.id) && story.steps.every(({ time }) => time < end)
       ? [{ message: story.why, time: story.steps.at(-1)?.time }]

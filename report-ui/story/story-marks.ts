@@ -4,7 +4,8 @@ import { render, type Language } from "../../messages/render.ts";
 import type { NodeScene } from "../../explain/picture/scene.ts";
 import { tablesIn, type StoryFilm } from "../../explain/picture/story-film.ts";
 import { endOf, isWrite, resultOf } from "../../explain/picture/write-index.ts";
-import { decisiveStep, type PlainName, type StoryStep } from "../../explain/story/story.ts";
+import { lifelinesAt } from "../../explain/story/copies/lifelines.ts";
+import { decisiveStep, type PlainName, type Story, type StoryStep } from "../../explain/story/story.ts";
 import type { Mark } from "../picture/marks.ts";
 import { Words } from "../picture/words.ts";
 
@@ -63,6 +64,17 @@ function leaderWithoutWrite(film: StoryFilm, { record, hosts, message }: StorySt
   });
 }
 
+/** Points at the node that acknowledges the write, and at each other node that has synced it by then. */
+function markSyncedCopies(story: Story, step: StoryStep, words: Words): Mark[] {
+  const [host = ""] = step.hosts;
+  const tone = step.protects ? "good" : "look";
+  const others = lifelinesAt(story, step).filter((each) => each.copy === "synced" && each.host !== host);
+  return [
+    { on: { host }, tone, caption: words.say("story-mark-synced", step.message.params) },
+    ...others.map((each): Mark => ({ on: { host: each.host }, tone })),
+  ];
+}
+
 /** Points at what a step is about, and says what is wrong there. */
 export function marksOf(film: StoryFilm, step: StoryStep, words: Words): Mark[] {
   const { story, write, result } = film.focus;
@@ -74,6 +86,9 @@ export function marksOf(film: StoryFilm, step: StoryStep, words: Words): Mark[] 
   const host = step.hosts.find((each) => drawn.includes(each));
   if (host === undefined) return [];
   const tone = step.wrong ? "wrong" : step.protects ? "good" : "look";
+  if (step.message.id === "story-copies-acknowledges") return markSyncedCopies(story, step, words);
+  if (step.message.id === "story-held-back-waits")
+    return [{ on: { host }, tone, caption: words.say("story-mark-waits", story.why.params) }];
   const params = { write: write === undefined ? "" : words.pair({ key: write.key, value: resultOf(write) }) };
   if (leaderWithoutWrite(film, step) !== undefined && step === openingStep(film))
     return [{ on: { host, key: write?.key ?? "" }, tone: "wrong", caption: words.say("told-leads-without", params) }];

@@ -124,7 +124,7 @@ function changeClues(run: ToldRun, { record, promise, answer, read, takeover }: 
       return kind === undefined || isTooLate ? [] : ({ change, kind } as const);
     });
     return told.flatMap(({ change, kind }, place): Clue | [] => {
-      const { event, entry = 0, storedAs, current, copy } = change;
+      const { event } = change;
       const [next, at] = [told[place + 1], run.trace.records[change.record]];
       const isMerged =
         next?.kind === "has" &&
@@ -137,11 +137,7 @@ function changeClues(run: ToldRun, { record, promise, answer, read, takeover }: 
         (event > last && change.lostBy === undefined && host !== answer.node && !isLastCopy)
       )
         return [];
-      const params = { ...nameWrite(record), host, entry, name: storedAs ?? "", old: current ?? NOTHING };
-      const inDatabase = storedAs === undefined ? "wal" : storedAs === record.key ? "database" : "own-key";
-      const where = storyMessage(`copies-in-${entry === 0 ? inDatabase : "log"}`);
-      const id = kind === "has" && entry > 0 && storedAs !== undefined ? "applied" : kind;
-      const message = storyMessage(`copies-${id}`, params, { where, state: storyMessage(`copies-state-${copy}`) });
+      const message = describeChange(record, change, kind);
       const isRepeated = kind === "has" && told[place - 1]?.kind === "has" && event > promise.reply.event;
       const isAside = isRepeated || (takeover !== undefined && kind === "replaces");
       const weight = event > last ? Weight.HELPFUL : isAside ? Weight.IMPORTANT : Weight.ESSENTIAL;
@@ -155,6 +151,19 @@ function changeClues(run: ToldRun, { record, promise, answer, read, takeover }: 
       };
     });
   });
+}
+
+export function describeChange(
+  record: CopyRecord,
+  change: CopyChange,
+  kind: NonNullable<ReturnType<typeof classifyChange>>,
+): Message {
+  const { host, entry = 0, storedAs, current, copy } = change;
+  const params = { ...nameWrite(record), host, entry, name: storedAs ?? "", old: current ?? NOTHING };
+  const inDatabase = storedAs === undefined ? "wal" : storedAs === record.key ? "database" : "own-key";
+  const where = storyMessage(`copies-in-${entry === 0 ? inDatabase : "log"}`);
+  const id = kind === "has" && entry > 0 && storedAs !== undefined ? "applied" : kind;
+  return storyMessage(`copies-${id}`, params, { where, state: storyMessage(`copies-state-${copy}`) });
 }
 
 /** Whether a node loses or overwrites its copy in this change, and no other node may still have a copy. */

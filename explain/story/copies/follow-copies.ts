@@ -4,6 +4,7 @@ import type { Insides } from "../../picture/insides.ts";
 import { endOf } from "../clues.ts";
 import { is, isTakeover, type StoryRecord } from "../events.ts";
 import { recordsIn, type ToldRun } from "../told-run.ts";
+import { findGap, recordWrite, writesUntil, writtenBy, type CopyGap } from "./record-write.ts";
 
 /** A read lacks a write that was acknowledged, or that an earlier read, the witness, had returned. */
 export interface MissedWrite {
@@ -35,42 +36,26 @@ export interface FollowedCopies extends MissedWrite {
   readonly takeover: StoryRecord | undefined;
 }
 
-/** Why the copies of a value are not known. */
-export type CopyGap = "program" | "service" | "elsewhere";
-
 /**
  * Records the copies of a missed write. Returns undefined if counting them for each node would not explain the read.
  */
 export async function followCopies(run: ToldRun, missed: MissedWrite): Promise<FollowedCopies | CopyGap | undefined> {
   const { read, write } = missed;
-  const [key, value] = [write.key, writtenBy(write)];
-  if (key === undefined || value === undefined || write.by === "preparation") return undefined;
-  if (run.isCompiled) return "program";
-  const stored = run.trace.records.filter((each) => is(each, "key-stored"));
-  if (stored.some(({ data }) => data.database === undefined && data.value === value)) return "service";
+  if (write.key === undefined || writtenBy(write) === undefined || write.by === "preparation") return undefined;
+  const gap = findGap(run, write);
+  if (gap !== undefined) return gap;
   const witness = write.outcome === "ok" && write.completed <= read.invoked ? undefined : missed.witness;
-  const [promise, answer] = [exchangeOf(run, witness ?? write), exchangeOf(run, read)];
-  const groups = new Set(stored.filter(({ data }) => data.key === key).map(({ data }) => data.group));
-  // A key that has moved is told by the steps of its move.
-  if (!promise || !answer || promise.end.index > answer.end.index || groups.size > 1) return undefined;
-  const past = recordsIn(run, 0, answer.end.time);
-  const writes = run.operations.filter((each) => each.invoked <= read.completed && writtenBy(each) !== undefined);
-  // Equal writes cannot be told apart. Neither can a deletion from an undone write, or from a gap in a snapshot.
-  const equal = writes.filter((each) => each !== write && writtenBy(each) === value);
-  if (equal.some((each) => each.key === key)) return undefined;
-  if (value === null && past.some((each) => is(each, "rewound", "checkpoint-created", "compaction-finished")))
-    return undefined;
-  const [group] = groups as Set<number | undefined>;
-  const isUnique = value !== null && equal.length === 0;
-  const { changes, insides, hasGap } = await run.recordCopies({ key, value, group, isUnique }, answer.end.event);
-  const stores = insides.stores.filter((store) => store.group === group);
-  if (hasGap || (stores.length === 0 && insides.stores.length > 0)) return undefined;
-  if (!showsValues(run, insides, read.completed) || (!isUnique && !changes.some(hasCopy))) return "elsewhere";
-  const hosts = [promise.node, answer.node, ...stores.map(({ host }) => host)];
-  const record = { key, value, changes, nodes: run.machines.nodes.filter((node) => hosts.includes(node)) };
+  const promise = exchangeOf(run, witness ?? write);
+  const answer = exchangeOf(run, read);
+  if (!promise || !answer || promise.end.index > answer.end.index) return undefined;
+  const recorded = await recordWrite(run, write, { end: answer.end, hosts: [promise.node, answer.node] });
+  if (typeof recorded !== "object") return recorded;
+  const { record, stores, group } = recorded;
+  const { key, changes } = record;
+  const writes = writesUntil(run, read.completed);
   // A node that gets the read before it has opened its files may or may not have a copy.
   if (copyAt(record, answer.node, answer.arrival.event).copy === "unknown") return undefined;
-  const takeovers = past.filter(
+  const takeovers = recordsIn(run, 0, answer.end.time).filter(
     (each) => isTakeover(each) && each.data.group === group && each.index < answer.reply.index,
   );
   const since = Math.min(changes.find(hasCopy)?.event ?? Infinity, promise.reply.event);
@@ -107,29 +92,6 @@ export function resumesOldEpoch(takeover: StoryRecord, takeovers: readonly Story
     ({ index, data }) => index < takeover.index && Number(data.epoch) > Number(takeover.data.epoch),
   );
   return isOvertaken && resumesEpoch(takeover, takeovers);
-}
-
-/** Returns the value that an operation gives a register; undefined for other operations. */
-export function writtenBy({ op, input }: RecordedOperation): string | null | undefined {
-  if (op === "delete") return null;
-  const value: unknown = op === "cas" && Array.isArray(input) ? input[1] : op === "write" ? input : undefined;
-  return typeof value === "string" ? value : undefined;
-}
-
-/** Whether the design keeps its values where they are recorded. Only then does a missing copy mean anything. */
-function showsValues({ operations }: ToldRun, { stores }: Insides, until: number): boolean {
-  const entries = stores.flatMap((store) => store.entries);
-  const logged = entries.flatMap(([, pairs]) => pairs);
-  const known = new Set<unknown>(
-    [...logged, ...stores.flatMap(({ writes }) => writes.flat())].map(({ value }) => value),
-  );
-  if (entries.length > 0 && logged.length === 0) return false;
-  if (!operations.some((each) => typeof writtenBy(each) === "string" && known.has(writtenBy(each)))) return false;
-  for (const { by, input } of operations) if (by === "preparation") known.add(input);
-  return operations.every(
-    ({ op, outcome, value, completed }) =>
-      op !== "read" || outcome !== "ok" || completed > until || value === null || known.has(value),
-  );
 }
 
 /** Finds the last request of a successful operation, and the reply to it. */

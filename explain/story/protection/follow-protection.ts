@@ -1,19 +1,17 @@
-import { isDown, isTakeover } from "../events.ts";
+import { is, isDown, isTakeover } from "../events.ts";
 import { stillLeads } from "../leaders.ts";
-import { lineagesOf, replicaOf } from "../lineage.ts";
-import type { ToldRun } from "../told-run.ts";
-import { heldBackRead, heldBackWrite } from "./held-back.ts";
+import { replicaOf } from "../lineage.ts";
+import { heldBackRead } from "./held-back-read.ts";
+import { heldBackWrite } from "./held-back-write.ts";
 import { keptTable } from "./kept-table.ts";
 import { keptInCatchUp, keptInCompaction, keptInMove, keptThrough } from "./kept-write.ts";
-import { isOutage, type Protection } from "./protection.ts";
+import { isOutage, type Protection, type ReadFilter, type SafeRun } from "./protection.ts";
 
 /**
- * Finds the moments at which the data of a safe run came closest to harm. The searches know no design and no scenario. They
- * come in the order of the danger: a node with an acknowledged write goes down; a leader, or else another node, is asked
- * although it was down or cut off; a replica catches up; a key moves; a table is replaced; a node that merely lags is asked; any other fault strikes.
+ * Finds the moments at which the data of a safe run came closest to harm. The searches know no design and no scenario,
+ * and come in the order of the danger.
  */
-export function* followProtection(base: ToldRun): Generator<Protection> {
-  const run = { ...base, lineageOf: lineagesOf(base) };
+export async function* followProtection(run: SafeRun): AsyncGenerator<Protection> {
   const ofNodes = run.trace.records.filter(({ host }) => run.machines.nodes.includes(host));
   const outages = ofNodes.filter(isOutage);
   const takeovers = ofNodes.filter(isTakeover);
@@ -21,21 +19,35 @@ export function* followProtection(base: ToldRun): Generator<Protection> {
     takeovers.some((each) => each.host === host && stillLeads(run, replicaOf(each), time - 1)),
   );
   const faults = ofNodes.filter(({ data }) => data.kind === "fault-began" && data.fault !== "operator");
+  const isFromReplica: ReadFilter = ({ node, invoked }, ofStore) =>
+    takeovers.length > 0 && node !== undefined && !stillLeads(run, { ...replicaOf(ofStore), host: node }, invoked);
+  const wipes = ofLeaders.filter((each) => is(each, "host-wiped"));
   const searches = [
+    // A node goes down with a write. If it loses its disk too, even the writes that it has synced are in danger.
+    () => keptThrough(run, wipes),
+    () => heldBackWrite(run, ofLeaders.filter(isDown)),
     () => keptThrough(run, outages.filter(isDown)),
+    // A node is asked although it was down or cut off.
     () => heldBackRead(run, ofLeaders),
-    () => heldBackWrite(run, ofLeaders),
+    () =>
+      heldBackWrite(
+        run,
+        ofLeaders.filter((each) => !isDown(each)),
+      ),
     () => heldBackRead(run, outages),
     () => keptThrough(run, outages),
     () => keptInCatchUp(run, outages),
     () => keptInMove(run),
-    () => keptTable(run),
-    () => keptInCompaction(run),
+    // Without an outage, a replica's answer is in more danger than the leader's, because the replica may lag.
+    () => keptTable(run, isFromReplica),
+    () => keptInCompaction(run, isFromReplica),
     () => heldBackRead(run),
+    () => keptTable(run, () => true),
+    () => keptInCompaction(run, () => true),
     () => keptThrough(run, faults),
   ];
   for (const search of searches) {
-    const found = search();
+    const found = await search();
     if (found !== undefined) yield found;
   }
 }

@@ -4,10 +4,10 @@ import type { RecordedOperation } from "../../../runs/operation-log.ts";
 import { clueAt, endOf, storyMessage, Weight } from "../clues.ts";
 import { dropsTable, tablesIn, type StoryRecord } from "../events.ts";
 import { recordsIn } from "../told-run.ts";
-import { MAX_TRIED, type Protection, type SafeRun } from "./protection.ts";
+import { MAX_TRIED, type Protection, type ReadFilter, type SafeRun } from "./protection.ts";
 
 /** Finds a read of a version whose table a compaction had replaced, and shows that the file outlived the read. */
-export function keptTable(run: SafeRun): Protection | undefined {
+export function keptTable(run: SafeRun, isWanted: ReadFilter): Protection | undefined {
   const { records } = run.trace;
   const compactions = records.filter(({ data }) => data.kind === "version-installed" && data.removed !== "");
   const loads = records.filter(({ data }) => data.kind === "manifest-read");
@@ -32,11 +32,16 @@ export function keptTable(run: SafeRun): Protection | undefined {
       (each) => each.data.kind === "file-delete-started" && each.data.file === file && isOwn(each),
     );
     const read = readBehind(run, used);
-    if ((deleted?.index ?? Infinity) < index || read === undefined) continue;
+    if ((deleted?.index ?? Infinity) < index || read === undefined || !isWanted(read, used)) continue;
     const params = { host, file, deleter: replaced.host, version: data.version };
+    const acknowledged = run.operations.find(
+      ({ op, key, input, completed }) =>
+        op === "write" && key === read.key && input === read.value && completed <= read.completed,
+    );
     return {
       titles: ["kept-table"],
       clues: [
+        ...clueAt(acknowledged && endOf(run, acknowledged), Weight.ESSENTIAL),
         ...clueAt(listing === used ? undefined : listing, Weight.IMPORTANT),
         ...clueAt(replaced, Weight.ESSENTIAL, storyMessage("table-replaced", params)),
         { record: used, weight: Weight.ESSENTIAL, protects: true },
@@ -45,6 +50,8 @@ export function keptTable(run: SafeRun): Protection | undefined {
       ],
       why: storyMessage(deleted === undefined ? "kept-table-to-end" : "kept-table", params),
       keys: read.key === undefined ? [] : [read.key],
+      acknowledged,
+      read,
     };
   }
   return undefined;

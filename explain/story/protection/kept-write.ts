@@ -6,8 +6,8 @@ import { includes, replicaOf, type Lineage, type Version } from "../lineage.ts";
 import { effectsOf, isAt, observationsOf } from "../observations.ts";
 import { arrivalsOf, commandsIn } from "../shard-steps.ts";
 import { recordsIn } from "../told-run.ts";
-import { holdingClue, operationClue, storeClue, valueOfVersion } from "../value-clues.ts";
-import { isOutage, MAX_TRIED, type Protection, type SafeRun } from "./protection.ts";
+import { holdingClue, operationClue, valueOfVersion } from "../value-clues.ts";
+import { isOutage, MAX_TRIED, type Protection, type ReadFilter, type SafeRun } from "./protection.ts";
 
 /** Follows an acknowledged write through what could have lost it, to a read that returned it. */
 
@@ -97,10 +97,10 @@ export function keptInCatchUp(run: SafeRun, outages: readonly StoryRecord[]): Pr
 }
 
 /** Finds a write that a read returned after a compaction had replaced the table to which it had been flushed. */
-export function keptInCompaction(run: SafeRun): Protection | undefined {
+export function keptInCompaction(run: SafeRun, isWanted: ReadFilter): Protection | undefined {
   const changes = run.operations.filter(({ op, outcome }) => op === "write" && outcome === "ok");
   for (const written of changes.slice(-MAX_TRIED).flatMap((change) => writtenBy(run, change) ?? [])) {
-    const read = readsOf(run, written, 0).at(-1);
+    const read = readsOf(run, written, 0).findLast((each) => isWanted(each, written.first));
     const stored = written.lineage.holdings.findLast(
       ({ host, version, how }) => host === read?.node && version === written.version && how === "stored",
     )?.record;
@@ -145,8 +145,8 @@ function survival(run: SafeRun, written: Written, fault: StoryRecord): Protectio
     const hasIt = lineage.heldAt(takeover.index).some((each) => each === copy && each.how === "stored");
     const read = readFrom(takeover) ?? (hasIt ? readsOf(run, written, takeover.time)[0] : undefined);
     const step = { record: takeover, weight: Weight.ESSENTIAL, protects: true };
-    const steps = [...struck, step, ...holdingClue(lineage, copy, Weight.IMPORTANT)];
-    return read && protection(run, written, read, "taken-over", steps, { successor: takeover.host });
+    const found = read && protection(run, written, read, "taken-over", [...struck, step], { successor: takeover.host });
+    return found && { ...found, keeper: takeover.host };
   }
   const back = own.find(({ data }) =>
     isDown(fault) ? data.kind === "host-started" : data.kind === "fault-ended" && data.fault === fault.data.fault,
@@ -188,14 +188,11 @@ function protection(
   };
   return {
     titles: [`kept-${how === "replayed" ? "restarted" : how}`],
-    clues: [
-      ...storeClue(lineage, version, Weight.IMPORTANT),
-      ...operationClue(run, change, Weight.ESSENTIAL),
-      ...steps,
-      ...operationClue(run, read, Weight.ESSENTIAL),
-    ],
+    clues: [...operationClue(run, change, Weight.ESSENTIAL), ...steps, ...operationClue(run, read, Weight.ESSENTIAL)],
     why: storyMessage(`kept-${how}`, params),
     keys: [key],
+    acknowledged: change,
+    read,
   };
 }
 

@@ -7,6 +7,7 @@ import type { CopyRecord } from "../../../explain/copies/copy-record.ts";
 import { render } from "../../../messages/render.ts";
 import { lifelinesAt } from "../../../explain/story/copies/lifelines.ts";
 import type { Story } from "../../../explain/story/story.ts";
+import type { TracedRun } from "../../../explain/story/story-of-run.ts";
 import { filesAt, type OpenedFiles } from "../../../runs/files-at.ts";
 import { ownTopologies } from "../../../scenarios/own-topologies.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
@@ -37,18 +38,15 @@ function someFile(files: OpenedFiles, matches: (bytes: string) => boolean, folde
     );
 }
 
-/** Checks the lifelines and the sentences at the acknowledgement, and at the takeover or read that the cause names. */
-export async function expectTrueCopies(
+/** Checks the lifelines after some events. */
+async function expectTrueLifelines(
   story: Story,
-  { topology, plan, report, trace: { records } }: Run,
+  { topology, plan, report, trace: { records } }: TracedRun,
+  events: readonly number[],
 ): Promise<void> {
   const { value, changes } = story.copies as CopyRecord;
-  const written = report.operations.flatMap(({ input }) => input).filter((each) => typeof each === "string");
-  const count = story.facts[0];
-  const [reply, turn] = [count.params["replyRecord"], story.why.params["turnRecord"]].map(
-    (index) => records[Number(index)],
-  );
-  for (const event of [reply.event, turn.event]) {
+  const written = listValues(report);
+  for (const event of events) {
     const { disks } = await filesAt(topology, plan, new NodeDrain(), { event });
     for (const { host, copy, isDown } of lifelinesAt(story, { event })) {
       const [live, durable] = [disks.get(host).live, disks.get(host).durable].map((files) =>
@@ -72,6 +70,73 @@ export async function expectTrueCopies(
       );
     }
   }
+}
+
+function listValues({ operations }: TracedRun["report"]): string[] {
+  return operations.flatMap(({ input }) => input).filter((each) => typeof each === "string");
+}
+
+/** Returns the nodes whose disks would keep a value if the power failed after an event. */
+async function findDurable(story: Story, { topology, plan, report }: TracedRun, value: string, event: number) {
+  const { disks } = await filesAt(topology, plan, new NodeDrain(), { event });
+  const written = listValues(report);
+  return story.copies.nodes.filter((node) =>
+    someFile(disks.get(node).durable, (bytes) => containsValue(bytes, value, written)),
+  );
+}
+
+/** Reads what a safe story says about copies, and compares it with the record, the disks and the history. */
+export async function expectTrueProtection(story: Story, run: TracedRun): Promise<void> {
+  if (story.why.id === "story-held-back-write") return expectTrueWait(story, run);
+  const text = textOf(story);
+  const step = story.steps.find(({ message }) => message.id === "story-copies-acknowledges");
+  const reply = run.trace.records[step.record];
+  expect(reply.data.kind).toBe("message-sent");
+  await expectTrueLifelines(story, run, [reply.event]);
+  const synced = lifelinesAt(story, reply).flatMap(({ host, copy }) => (copy === "synced" ? host : []));
+  const { key, value } = story.copies;
+  const count = synced.length === 0 ? "no node had synced it." : sayCount(story, synced);
+  expect(text).toContain(`When ${reply.host} acknowledged ${key} = ${value}, ${count}`);
+  const before = story.steps.slice(0, story.steps.indexOf(step)).map(({ message }) => render(message));
+  for (const node of synced) expect(before).toContainEqual(expect.stringMatching(`^${node} has .*, synced`));
+  const [, keeper] = /(\S+) was one of them/.exec(text) ?? [];
+  if (keeper !== undefined) expect(synced).toContain(keeper);
+}
+
+function sayCount({ copies: { nodes } }: Story, synced: readonly string[]): string {
+  const share = `${synced.length} of ${nodes.length} nodes${synced.length > nodes.length / 2 ? ", a majority" : ""}`;
+  return `it was synced on ${nodes.length === 1 ? "the only node" : share}: ${synced.join(", ")}.`;
+}
+
+async function expectTrueWait(story: Story, run: TracedRun): Promise<void> {
+  const { key, value, nodes, changes } = story.copies;
+  const { operations } = run.report;
+  const why = render(story.why);
+  const waits = story.steps.find(({ protects }) => protects);
+  const takeover = story.steps.find(({ message }) => message.id === "story-without");
+  await expectTrueLifelines(story, run, [waits.event, takeover.event]);
+  const gains = changes.filter(({ copy, event }) => copy !== "none" && event <= takeover.event);
+  const holders = nodes.filter((node) => gains.some(({ host }) => host === node));
+  expect(why).toContain(
+    `only ${holders.length} of ${nodes.length} nodes had ${key} = ${value}: ${holders.join(", ")}.`,
+  );
+  expect(holders).not.toContain(takeover.hosts[0]);
+  for (const { host, isDown } of lifelinesAt(story, waits)) expect(why.includes(`${host} (down)`)).toBe(isDown);
+  const write = operations.find(({ input }) => input === value);
+  expect(write.outcome === "ok" && write.completed <= takeover.time).toBe(false);
+  const earlier = story.facts.find(({ id }) => id === "story-held-back-earlier");
+  if (earlier === undefined) return;
+  const kept = operations[Number(earlier.params["operation"])].input as string;
+  const reply = run.trace.records[Number(earlier.params["replyRecord"])];
+  expect(render(earlier)).toContain(sayCount(story, await findDurable(story, run, kept, reply.event)));
+}
+
+/** Checks the lifelines and the sentences at the acknowledgement, and at the takeover or read that the cause names. */
+export async function expectTrueCopies(story: Story, run: Run): Promise<void> {
+  const count = story.facts.find(({ params }) => "replyRecord" in params);
+  const reply = run.trace.records[Number(count.params["replyRecord"])];
+  const turn = run.trace.records[Number(story.why.params["turnRecord"])];
+  await expectTrueLifelines(story, run, [reply.event, turn.event]);
   const countOf = (state: RegExp): number => lifelinesAt(story, reply).filter(({ copy }) => state.test(copy)).length;
   expect(render(count)).toMatch(
     new RegExp(`^When ${reply.host} .*, ${countOf(/synced/)} of .* and ${countOf(/^synced/)} had`),
@@ -101,11 +166,11 @@ export async function checkStory(story: Story, run: Run): Promise<boolean> {
   printStory(out, story);
   const text = `${run.plan.scenario}, seed ${run.plan.seed}:${out.text}`;
   expect.soft(out.text.trim().split("\n").length, text).toBeLessThanOrEqual(34);
-  const claimsCount = /nodes had it stored|Stored copies then|in its log or database/.test(textOf(story));
+  const claimsCount = /nodes had |Stored copies then|in its log or database|synced on /.test(textOf(story));
   expect(claimsCount, text).toBe(story.copies !== undefined);
-  expectLastLossTold(story, text);
+  if (!story.safe) expectLastLossTold(story, text);
   // A deletion leaves no bytes to search for.
   if (typeof story.copies?.value !== "string") return false;
-  await expectTrueCopies(story, run);
+  await (story.safe ? expectTrueProtection(story, run) : expectTrueCopies(story, run));
   return true;
 }

@@ -1,10 +1,12 @@
 import { expect, test } from "vitest";
+import { lifelinesAt } from "../../../explain/story/copies/lifelines.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import { withLeanPlans } from "../../../scenarios/lean-plans.ts";
 import { raftChaos } from "../../../scenarios/raft/raft-chaos.ts";
 import { findSeed } from "../../support/find-seed.ts";
+import { expectTrueProtection } from "../copies/true-copies.ts";
 import { firstRun, planOf, plansOf, told, withOwnTimeout } from "./told.ts";
 import { untruths } from "./untruths.ts";
 
@@ -16,13 +18,13 @@ function protectedBy(why: string, scenario: string, topology: string) {
 
 test.each([
   ["kept-replayed", "hazard-crash", "single", "key-replayed"],
-  ["kept-taken-over", "hazard-crash", "raft:read-index", "became-leader"],
+  ["kept-taken-over", "primary-crash", "shared-disk:careful", "epoch-began"],
+  ["kept-by-copy", "primary-disk-lost", "raft:read-index", "message-sent"],
   ["kept-outlasted", "hazard-partition", "single", "fault-ended"],
   ["kept-compacted", "hazard-manifest", "single", "version-installed"],
   ["kept-caught-up", "hazard-manifest", "raft:lease", "key-stored"],
   ["kept-table", "hazard-compaction", "raft:read-index", "tables-released"],
   ["held-back-read", "hazard-partition", "raft:read-index", "message-sent"],
-  ["held-back-write", "hazard-partition", "raft:lease", "message-sent"],
 ])("%s is told for %s on %s, and its moment is %s", { tags: ["slow"] }, async (why, scenario, topology, kind) => {
   const { story, trace } = await protectedBy(why, scenario, topology);
   expect(story).toMatchObject({ safe: true, finding: undefined, harm: undefined, remedy: undefined });
@@ -37,6 +39,58 @@ test(
     expect(trace.records[story.steps.find(({ protects }) => protects).record].data.kind).not.toBe("message-delivered");
   },
 );
+
+test("Raft never acknowledges the write that asynchronous streaming loses", { tags: ["slow"] }, async () => {
+  const lost = await told(planOf("primary-crash", "wal-stream:async", 1), "lost-writes");
+  const { story, text } = await told(planOf("primary-crash", "raft:read-index", 1), null);
+  expect(story.copies.value).toBe(lost.story.copies.value);
+  expect(text).toMatch(/must wait[^]*timeout[^]*takes over, without[^]*2 of 3 nodes, a majority[^]*only 1 of 3/);
+});
+
+test("a leader that is cut off keeps its client waiting", { tags: ["slow"] }, async () => {
+  const plan = planOf("primary-partition", "raft:lease", 1);
+  // A read from the replaced leader would be the greater danger, so the only client is one that writes.
+  const run = await told({ ...plan, clients: plan.clients.filter(({ name }) => name === "scattered") }, null);
+  expect(run.text).toMatch(/could not reach node-\d \(cut off\)/);
+  await expectTrueProtection(run.story, run);
+});
+
+test(
+  "a write that was replicated only after its acknowledgement is not credited to a majority",
+  { tags: ["slow"] },
+  async () => {
+    const plan = planOf("primary-crash", "wal-stream:async", 1);
+    // Only the primary fails, long after its last write.
+    const clients = plan.clients.filter(({ name }) => name === "early" || name === "prober");
+    const run = await told({ ...plan, clients, faults: plan.faults.slice(-1) }, null);
+    expect(run.text).toMatch(/synced on 1 of 3 nodes: [^]*an earlier fault might have lost the write/);
+    expect(run.text).not.toContain("majority");
+    await expectTrueProtection(run.story, run);
+  },
+);
+
+test.each(["raft:read-index", "raft:lease"])(
+  "a compaction race on %s is told by a follower's read",
+  { tags: ["slow"] },
+  async (topology) => {
+    const { story, report } = await told(planOf("hazard-compaction", topology, 1), null);
+    const { node } = report.operations[Number(story.why.params["read"])];
+    expect(lifelinesAt(story, story.steps.at(-1))).toContainEqual(
+      expect.objectContaining({ host: node, leads: false }),
+    );
+  },
+);
+
+test("the check of copies notices a sentence or a record that names the wrong nodes", { tags: ["slow"] }, async () => {
+  const run = await protectedBy("kept-by-copy", "primary-disk-lost", "raft:read-index");
+  const { story } = run;
+  const why = { ...story.why, params: { ...story.why.params, "count.holders": story.copies.nodes.join(", ") } };
+  await expect(expectTrueProtection({ ...story, why }, run)).rejects.toThrow(/to contain/);
+  const changes = story.copies.changes.map((change) => ({ ...change, copy: "synced" as const }));
+  await expect(expectTrueProtection({ ...story, copies: { ...story.copies, changes } }, run)).rejects.toThrow(
+    /is synced/,
+  );
+});
 
 test("a run with allowed harm is told by that harm, and never as safe", { tags: ["slow"] }, async () => {
   const { plan } = await firstRun(plansOf("hazard-crash", "wal-stream:async"), { kind: "lost-writes" });

@@ -37,7 +37,8 @@ export function* liesOfStory(run: Recording, story: Story, healedAt = Infinity):
     for (const card of nodes) lies.push(...liesAboutNode(card, past, plain));
     for (const { text } of nodes.flatMap(({ shapes }) => shapes).filter(({ look }) => /lost|stranded/.test(look))) {
       showsLoss = true;
-      if (!isLoss || text !== written) lies.push(`${text} is crossed out`);
+      const isWiped = story.safe && past.some(({ data }) => data.kind === "disk-wiped");
+      if (!(isLoss || isWiped) || text !== written) lies.push(`${text} is crossed out`);
     }
     const marks = marksOf(film, step, words);
     for (const { on, caption = "" } of marks) {

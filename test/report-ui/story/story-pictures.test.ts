@@ -12,7 +12,8 @@ import type { Plan } from "../../../runs/plan.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { runPlan, topologyOf } from "../../../scenarios/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
-import { expectTrueTo, firstRun, planOf, plansOf } from "../../explain/story/told.ts";
+import { expectTrueProtection } from "../../explain/copies/true-copies.ts";
+import { expectTrueTo, firstRun, planOf, plansOf, textOf } from "../../explain/story/told.ts";
 import { liesOfStory } from "./story-lies.ts";
 
 const SLOW = { tags: ["slow"] };
@@ -37,7 +38,14 @@ test.each(cells)("%s under %s: the cell, its story and its pictures agree", SLOW
 
   const trace = new RetainedTrace();
   const report = await runPlan(plan, { drain: new NodeDrain(), trace });
-  await expectTrueTo(story, { topology: topologyOf(plan), plan, report, trace });
+  const traced = { topology: topologyOf(plan), plan, report, trace };
+  await expectTrueTo(story, traced);
+  const isShared = run.machines.disks.length > 0;
+  if (story.safe && isShared) expect(textOf(story)).toMatch(/on the shared disk, synced\n.*write .* ✔/);
+  else if (story.safe) await expectTrueProtection(story, traced);
+  const readsOwnFiles = ["compaction", "manifest"].includes(cell.hazard) && !isShared && run.machines.nodes.length > 1;
+  expect(/each node has its own/i.test(textOf(story))).toBe(readsOwnFiles);
+  expect(textOf(story).includes("merely lags")).toBe(readsOwnFiles && harm === "stale-reads");
   expect(story).toMatchObject({ safe: harm === undefined, omitted: [] });
   expect(story.harm?.harm).toBe(harm);
   expect(story.explained).toBe(true);

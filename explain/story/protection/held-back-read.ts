@@ -1,27 +1,12 @@
-import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
 import { clueAt, endOf, eventAt, faultClues, storyMessage, Weight, type Clue } from "../clues.ts";
 import { isTakeover, type StoryRecord } from "../events.ts";
 import { stillLeads } from "../leaders.ts";
 import { ancestorsOf, includes, replicaOf } from "../lineage.ts";
 import { observationsOf } from "../observations.ts";
-import { findStoppedMessages } from "../stopped-messages.ts";
 import { recordsIn } from "../told-run.ts";
 import { holdingClue, operationClue, valueOfVersion } from "../value-clues.ts";
-import { isOutage, MAX_TRIED, type Protection, type SafeRun } from "./protection.ts";
-
-/** Finds a request to which a node could have given a wrong answer, but did not. */
-
-/** Judging a request looks back through the trace, and a load sends many thousands for the same few keys. */
-const MAX_REQUESTS = 500;
-
-/** A client's request, as one node received it. */
-interface Request {
-  readonly operation: RecordedOperation;
-  readonly arrival: StoryRecord;
-  /** What the node sent back, if anything. */
-  readonly reply: StoryRecord | undefined;
-}
+import { isOutage, type Protection, type SafeRun } from "./protection.ts";
+import { requestsOf, type ReceivedRequest } from "./requests.ts";
 
 /**
  * Finds a read that reached a node which lacked an acknowledged write, and did not get the old value.
@@ -29,49 +14,16 @@ interface Request {
  * @param outages only nodes count that one of these has struck, and that fell behind during an outage; by default, all do
  */
 export function heldBackRead(run: SafeRun, outages?: readonly StoryRecord[]): Protection | undefined {
-  const found = requestsOf(run, "read", outages).flatMap((request) => explainOldRead(run, request) ?? []);
+  const isStruck = ({ host, index }: StoryRecord): boolean =>
+    outages?.some((outage) => outage.host === host && outage.index < index) ?? true;
+  const found = requestsOf(run, "read", isStruck).flatMap((request) => explainOldRead(run, request) ?? []);
   return found
     .filter(({ isDueToOutage }) => isDueToOutage || outages === undefined)
     .sort((a, b) => b.danger - a.danger || b.behindFor - a.behindFor)[0];
 }
 
-/** Finds a write that reached a leader whose messages no longer got to its successor, and that it did not acknowledge. */
-export function heldBackWrite(run: SafeRun, outages: readonly StoryRecord[]): Protection | undefined {
-  for (const { operation, arrival, reply } of requestsOf(run, "write", outages)) {
-    const { host, time } = arrival;
-    if (reply?.data.outcome === "ok" || (operation.outcome === "ok" && operation.node === host)) continue;
-    const lineage = run.lineageOf({ space: "register", key: operation.key ?? "" });
-    const [group] = lineage.holdings.filter((each) => each.host === host).map((each) => each.group);
-    const takeover = recordsIn(run, time, Infinity).find((each) => isTakeover(each) && each.data.group === group);
-    if (takeover === undefined || takeover.host === host || !stillLeads(run, { host, group }, time)) continue;
-    const [lost] = findStoppedMessages(run, arrival, takeover.host, takeover.time);
-    if (lost === undefined) continue;
-    return {
-      titles: ["write-held-back"],
-      clues: [
-        ...faultClues(run, [host], time, time, Weight.ESSENTIAL).slice(0, 1),
-        ...clueAt(arrival, Weight.ESSENTIAL),
-        // This step shows that the leader was cut off, whatever the message carried.
-        { record: lost, weight: Weight.IMPORTANT, protects: reply === undefined },
-        ...clueAt(takeover, Weight.ESSENTIAL),
-        ...clueAt(reply, Weight.IMPORTANT).map((clue) => ({ ...clue, protects: true })),
-        ...clueAt(endOf(run, operation), Weight.ESSENTIAL),
-      ],
-      why: storyMessage("held-back-write", {
-        host,
-        ...lineage.place,
-        successor: takeover.host,
-        operation: operation.index,
-        requestRecord: arrival.index,
-      }),
-      keys: [lineage.place.key],
-    };
-  }
-  return undefined;
-}
-
 /** Tells what became of a read if its node had an older value than the last acknowledged one. */
-function explainOldRead(run: SafeRun, { operation: read, arrival, reply }: Request) {
+function explainOldRead(run: SafeRun, { operation: read, arrival, reply }: ReceivedRequest) {
   const { host, index, time } = arrival;
   const lineage = run.lineageOf({ space: "register", key: read.key ?? "" });
   const change = lineage.changes.findLast(({ outcome, completed }) => outcome === "ok" && completed <= read.invoked);
@@ -146,36 +98,7 @@ function explainOldRead(run: SafeRun, { operation: read, arrival, reply }: Reque
     ],
     why: storyMessage("held-back-read", params, { result }),
     keys: [key],
+    acknowledged: change,
+    read,
   };
-}
-
-/** Returns the first requests of a kind, each time that one reached a node. */
-function requestsOf(run: SafeRun, op: "read" | "write", outages?: readonly StoryRecord[]): Request[] {
-  const requests: Request[] = [];
-  const keys = new Set<string | undefined>();
-  for (const operation of run.operations) {
-    if (requests.length >= MAX_REQUESTS) break;
-    const { invoked, returned, key } = operation;
-    if (operation.op !== op || returned === undefined || (keys.size >= MAX_TRIED && !keys.has(key))) continue;
-    const during = recordsIn(run, invoked, returned.time);
-    const client = traceOfCall(operation, during)?.host;
-    const isAbout = (record: StoryRecord): boolean =>
-      record.data.aboutType === op && record.data.aboutKey === (key ?? "");
-    for (const arrival of during) {
-      const { host, index, data } = arrival;
-      if (data.kind !== "message-delivered" || data.from !== client || !isAbout(arrival)) continue;
-      if (outages?.some((outage) => outage.host === host && outage.index < index) === false) continue;
-      // The reply may come after the client has given up.
-      const reply = firstAfter(run, index, (each) => each.host === host && each.data.to === client && isAbout(each));
-      keys.add(key);
-      requests.push({ operation, arrival, reply });
-    }
-  }
-  return requests;
-}
-
-function firstAfter(run: SafeRun, index: number, fits: (record: StoryRecord) => boolean): StoryRecord | undefined {
-  const { records } = run.trace;
-  for (let at = index + 1; at < records.length; at++) if (fits(records[at] as StoryRecord)) return records[at];
-  return undefined;
 }

@@ -1,0 +1,93 @@
+/** Makes the record of copies from which both failing and safe runs are told, and decides whether it is complete. */
+import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import { hasCopy, type CopyRecord } from "../../copies/copy-record.ts";
+import type { Insides } from "../../picture/insides.ts";
+import { is, type StoryRecord } from "../events.ts";
+import { recordsIn, type ToldRun } from "../told-run.ts";
+
+/** Why the copies of a value are not known. */
+export type CopyGap = "program" | "service" | "elsewhere";
+
+/** The copies of a write, with the stores of its group and the links that were cut. */
+export interface RecordedWrite extends Pick<Insides, "stores" | "cuts"> {
+  readonly record: CopyRecord;
+  readonly group: number | undefined;
+}
+
+/** What a record of copies must cover. */
+export interface CopyScope {
+  readonly end: StoryRecord;
+  /** The nodes that get a lifeline even if they have no store. */
+  readonly hosts: readonly string[];
+  /** The group of a key that no node has ever applied. */
+  readonly group?: number | undefined;
+}
+
+/** Returns a reason against counting the copies that is known without repeating the run. */
+export function findGap({ isCompiled, trace }: ToldRun, write: RecordedOperation): CopyGap | undefined {
+  if (isCompiled) return "program";
+  const value = writtenBy(write);
+  const isInService = trace.records.some(
+    (each) => is(each, "key-stored") && each.data.database === undefined && each.data.value === value,
+  );
+  return isInService ? "service" : undefined;
+}
+
+/** Repeats the run to record the copies of a write. Returns undefined if they cannot be counted for each node. */
+export async function recordWrite(
+  run: ToldRun,
+  write: RecordedOperation,
+  scope: CopyScope,
+): Promise<RecordedWrite | "elsewhere" | undefined> {
+  const { key } = write;
+  const { end } = scope;
+  const value = writtenBy(write);
+  if (key === undefined || value === undefined) return undefined;
+  const stored = run.trace.records.filter((each) => is(each, "key-stored") && each.data.key === key);
+  const groups = new Set(stored.map(({ data }) => data.group));
+  // A key that has moved is told by the steps of its move.
+  if (groups.size > 1) return undefined;
+  // Equal writes cannot be told apart. Neither can a deletion from an undone write, or from a gap in a snapshot.
+  const equal = writesUntil(run, end.time).filter((each) => each !== write && writtenBy(each) === value);
+  if (equal.some((each) => each.key === key)) return undefined;
+  const past = recordsIn(run, 0, end.time);
+  if (value === null && past.some((each) => is(each, "rewound", "checkpoint-created", "compaction-finished")))
+    return undefined;
+  const [group = scope.group] = groups as Set<number | undefined>;
+  const isUnique = value !== null && equal.length === 0;
+  const { changes, insides, hasGap } = await run.recordCopies({ key, value, group, isUnique }, end.event);
+  const stores = insides.stores.filter((store) => store.group === group);
+  if (hasGap || (stores.length === 0 && insides.stores.length > 0)) return undefined;
+  if (!showsValues(run, insides, end.time) || (!isUnique && !changes.some(hasCopy))) return "elsewhere";
+  const hosts = [...scope.hosts, ...stores.map(({ host }) => host)];
+  const nodes = run.machines.nodes.filter((node) => hosts.includes(node));
+  return { record: { key, value, changes, nodes }, stores, cuts: insides.cuts, group };
+}
+
+/** Returns the changes of registers that had been invoked by a time. */
+export function writesUntil({ operations }: ToldRun, time: number): RecordedOperation[] {
+  return operations.filter((each) => each.invoked <= time && writtenBy(each) !== undefined);
+}
+
+/** Returns the value that an operation gives a register; undefined for other operations. */
+export function writtenBy({ op, input }: RecordedOperation): string | null | undefined {
+  if (op === "delete") return null;
+  const value: unknown = op === "cas" && Array.isArray(input) ? input[1] : op === "write" ? input : undefined;
+  return typeof value === "string" ? value : undefined;
+}
+
+/** Whether the design keeps its values where they are recorded. Only then does a missing copy mean anything. */
+function showsValues({ operations }: ToldRun, { stores }: Insides, until: number): boolean {
+  const entries = stores.flatMap((store) => store.entries);
+  const logged = entries.flatMap(([, pairs]) => pairs);
+  const known = new Set<unknown>(
+    [...logged, ...stores.flatMap(({ writes }) => writes.flat())].map(({ value }) => value),
+  );
+  if (entries.length > 0 && logged.length === 0) return false;
+  if (!operations.some((each) => typeof writtenBy(each) === "string" && known.has(writtenBy(each)))) return false;
+  for (const { by, input } of operations) if (by === "preparation") known.add(input);
+  return operations.every(
+    ({ op, outcome, value, completed }) =>
+      op !== "read" || outcome !== "ok" || completed > until || value === null || known.has(value),
+  );
+}

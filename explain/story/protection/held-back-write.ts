@@ -1,0 +1,130 @@
+/** Finds the write that a failover would have lost, if the leader had acknowledged it without waiting for others. */
+import type { Message } from "../../../host/text/message.ts";
+import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import { copyAt, hasCopy, type CopyChange } from "../../copies/copy-record.ts";
+import { linkName } from "../../picture/insides.ts";
+import { clueAt, endOf, listOf, storyMessage, Weight } from "../clues.ts";
+import { nameWrite } from "../copies/copy-facts.ts";
+import { describeChange } from "../copies/copy-steps.ts";
+import { exchangeOf } from "../copies/follow-copies.ts";
+import type { RecordedWrite } from "../copies/record-write.ts";
+import { isTakeover, type StoryRecord } from "../events.ts";
+import { stillLeads } from "../leaders.ts";
+import { replicaOf } from "../lineage.ts";
+import { recordsIn } from "../told-run.ts";
+import type { Protection, SafeRun } from "./protection.ts";
+import { requestsOf, type ReceivedRequest } from "./requests.ts";
+import { changeClue, countSynced, findGain, outageClues, recordSafeWrite } from "./safe-copies.ts";
+
+/** Each write whose copies are recorded costs a further run. */
+const MAX_RECORDED = 3;
+
+/** @param outages only leaders count that one of these struck before the client stopped waiting */
+export async function heldBackWrite(run: SafeRun, outages: readonly StoryRecord[]): Promise<Protection | undefined> {
+  if (outages.length === 0) return undefined;
+  const isUnanswered = ({ host }: StoryRecord, { outcome, node, returned }: RecordedOperation): boolean =>
+    (outcome !== "ok" || node !== host) &&
+    outages.some((outage) => outage.host === host && outage.time <= (returned?.time ?? 0));
+  let recorded = 0;
+  for (const request of requestsOf(run, "write", isUnanswered)) {
+    const takeover = findSuccessor(run, request);
+    if (takeover === undefined) continue;
+    const found = await explainWait(run, request, takeover);
+    if (found !== undefined || ++recorded >= MAX_RECORDED) return found;
+  }
+  return undefined;
+}
+
+/** Finds the takeover that followed an unacknowledged write, if an outage stood between the leader and its successor. */
+function findSuccessor(run: SafeRun, { operation, arrival, reply }: ReceivedRequest): StoryRecord | undefined {
+  const { host, time } = arrival;
+  const group = arrival.data.aboutGroup;
+  if (reply?.data.outcome === "ok" || !stillLeads(run, { host, group }, time)) return undefined;
+  const takeover = recordsIn(run, time, Infinity).find((each) => isTakeover(each) && each.data.group === group);
+  if (takeover === undefined || takeover.host === host) return undefined;
+  if (operation.outcome === "ok" && operation.completed <= takeover.time) return undefined;
+  return outageClues(run, [host, takeover.host], time, time).length > 0 ? takeover : undefined;
+}
+
+async function explainWait(
+  run: SafeRun,
+  { operation, arrival, reply }: ReceivedRequest,
+  takeover: StoryRecord,
+): Promise<Protection | undefined> {
+  const { host } = arrival;
+  const { host: successor, group } = replicaOf(takeover);
+  const outcome = endOf(run, operation);
+  if (outcome === undefined) return undefined;
+  const end = outcome.index > takeover.index ? outcome : takeover;
+  const recorded = await recordSafeWrite(run, operation, { end, hosts: [host, successor], group });
+  if (recorded === undefined) return undefined;
+  const { record: copies } = recorded;
+  const gains = copies.nodes.flatMap((node) => findGain(copies, node, takeover.event) ?? []);
+  const holders = gains.map((gain) => gain.host);
+  const own = gains.find((gain) => gain.host === host);
+  const answered = Math.min(outcome.event, reply?.event ?? Infinity);
+  // A leader that has not synced the write may have been waiting only for its own disk.
+  if (own?.copy !== "synced" || own.event >= answered || holders.includes(successor)) return undefined;
+  const absent = listAbsent(recorded, own);
+  if (!absent.has(successor)) return undefined;
+  const earlier = await countEarlierWrite(run, arrival, takeover);
+  // A leader that was content with as few copies before did not wait for more. It only failed before it could answer.
+  if (earlier !== undefined && earlier.synced <= holders.length) return undefined;
+
+  const write = nameWrite(copies);
+  const waits = storyMessage(
+    "held-back-waits",
+    { client: outcome.host },
+    { event: describeChange(copies, own, "has") },
+  );
+  // The takeover's own text names the end of the new log, where another entry may have the index of this write.
+  const without = storyMessage("without", write, { event: storyMessage("copies-takes-over", { host: successor }) });
+  const counts = { holders: holders.join(", "), copies: holders.length, nodes: copies.nodes.length };
+  const params = { ...write, ...counts, host, successor, operation: operation.index };
+  return {
+    titles: ["write-held-back"],
+    clues: [
+      ...outageClues(run, [...absent.keys()], own.time, own.time),
+      ...outageClues(run, [host], own.time, takeover.time),
+      ...clueAt(arrival, Weight.ESSENTIAL),
+      ...changeClue(run, copies, own).map((clue) => ({ ...clue, message: waits, protects: true })),
+      ...gains.filter((gain) => gain !== own).flatMap((gain) => changeClue(run, copies, gain)),
+      ...clueAt(reply, Weight.IMPORTANT).filter(({ record }) => record.index < outcome.index),
+      ...clueAt(outcome, Weight.ESSENTIAL),
+      { record: takeover, observed: takeover, message: without, weight: Weight.ESSENTIAL },
+    ],
+    why: storyMessage("held-back-write", params, { absent: listOf([...absent.values()]) }),
+    facts: earlier?.facts ?? [],
+    keys: [copies.key],
+    copies,
+  };
+}
+
+/** Describes each node that is down, or cut off from the leader, when the leader syncs its copy. */
+function listAbsent({ record, cuts }: RecordedWrite, synced: CopyChange): Map<string, Message> {
+  const cut = cuts.findLast(({ rank }) => rank < synced.record)?.value ?? [];
+  const absent = new Map<string, Message>();
+  for (const host of record.nodes) {
+    const { isDown } = copyAt(record, host, synced.event);
+    if (!isDown && !cut.includes(linkName(synced.host, host))) continue;
+    const state = storyMessage(isDown ? "copies-down" : "held-back-cut-off");
+    absent.set(host, storyMessage("copies-holder", { host }, { state }));
+  }
+  return absent;
+}
+
+/** Counts the copies of the last write that the leader did acknowledge, which shows what it was waiting for. */
+async function countEarlierWrite(run: SafeRun, { host, time }: StoryRecord, takeover: StoryRecord) {
+  const { host: successor, group } = replicaOf(takeover);
+  const write = run.operations
+    .filter(({ op, node, completed }) => op === "write" && node === host && completed <= time)
+    .findLast((each) => each.outcome === "ok" && exchangeOf(run, each)?.arrival.data.aboutGroup === group);
+  const reply = write && exchangeOf(run, write)?.reply;
+  if (write === undefined || reply === undefined) return undefined;
+  const recorded = await recordSafeWrite(run, write, { end: takeover, hosts: [host, successor] });
+  if (recorded === undefined) return undefined;
+  const { holders, share } = countSynced(recorded.record, reply.event);
+  const params = { host, successor, holders: holders.join(", "), operation: write.index, replyRecord: reply.index };
+  const isKept = hasCopy(copyAt(recorded.record, successor, takeover.event));
+  return { synced: holders.length, facts: isKept ? [storyMessage("held-back-earlier", params, { share })] : [] };
+}

@@ -1,0 +1,51 @@
+import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
+import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { StoryRecord } from "../events.ts";
+import { recordsIn } from "../told-run.ts";
+import { MAX_TRIED, type SafeRun } from "./protection.ts";
+
+/** Judging a request looks back through the trace, and a load sends many thousands for the same few keys. */
+const MAX_REQUESTS = 500;
+
+/** A client's request, as one node received it. */
+export interface ReceivedRequest {
+  readonly operation: RecordedOperation;
+  readonly arrival: StoryRecord;
+  /** What the node sent back, if anything. */
+  readonly reply: StoryRecord | undefined;
+}
+
+/** Returns the first requests of a kind, each time that one reached a node. */
+export function requestsOf(
+  run: SafeRun,
+  op: "read" | "write",
+  isWanted: (arrival: StoryRecord, operation: RecordedOperation) => boolean,
+): ReceivedRequest[] {
+  const requests: ReceivedRequest[] = [];
+  const keys = new Set<string | undefined>();
+  for (const operation of run.operations) {
+    if (requests.length >= MAX_REQUESTS) break;
+    const { invoked, returned, key } = operation;
+    if (operation.op !== op || returned === undefined || (keys.size >= MAX_TRIED && !keys.has(key))) continue;
+    const during = recordsIn(run, invoked, returned.time);
+    const client = traceOfCall(operation, during)?.host;
+    const isAbout = (record: StoryRecord): boolean =>
+      record.data.aboutType === op && record.data.aboutKey === (key ?? "");
+    for (const arrival of during) {
+      const { host, index, data } = arrival;
+      if (data.kind !== "message-delivered" || data.from !== client || !isAbout(arrival)) continue;
+      if (!isWanted(arrival, operation)) continue;
+      // The reply may come after the client has given up.
+      const reply = firstAfter(run, index, (each) => each.host === host && each.data.to === client && isAbout(each));
+      keys.add(key);
+      requests.push({ operation, arrival, reply });
+    }
+  }
+  return requests;
+}
+
+function firstAfter(run: SafeRun, index: number, fits: (record: StoryRecord) => boolean): StoryRecord | undefined {
+  const { records } = run.trace;
+  for (let at = index + 1; at < records.length; at++) if (fits(records[at] as StoryRecord)) return records[at];
+  return undefined;
+}
