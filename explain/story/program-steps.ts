@@ -65,8 +65,11 @@ function errorClues(run: ToldRun, at: StoryRecord, node: string | undefined): Cl
   const own = run.trace.records.slice(0, at.index + 1).filter(({ host }) => node === undefined || host === node);
   const end = own.findLast((record) => is(record, "program-ended"));
   const stack = own.findLast((record) => is(record, "program-stack") && record.event === end?.event);
+  // A client traces a scan without a key.
+  const isAnswerTo = ({ data }: StoryRecord): boolean =>
+    data.op === at.data.op && (data.op === "scan" || data.key === at.data.key);
   const error = own.findLast(
-    (record) => is(record, "program-erred") && (!is(at, "client-refused") || record.data.key === at.data.key),
+    (record) => is(record, "program-erred") && (!is(at, "client-refused") || isAnswerTo(record)),
   );
   const weight = is(at, "client-answered") ? Weight.HELPFUL : Weight.ESSENTIAL;
   return [stack, stack && end, error].flatMap((record) => (record === at ? [] : clueAt(record, weight)));

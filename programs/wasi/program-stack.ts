@@ -25,8 +25,9 @@ export function readGoStack(lines: readonly string[]): string[] {
   return keepOwnFrames([...first.matchAll(GO_FRAME)].map(([, name, place]) => `${name} (${place})`));
 }
 
+/** Names a function that calls itself only once, so that its callers show too. */
 function keepOwnFrames(frames: readonly string[]): string[] {
-  return frames.filter((frame) => !OF_RUNTIME.test(frame)).slice(0, MAX_FRAMES);
+  return frames.filter((frame, at) => !OF_RUNTIME.test(frame) && frame !== frames[at - 1]).slice(0, MAX_FRAMES);
 }
 
 /** Turns Rust's "_ZN5store4main17h0123456789abcdefE" into "store::main", and undoes clang's renaming of main. */

@@ -14,6 +14,7 @@ import { compareCalls } from "./calls/compare.js";
 import { compareFingerprints, compareWithTable } from "./comparisons.js";
 import { provideCompilers } from "./compilers.js";
 import { addDebianModules } from "./go-modules.js";
+import { checkRequests } from "./requests/check.js";
 import { checkStories } from "./stories.js";
 
 const EXAMPLES = ["etcd-raft", "goleveldb"];
@@ -48,6 +49,7 @@ const SECOND_TIER = {
   async examples() {
     for (const name of EXAMPLES) await followSteps(`examples/${name}/README.md`, project);
   },
+  requests: () => checkRequests(project),
   stories: () => checkStories(project),
   "table-full": () => compareWithTable(project, 3),
   "fingerprints-full": () => compareFingerprints(project, otherNodes()),

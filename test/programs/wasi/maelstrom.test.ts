@@ -26,3 +26,15 @@ test.each([
 ] as const)("a %s with error %s is %o", (op, code, expected) => {
   expect(new LinKv(false).decodeReply(op, { type: "error", code })).toMatchObject(expected);
 });
+
+test("a list does not share its key with a register of the same name, and null is an empty list", () => {
+  const workload = new LinKv(false);
+  expect(workload.encodeRequest({ op: "delete", key: "x" })).toEqual({ type: "delete", key: 1 });
+  const request = workload.encodeRequest({ op: "txn", steps: [["r", "x"]] });
+  expect(request).toEqual({ type: "txn", txn: [["r", 2, null]] });
+  expect(workload.decodeReply("txn", { ...request, type: "txn_ok" })).toMatchObject({ value: [["r", "x", []]] });
+});
+
+test.each(["scan", "txn"] as const)("a reply to a %s without its result is malformed, and not empty", (op) => {
+  expect(() => new LinKv(true).decodeReply(op, { type: `${op}_ok`, value: [] })).toThrow(`answered a ${op} with`);
+});

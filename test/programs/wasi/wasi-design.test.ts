@@ -120,6 +120,25 @@ test("the trace has a program's role, its log without echoed messages, and its p
   expect(findings.map(({ kind }) => kind)).toContain("node-crashed");
 });
 
+test("the trace has the text of an error, and the stack of a trap", SLOW, async () => {
+  const erring = await run(onWrite('(return (call $reply «,"type":"error","text":"no room","code":» (i32.const 13)))'));
+  expect(erring.traced).toContainEqual(
+    expect.objectContaining({ kind: "program-erred", op: "write", text: "no room" }),
+  );
+  const { traced } = await run(onWrite("unreachable"));
+  expect(traced).toContainEqual({ kind: "program-stack", frames: "wasm-function[15] ← wasm-function[16]" });
+});
+
+test("a program that reads the clock 999 times for each request misses no input", SLOW, async () => {
+  const request = "(drop (call $clock_time_get (i32.const 1) (i64.const 0) (i32.const 32)))".repeat(999);
+  const design = wasiDesign(assemble(file, storeSource({ request })), { nodes: 1, operations: ["read", "write"] });
+  const drawn = drawPlan(scenarios.get("primary-crash") as Scenario, "store", 1);
+  const steps = Array.from({ length: 20 }, () => ({ wait: 0, operation: { op: "read", key: "x" } as const }));
+  const plan = { ...drawn, faults: [], clients: drawn.clients.slice(0, 1).map((client) => ({ ...client, steps })) };
+  const { operations } = await runPlanOn(checkedTopology("store", design), plan, { drain: new NodeDrain() });
+  expect(new Set(operations.map(({ outcome }) => outcome))).toEqual(new Set(["ok"]));
+});
+
 test("garbage from a program that has answered properly is a finding", async () => {
   const { verdict, findings } = await run(onWrite(print('{"type":"read_ok","value":,}\n')));
   expect(verdict).toBe("violated");
@@ -136,6 +155,7 @@ describe("a run ends without a verdict if the program", () => {
     ["reports an unknown role", { start: send("faultline", { type: "report", role: "boss" }) }, "a role among"],
     ["answers with another type", onWrite('(call $reply «,"type":» (i32.const 1))'), "use the type write_ok"],
     ["ends at once", { start: `${log("usage: store")} return` }, "ended with status 0: usage: store"],
+    ["ends at its first integer", { request: "unreachable" }, "strings: true"],
     ["ignores init", forever("(call $read (i32.const 0) (i32.const 100000) (i32.const 1))"), "did not answer init"],
     ["prints without end", forever("(call $print (i32.const 0) (i32.const 60000))"), "printed more than 16 MiB"],
     ["grows without end", forever("(br_if 1 (i32.lt_s (memory.grow (i32.const 999)) (i32.const 0)))"), "512 MiB"],
@@ -172,6 +192,10 @@ test.each([
   [{ node: 1 }, "did you mean 'nodes'"],
   [{ nodes: 0 }, "'nodes' must be"],
   [{ env: ["SYNC=0"] }, "'env' must be"],
+  [{ operations: ["scan"] }, "needs strings: true"],
+  [{ operations: ["batch"] }, '"txn" (an atomic batch)'],
+  [{ leaderless: true }, "'clients'"],
+  [{ mountPoint: "data" }, "an absolute path"],
   [{ mount: {} }, "needs disk"],
 ])("the options %o are refused", (options, line) => {
   expect(() => wasiDesign(file, options as WasiOptions)).toThrow(line);
