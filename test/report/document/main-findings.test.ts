@@ -38,7 +38,7 @@ test.each(MAIN_FINDINGS)(
         planned.fault.kind === "partition" &&
         strike?.hosts.includes(finding.host) === true &&
         strike.from < finding.time &&
-        finding.time < (strike.to ?? Infinity),
+        finding.time < strike.to,
     );
     expect({ cause: story?.why.id, faults: plan.faults.length, isCutOff }).toMatchObject(SAID[id]);
   },
