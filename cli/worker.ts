@@ -5,6 +5,7 @@ import { runPlan } from "../scenarios/run-plan.ts";
 import { warnings } from "../host/warnings.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import { summarizeRun } from "../cases/plan-runner.ts";
+import { recordLastWrites } from "../report/charts/last-writes.ts";
 import { drawPlan } from "../runs/draw-plan.ts";
 import type { Plan } from "../runs/plan.ts";
 import type { RunReport } from "../runs/run.ts";
@@ -72,7 +73,9 @@ async function runSeed(job: SeedJob, { onEvent, onPrepare, onEnd }: Watched): Pr
   const crash = describeCrash(report, crashes);
   const { failure, events, time } = report;
   const summary = { ...summarizeRun(plan, report, crashes), seed: job.seed, failure, events, time };
-  return { ...summary, ...surveyed, crash, seconds: (performance.now() - begun) / 1000, ...divergence };
+  // A plan that comes with its job may have been shrunk or varied, so its seed would not lead to this run.
+  const lastWrites = job.plan === undefined ? recordLastWrites(job.scenario, job.seed, report) : undefined;
+  return { ...summary, ...surveyed, crash, lastWrites, seconds: (performance.now() - begun) / 1000, ...divergence };
 }
 
 async function drawerOf(

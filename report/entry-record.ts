@@ -8,6 +8,7 @@ import type { SeedSample } from "../runs/metrics/resampling.ts";
 import { MetricsTally } from "../runs/metrics/metrics-tally.ts";
 import type { Expectation } from "../runs/scenario.ts";
 import { isUnexpected, Tally, type CountedRun } from "../runs/tally.ts";
+import { chooseLastWrites, type LastWrites } from "./charts/last-writes.ts";
 import { COLUMNS, evaluate, type ColumnId } from "./comparison/columns.ts";
 import type { CaseRetest, ListedRun, NondeterministicSeed, SuiteReportEntry, UnexpectedRun } from "./suite-report.ts";
 
@@ -24,6 +25,7 @@ export interface EntryRun extends CountedRun {
   readonly metrics: RunMetrics;
   /** The names of the marks that the run reached. */
   readonly marks?: readonly string[];
+  readonly lastWrites?: LastWrites | undefined;
 }
 
 /** The runs that an entry of a report covers. */
@@ -59,6 +61,7 @@ export class EntryRecord {
   private unexpected: UnexpectedRun[] = [];
   private nondeterministic: NondeterministicSeed[] = [];
   private readonly listed: ListedRun[] | undefined;
+  private lastWrites: LastWrites | undefined;
   private samples: SeedSample[] | undefined;
 
   constructor(subject: EntrySubject) {
@@ -73,6 +76,7 @@ export class EntryRecord {
     this.data.add(run.seed, run.fingerprint, run.data ?? UNJUDGED);
     this.metrics.add(run.seed, run.metrics);
     this.marks.add(run.seed, run.marks ?? []);
+    this.lastWrites = chooseLastWrites(this.lastWrites, run.lastWrites);
     const { seed, verdict, findings, fingerprint, failure } = run;
     this.listed?.push({ seed, verdict, findings: plain(findings), fingerprint, values: runValues(run.metrics) });
     this.sample(run);
@@ -111,6 +115,7 @@ export class EntryRecord {
     if (other.data !== undefined) this.data.merge(other.data);
     this.metrics.merge(other.metrics);
     this.marks.merge(other.marks ?? []);
+    this.lastWrites = chooseLastWrites(this.lastWrites, other.lastWrites);
     this.listed?.push(...(other.runs ?? []));
     if (other.samples !== undefined) this.samples = [...(this.samples ?? []), ...other.samples];
     this.unexpected = smallest([...this.unexpected, ...other.unexpected]);
@@ -132,7 +137,7 @@ export class EntryRecord {
       isCase: file !== null,
       shown: (metric) => metrics.find(({ name }) => name === metric)?.shown ?? 0,
     });
-    const { retest } = this;
+    const { retest, lastWrites } = this;
     const open = retest?.problems ?? [];
     return {
       scenario,
@@ -143,6 +148,7 @@ export class EntryRecord {
       firstSeed,
       planned,
       ...(data === undefined ? {} : { data }),
+      ...(lastWrites && { lastWrites }),
       counts: { ...counts, findings: [...findings], faults: [...faults] },
       agreement: judged.agreement === "met" && open.length > 0 ? "undecided" : judged.agreement,
       problems: [...judged.problems, ...open],

@@ -3,6 +3,7 @@ import { checkedMessage } from "../messages/english.ts";
 import { MessageError } from "../messages/message-error.ts";
 import { measurementsSchema } from "../evaluation/saved/measurements.ts";
 import type { ExpectationProblem } from "../runs/agreement.ts";
+import { lastWritesSchema } from "./charts/last-writes.ts";
 import { COLUMN_IDS } from "./comparison/columns.ts";
 import type { DataSummary } from "../runs/data-tally.ts";
 import { DATA_STATES, HARMS, UNTESTED_REASONS } from "../runs/judge/data-outcome.ts";
@@ -232,6 +233,8 @@ const entry = v.strictObject({
   planned: v.nullable(count),
   /** Missing without runs, and in reports of builds that did not record it. */
   data: v.exactOptional(data),
+  /** Only for the hazards in which the primary is lost, and not in older reports. */
+  lastWrites: v.exactOptional(lastWritesSchema),
   counts,
   agreement: v.picklist(["met", "undecided", "missed"]),
   problems: v.array(problem),

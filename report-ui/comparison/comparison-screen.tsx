@@ -1,10 +1,12 @@
 import { useMemo } from "preact/hooks";
+import { MAIN_MODES } from "../../report/charts/charted-designs.ts";
 import { headlineOf, ownStandingText } from "../../report/choice/verdicts.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { firstStepText, hazardHeadline, worstOutcome } from "../../report/hazard-headline.ts";
 import { buildHazardTable, worstCell, type HazardRow } from "../../report/hazard-table.ts";
 import { describeDamage, hazardName, hazardSummary } from "../../report/hazard-text.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
+import { ChartsLink } from "../charts/charts.tsx";
 import { BrokenWarning } from "../decision/broken-warning.tsx";
 import { MissingRow } from "../decision/missing-row.tsx";
 import { useChoice } from "../decision/use-choice.ts";
@@ -12,17 +14,6 @@ import { capitalise } from "../shell/data-words.tsx";
 import { usePage } from "../shell/page.ts";
 import { addressOf, HazardNotes, HazardTable } from "./hazard-table.tsx";
 import "./comparison.css";
-
-/** The modes that show the main differences between the designs. The figures screen lists all modes. */
-const MAIN_MODES = [
-  "shared-disk:as-written",
-  "shared-disk:careful",
-  "wal-stream:async",
-  "wal-stream:semi:supervised",
-  "raft:read-index",
-  "sharded:read-index",
-  "single",
-];
 
 /** Modes that omit a safeguard of a main mode. Nobody should choose them, so no figures are shown for them. */
 const SHORTCUTS = ["wal-stream:semi:as-written", "raft:local-reads", "sharded:as-written"];
@@ -42,20 +33,28 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
   return (
     <article class="comparison">
       <h1>{hazardHeadline(table.rows, chosen, language) ?? headlineOf(choice, language)}</h1>
-      <p class="lead">{page.say(own.length === 0 ? "overview-about" : "overview-about-own")}</p>
-      {own.length === 0 && (
-        <p class="lead first-step">
-          <b>{page.say("first-step-question")}</b> {firstStepText(table, chosen, language)}
-        </p>
-      )}
-      <MissingRow design={chosen} />
-      {own.map((design) => (
-        <p key={design.id} class="lead own-standing">
-          {ownStandingText(choice, design, language)}{" "}
-          <Watch outcome={rows.filter(({ topology }) => topology === design.id).map(worstOutcome)[0]} />
-        </p>
-      ))}
-      {chosen !== undefined && <BrokenWarning report={report} design={chosen} />}
+      <div class="comparison-intro">
+        <div>
+          <p class="lead">{page.say(own.length === 0 ? "overview-about" : "overview-about-own")}</p>
+          {own.length === 0 && (
+            <p class="lead first-step">
+              <b>{page.say("first-step-question")}</b> {firstStepText(table, chosen, language)}
+            </p>
+          )}
+          <MissingRow design={chosen} />
+          {own.map((design) => (
+            <p key={design.id} class="lead own-standing">
+              {ownStandingText(choice, design, language)}{" "}
+              <Watch outcome={rows.filter(({ topology }) => topology === design.id).map(worstOutcome)[0]} />
+            </p>
+          ))}
+          {chosen !== undefined && <BrokenWarning report={report} design={chosen} />}
+        </div>
+        <div class="comparison-next screen-only">
+          <ChartsLink entries={report?.entries ?? []} />
+          <a href="#document">{page.say("screen-document")}</a>
+        </div>
+      </div>
       <HazardTable table={{ ...table, rows }} chosen={chosen} />
       {table.hazards.map(({ id }) => (
         <p key={id} class="hint hazards-key">
@@ -72,7 +71,6 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
       <p class="links">
         <a href="#needs">{page.say("screen-needs")}</a>
         <a href="#figures">{page.say("screen-figures")}</a>
-        <a href="#document">{page.say("screen-document")}</a>
         {report !== undefined && <a href="#verdicts">{page.say("overview-runs")}</a>}
       </p>
     </article>

@@ -3,6 +3,7 @@ import { DEFINITIONS, type FigureId } from "../../evaluation/figures/definitions
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
 import { playablePlan, runsBehind } from "../../report/designs/figure-runs.ts";
+import { systemText } from "../../report/designs/notes.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import { isMessageId } from "../../messages/english.ts";
@@ -28,10 +29,19 @@ export function FigureRuns({
 }) {
   const page = usePage();
   const panel = useRef<HTMLDivElement>(null);
+  const opener = useRef<HTMLElement | null>(null);
   useEffect(() => {
+    opener.current = document.activeElement as HTMLElement | null;
+    const frame = panel.current?.closest(".chart, .figure-table");
+    // A reader who comes from elsewhere needs the chart's title or the table's heads too.
+    if (frame?.contains(opener.current) === false) frame.scrollIntoView();
     panel.current?.focus({ preventScroll: true });
-    panel.current?.scrollIntoView({ block: "center" });
-  }, [id, topology]);
+    panel.current?.scrollIntoView({ block: "nearest" });
+  }, [id, topology.id]);
+  const close = (): void => {
+    opener.current?.focus({ preventScroll: true });
+    page.set({ figure: undefined, design: undefined, mark: undefined });
+  };
   const valueText = (value: number | undefined): string => {
     if (value === undefined) return page.say("measured-untested");
     if (value === Infinity) return page.say("measured-everything");
@@ -54,10 +64,11 @@ export function FigureRuns({
     <div class="figure-runs" ref={panel} tabIndex={-1} role="group" aria-label={title}>
       <header>
         <h4>{title}</h4>
-        <button type="button" class="link" onClick={() => page.set({ figure: undefined, design: undefined })}>
+        <button type="button" class="link" onClick={close}>
           {page.say("runs-close")}
         </button>
       </header>
+      <p class="hint">{systemText(measurements.system, page.language.value, [topology])}</p>
       {groups.map(({ experiment, runs }) => {
         const failure = `failure-${experiment}`;
         return (

@@ -2,36 +2,72 @@ import { Fragment, type ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import type { System } from "../../evaluation/system.ts";
+import type { MeasuredSystem } from "../../report/charts/latency.ts";
 import { figuresCsv, figuresMarkdown } from "../../report/designs/copy-figures.ts";
 import { FACT_GROUPS, factText, type FactId } from "../../report/designs/design-facts.ts";
 import { bestIn, designRows, figureIn, tablesOf, type DesignRow } from "../../report/designs/design-rows.ts";
 import { cellText } from "../../report/designs/figure-text.ts";
-import { BEST, notesOf, systemText } from "../../report/designs/notes.ts";
+import { BEST, methodOf, notesOf, systemText } from "../../report/designs/notes.ts";
 import { buildHazardTable } from "../../report/hazard-table.ts";
 import { hazardName, hazardSummary } from "../../report/hazard-text.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
+import { Charts } from "../charts/charts.tsx";
 import { useChoice } from "../decision/use-choice.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
+import { Fold } from "../shell/fold.tsx";
 import { usePage } from "../shell/page.ts";
 import { DesignWords } from "../shell/topology-name.tsx";
 import { FigureRuns } from "./figure-runs.tsx";
 import { HazardNotes, HazardTable } from "./hazard-table.tsx";
 
-/** Shows all modes under the hazards, and their figures on one system, like `faultline compare`. */
+const OWN_SYSTEM = ["--template", "--system"].map((flag) => `npx faultline compare ${flag} my-system.json5`).join("\n");
+
+/** Shows the charts and, folded away below them, the tables of `faultline start` and `faultline compare`. */
 export function FiguresScreen({ report }: { readonly report: SuiteReport | undefined }) {
   const page = usePage();
-  const { system, measured: measurements, choice } = useChoice(report);
-  const table = useMemo(() => buildHazardTable(report, measurements), [report, measurements]);
-  const rows = useMemo(() => designRows(measurements), [measurements]);
-  const language = page.language.value;
-  const runsOf = (id: FigureId, design: string): ComponentChildren => {
-    const topology = rows.find((row) => row.design === design)?.topology;
-    return topology && <FigureRuns id={id} topology={topology} system={system} measurements={measurements} />;
-  };
+  const { systems, system, measured: measurements, choice } = useChoice(report);
+  const source = { system, measurements };
+  const chosen = choice.fitting[0]?.topology.id;
+  const { figure, design } = page.settings;
   return (
     <article class="comparison designs">
-      <h1>{page.say("screen-figures")}</h1>
-      <HazardTable table={table} chosen={choice.fitting[0]?.topology.id} />
+      <Charts entries={report?.entries ?? []} systems={systems} source={source} chosen={chosen} />
+      <Fold name="hazards" title={page.say("chart-fold-hazards")}>
+        {() => <AllHazards {...source} report={report} chosen={chosen} />}
+      </Fold>
+      <Fold name="figures" title={page.say("chart-fold-tables")} opensFor={figure && `${figure} ${design}`}>
+        {() => <AllFigures {...source} />}
+      </Fold>
+      <Fold name="method" title={page.say("chart-fold-method")}>
+        {() => (
+          <>
+            <ul class="compare-note designs-notes">
+              {[...methodOf(measurements, page.language.value), page.say("chart-own-system")].map((note) => (
+                <li key={note}>{note}</li>
+              ))}
+            </ul>
+            <pre class="command" tabIndex={0}>
+              {OWN_SYSTEM}
+            </pre>
+          </>
+        )}
+      </Fold>
+    </article>
+  );
+}
+
+function AllHazards({
+  system,
+  measurements,
+  report,
+  chosen,
+}: MeasuredSystem & { readonly report: SuiteReport | undefined; readonly chosen: string | undefined }) {
+  const page = usePage();
+  const language = page.language.value;
+  const table = useMemo(() => buildHazardTable(report, measurements), [report, measurements]);
+  return (
+    <>
+      <HazardTable table={table} chosen={chosen} />
       <HazardNotes table={table} system={system} rate={measurements.system.load.rate} />
       <ul class="hint designs-notes">
         {table.hazards.map(({ id }) => (
@@ -40,7 +76,20 @@ export function FiguresScreen({ report }: { readonly report: SuiteReport | undef
           </li>
         ))}
       </ul>
-      <h2>{page.say("designs-title")}</h2>
+    </>
+  );
+}
+
+function AllFigures({ system, measurements }: MeasuredSystem) {
+  const page = usePage();
+  const rows = useMemo(() => designRows(measurements), [measurements]);
+  const language = page.language.value;
+  const runsOf = (id: FigureId, design: string): ComponentChildren => {
+    const topology = rows.find((row) => row.design === design)?.topology;
+    return topology && <FigureRuns id={id} topology={topology} system={system} measurements={measurements} />;
+  };
+  return (
+    <>
       <p class="compare-note">
         {systemText(
           measurements.system,
@@ -71,7 +120,7 @@ export function FiguresScreen({ report }: { readonly report: SuiteReport | undef
         />
         <CopyButton label={page.say("compare-copy-csv")} text={() => figuresCsv(rows)} />
       </p>
-    </article>
+    </>
   );
 }
 
@@ -132,7 +181,11 @@ function FigureTable({
                     const text = best.has(row.design) ? `${BEST}${value}` : value;
                     const isOpen = id === asked && row.design === design;
                     const toggle = (): void =>
-                      page.set(isOpen ? { figure: undefined, design: undefined } : { figure: id, design: row.design });
+                      page.set(
+                        isOpen
+                          ? { figure: undefined, design: undefined }
+                          : { figure: id, design: row.design, mark: undefined },
+                      );
                     return (
                       <td key={id} class={best.has(row.design) ? "best" : ""}>
                         {figureIn(row, id) === undefined ? (

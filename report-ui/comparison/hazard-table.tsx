@@ -22,7 +22,7 @@ import {
 } from "../../report/hazard-text.ts";
 import { keptCases } from "../../scenarios/kept-cases.ts";
 import type { SystemName } from "../decision/question.ts";
-import { figureAddress, planAddress, seedAddress } from "../shell/links.ts";
+import { figureAddress, markAddress, planAddress, seedAddress } from "../shell/links.ts";
 import { usePage, type Page } from "../shell/page.ts";
 import "./hazard-table.css";
 
@@ -168,9 +168,14 @@ function Figure({ id, row: { topology, figures } }: { readonly id: HazardFigure;
   const figure = figureIn(figures, id);
   const { value, below } = cellText(figures, id, page.language.value);
   const assumes = figure?.assumes;
+  // The charts have the rows of the first screen. The table of all modes has more.
+  const address =
+    page.route.value.at === "comparison"
+      ? markAddress({ id, design: topology }, page.settings)
+      : figureAddress(id, topology, page.settings);
   return (
     <td class="hazards-figure" data-figure={id} data-title={page.say(`overview-${id}`)}>
-      <a {...linkTo(figure && figureAddress(id, topology, page.settings))} title={below}>
+      <a {...linkTo(figure && address)} title={below}>
         {value}
       </a>{" "}
       <small>

@@ -9,7 +9,26 @@ export function claimAddress(claim: string): string {
 
 /** Returns the address of a figure, with its runs. @param settings the system */
 export function figureAddress(figure: FigureId, design: string, settings: ScreenSettings): string {
-  return formatRoute({ at: "figures", settings: { ...settings, figure, design } });
+  const { mark: _, ...kept } = settings;
+  return formatRoute({ at: "figures", settings: { ...kept, figure, design } });
+}
+
+/** A mark of a chart that stands for a figure of a design. */
+export interface ChartMark {
+  readonly id: FigureId;
+  readonly design: string;
+  /** The distance or the number of machines, if the figure is not that of the chosen system. */
+  readonly variant?: string | undefined;
+}
+
+export function markSetting({ id, design, variant }: ChartMark): string {
+  return [id, design].concat(variant ?? []).join(" ");
+}
+
+/** Like {@link figureAddress}, but opens the runs in the figure's chart instead of its table. */
+export function markAddress(mark: ChartMark, settings: ScreenSettings): string {
+  const { figure: _figure, design: _design, ...kept } = settings;
+  return formatRoute({ at: "figures", settings: { ...kept, mark: markSetting(mark) } });
 }
 
 /** Returns the address at which a plan runs. @param finding the kind of finding, or the harm, whose story to tell */

@@ -28,12 +28,12 @@ function reportOf(build) {
   return read();
 }
 
-/** Keeps no fingerprints, so that the file changes only if the table does. @param {ReturnType<typeof reportOf>} report */
+/** Keeps no fingerprints, so that the file changes only if the table or a chart does. @param {ReturnType<typeof reportOf>} report */
 function recordedHazards({ entries }) {
   const lines = entries
     .filter((entry) => entry.case === null)
-    .map(({ scenario, topology, counts: { seeds }, data }) =>
-      JSON.stringify({ scenario, topology, case: null, counts: { seeds }, data }, (key, value) =>
+    .map(({ scenario, topology, counts: { seeds }, data, lastWrites }) =>
+      JSON.stringify({ scenario, topology, case: null, counts: { seeds }, data, lastWrites }, (key, value) =>
         key === "fingerprint" || key === "states" ? undefined : value,
       ),
     );

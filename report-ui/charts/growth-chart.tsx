@@ -1,0 +1,133 @@
+import { pairs, scaleLinear, symbolCircle, symbolSquare, symbolTriangle } from "d3";
+import { useMemo } from "preact/hooks";
+import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { fullName } from "../../messages/design-names.ts";
+import { roundValue } from "../../messages/format-figure.ts";
+import { formatCount } from "../../messages/format.ts";
+import { formatRange } from "../../report/charts/charted-designs.ts";
+import { growthAdvice, growthLines, growthTitle, type GrowthLine } from "../../report/charts/growth.ts";
+import { familyOf } from "../../topologies/family.ts";
+import type { ChartMark } from "../shell/links.ts";
+import { usePage } from "../shell/page.ts";
+import { At, Chart, ChartAxis, percent, Shape } from "./chart-parts.tsx";
+import { MarkLink, MarkRuns } from "./mark-runs.tsx";
+
+/** As high as the seven rows of the chart beside it. */
+const HEIGHT = 315;
+
+/** The labels of the lines stand on different sides, because the lines begin close to each other. */
+const STYLES = {
+  sharded: { shape: symbolCircle, label: { x: 6, y: -17, "text-anchor": "end" } },
+  raft: { shape: symbolSquare, label: { x: 6, y: -15, "text-anchor": "end" } },
+  own: { shape: symbolTriangle, label: { x: 12, y: 0, "text-anchor": "start" } },
+} as const;
+
+function kindOf(design: string): keyof typeof STYLES {
+  const family = familyOf(design);
+  return family === "sharded" || family === "raft" ? family : "own";
+}
+
+/** @param measurements those in three zones */
+export function GrowthChart({ measurements }: { readonly measurements: Measurements }) {
+  const page = usePage();
+  const language = page.language.value;
+  const lines = useMemo(() => growthLines(measurements), [measurements]);
+  const points = lines.flatMap((line) => line.points);
+  const counts = [...new Set(points.map(({ machines }) => machines))];
+  const rates = points.flatMap(({ figure }) => figure.seeds.map(({ value }) => value));
+  const x = scaleLinear([0, Math.max(...counts)], [8, 96]);
+  const y = scaleLinear([0, Math.max(...rates)], [HEIGHT, 44]);
+  const runs = points.map(({ figure }) => figure.seeds.length);
+  return (
+    <Chart
+      name="growth"
+      title={growthTitle(lines, language)}
+      about={[page.say("chart-growth-about"), growthAdvice(lines, language)]}
+      legend={lines.map(({ design }) => ({ mark: <LineShape design={design} />, text: fullName(design, language) }))}
+      notes={[page.say("chart-growth-note", { runs: formatRange(runs, "count", language) })]}
+    >
+      <svg class="chart-plot" height={HEIGHT}>
+        {y.ticks(4).map((rate) => (
+          <g key={rate} transform={`translate(0 ${y(rate)})`} aria-hidden="true">
+            <line class="chart-grid" x2="100%" />
+            <text y="-9">{formatCount(rate)}</text>
+          </g>
+        ))}
+        {lines.map((line) => (
+          <Line key={line.design} line={line} x={x} y={y} />
+        ))}
+      </svg>
+      <ChartAxis
+        ticks={counts.map((count) => ({ x: x(count), label: String(count) }))}
+        title={page.say("chart-growth-machines")}
+      />
+      {lines.flatMap((line) =>
+        line.points.map((point) => (
+          <MarkRuns
+            key={`${line.design} ${point.machines}`}
+            mark={markOf(line, point.machines)}
+            source={{ system: "report", measurements: point.measurements }}
+          />
+        )),
+      )}
+    </Chart>
+  );
+}
+
+function markOf({ design }: GrowthLine, machines: number): ChartMark {
+  return { id: "highest-rate", design, variant: String(machines) };
+}
+
+function Line({
+  line,
+  x,
+  y,
+}: {
+  readonly line: GrowthLine;
+  readonly x: (machines: number) => number;
+  readonly y: (rate: number) => number;
+}) {
+  const page = usePage();
+  const { design, points } = line;
+  const kind = kindOf(design);
+  const name = { sharded: page.say("design-name-sharded"), raft: page.say("chart-growth-group"), own: design }[kind];
+  return (
+    <g>
+      {pairs(points).map(([from, to]) => (
+        <line
+          key={from.machines}
+          class={`growth-${kind}`}
+          x1={percent(x(from.machines))}
+          y1={y(from.figure.value)}
+          x2={percent(x(to.machines))}
+          y2={y(to.figure.value)}
+        />
+      ))}
+      {points.map(({ machines, figure }, place) => {
+        const rate = roundValue(figure.value, "per-second");
+        return (
+          <MarkLink
+            key={machines}
+            mark={markOf(line, machines)}
+            title={page.say("chart-growth-point", { name, machines, rate })}
+          >
+            <At x={x(machines)} y={y(figure.value)}>
+              {figure.seeds.map(({ seed, value }) => (
+                <path key={seed} class="chart-run" d={`M-8 ${y(value) - y(figure.value)}h16`} />
+              ))}
+              <LineShape design={design} />
+              <text {...STYLES[kind].label}>
+                {place === points.length - 1 && name} <tspan class="chart-value">{rate}</tspan>
+              </text>
+            </At>
+          </MarkLink>
+        );
+      })}
+    </g>
+  );
+}
+
+function LineShape({ design }: { readonly design: string }) {
+  const kind = kindOf(design);
+  return <Shape type={STYLES[kind].shape} area={72} kind={kind === "sharded" ? "run" : "other"} />;
+}

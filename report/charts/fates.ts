@@ -1,0 +1,65 @@
+/** The chart of what became of each write in the same failure. */
+
+import { designName, fullName } from "../../messages/design-names.ts";
+import { say, type Language } from "../../messages/render.ts";
+import { hasRow, RECORDED_ENTRIES, type HazardEntry, type HazardId } from "../hazard-table.ts";
+import { selectRows, type ShownModes } from "./charted-designs.ts";
+import { hasLoss, PRIMARY_HAZARDS, type LastWrites } from "./last-writes.ts";
+
+export const FATE_HAZARDS = ["partition", "crash", "disk-lost"] as const satisfies readonly HazardId[];
+
+export type FateHazard = (typeof FATE_HAZARDS)[number];
+
+export interface FateRow extends LastWrites {
+  readonly design: string;
+  readonly scenario: string;
+  /** Whether the run was recorded with the product, because the report has none. */
+  readonly recorded: boolean;
+}
+
+/** @param entries those of the report */
+export function fateRows(entries: readonly HazardEntry[], hazard: FateHazard, modes: ShownModes): FateRow[] {
+  const wanted = PRIMARY_HAZARDS.find(({ id }) => id === hazard)?.column.name;
+  const rows = new Map<string, FateRow>();
+  for (const entry of [...RECORDED_ENTRIES, ...entries]) {
+    const { scenario, topology: design, lastWrites } = entry;
+    if (scenario !== wanted || lastWrites === undefined || !hasRow(design)) continue;
+    rows.set(design, { ...lastWrites, design, scenario, recorded: RECORDED_ENTRIES.includes(entry) });
+  }
+  return selectRows([...rows.values()], modes);
+}
+
+export function fateTitle(rows: readonly FateRow[], hazard: FateHazard, language: Language): string {
+  const when = say(language, `chart-when-${hazard}`);
+  const losers = rows.filter(hasLoss);
+  const counts = { when, count: losers.length, of: rows.length };
+  const unknown = rows.filter(({ lost }) => lost === null).length;
+  if (unknown > 0) return say(language, "chart-fates-unknown", { ...counts, unknown });
+  const [loser] = losers;
+  if (loser === undefined) return say(language, "chart-fates-none", { when });
+  if (losers.length > 1) return say(language, "chart-fates-several", counts);
+  return say(language, "chart-fates-only", { when, design: fullName(loser.design, language) });
+}
+
+/** Says why Raft kept what asynchronous WAL streaming lost; undefined unless the rows show that reason. */
+export function fateReason(rows: readonly FateRow[], language: Language): string | undefined {
+  const loser = rows.find(({ design }) => design === "wal-stream:async");
+  const keeper = rows.find(({ design }) => design === "raft:read-index");
+  if (loser === undefined || keeper?.lost !== 0) return undefined;
+  const anyWithoutReplicas = ({ faults: [, second = 0] }: FateRow, sent: readonly number[]): boolean =>
+    sent.some((before) => before < second);
+  const { waiting, kept, unchecked } = keeper.sent;
+  const hasWaited = anyWithoutReplicas(keeper, waiting) && !anyWithoutReplicas(keeper, [...kept, ...unchecked]);
+  if (!hasWaited || !anyWithoutReplicas(loser, loser.sent.lost)) return undefined;
+  return say(language, "chart-fates-reason", { keeper: designName(keeper.design, language) });
+}
+
+/** Sums up a row: "5 acknowledged, then lost". */
+export function fateSummary({ lost, sent }: LastWrites, language: Language): string {
+  if (lost === null) return say(language, "chart-outcome-unknown");
+  if (lost === "all") return say(language, "chart-outcome-all");
+  const shown = sent.lost.length;
+  if (lost > 0) return say(language, shown < lost ? "chart-outcome-lost-more" : "chart-outcome-lost", { lost, shown });
+  const waiting = sent.waiting.length;
+  return say(language, waiting > 0 ? "chart-outcome-waiting" : "chart-outcome-kept", { waiting });
+}

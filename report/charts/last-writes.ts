@@ -1,0 +1,118 @@
+/** Records what became of the writes that clients sent just before a hazard took the primary away. */
+
+import * as v from "valibot";
+import { MILLISECOND, type Duration } from "../../host/time.ts";
+import { natural } from "../../runs/basic-schemas.ts";
+import type { StrikeReport } from "../../runs/faults/fault-report.ts";
+import { findLostWrites } from "../../runs/judge/healed-cluster.ts";
+import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { RunReport } from "../../runs/run.ts";
+import { HAZARDS } from "../../scenarios/hazards/all.ts";
+
+/** The hazards in which the primary is lost. Their last fault strikes it, and the earlier ones take its replicas. */
+export const PRIMARY_HAZARDS = HAZARDS.filter(({ reads }) => reads === "primary");
+
+/** How long before the loss of the primary the record begins. The first replica drops out within this time. */
+export const RECORDED_SPAN: Duration = 250 * MILLISECOND;
+
+/**
+ * - `kept`: acknowledged, and returned by a read at the end of the run.
+ * - `lost`: acknowledged, and missing at the end.
+ * - `waiting`: not acknowledged when the primary was lost.
+ * - `refused`: answered with an error before the primary was lost.
+ * - `unchecked`: acknowledged, but overwritten or not read at the end, so that a loss would not have shown.
+ */
+export const WRITE_FATES = ["kept", "lost", "waiting", "refused", "unchecked"] as const;
+
+export type WriteFate = (typeof WRITE_FATES)[number];
+
+/** Nanoseconds before the loss of the primary, the earliest first. */
+const times = v.array(natural);
+
+export const lastWritesSchema = v.strictObject({
+  seed: natural,
+  /** When the faults struck that took the replicas away. */
+  faults: times,
+  /** When the writes of each fate were sent. */
+  sent: v.strictObject({ kept: times, lost: times, waiting: times, refused: times, unchecked: times }),
+  /** The acknowledged writes that the whole run lost; null if the run could not tell. */
+  lost: v.nullable(v.union([natural, v.literal("all")])),
+  /** Whether writes worked again while the primary was away. */
+  resumed: v.picklist(["automatically", "by-operator", "partly", "no"]),
+});
+
+export type LastWrites = v.InferOutput<typeof lastWritesSchema>;
+
+/** Returns undefined for other scenarios, and for a run that was not measured or did not lose its primary. */
+export function recordLastWrites(scenario: string, seed: number, run: RunReport): LastWrites | undefined {
+  if (!PRIMARY_HAZARDS.some(({ column }) => column.name === scenario) || run.metrics.length === 0) return undefined;
+  const strikes = run.faults.map(({ strike }) => strike);
+  const loss = strikes.pop();
+  if (loss === undefined) return undefined;
+  const writes = run.operations.filter(({ by, readOnly }) => by === "client" && !readOnly);
+  const fateOf = judgeWrites(run, loss);
+  const sent: LastWrites["sent"] = { kept: [], lost: [], waiting: [], refused: [], unchecked: [] };
+  for (const write of writes) {
+    const before = loss.from - write.invoked;
+    if (before > 0 && before <= RECORDED_SPAN) sent[fateOf(write)].push(before);
+  }
+  // If the first fault found no replica, the second one cut the primary off from nobody.
+  const earlier = strikes[0] === undefined ? [] : strikes;
+  return {
+    seed,
+    faults: earlier.flatMap((strike) => (strike && strike.from <= loss.from ? [loss.from - strike.from] : [])),
+    sent,
+    lost: countLost(run),
+    resumed: judgeResumption(run, writes, loss),
+  };
+}
+
+/** Chooses the run that stands for an entry. One with a loss comes first, so that a lucky seed cannot hide a loss. */
+export function chooseLastWrites(...runs: (LastWrites | undefined)[]): LastWrites | undefined {
+  return runs
+    .filter((run) => run !== undefined)
+    .sort((a, b) => Number(hasLoss(b)) - Number(hasLoss(a)) || a.seed - b.seed)[0];
+}
+
+export function hasLoss({ lost }: LastWrites): boolean {
+  return lost !== null && lost !== 0;
+}
+
+function isFinalRead({ by, op, outcome }: RecordedOperation): boolean {
+  return by === "verifier" && op === "read" && outcome === "ok";
+}
+
+function countLost({ data, operations }: RunReport): LastWrites["lost"] {
+  const found = data.harms.find(({ harm }) => harm === "lost-writes");
+  if (found !== undefined) return found.all ? "all" : found.count;
+  // The judge looks for no loss among replicas that disagree at the end.
+  const hasDiverged = data.harms.some(({ harm }) => harm === "diverged-replicas");
+  return data.state === "untested" || hasDiverged || !operations.some(isFinalRead) ? null : 0;
+}
+
+function judgeWrites(run: RunReport, loss: StrikeReport): (write: RecordedOperation) => WriteFate {
+  const lost = countLost(run);
+  const missing = lost === null || lost === 0 ? [] : findLostWrites(run.operations, run.healedAt);
+  const finalReads = run.operations.filter(isFinalRead);
+  return ({ index, key, value, outcome, returned }) => {
+    if (missing.some((write) => write.index === index)) return "lost";
+    if (returned === undefined || returned.time > loss.from) return "waiting";
+    if (outcome !== "ok") return "refused";
+    const reads = finalReads.filter((read) => read.key === key);
+    // A database whose disk was destroyed may answer no read at all.
+    if (lost === "all" && reads.length === 0) return "lost";
+    return reads.some((read) => read.value === value) ? "kept" : "unchecked";
+  };
+}
+
+function judgeResumption(
+  { data, metrics }: RunReport,
+  writes: readonly RecordedOperation[],
+  { from, to }: StrikeReport,
+): LastWrites["resumed"] {
+  if (!writes.some(({ outcome, invoked, completed }) => outcome === "ok" && invoked > from && completed < to))
+    return "no";
+  if (data.harms.some(({ harm }) => harm === "offline")) return "partly";
+  const hasOperatorActed = metrics.some(({ name, values }) => name === "operator-steps" && values.max > 0);
+  return hasOperatorActed ? "by-operator" : "automatically";
+}
