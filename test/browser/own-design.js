@@ -44,6 +44,13 @@ export async function readOwnDesign({ check, checkAccess, open }, folder) {
   check("the headline names its harm", headline.includes("./mine.mjs lost"), headline);
   await checkAccess(page, "the table with a user's design");
 
+  await page.click(".charts-link");
+  await page.click('.chart-fates [data-charted="./mine.mjs"] a');
+  await page.waitForSelector(".story");
+  check("the design's row in the chart of writes opens its recorded run", page.url().includes("primary-crash"), page.url());
+  await page.click('.page-nav a[href^="#comparison"]');
+  await row.waitFor();
+
   const links = await row
     .locator("a.hazard-cell[href]")
     .evaluateAll((all) => all.map((cell) => cell.getAttribute("href")));

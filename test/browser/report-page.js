@@ -15,6 +15,7 @@ import { buildPage } from "../../tooling/build-page.js";
 import { bundleForNode } from "../../tooling/programs/bundle-for-node.js";
 import { run } from "../support/run.js";
 import { winChallenges } from "./challenges.js";
+import { readCharts } from "./charts.js";
 import { launchChromium, TIMEOUT } from "../../tooling/programs/chromium.js";
 import { readHazardTable } from "./hazard-table.js";
 import { inEachLanguage } from "./languages.js";
@@ -176,6 +177,7 @@ async function walk(page, address, { scenario, topology, seed, fingerprint }) {
   }
   await page.click('a[href="#comparison"]');
   await page.click('a[href="#figures"]');
+  await page.click(".fold-figures summary");
   await page.getByRole("button", { name: textOf("compare-copy-markdown") }).click();
   await page.waitForSelector(".copied:not(:empty)");
   const copied = String(await page.evaluate("navigator.clipboard.readText()"));
@@ -536,6 +538,7 @@ try {
       const tools = { check, checkAccess, say: textOf, open: () => openPage(context), address };
       await useTimeline(tools);
       await readHazardTable(tools);
+      await readCharts(tools);
       await doReaderTasks(tools);
       await visitSmall(browser, address);
     }),

@@ -37,6 +37,21 @@ async function shootFirstScreen(page) {
   return encodePng([await page.screenshot({ fullPage: true, animations: "disabled", clip })]);
 }
 
+/** @param {Page} page */
+async function openCharts(page) {
+  await page.setViewportSize({ width: 1100, height: 900 });
+  await page.goto(`${address}#figures`);
+  await page.waitForSelector(".chart-fates");
+}
+
+/** Returns the chart of what became of each write in a crash. @param {Page} page */
+async function shootChart(page) {
+  const chart = await page.locator(".chart-fates").boundingBox();
+  if (chart === null) throw new Error("the page has no chart of writes");
+  const clip = { x: 0, y: Math.round(chart.y) - 20, width: 1100, height: Math.round(chart.height) };
+  return encodePng([await page.screenshot({ fullPage: true, clip })]);
+}
+
 /** Opens the story of a failed read with a clock of its own, so that the frames do not depend on the machine's speed. @param {Page} page */
 async function openStory(page) {
   await page.setViewportSize({ width: 1280, height: 800 });
@@ -89,6 +104,7 @@ export function encodePng(frames) {
 
 const PICTURES = [
   { name: "first-screen", open: openFirstScreen, shoot: shootFirstScreen },
+  { name: "chart", open: openCharts, shoot: shootChart },
   { name: "failure", open: openStory, shoot: shootStory },
 ].flatMap(({ name, ...steps }) => [
   { path: `docs/pictures/${name}.png`, locale: "en-GB", ...steps },

@@ -1,0 +1,133 @@
+import { describe, expect, test } from "vitest";
+import type { Batch, Measurements } from "../../../evaluation/saved/measurements.ts";
+import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
+import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import { MAIN_MODES } from "../../../report/charts/charted-designs.ts";
+import { fateReason, fateRows, fateSummary, fateTitle, type FateRow } from "../../../report/charts/fates.ts";
+import { growthAdvice, growthLines, growthTitle, type GrowthLine } from "../../../report/charts/growth.ts";
+import { ignoresDistance, latencyRows, latencyTitle } from "../../../report/charts/latency.ts";
+import { formatLosses, outageRows, outageTitle } from "../../../report/charts/outage.ts";
+import { throughputRows, throughputTitle } from "../../../report/charts/throughput.ts";
+import { RACK, withValues } from "../support/changed-measurements.ts";
+
+const RAFT = "raft:read-index";
+const ASYNC = "wal-stream:async";
+
+type Changes = Record<string, Partial<Record<Batch["experiment"], Record<string, number | null>>>>;
+
+/** Keeps only the named designs, and replaces values of their experiments. */
+function only(designs: Changes, measurements = RACK): Measurements {
+  const batches = measurements.batches
+    .filter(({ design }) => design in designs)
+    .map((batch) => withValues(batch, designs[batch.design]?.[batch.experiment] ?? {}));
+  return { ...measurements, batches };
+}
+
+describe("the chart of writes", () => {
+  const rows = fateRows([], "crash", MAIN_MODES);
+  const raft = rows.find(({ design }) => design === RAFT) as FateRow;
+  const changing = (design: string, change: Partial<FateRow>): FateRow[] =>
+    rows.map((row) => (row.design === design ? { ...row, ...change } : row));
+  const titleOf = (shown: FateRow[]): string => fateTitle(shown, "crash", "en");
+
+  test("blames one design only if every other is known to have lost nothing", () => {
+    expect(titleOf(rows)).toMatch(/^In a crash, only WAL streaming \(asynchronous/);
+    expect(titleOf(changing(RAFT, { lost: 1 }))).toContain("2 of these 7 designs lost");
+    expect(titleOf(changing(RAFT, { lost: null }))).toMatch(/1 of these 7 .* 1 could not be checked/);
+    expect(titleOf(changing(ASYNC, { lost: 0 }))).toContain("none of these designs lost");
+  });
+
+  test("credits waiting only if Raft acknowledged nothing without its replicas", () => {
+    expect(fateReason(rows, "en")).toContain("Raft waits for a majority");
+    expect(fateReason(changing(RAFT, { sent: { ...raft.sent, kept: [MILLISECOND] } }), "en")).toBeUndefined();
+    expect(fateReason(changing(RAFT, { lost: 1 }), "en")).toBeUndefined();
+    expect(fateReason(changing(ASYNC, { sent: raft.sent }), "en")).toBeUndefined();
+  });
+
+  test("says so if the run lost more writes than the chart has crosses", () => {
+    expect(fateSummary({ ...raft, lost: 4, sent: { ...raft.sent, lost: [1] } }, "en")).toBe("4 lost, 1 of them shown");
+  });
+
+  test("prefers the report's runs, puts a user's design first, and has recorded runs for an older report", () => {
+    const older = { scenario: "primary-crash", topology: ASYNC, case: null, counts: { seeds: 1 } };
+    const newer = [RAFT, "./mine.mjs"].map((topology) => ({ ...older, topology, lastWrites: { ...raft, seed: 9 } }));
+    expect(fateRows([older, ...newer], "crash", [ASYNC, RAFT])).toMatchObject([
+      { design: "./mine.mjs", recorded: false },
+      { design: ASYNC, recorded: true },
+      { design: RAFT, recorded: false, seed: 9 },
+    ]);
+  });
+});
+
+describe("the chart of outages", () => {
+  const titleOf = (designs: Changes): string => outageTitle(outageRows(only(designs), "all"), "en");
+
+  test("keeps assumed times out of its title, and speaks of people only if a design needs one", () => {
+    const quick = { machine: { down: 2 * SECOND } };
+    const unattended = { machine: { down: 9 * SECOND, person: 0 } };
+    expect(titleOf({ [RAFT]: quick, [ASYNC]: {} })).toBe("Automatic failover takes 2 s; the rest wait for a person");
+    expect(titleOf({ [RAFT]: quick, [ASYNC]: unattended })).toBe("Writes resume by themselves after 2 s to 9 s");
+    expect(titleOf({ [RAFT]: { machine: { assumed: 1 } }, [ASYNC]: {} })).toMatch(/^None of these designs/);
+  });
+
+  test("does not count an unknown loss as none", () => {
+    const rows = outageRows(only({ [RAFT]: { machine: { lost: null } } }), "all");
+    expect(rows.map((row) => formatLosses(row, "en"))).toEqual(["not tested"]);
+  });
+});
+
+describe("the chart of latencies", () => {
+  const rowsOf = (...milliseconds: number[]) =>
+    latencyRows(
+      (["one-rack", "three-zones", "three-regions"] as const).slice(0, milliseconds.length).map((system, at) => {
+        const load = { writeP50: (milliseconds[at] ?? 0) * MILLISECOND };
+        return { system, measurements: only({ [RAFT]: { load } }, SHIPPED[system]) };
+      }),
+      "all",
+    );
+
+  test("says that Raft pays a round trip only if it pays neither none nor two", () => {
+    expect(latencyTitle(rowsOf(1, 2, 80), "en")).toMatch(/a round trip.* 1 ms .* 80 ms across regions/);
+    expect(latencyTitle(rowsOf(1, 2, 3), "en")).toBe("A write takes 1 ms to 3 ms");
+    expect(latencyTitle(rowsOf(1, 2, 150), "en")).toBe("A write takes 1 ms to 150 ms");
+  });
+
+  test("calls a design equally fast at each distance only if it was measured at each", () => {
+    const rows = [...rowsOf(1, 1, 1), ...rowsOf(1, 1), ...rowsOf(1, 1, 2)];
+    expect(rows.map(ignoresDistance)).toEqual([true, false, false]);
+  });
+});
+
+test("the chart of throughput names the gain from replica reads only if there is one", () => {
+  const titleOf = (stale: number, fresh: number): string => {
+    const gaining = (factor: number) => ({ rate: { rate: 50_000 }, replicaRate: { rate: factor * 50_000 } });
+    return throughputTitle(throughputRows(only({ [ASYNC]: gaining(stale), [RAFT]: gaining(fresh) }), "all"), "en");
+  };
+  expect(titleOf(2, 1.5)).toMatch(/2\.0× .* may be stale, .* 1\.5× if not/);
+  expect(titleOf(1.5, 3)).toMatch(/1\.5× .* may be stale, .* 3\.0× if not/);
+  expect(titleOf(1, 0.5)).toContain("peaks at 50,000");
+});
+
+describe("the chart of growth", () => {
+  const shipped = growthLines(SHIPPED["three-zones"]);
+  const linesOf = (sharded: number[], raft: number[]): GrowthLine[] =>
+    shipped.map(({ design, points }) => ({
+      design,
+      points: points.map((point, at) => {
+        const value = (design === RAFT ? raft : sharded)[at] ?? 0;
+        return { ...point, figure: { ...point.figure, value } };
+      }),
+    }));
+
+  test("says that one group does not grow only if it grows at no size, and the shards do", () => {
+    expect(growthTitle(linesOf([10, 20, 36], [5, 4, 3]), "en")).toMatch(/12 machines carry 3\.6× .* does not grow/);
+    expect(growthTitle(linesOf([10, 20, 36], [5, 9, 5]), "en")).toContain("1.0× as one Raft group");
+    expect(growthTitle(linesOf([10, 10, 9], [5, 4, 3]), "en")).toContain("0.9× the load of 3 with shards");
+    expect(growthTitle([], "en")).toBe("Throughput by the number of machines");
+  });
+
+  test("advises sharding only if the shards carry more than the best single group", () => {
+    expect(growthAdvice(linesOf([10, 20, 36], [5, 7, 3]), "en")).toContain("exceeds the 7 ");
+    expect(growthAdvice(linesOf([10, 20, 36], [40, 7, 3]), "en")).toBeUndefined();
+  });
+});
