@@ -59,7 +59,7 @@ export function FatesChart({ entries, modes, chosen }: ChartSelection & { readon
     <Chart
       name="fates"
       title={fateTitle(rows, hazard, language)}
-      about={[fateReason(rows, language)]}
+      about={[page.say("chart-fates-about"), fateReason(rows, language)]}
       control={<ChartSwitch setting="hazard" label={page.say("chart-hazard")} options={options} current={hazard} />}
       legend={fates.map((fate) => ({ mark: <FateShape fate={fate} />, text: page.say(`chart-fate-${fate}`) }))}
       notes={[
@@ -69,7 +69,7 @@ export function FatesChart({ entries, modes, chosen }: ChartSelection & { readon
         entries.length > 0 && rows.some(({ recorded }) => recorded) && page.say("chart-fates-recorded"),
       ]}
     >
-      <FaultLabels hazard={hazard} faults={rows.find(({ faults }) => faults.length > 1)?.faults ?? []} />
+      <FaultLabels hazard={hazard} faults={rows.findLast(({ faults }) => faults.length > 1)?.faults ?? []} />
       {rows.map((row) => (
         <FatesOfDesign key={row.design} row={row} chosen={chosen} />
       ))}
@@ -162,7 +162,9 @@ function placeAnswered(sent: FateRow["sent"]): { fate: WriteFate; x: number; y: 
   for (const fate of WRITE_FATES.filter((each) => each !== "waiting")) {
     for (const before of sent[fate]) {
       const neighbours = placed.filter((other) => Math.abs(other.x - x(before)) < MIN_DISTANCE);
-      const y = LANES.find((lane) => neighbours.every((other) => other.y !== lane)) ?? MIDDLE;
+      // Unchecked writes say the least, so they leave the middle to the others.
+      const lanes = fate === "unchecked" ? LANES.slice(1) : LANES;
+      const y = lanes.find((lane) => neighbours.every((other) => other.y !== lane)) ?? MIDDLE;
       placed.push({ fate, x: x(before), y });
     }
   }

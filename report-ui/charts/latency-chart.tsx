@@ -45,6 +45,7 @@ export function LatencyChart({
     .ticks()
     .filter((time) => Number.isInteger(Math.log10(time)))
     .map((time) => ({ x: x(time), label: `${time / MILLISECOND} ms` }));
+  const firstSpread = rows.find((row) => row.points.length > 1 && !ignoresDistance(row));
   const runs = figures.map(({ seeds }) => seeds.length);
   return (
     <Chart
@@ -63,7 +64,12 @@ export function LatencyChart({
       {rows.map((row) => (
         <Fragment key={row.design}>
           <ChartRow design={row.design} chosen={chosen} ticks={ticks}>
-            <Latencies row={row} x={x} current={source.system} />
+            <Latencies
+              row={row}
+              x={x}
+              current={source.system}
+              namesPlaces={row === firstSpread || row.points.length < compared.length}
+            />
           </ChartRow>
           {row.points.map((point) => (
             <MarkRuns key={point.system} mark={markOf(row, point, source.system)} source={point} />
@@ -84,10 +90,12 @@ function Latencies({
   row,
   x,
   current,
+  namesPlaces,
 }: {
   readonly row: LatencyRow;
   readonly x: (time: number) => number;
   readonly current: SystemName;
+  readonly namesPlaces: boolean;
 }) {
   const page = usePage();
   const language = page.language.value;
@@ -97,21 +105,27 @@ function Latencies({
   const left = x(Math.min(...values));
   const right = x(Math.max(...values));
   const isCrowded = pairs(values).some(([one, next]) => x(next) - x(one) < LABEL_WIDTH);
-  const y = isCrowded ? MIDDLE : MIDDLE + 7;
+  const y = isCrowded || namesPlaces ? MIDDLE + 1 : MIDDLE + 7;
   const isLabelLeft = right > 68;
   return (
     <>
       {!isStacked && <line class="chart-link" x1={percent(left)} x2={percent(right)} y1={y} y2={y} />}
       {points.map((point, place) => {
         const text = roundValue(point.figure.value, "ns", language);
-        const title = page.say("overview-labelled", { label: page.say(`chart-place-${point.system}`), text });
+        const label = page.say(`chart-place-${point.system}`);
+        const title = page.say("overview-labelled", { label, text });
         return (
           <MarkLink key={point.system} mark={markOf(row, point, current)} title={title}>
             <At x={x(point.figure.value)} y={isStacked ? MIDDLE + (place - 1) * 11 : y}>
               <DistanceShape system={point.system} />
               {!isStacked && (
-                <text class="chart-value" y={isCrowded && place === 1 ? 14 : -15} text-anchor="middle">
+                <text class="chart-value" y={isCrowded && place === 1 ? 13 : -13} text-anchor="middle">
                   {text}
+                </text>
+              )}
+              {namesPlaces && !isCrowded && (
+                <text class="chart-place" y="12" text-anchor="middle">
+                  {label}
                 </text>
               )}
             </At>

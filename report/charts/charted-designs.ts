@@ -3,6 +3,7 @@
 import type { Figure } from "../../evaluation/figures/figures.ts";
 import { designName, modeName } from "../../messages/design-names.ts";
 import { roundValue } from "../../messages/format-figure.ts";
+import { formatCount } from "../../messages/format.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
 
@@ -38,7 +39,8 @@ export function rowLabel(design: string, language: Language): { name: string; mo
 
 /** Formats the smallest and the largest of some values: "1.7 s to 4.7 s", or only one if they look the same. */
 export function formatRange(values: readonly number[], unit: Figure["unit"], language: Language): string {
-  const low = roundValue(Math.min(...values), unit, language);
-  const high = roundValue(Math.max(...values), unit, language);
+  const format = (value: number): string => (unit === "count" ? formatCount(value) : roundValue(value, unit, language));
+  const low = format(Math.min(...values));
+  const high = format(Math.max(...values));
   return low === high ? low : say(language, "chart-range", { low, high });
 }

@@ -23,8 +23,13 @@ export function fateRows(entries: readonly HazardEntry[], hazard: FateHazard, mo
   const rows = new Map<string, FateRow>();
   for (const entry of [...RECORDED_ENTRIES, ...entries]) {
     const { scenario, topology: design, lastWrites } = entry;
-    if (scenario !== wanted || lastWrites === undefined || !hasRow(design)) continue;
-    rows.set(design, { ...lastWrites, design, scenario, recorded: RECORDED_ENTRIES.includes(entry) });
+    if (scenario !== wanted || entry.case !== null || !hasRow(design)) continue;
+    if (lastWrites !== undefined) {
+      rows.set(design, { ...lastWrites, design, scenario, recorded: RECORDED_ENTRIES.includes(entry) });
+    } else if (rows.get(design)?.lost === 0 && entry.data?.harms.some(({ harm }) => harm === "lost-writes")) {
+      // The recorded run would deny a loss that an older report has found.
+      rows.delete(design);
+    }
   }
   return selectRows([...rows.values()], modes);
 }

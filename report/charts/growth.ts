@@ -1,8 +1,8 @@
 /** The chart of throughput by the number of machines. */
 
 import { machinesOf } from "../../evaluation/deployment.ts";
-import { FACTOR_THAT_MATTERS, type Figure } from "../../evaluation/figures/figures.ts";
-import { growthOf } from "../../evaluation/figures/growth.ts";
+import { FACTOR_THAT_MATTERS } from "../../evaluation/figures/figures.ts";
+import { growthOf, type GrowthPoint } from "../../evaluation/figures/growth.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
@@ -16,7 +16,7 @@ const RAFT = "raft:read-index";
 export interface GrowthLine {
   readonly design: string;
   /** The fewest machines first. */
-  readonly points: readonly { machines: number; figure: Figure; measurements: Measurements }[];
+  readonly points: readonly GrowthPoint[];
 }
 
 /** @param measurements those in three zones. A user's design sets its own number of machines, so it gets one point. */

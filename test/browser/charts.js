@@ -40,7 +40,10 @@ export async function readCharts({ check, checkAccess, open, address }) {
   await page.locator('[name="hazard"]:checked').press("ArrowRight");
   await single.locator(".chart-loss").waitFor();
   await single.locator("a").press("Enter");
-  check("its lost disk leads to the story of the loss", (await page.getAttribute(".story", "data-harm")) === "lost-writes");
+  check(
+    "its lost disk leads to the story of the loss",
+    (await page.getAttribute(".story", "data-harm")) === "lost-writes",
+  );
 
   await page.goto(`${address}#figures?figure=highest-rate&design=raft:read-index`);
   await page.waitForSelector(".figure-runs:focus");

@@ -47,7 +47,11 @@ export async function readOwnDesign({ check, checkAccess, open }, folder) {
   await page.click(".charts-link");
   await page.click('.chart-fates [data-charted="./mine.mjs"] a');
   await page.waitForSelector(".story");
-  check("the design's row in the chart of writes opens its recorded run", page.url().includes("primary-crash"), page.url());
+  check(
+    "the design's row in the chart of writes opens its recorded run",
+    page.url().includes("primary-crash"),
+    page.url(),
+  );
   await page.click('.page-nav a[href^="#comparison"]');
   await row.waitFor();
 

@@ -28,7 +28,12 @@ test("Raft leaves those writes waiting, and resumes by itself", { tags: ["slow"]
 });
 
 test("a single node has no replica to lose, and keeps nothing without its disk", { tags: ["slow"] }, async () => {
-  expect(await record(primaryDiskLost, "single")).toMatchObject({ faults: [], lost: "all", resumed: "no", sent: { kept: [] } });
+  expect(await record(primaryDiskLost, "single")).toMatchObject({
+    faults: [],
+    lost: "all",
+    resumed: "no",
+    sent: { kept: [] },
+  });
 });
 
 test("an entry keeps its first run with a loss, also if another shard ran it", () => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import type { GrowthPoint } from "../../../evaluation/figures/growth.ts";
 import type { Batch, Measurements } from "../../../evaluation/saved/measurements.ts";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
@@ -8,6 +9,7 @@ import { growthAdvice, growthLines, growthTitle, type GrowthLine } from "../../.
 import { ignoresDistance, latencyRows, latencyTitle } from "../../../report/charts/latency.ts";
 import { formatLosses, outageRows, outageTitle } from "../../../report/charts/outage.ts";
 import { throughputRows, throughputTitle } from "../../../report/charts/throughput.ts";
+import { RECORDED_ENTRIES } from "../../../report/hazard-table.ts";
 import { RACK, withValues } from "../support/changed-measurements.ts";
 
 const RAFT = "raft:read-index";
@@ -31,14 +33,14 @@ describe("the chart of writes", () => {
   const titleOf = (shown: FateRow[]): string => fateTitle(shown, "crash", "en");
 
   test("blames one design only if every other is known to have lost nothing", () => {
-    expect(titleOf(rows)).toMatch(/^In a crash, only WAL streaming \(asynchronous/);
+    expect(titleOf(rows)).toMatch(/^In a crash, only one .*: WAL streaming \(asynchronous/);
     expect(titleOf(changing(RAFT, { lost: 1 }))).toContain("2 of these 7 designs lost");
     expect(titleOf(changing(RAFT, { lost: null }))).toMatch(/1 of these 7 .* 1 could not be checked/);
     expect(titleOf(changing(ASYNC, { lost: 0 }))).toContain("none of these designs lost");
   });
 
   test("credits waiting only if Raft acknowledged nothing without its replicas", () => {
-    expect(fateReason(rows, "en")).toContain("Raft waits for a majority");
+    expect(fateReason(rows, "en")).toContain("Raft needs a majority");
     expect(fateReason(changing(RAFT, { sent: { ...raft.sent, kept: [MILLISECOND] } }), "en")).toBeUndefined();
     expect(fateReason(changing(RAFT, { lost: 1 }), "en")).toBeUndefined();
     expect(fateReason(changing(ASYNC, { sent: raft.sent }), "en")).toBeUndefined();
@@ -46,6 +48,12 @@ describe("the chart of writes", () => {
 
   test("says so if the run lost more writes than the chart has crosses", () => {
     expect(fateSummary({ ...raft, lost: 4, sent: { ...raft.sent, lost: [1] } }, "en")).toBe("4 lost, 1 of them shown");
+  });
+
+  test("shows no recorded run that denies the loss in an older report", () => {
+    const losing = RECORDED_ENTRIES.filter(({ topology }) => topology === ASYNC);
+    const older = losing.map(({ lastWrites: _, ...entry }) => ({ ...entry, topology: RAFT }));
+    expect(fateRows(older, "crash", [RAFT])).toEqual([]);
   });
 
   test("prefers the report's runs, puts a user's design first, and has recorded runs for an older report", () => {
@@ -65,8 +73,10 @@ describe("the chart of outages", () => {
   test("keeps assumed times out of its title, and speaks of people only if a design needs one", () => {
     const quick = { machine: { down: 2 * SECOND } };
     const unattended = { machine: { down: 9 * SECOND, person: 0 } };
-    expect(titleOf({ [RAFT]: quick, [ASYNC]: {} })).toBe("Automatic failover takes 2 s; the rest wait for a person");
-    expect(titleOf({ [RAFT]: quick, [ASYNC]: unattended })).toBe("Writes resume by themselves after 2 s to 9 s");
+    expect(titleOf({ [RAFT]: quick, [ASYNC]: {} })).toBe("Automatic failover averages 2 s; the rest wait for a person");
+    expect(titleOf({ [RAFT]: quick, [ASYNC]: unattended })).toBe(
+      "Writes resume by themselves after 2 s to 9 s on average",
+    );
     expect(titleOf({ [RAFT]: { machine: { assumed: 1 } }, [ASYNC]: {} })).toMatch(/^None of these designs/);
   });
 
@@ -110,12 +120,13 @@ test("the chart of throughput names the gain from replica reads only if there is
 
 describe("the chart of growth", () => {
   const shipped = growthLines(SHIPPED["three-zones"]);
+  const point = shipped.flatMap(({ points }) => points)[0] as GrowthPoint;
   const linesOf = (sharded: number[], raft: number[]): GrowthLine[] =>
-    shipped.map(({ design, points }) => ({
+    shipped.map(({ design }) => ({
       design,
-      points: points.map((point, at) => {
+      points: [3, 6, 12].map((machines, at) => {
         const value = (design === RAFT ? raft : sharded)[at] ?? 0;
-        return { ...point, figure: { ...point.figure, value } };
+        return { ...point, machines, figure: { ...point.figure, value } };
       }),
     }));
 
