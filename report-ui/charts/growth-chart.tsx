@@ -1,6 +1,8 @@
 import { pairs, scaleLinear, symbolCircle, symbolSquare, symbolTriangle } from "d3";
 import { useMemo } from "preact/hooks";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
+import { MILLISECOND } from "../../host/time.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import { formatCount } from "../../messages/format.ts";
@@ -10,7 +12,7 @@ import { familyOf } from "../../topologies/family.ts";
 import type { ChartMark } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 import { At, Chart, ChartAxis, percent, Shape } from "./chart-parts.tsx";
-import { MarkLink, MarkRuns } from "./mark-runs.tsx";
+import { MarkLink, MarkRuns, type MarkSource } from "./mark-runs.tsx";
 
 /** As high as the seven rows of the chart beside it. */
 const HEIGHT = 315;
@@ -66,12 +68,20 @@ export function GrowthChart({ measurements }: { readonly measurements: Measureme
           <MarkRuns
             key={`${line.design} ${point.machines}`}
             mark={markOf(line, point.machines)}
-            source={{ system: "report", measurements: point.measurements }}
+            source={sourceOf(point.measurements)}
           />
         )),
       )}
     </Chart>
   );
+}
+
+/** The larger clusters are no standard systems, so a reader needs their system files to repeat the runs. */
+function sourceOf(measurements: Measurements): MarkSource {
+  const { machines, roundTrip } = measurements.system;
+  if (machines.count === STANDARD_SYSTEMS["three-zones"].machines.count) return { system: "three-zones", measurements };
+  const file = { machines, roundTrip: { "node-node": `${roundTrip["node-node"] / MILLISECOND}ms` } };
+  return { system: "report", measurements, systemFile: JSON.stringify(file, undefined, 1) };
 }
 
 function markOf({ design }: GrowthLine, machines: number): ChartMark {

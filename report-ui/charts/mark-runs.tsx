@@ -5,6 +5,10 @@ import { FigureRuns } from "../comparison/figure-runs.tsx";
 import { markAddress, markSetting, type ChartMark } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 
+export interface MarkSource extends MeasuredSystem {
+  readonly systemFile?: string;
+}
+
 /** Makes a mark open its {@link MarkRuns}. @param title what the mark's own text leaves to the legend */
 export function MarkLink({
   mark,
@@ -24,9 +28,8 @@ export function MarkLink({
 }
 
 /** Lists the runs behind a mark while the page's address names that mark. */
-export function MarkRuns({ mark, source }: { readonly mark: ChartMark; readonly source: MeasuredSystem }) {
+export function MarkRuns({ mark, source }: { readonly mark: ChartMark; readonly source: MarkSource }) {
   if (usePage().settings["mark"] !== markSetting(mark)) return null;
-  const { system, measurements } = source;
-  const topology = designRows(measurements, []).find(({ design }) => design === mark.design)?.topology;
-  return topology && <FigureRuns id={mark.id} topology={topology} system={system} measurements={measurements} />;
+  const topology = designRows(source.measurements, []).find(({ design }) => design === mark.design)?.topology;
+  return topology && <FigureRuns id={mark.id} topology={topology} {...source} />;
 }

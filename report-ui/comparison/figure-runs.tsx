@@ -21,11 +21,14 @@ export function FigureRuns({
   topology,
   system,
   measurements,
+  systemFile,
 }: {
   readonly id: FigureId;
   readonly topology: Topology;
   readonly system: SystemName;
   readonly measurements: Measurements;
+  /** The content of the file that describes the system, if the reader does not have that file. */
+  readonly systemFile?: string | undefined;
 }) {
   const page = usePage();
   const panel = useRef<HTMLDivElement>(null);
@@ -93,6 +96,11 @@ export function FigureRuns({
       <p class="figure-command">
         <code class="mono">{command}</code> <CopyButton label={page.say("run-copy-command")} text={() => command} />
       </p>
+      {systemFile !== undefined && (
+        <p class="hint">
+          {page.say("chart-system-file")} <code class="mono">{systemFile}</code>
+        </p>
+      )}
     </div>
   );
 }
