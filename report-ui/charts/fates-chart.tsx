@@ -64,6 +64,7 @@ export function FatesChart({ entries, modes, chosen }: ChartSelection & { readon
       legend={fates.map((fate) => ({ mark: <FateShape fate={fate} />, text: page.say(`chart-fate-${fate}`) }))}
       notes={[
         hazardSummary(hazard, language),
+        hazard !== "crash" && page.say("chart-fates-disk-cut"),
         hazard !== "disk-lost" && page.say("chart-fates-disk-survives"),
         page.say("chart-fates-note", { scenario: rows[0]?.scenario ?? "", seeds }),
         entries.length > 0 && rows.some(({ recorded }) => recorded) && page.say("chart-fates-recorded"),

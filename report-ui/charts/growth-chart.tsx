@@ -17,10 +17,12 @@ import { MarkLink, MarkRuns, type MarkSource } from "./mark-runs.tsx";
 /** As high as the seven rows of the chart beside it. */
 const HEIGHT = 315;
 
+const ABOVE = { x: 6, y: -19, "text-anchor": "end" } as const;
+
 /** The labels of the lines stand on different sides, because the lines begin close to each other. */
 const STYLES = {
-  sharded: { shape: symbolCircle, label: { x: 6, y: -17, "text-anchor": "end" } },
-  raft: { shape: symbolSquare, label: { x: 6, y: -15, "text-anchor": "end" } },
+  sharded: { shape: symbolCircle, label: ABOVE },
+  raft: { shape: symbolSquare, label: { x: 0, y: 15, "text-anchor": "middle" } },
   own: { shape: symbolTriangle, label: { x: 12, y: 0, "text-anchor": "start" } },
 } as const;
 
@@ -115,6 +117,9 @@ function Line({
       ))}
       {points.map(({ machines, figure }, place) => {
         const rate = roundValue(figure.value, "per-second");
+        const isLast = place === points.length - 1;
+        // A line may end too near the axis for a label below it.
+        const label = isLast && place > 0 ? ABOVE : STYLES[kind].label;
         return (
           <MarkLink
             key={machines}
@@ -126,8 +131,8 @@ function Line({
                 <path key={seed} class="chart-run" d={`M-8 ${y(value) - y(figure.value)}h16`} />
               ))}
               <LineShape design={design} />
-              <text {...STYLES[kind].label}>
-                {place === points.length - 1 && name} <tspan class="chart-value">{rate}</tspan>
+              <text {...label}>
+                {isLast && name} <tspan class="chart-value">{rate}</tspan>
               </text>
             </At>
           </MarkLink>
