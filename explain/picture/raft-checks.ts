@@ -23,7 +23,7 @@ export interface FencedMessage {
   readonly receiverTerm: number;
 }
 
-/** What the nodes of an unsharded Raft cluster decided when they checked the ids of requests and the terms of messages. */
+/** What the nodes of an unsharded Raft cluster decided about the ids of requests and the terms of messages. */
 class RaftChecks {
   private readonly requests = new Map<number, LoggedRequest>();
   /** By receiver. */
@@ -46,7 +46,7 @@ class RaftChecks {
     return [...this.requests.values()].filter((request) => request.moment <= moment);
   }
 
-  /** A refusal takes no time, so the refused message is kept until the next request or fault, for a reader to see it. */
+  /** A refusal takes no time, so its message is kept until the next request or fault, for a reader to see it. */
   fencedAt(moment: number): FencedMessage[] {
     return [...this.fenced.values()].flatMap((history) => history.at(moment) ?? []);
   }

@@ -48,7 +48,7 @@ export type Part =
   | "timers"
   | "manifest";
 
-/** The parts of a picture that are drawn only on request: the ids in Raft's log, and messages refused for their term. */
+/** The parts that are drawn only on request: the ids in Raft's log, and messages refused for their term. */
 export const EXTRA_PARTS = ["requests", "fenced"] as const;
 export type ExtraPart = (typeof EXTRA_PARTS)[number];
 

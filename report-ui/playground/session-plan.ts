@@ -15,7 +15,7 @@ export const NO_KEY = "~";
 const APP_EVERY: Duration = 500 * MILLISECOND;
 const APP_PATIENCE: Duration = 400 * MILLISECOND;
 const USER_PATIENCE: Duration = 2 * SECOND;
-/** For how long nothing reaches the reader's client after a payment. The client gives up each attempt after a second. */
+/** For how long nothing reaches the reader's client after a payment. Each attempt times out after a second. */
 const ANSWERS_LOST: Partial<Record<Act["kind"], Duration>> = {
   "pay-lose-first": SECOND + 10 * MILLISECOND,
   "pay-lose-all": USER_PATIENCE,
