@@ -54,6 +54,7 @@ const TURNS: Readonly<Record<string, Readonly<Record<DesignShape, number>>>> = {
   "stale-manifest": { failover: 1, fixedRoles: 1, oneNode: 1 },
   "interrupted-reactions": { failover: 10, fixedRoles: 6, oneNode: 0 },
   "storage-faults": { failover: 4, fixedRoles: 8, oneNode: 60 },
+  "tolerated-faults": { failover: 3, fixedRoles: 3, oneNode: 2 },
 };
 
 const ABOUT_ENGINE: ReadonlySet<string> = new Set(["compaction-race", "stale-manifest"]);

@@ -42,6 +42,7 @@ const SHORT = [
   "failover",
   "ranked-failover",
   "hard-failover",
+  "tolerated-faults",
   "blackouts",
   "calm-steps",
   "torn-manifest",

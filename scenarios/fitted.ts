@@ -8,10 +8,11 @@ import { COMMON_FAULTS, MILLISECOND, SECOND, type Scenario } from "./kit.ts";
 import { repeatedFailoversOf } from "./repeated-failovers/scenario.ts";
 import { storageFaultsOf } from "./storage-faults/scenario.ts";
 import type { SurveyOptions } from "./sweep/survey.ts";
+import { toleratedFaultsOf } from "./tolerated-faults.ts";
 
 type FitScenario = (design: SurveyedDesign, survey: DesignSurvey) => Scenario;
 
-const FITS: readonly FitScenario[] = [repeatedFailoversOf, interruptedReactionsOf, storageFaultsOf];
+const FITS: readonly FitScenario[] = [repeatedFailoversOf, interruptedReactionsOf, storageFaultsOf, toleratedFaultsOf];
 
 const TYPICAL_DESIGN: SurveyedDesign = { faultModel: tolerates(...COMMON_FAULTS) };
 const TYPICAL_SURVEY: DesignSurvey = {

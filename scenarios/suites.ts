@@ -73,6 +73,7 @@ const ci: Suite = {
     { scenario: "repeated-failovers", seeds: 2, ownSeeds: 100 },
     { scenario: "interrupted-reactions", seeds: 2, ownSeeds: 20 },
     { scenario: "storage-faults", seeds: 2, ownSeeds: 20 },
+    { scenario: "tolerated-faults", seeds: 3, ownSeeds: 10 },
     { scenario: "long-outages", seeds: 4 },
     { scenario: "stopped-clock", seeds: 2 },
     { scenario: "blackouts", seeds: 3 },

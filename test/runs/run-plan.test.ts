@@ -97,12 +97,22 @@ describe("a fault beyond the model that is reported and destroys nothing", () =>
     [{ kind: "disk-full" }, "violated"],
     [{ kind: "device-lost", perMillion: 1 }, "violated"],
     [{ kind: "short-transfer", perMillion: 1 }, "violated"],
-    [{ kind: "sync-failure", mode: "stays-dirty", perMillion: 1 }, "violated"],
-    [{ kind: "sync-failure", mode: "marked-clean", perMillion: 1 }, "holds"],
-    [{ kind: "lying-sync", perMillion: 1 }, "holds"],
+    [{ kind: "sync-failure", mode: "stays-dirty", perMillion: 1_000_000 }, "violated"],
+    [{ kind: "sync-failure", mode: "marked-clean", perMillion: 1_000_000 }, "holds"],
+    [{ kind: "lying-sync", perMillion: 1_000_000 }, "holds"],
+    // This one strikes no call, so it destroys nothing either.
+    [{ kind: "lying-sync", perMillion: 0 }, "violated"],
   ])("excuses no lost write, unlike one that destroys data: %o", async (fault, expected) => {
-    const faults = [planned(fault, { at: 30, lasts: 10 })];
-    const { verdict, report } = await judged(forgetful, { unbounded: true, faults });
+    const syncing: Script = async (operation, node) => {
+      const fs = node.host.fs("local");
+      await fs
+        .mkdir(`/${node.host.clock.monotonic()}`)
+        .then(() => fs.syncDirectory("/"))
+        .catch(() => undefined);
+      return forgetful(operation, node);
+    };
+    const faults = [planned(fault, { at: 30, lasts: 50 })];
+    const { verdict, report } = await judged(syncing, { unbounded: true, faults });
     expect([verdict, report.faults[0]?.beyond]).toEqual([expected, true]);
   });
 

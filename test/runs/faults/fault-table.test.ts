@@ -65,7 +65,6 @@ const ON_SHARED_DISK: Partial<Record<FaultKind, Pick<Expected, "busy" | "idle">>
   // A paused server stops answering, which only shows when a client asks it something.
   pause: { busy: "fired", idle: "vain" },
   suspend: { busy: "inapplicable", idle: "inapplicable" },
-  restore: { busy: "inapplicable", idle: "inapplicable" },
   "foreign-messages": { busy: "vain", idle: "vain" },
   // The calls that reach it have other names than the requests of clients.
   "held-messages": { busy: "vain", idle: "vain" },

@@ -118,10 +118,16 @@ describe("the outcome of a fault", () => {
   const cases: readonly [string, Topology, Fault, Partial<FaultSubject>, FaultFate][] = [
     ["of a role that the topology does not have", single, KILL, { role: "leader" }, "inapplicable"],
     ["of a role that another stands in for", single, ROT, { role: "disk" }, "fired"],
-    ["of the disk of nodes that have none of their own", sharedDiskAsWritten, ROT, { role: "primary" }, "inapplicable"],
-    ["of the disk of any node there", sharedDiskAsWritten, ROT, { role: "node", count: 3 }, "inapplicable"],
+    ["of the disk of nodes that have none of their own", sharedDiskAsWritten, ROT, { role: "primary" }, "fired"],
+    ["of the disk of any node there", sharedDiskAsWritten, ROT, { role: "node", count: 3 }, "fired"],
     ["of the disk that they share", sharedDiskAsWritten, ROT, { role: "disk" }, "fired"],
-    ["of a machine's wipe, where it has no disk", sharedDiskAsWritten, { kind: "wipe" }, {}, "inapplicable"],
+    [
+      "of a machine's wipe, where it has no disk",
+      sharedDiskAsWritten,
+      { kind: "wipe" },
+      { mount: "local" },
+      "inapplicable",
+    ],
     [
       "of a shared disk's locks, whatever role it is addressed to",
       sharedDiskAsWritten,

@@ -49,6 +49,7 @@ test("modes based on the careful one have its promises, and the others those of 
   expect(promised("shared-disk:careful+no-leases")).toEqual(promised("shared-disk:careful"));
   expect(promised("shared-disk:as-written+leases")).toEqual(promised("shared-disk:as-written"));
   expect(promised("shared-disk:careful")).toEqual([
+    "reads-answered",
     "values-written",
     "staleness-bounded",
     "session-reads",
