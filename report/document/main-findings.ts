@@ -36,7 +36,7 @@ export const MAIN_FINDINGS: readonly DocumentFinding[] = [
   {
     id: "routing",
     claims: ["SH-9"],
-    run: { scenario: "calm-move-shard", topology: "sharded:read-index+hash-over-ranges", seed: 1 },
+    run: { scenario: "calm-move-shard", topology: "sharded:read-index+hash-over-ranges", seed: 2 },
     shows: "nonlinearizable",
   },
   {
