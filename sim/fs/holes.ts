@@ -10,8 +10,6 @@ interface PageRange {
  */
 export type Holes = readonly PageRange[];
 
-export const NO_HOLES: Holes = [];
-
 export function countHolePages(holes: Holes): number {
   let pages = 0;
   for (const { from, to } of holes) pages += to - from;

@@ -1,5 +1,5 @@
 import { FileBytes } from "./file-bytes.ts";
-import { countHolePages, NO_HOLES } from "./holes.ts";
+import { countHolePages, type Holes } from "./holes.ts";
 import { pagesOf } from "./page.ts";
 import { UnsyncedData } from "./unsynced-data.ts";
 
@@ -37,7 +37,7 @@ export class FileInode extends Inode {
   readonly unsynced: UnsyncedData;
   /** The size in the live image. */
   size = 0;
-  holes = NO_HOLES;
+  holes: Holes = [];
   /** Whether the file's space in the live image is free again, because no name or handle uses it. */
   freed = false;
   /** One byte per page, 1 if the page is cached; undefined if none is. */
