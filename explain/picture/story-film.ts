@@ -20,6 +20,8 @@ export class StoryFilm extends Film {
   readonly focus: StoryFocus;
   /** The records in which a node stores one of the keys. */
   private readonly stored: readonly TraceRecord[];
+  /** The groups that have the keys. */
+  private readonly groups: ReadonlySet<unknown>;
   private readonly wipes: readonly TraceRecord[];
   /** The records in which a node stores the story's write. The list is empty unless that write is lost. */
   private readonly copied: readonly TraceRecord[];
@@ -41,6 +43,13 @@ export class StoryFilm extends Film {
     super(run, { machines: all.length <= MAX_NODES || named.length === 0 ? all : named, keys, operations });
     this.focus = focus;
     this.stored = stored.filter(({ data }) => keys.includes(String(eventField(data, "key"))));
+    // If no node ever applies the write, only the requests for its key name the group.
+    const requests = run.records.filter(({ data }) => keys.includes(String(eventField(data, "aboutKey"))));
+    this.groups = new Set(
+      this.stored.length > 0
+        ? this.stored.map(({ data }) => eventField(data, "group"))
+        : requests.flatMap(({ data }) => eventField(data, "aboutGroup") ?? []),
+    );
     this.wipes = run.records.filter(({ data }) => isEvent(data, "disk-wiped"));
     const isLost = steps.length > 0 && story.harm?.harm === "lost-writes" && write !== undefined;
     this.copied = this.stored.filter(({ data }) => isLost && eventField(data, "value") === resultOf(write));
@@ -77,8 +86,9 @@ export class StoryFilm extends Film {
     if (this.keys.length === 0 && operations.length === 0) return scene;
     // The record of copies is valid only for the story's own run. A film of another run has no steps.
     const record = steps.length > 0 ? this.focus.story.copies : undefined;
+    const isAboutDurability = this.focus.story.safe && this.focus.story.why.id !== "story-held-back-read";
     const tables = steps.flatMap(tablesIn);
-    const groups = new Set(this.stored.map(({ data }) => eventField(data, "group")));
+    const { groups } = this;
     // A ring of hashes has dozens of ranges. If the keys stay in one group, one bar without bounds stands for each
     // group.
     const shards = scene.ranges
@@ -97,7 +107,13 @@ export class StoryFilm extends Film {
         const stores = node.stores.filter(({ group }) => group === undefined || groups.has(group));
         const copies = record
           ? [
-              ...drawCopies(record, node.host, Math.ceil(moment), (pair) => this.index.writes.isOutdated(pair, moment)),
+              ...drawCopies(
+                record,
+                node.host,
+                Math.ceil(moment),
+                (pair) => this.index.writes.isOutdated(pair, moment),
+                isAboutDurability,
+              ),
               ...stores.flatMap((store) => this.drawTables(node.host, store, false)),
             ]
           : stores.flatMap((store) =>
@@ -189,6 +205,7 @@ function drawCopies(
   host: string,
   moment: number,
   isOutdated: (pair: Pair) => boolean,
+  isAboutDurability: boolean,
 ): CopyScene[] {
   const own = changes.filter((change) => change.host === host && change.record <= moment);
   const { copy = "none", current, storedAs, isDown = false } = own.at(-1) ?? {};
@@ -196,7 +213,9 @@ function drawCopies(
   // A design that stores the value under keys of its own never has the client's key.
   const usesKey =
     changes.every((change) => change.storedAs === undefined) || changes.some((change) => change.current === value);
-  if (usesKey && current !== undefined && current !== value && !(isDown && current === null))
+  // "No x" beside a copy in the log seems to contradict it, and matters only if a read could miss the write.
+  const hidesAbsence = isDown || (isAboutDurability && hasCopy({ copy }));
+  if (usesKey && current !== undefined && current !== value && !(hidesAbsence && current === null))
     copies.push({
       pair: { key, value: current },
       state: isDown ? "last" : isOutdated({ key, value: current }) ? "outdated" : "stored",

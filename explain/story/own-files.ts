@@ -1,6 +1,6 @@
 import type { HazardId } from "../../scenarios/hazards/all.ts";
 import { storyMessage } from "./clues.ts";
-import { is } from "./events.ts";
+import { prove } from "./evidence/prove.ts";
 import type { Story } from "./story.ts";
 import type { ToldRun } from "./told-run.ts";
 
@@ -14,14 +14,10 @@ const LAGS = ["story-why-read-without", "story-why-read-unapplied", "story-why-l
 export function addOwnFiles(run: ToldRun, story: Story, hazard: HazardId | undefined): Story {
   if (hazard !== "manifest" && hazard !== "compaction") return story;
   const lags = story.harm?.harm === "stale-reads" && LAGS.includes(story.why.id);
-  if (!(lags || story.safe) || !hasOwnManifests(run)) return story;
+  const [first] = run.trace.records;
+  if (!(lags || story.safe) || first === undefined) return story;
   const files = storyMessage(`own-files-${hazard}`);
-  const fact = lags ? storyMessage("own-files-lags", { host: String(story.why.params["host"]) }, { files }) : files;
+  if (prove({ ...run, fields: [], reported: undefined }, files, first) === undefined) return story;
+  const fact = lags ? storyMessage("copies-lags", { host: String(story.why.params["host"]) }, { files }) : files;
   return { ...story, facts: [fact, ...(story.facts ?? [])] };
-}
-
-/** A sync is traced on the machine that has the disk, so a manifest on a shared disk counts for no node. */
-function hasOwnManifests({ trace, machines: { nodes } }: ToldRun): boolean {
-  const syncs = trace.records.filter((each) => is(each, "file-synced") && each.data.path.includes("MANIFEST"));
-  return nodes.length > 1 && nodes.every((node) => syncs.some(({ host }) => host === node));
 }

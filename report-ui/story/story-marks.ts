@@ -38,12 +38,18 @@ export function openingStep(film: StoryFilm): StoryStep | undefined {
   return (
     steps.find((step) => leaderWithoutWrite(film, step) !== undefined) ??
     steps.find(isReadArrival) ??
+    steps.find((step) => beginsWaitOfRead(film.focus.story, step)) ??
     decisiveStep(film.focus)
   );
 }
 
 function isReadArrival({ message }: StoryStep): boolean {
   return message.id === "story-copies-read-arrives";
+}
+
+/** Whether a node that is behind gets a read, which it answers once it has caught up. By then, no lag is left to see. */
+function beginsWaitOfRead({ why }: Story, { message }: StoryStep): boolean {
+  return message.id === "story-while-old" && why.params["result"] === "story-held-back-waited";
 }
 
 function leaderWithoutWrite(film: StoryFilm, { record, hosts, message }: StoryStep): NodeScene | undefined {
@@ -70,7 +76,7 @@ function markSyncedCopies(story: Story, step: StoryStep, words: Words): Mark[] {
   const tone = step.protects ? "good" : "look";
   const others = lifelinesAt(story, step).filter((each) => each.copy === "synced" && each.host !== host);
   return [
-    { on: { host }, tone, caption: words.say("story-mark-synced", step.message.params) },
+    { on: { host }, tone, caption: words.say("story-copies-mark-synced", step.message.params) },
     ...others.map((each): Mark => ({ on: { host: each.host }, tone })),
   ];
 }
@@ -87,8 +93,10 @@ export function marksOf(film: StoryFilm, step: StoryStep, words: Words): Mark[] 
   if (host === undefined) return [];
   const tone = step.wrong ? "wrong" : step.protects ? "good" : "look";
   if (step.message.id === "story-copies-acknowledges") return markSyncedCopies(story, step, words);
-  if (step.message.id === "story-held-back-waits")
-    return [{ on: { host }, tone, caption: words.say("story-mark-waits", story.why.params) }];
+  if (step.message.id === "story-copies-client-waits")
+    return [{ on: { host }, tone, caption: words.say("story-copies-mark-waits", story.why.params) }];
+  if (beginsWaitOfRead(story, step))
+    return [{ on: { host }, tone: "good", caption: words.say("story-copies-mark-behind") }];
   const params = { write: write === undefined ? "" : words.pair({ key: write.key, value: resultOf(write) }) };
   if (leaderWithoutWrite(film, step) !== undefined && step === openingStep(film))
     return [{ on: { host, key: write?.key ?? "" }, tone: "wrong", caption: words.say("told-leads-without", params) }];

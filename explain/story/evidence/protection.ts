@@ -76,7 +76,16 @@ export const PROTECTION_PROOFS: Proofs = {
     const { index } = t.cite(t.at, storeOf(t, t.text("value"), { host: t.text("host"), synced: true }));
     t.find({ host: (host) => t.sources.machines.disks.includes(String(host)), kind: "file-synced" }, 0, index);
   },
+  "story-own-files-manifest": ownManifests,
+  "story-own-files-compaction": ownManifests,
 };
+
+/** A sync is traced on the machine that has the disk, so a manifest on a shared disk counts for no node. */
+function ownManifests(t: Evidence): void {
+  const { nodes } = t.sources.machines;
+  t.that(nodes.length > 1);
+  for (const host of nodes) t.find({ host, kind: "file-synced", path: /MANIFEST/ });
+}
 
 function acknowledged(t: Evidence): StoryRecord {
   const change = changeOf(t);

@@ -38,7 +38,7 @@ export async function addCopies(run: SafeRun, found: Protection): Promise<Trail>
       ...found,
       copies,
       clues: [...clues.map((clue) => ({ ...clue, protects: false })), { ...acknowledges, protects: true }],
-      why: storyMessage("kept-by-copy", found.why.params, { count }),
+      why: storyMessage("copies-kept", found.why.params, { count }),
     };
 
   const facts = [count];

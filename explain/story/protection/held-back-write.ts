@@ -73,7 +73,7 @@ async function explainWait(
 
   const write = nameWrite(copies);
   const waits = storyMessage(
-    "held-back-waits",
+    "copies-client-waits",
     { client: outcome.host },
     { event: describeChange(copies, own, "has") },
   );
@@ -93,7 +93,7 @@ async function explainWait(
       ...clueAt(outcome, Weight.ESSENTIAL),
       { record: takeover, observed: takeover, message: without, weight: Weight.ESSENTIAL },
     ],
-    why: storyMessage("held-back-write", params, { absent: listOf([...absent.values()]) }),
+    why: storyMessage("copies-unacknowledged", params, { absent: listOf([...absent.values()]) }),
     facts: earlier?.facts ?? [],
     keys: [copies.key],
     copies,
@@ -107,7 +107,7 @@ function listAbsent({ record, cuts }: RecordedWrite, synced: CopyChange): Map<st
   for (const host of record.nodes) {
     const { isDown } = copyAt(record, host, synced.event);
     if (!isDown && !cut.includes(linkName(synced.host, host))) continue;
-    const state = storyMessage(isDown ? "copies-down" : "held-back-cut-off");
+    const state = storyMessage(isDown ? "copies-down" : "copies-cut-off");
     absent.set(host, storyMessage("copies-holder", { host }, { state }));
   }
   return absent;
@@ -126,5 +126,5 @@ async function countEarlierWrite(run: SafeRun, { host, time }: StoryRecord, take
   const { holders, share } = countSynced(recorded.record, reply.event);
   const params = { host, successor, holders: holders.join(", "), operation: write.index, replyRecord: reply.index };
   const isKept = hasCopy(copyAt(recorded.record, successor, takeover.event));
-  return { synced: holders.length, facts: isKept ? [storyMessage("held-back-earlier", params, { share })] : [] };
+  return { synced: holders.length, facts: isKept ? [storyMessage("copies-earlier-write", params, { share })] : [] };
 }

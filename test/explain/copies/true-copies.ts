@@ -87,7 +87,7 @@ async function findDurable(story: Story, { topology, plan, report }: TracedRun, 
 
 /** Reads what a safe story says about copies, and compares it with the record, the disks and the history. */
 export async function expectTrueProtection(story: Story, run: TracedRun): Promise<void> {
-  if (story.why.id === "story-held-back-write") return expectTrueWait(story, run);
+  if (story.why.id === "story-copies-unacknowledged") return expectTrueWait(story, run);
   const text = textOf(story);
   const step = story.steps.find(({ message }) => message.id === "story-copies-acknowledges");
   const reply = run.trace.records[step.record];
@@ -124,7 +124,7 @@ async function expectTrueWait(story: Story, run: TracedRun): Promise<void> {
   for (const { host, isDown } of lifelinesAt(story, waits)) expect(why.includes(`${host} (down)`)).toBe(isDown);
   const write = operations.find(({ input }) => input === value);
   expect(write.outcome === "ok" && write.completed <= takeover.time).toBe(false);
-  const earlier = story.facts.find(({ id }) => id === "story-held-back-earlier");
+  const earlier = story.facts.find(({ id }) => id === "story-copies-earlier-write");
   if (earlier === undefined) return;
   const kept = operations[Number(earlier.params["operation"])].input as string;
   const reply = run.trace.records[Number(earlier.params["replyRecord"])];

@@ -19,7 +19,7 @@ function protectedBy(why: string, scenario: string, topology: string) {
 test.each([
   ["kept-replayed", "hazard-crash", "single", "key-replayed"],
   ["kept-taken-over", "primary-crash", "shared-disk:careful", "epoch-began"],
-  ["kept-by-copy", "primary-disk-lost", "raft:read-index", "message-sent"],
+  ["copies-kept", "primary-disk-lost", "raft:read-index", "message-sent"],
   ["kept-outlasted", "hazard-partition", "single", "fault-ended"],
   ["kept-compacted", "hazard-manifest", "single", "version-installed"],
   ["kept-caught-up", "hazard-manifest", "raft:lease", "key-stored"],
@@ -82,7 +82,7 @@ test.each(["raft:read-index", "raft:lease"])(
 );
 
 test("the check of copies notices a sentence or a record that names the wrong nodes", { tags: ["slow"] }, async () => {
-  const run = await protectedBy("kept-by-copy", "primary-disk-lost", "raft:read-index");
+  const run = await protectedBy("copies-kept", "primary-disk-lost", "raft:read-index");
   const { story } = run;
   const why = { ...story.why, params: { ...story.why.params, "count.holders": story.copies.nodes.join(", ") } };
   await expect(expectTrueProtection({ ...story, why }, run)).rejects.toThrow(/to contain/);

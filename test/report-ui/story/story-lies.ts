@@ -67,7 +67,7 @@ function* liesAboutNode({ id, look, shapes }: Card, past: Records, plain: (real:
   const pairOf = (data: TraceRecord["data"] | undefined): string =>
     `${plain(data?.["key"])} = ${plain(data?.["value"])}`;
   const stored = past.filter(({ data }) => data.kind === "key-stored").map(({ data }) => pairOf(data));
-  const held = shapes.filter((shape) => /^(key|logged) /.test(shape.id));
+  const held = shapes.filter((shape) => /^(key|logged|synced) /.test(shape.id));
   if (last === "host-wiped" && held.length > 0) yield `${id} has data on a wiped disk`;
   for (const { id: name, text = "" } of held.filter((shape) => shape.id.startsWith("key"))) {
     const change = own.findLast(
