@@ -96,13 +96,14 @@ const failures: PickSeeds = (entry) => (entry.unexpected.length > 0 ? [resultOf(
 const brokenPromises: PickSeeds = (entry) => (entry.counts.findings.length > 0 ? oneOfEach(entry) : []);
 const otherFindings: PickSeeds = ({ counts }) => counts.findings.map(({ smallestSeed }) => smallestSeed);
 const hazardCells: PickSeeds = (entry) => (isInTable(entry) ? oneOfEach(entry) : []);
+const chartRows: PickSeeds = ({ lastWrites }) => (lastWrites === undefined ? [] : [lastWrites.seed]);
 const otherHarms: PickSeeds = ({ data }) => data?.harms.map(({ smallestSeed }) => smallestSeed) ?? [];
 
 /** Lists the runs to record, the most important first. Unjudged runs may never end, so they are left out. */
 function wantedRuns({ entries }: SuiteReport): WantedRun[] {
   const own = entries.filter(({ topology }) => isOwnDesign(topology));
   own.sort((a, b) => Number(isInTable(b)) - Number(isInTable(a)));
-  const ranks = [failures, brokenPromises, otherFindings, hazardCells, otherHarms, oneOfEach];
+  const ranks = [failures, brokenPromises, otherFindings, hazardCells, otherHarms, chartRows, oneOfEach];
   const all = ranks.flatMap((seedsOf) => own.flatMap((entry) => seedsOf(entry).map((seed) => ({ entry, seed }))));
   return all
     .filter(({ entry, seed }, at) => all.findIndex((other) => other.entry === entry && other.seed === seed) === at)

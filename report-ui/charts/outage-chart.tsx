@@ -28,6 +28,8 @@ export function OutageChart({ source, modes, chosen }: ChartSelection & { readon
     label: roundValue(time, "ns", language),
   }));
   const timeouts = rows.flatMap(({ figure }) => (figure.assumes === undefined ? (figure.setting?.value ?? []) : []));
+  // Measurements of version 1 did not record their lag and their timeouts.
+  const hasSettings = measurements.size !== "burst";
   const { load, replication } = measurements.system;
   return (
     <Chart
@@ -40,8 +42,10 @@ export function OutageChart({ source, modes, chosen }: ChartSelection & { readon
       ]}
       notes={[
         page.say("chart-outage-note", { rate: load.rate }),
-        measurements.size !== "burst" && page.say("chart-outage-lag", { lag: roundValue(replication.lag, "ns") }),
-        timeouts.length > 0 && page.say("chart-outage-timeout", { range: formatRange(timeouts, "ns", language) }),
+        hasSettings && page.say("chart-outage-lag", { lag: roundValue(replication.lag, "ns") }),
+        hasSettings &&
+          timeouts.length > 0 &&
+          page.say("chart-outage-timeout", { range: formatRange(timeouts, "ns", language) }),
       ]}
     >
       {rows.map((row) => (

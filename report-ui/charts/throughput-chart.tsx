@@ -31,6 +31,7 @@ export function ThroughputChart({ source, modes, chosen }: ChartSelection & { re
   const x = scaleLinear([0, Math.max(1, ...bars.map(highestRun))], [0, LONGEST]);
   const ticks = x.ticks(2).map((rate) => ({ x: x(rate), label: formatCount(rate) }));
   const requests = rows.flatMap(({ concurrency }) => concurrency ?? []);
+  const { count, copies } = measurements.system.machines;
   const system = page.say(`needs-system-${source.system}`);
   return (
     <Chart
@@ -43,6 +44,7 @@ export function ThroughputChart({ source, modes, chosen }: ChartSelection & { re
       }))}
       notes={[
         page.say("chart-throughput-note"),
+        count > copies && page.say("chart-throughput-unsharded", { copies }),
         requests.length > 0 &&
           page.say("chart-throughput-concurrency", { range: formatRange(requests, "count", language) }),
       ]}
