@@ -22,7 +22,7 @@ function describeTrigger({ step, nth, delay = 0 }: Trigger, language: Language):
 function describeStep(step: Step, language: Language): string {
   if ("message" in step) return say(language, `planned-step-${step.edge}`, { kind: step.message });
   if ("call" in step) {
-    const { call, edge, file } = step;
+    const { call, edge, file = step.path } = step;
     return say(language, `planned-step-${edge}`, {
       call: file === undefined ? call : say(language, "planned-call-on", { call, file }),
     });

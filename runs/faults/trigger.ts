@@ -16,6 +16,8 @@ export interface CallStep {
   readonly edge: "begins" | "ends";
   /** A part of the file's path, such as "MANIFEST" or ".log". Default any file. */
   readonly file?: string;
+  /** The whole path. Unlike `file`, it can select a directory without the files in it. Default any path. */
+  readonly path?: string;
 }
 
 /** A program traces an event. */
@@ -51,7 +53,8 @@ export function isAwaited(taken: Step, awaited: Step): boolean {
   }
   if ("call" in awaited) {
     const isSame = "call" in taken && taken.call === awaited.call && taken.edge === awaited.edge;
-    return isSame && (taken.file ?? "").includes(awaited.file ?? "");
+    if (!isSame || (awaited.path !== undefined && awaited.path !== taken.file)) return false;
+    return (taken.file ?? "").includes(awaited.file ?? "");
   }
   if (!("event" in taken) || taken.event !== awaited.event) return false;
   return Object.entries(awaited.with ?? {}).every(([field, value]) => taken.with?.[field] === value);

@@ -9,7 +9,7 @@ import type { DiskCall } from "../../sim/fs/disk-fault.ts";
 import type { FaultKind, FaultModel } from "../../topologies/fault-model.ts";
 import type { DesignSurvey } from "../design-survey.ts";
 import { ALL_NODES, drawFaultOf, MILLISECOND } from "../kit.ts";
-import type { Duration, Fault, Plan, PlannedFault, RandomStream } from "../kit.ts";
+import type { Duration, Fault, FaultSubject, Plan, PlannedFault, RandomStream } from "../kit.ts";
 import { strike } from "../schedules/schedule.ts";
 import type { StorageCourse, WriteRound } from "./rounds.ts";
 import type { CountedCall, StorageSurvey } from "./survey.ts";
@@ -23,10 +23,12 @@ type CallWeights = Readonly<Partial<Record<DiskCall, number>>>;
 type DueTime = Pick<PlannedFault, "at" | "fromStart" | "afterPrevious">;
 
 const ALWAYS = 1_000_000;
+const PARTIAL_WRITES: Fault = { kind: "short-transfer", perMillion: ALWAYS };
+const ALL_CLIENTS: FaultSubject = { ...ALL_NODES, role: "client" };
 const CRASHES = ["kill", "power-loss", "power-loss"] as const;
 /** A crash matters most beside a call that changes the disk. Calls that are not listed have the weight 1. */
-const FOR_CRASHES: CallWeights = { open: 3, pwrite: 5, fsync: 4, ftruncate: 10, rename: 10, link: 10, unlink: 10 };
-const FOR_ERRORS: CallWeights = { open: 2, pread: 5, pwrite: 5, fsync: 5, ftruncate: 3, rename: 4, unlink: 2 };
+const FOR_CRASHES: CallWeights = { open: 3, pwrite: 5, fsync: 5, ftruncate: 10, rename: 10, link: 10, unlink: 10 };
+const FOR_ERRORS: CallWeights = { open: 2, pread: 5, pwrite: 5, fsync: 8, ftruncate: 3, rename: 4, unlink: 2 };
 /** The survey leaves no torn record, so it does not see the calls that repair one. */
 const REPAIRS: readonly CountedCall[] = [
   { call: "ftruncate", count: 1 },
@@ -58,7 +60,7 @@ export class StorageFaults {
     this.course = course;
     this.crashes = CRASHES.filter((kind) => model.within.has(kind));
     // Errors need an unbounded plan, in which a crash beyond the fault model would strike too, and excuse any loss.
-    this.errorsInFour = this.crashes.every((kind) => this.isTolerated(kind)) ? random.pick([0, 0, 1, 2, 3]) : 0;
+    this.errorsInFour = this.crashes.every((kind) => this.isTolerated(kind)) ? random.pick([0, 1, 2, 3]) : 0;
     this.sparesOthers = survey.nodes > 1 && random.chance(1, 2);
   }
 
@@ -70,10 +72,12 @@ export class StorageFaults {
     if (this.isTolerated("short-transfer") && random.chance(1, 6))
       this.add({ at: 0 }, course.end, { kind: "short-transfer", perMillion: 300_000 });
     const stepsClock = this.isTolerated("clock-step") && random.chance(1, 4);
+    const aimsAtDirectories = course.reachesCleanup && this.crashes.includes("power-loss") && random.chance(1, 5);
     for (const round of course.rounds) {
       if (stepsClock && random.chance(1, 2))
         this.add({ at: this.drawTime(round) }, 0, drawFaultOf(random, "clock-step"));
-      this.strikeRound(round);
+      if (aimsAtDirectories) this.strikeDirectoryChanges(round);
+      else this.strikeRound(round);
     }
     this.addCrash({ at: course.lastCrash });
     return { faults: random.chance(1, 2) ? aimAtMount(faults, "shared") : faults, unbounded: this.errorsInFour > 0 };
@@ -85,44 +89,82 @@ export class StorageFaults {
     else this.addCrash(due, this.drawAim(FIRST_START, {}));
   }
 
-  private strikeRound(round: WriteRound): void {
-    const { random, survey } = this;
-    const share = round.writes / Math.max(1, survey.writes);
-    const expected = survey.working.map((each) => ({ ...each, count: Math.round(each.count * share) }));
-    const working = expected.filter(({ count }) => count > 0);
-    if (working.length === 0 || random.chance(1, 5)) this.addCrash({ at: this.drawTime(round) });
-    else this.addAimed({ at: round.at }, working);
-    for (let left = random.pick([0, 1, 1, 2, 3]); left > 0; left--) {
-      const due = { at: round.at, afterPrevious: true };
-      const calls = random.pick([survey.recovering, survey.recovering, REPAIRS, working, SOON]);
-      this.addAimed(due, calls.length > 0 ? calls : SOON);
+  /**
+   * Only about one power loss in ten keeps a change of a directory and drops an earlier one. A missing sync between the
+   * two therefore needs many more attempts than other bugs, and some runs try nothing else.
+   */
+  private strikeDirectoryChanges(round: WriteRound): void {
+    const changes = this.expectCalls(round).filter(({ call }) => call === "rename" || call === "unlink");
+    if (changes.length === 0) return;
+    for (const afterPrevious of [false, true, true]) {
+      const trigger = this.triggerAt(this.drawAim(changes, {}), "ends");
+      this.add({ at: round.at, afterPrevious }, MILLISECOND, { kind: "power-loss" }, trigger);
     }
   }
 
+  /** Returns the calls that the writes of a round will probably cause. */
+  private expectCalls({ writes }: WriteRound): CountedCall[] {
+    const share = writes / Math.max(1, this.survey.writes);
+    const expected = this.survey.working.map((each) => ({ ...each, count: Math.round(each.count * share) }));
+    return expected.filter(({ count }) => count > 0);
+  }
+
+  private strikeRound(round: WriteRound): void {
+    const { random, survey } = this;
+    const working = this.expectCalls(round);
+    if (working.length === 0 || random.chance(1, 5)) this.addCrash({ at: this.drawTime(round) });
+    else this.addAimed({ at: round.at }, working);
+    for (let left = random.pick([0, 0, 1, 1, 3]); left > 0; left--) {
+      const calls = random.pick([survey.recovering, survey.recovering, REPAIRS, working, SOON]);
+      this.addAimed({ at: round.at, afterPrevious: true }, calls.length > 0 ? calls : SOON);
+    }
+  }
+
+  /**
+   * An error or a kill can leave data unsynced that the node takes for durable. The next sync would hide that, so the
+   * power fails as soon as the node relies on the data: when it answers a client, or removes an older file.
+   */
+  private addPowerLossOnReliance(at: Duration): void {
+    const { random, survey } = this;
+    const removes = survey.working.some(({ call }) => call === "unlink") && random.chance(1, 3);
+    const nth = random.pick([1, 1, 2, 3]);
+    const trigger = removes
+      ? this.triggerAt({ call: "unlink", nth }, "ends")
+      : { step: { event: "client-answered" }, nth, by: ALL_CLIENTS };
+    this.add({ at, afterPrevious: true }, MILLISECOND, { kind: "power-loss" }, trigger);
+  }
+
   private addAimed(due: DueTime, calls: readonly CountedCall[]): void {
+    const { random } = this;
     const isError = this.drawsError();
-    const addFault = (when: DueTime, aim: CallAim): void =>
-      isError ? this.addError(when, aim) : this.addCrash(when, aim);
     const aim = this.drawAim(calls, isError ? FOR_ERRORS : FOR_CRASHES);
-    if (aim.call !== "pwrite" || !this.isTolerated("short-transfer") || this.random.chance(1, 2))
-      return addFault(due, aim);
     // The disk takes a part of the write, and the fault strikes the rest. That tears even the smallest record.
-    this.add(due, this.course.period, { kind: "short-transfer", perMillion: ALWAYS }, this.triggerAt(aim, "begins"));
-    addFault({ at: due.at, afterPrevious: true }, { ...aim, nth: 1 });
+    const tears = aim.call === "pwrite" && this.isTolerated("short-transfer") && random.chance(1, 2);
+    if (tears) this.add(due, this.course.period, PARTIAL_WRITES, this.triggerAt(aim, "begins"));
+    const ownDue = tears ? { ...due, afterPrevious: true } : due;
+    const ownAim = tears ? { ...aim, nth: 1 } : aim;
+    if (isError) this.addError(ownDue, ownAim);
+    else this.addCrash(ownDue, ownAim);
+    const keepsCache = this.faults.at(-1)?.fault.kind !== "power-loss";
+    if (keepsCache && this.crashes.includes("power-loss") && random.chance(aim.call === "fsync" ? 3 : 1, 4))
+      this.addPowerLossOnReliance(due.at);
   }
 
   private addCrash(due: DueTime, aim?: CallAim): void {
     const { random } = this;
-    // The end of a write or sync is seldom more dangerous than its start, unlike that of a change to a directory.
-    const beginsInFour = aim?.call === "pwrite" || aim?.call === "fsync" ? 2 : 1;
-    const trigger = aim && this.triggerAt(aim, random.chance(beginsInFour, 4) ? "begins" : "ends");
-    this.add(due, MILLISECOND, { kind: random.pick(this.crashes) }, trigger);
+    const crash = { kind: random.pick(this.crashes) };
+    if (aim === undefined) return this.add(due, MILLISECOND, crash);
+    // The most is at stake just before a sync, and just after any other call.
+    const trigger = this.triggerAt(aim, random.chance(aim.call === "fsync" ? 3 : 1, 4) ? "begins" : "ends");
+    // A missing sync may do no harm until the next writes are acknowledged.
+    const delay = random.chance(1, 8) && { delay: random.between(1, 3) * this.course.period };
+    this.add(due, MILLISECOND, crash, { ...trigger, ...delay });
   }
 
   private addError(due: DueTime, aim: CallAim): void {
     const { random, course } = this;
-    // A trigger cannot tell the sync of a directory from other syncs, but that sync is the call after a rename.
-    const edge = random.chance(1, aim.call === "rename" ? 2 : 8) ? "ends" : "begins";
+    // An error after a call strikes the next one, which may be of a kind that the survey has not seen.
+    const edge = random.chance(1, 8) ? "ends" : "begins";
     this.add(due, random.between(2, 12) * course.period, this.drawError(aim.call), this.triggerAt(aim, edge));
   }
 

@@ -100,19 +100,18 @@ function planWrites(workload: WorkloadKind, { writes, valueBytes }: SurveyedWrit
 function countCalls(calls: readonly CallStep[]): CountedCall[] {
   const counted = new Map<string, CountedCall>();
   for (const { call, file: path = "" } of calls) {
-    const file = findKindOfFile(path);
-    const key = `${call} ${file}`;
-    counted.set(key, { call, ...(file !== "" && { file }), count: (counted.get(key)?.count ?? 0) + 1 });
+    const kind = { call, ...selectSimilarFiles(path) };
+    const key = JSON.stringify(kind);
+    counted.set(key, { ...kind, count: (counted.get(key)?.count ?? 0) + 1 });
   }
   return [...counted.values()];
 }
 
-/**
- * Returns the part of a file's name that other runs will have too: its extension, or else the letters at its start.
- * Returns "" if even those may come from a number, a hash or a key.
- */
-function findKindOfFile(path: string): string {
-  const name = path.slice(path.lastIndexOf("/") + 1);
-  const [kind = ""] = /\.[a-z]+$/i.exec(name) ?? /^[a-z]+/i.exec(name) ?? [];
-  return /^[a-f]*$/i.test(kind) || kind.includes(KEY_PREFIX) ? "" : kind;
+/** Returns what other runs will have of a path too. Its other parts may come from a counter, a hash or a key. */
+function selectSimilarFiles(path: string): Pick<CallStep, "file" | "path"> {
+  const [extension] = /\.[a-z]+$/i.exec(path) ?? [];
+  if (extension !== undefined) return { file: extension };
+  if (!/\d/.test(path)) return { path };
+  const [prefix = ""] = /^[a-z]+/i.exec(path.slice(path.lastIndexOf("/") + 1)) ?? [];
+  return /^[a-f]*$/i.test(prefix) || prefix.includes(KEY_PREFIX) ? {} : { file: prefix };
 }
