@@ -44,7 +44,9 @@ for (const [name, build] of chosen) {
   if (stdout === "") refuse(`${name}: ${stderr.trim()}`);
   const { verdict, interrupted, runs, repeat, run, found } = JSON.parse(stdout) as HuntForAlarms;
   const isQuiet = verdict === "nothing-found" || (interrupted && runs > 0 && run === undefined);
-  console.log(`  ${name.padEnd(20)}${seconds.toFixed(0).padStart(5)} s  ${isQuiet ? "no alarm" : verdict} in ${runs} runs`);
+  console.log(
+    `  ${name.padEnd(20)}${seconds.toFixed(0).padStart(5)} s  ${isQuiet ? "no alarm" : verdict} in ${runs} runs`,
+  );
   if (isQuiet) {
     rmSync(folder, { recursive: true });
     continue;

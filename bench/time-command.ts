@@ -5,7 +5,8 @@ import { resolve } from "node:path";
  * Returns a module that makes a process write the processor time of all its threads to descriptor 3 when it ends, and
  * interrupts the process when that time exceeds a limit.
  */
-const watchTime = (maxSeconds: number): string => `data:text/javascript,${encodeURIComponent(`
+const watchTime = (maxSeconds: number): string =>
+  `data:text/javascript,${encodeURIComponent(`
   import { writeSync } from "node:fs";
   import { isMainThread } from "node:worker_threads";
   if (isMainThread) process.on("exit", () => writeSync(3, JSON.stringify(process.cpuUsage())));

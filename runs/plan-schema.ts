@@ -143,7 +143,8 @@ const messageStep = v.strictObject({ message: name, edge: v.picklist(["sent", "d
 const callStep = v.strictObject({
   call: v.picklist(DISK_CALLS),
   edge: v.picklist(["begins", "ends"]),
-  file: v.exactOptional(name), path: v.exactOptional(v.string()),
+  file: v.exactOptional(name),
+  path: v.exactOptional(v.string()),
 });
 const eventStep = v.strictObject({
   event: name,

@@ -1,5 +1,5 @@
+import { paceOfFailover, type DesignSurvey } from "../design-survey.ts";
 import { MILLISECOND, type Duration, type RandomStream } from "../kit.ts";
-import type { StorageSurvey } from "./survey.ts";
 
 /** Clients write from `at` on, pause so that the nodes can recover, and read from `readsAt` on. */
 export interface WriteRound {
@@ -26,11 +26,14 @@ export const READS_PER_ROUND = 6;
 const USUAL_WRITES = 40;
 const MAX_WRITES = 700;
 
-export function drawStorageCourse(random: RandomStream, survey: StorageSurvey, nodes: number): StorageCourse {
-  const period = Math.max(MILLISECOND, 3 * survey.writeTime);
-  const patience = Math.max(50 * MILLISECOND, 5 * period);
-  const pause = patience + 2 * survey.restartTime;
-  const { writesUntilCleanup = 0 } = survey;
+export function drawStorageCourse(random: RandomStream, survey: DesignSurvey): StorageCourse {
+  const { nodes, storage } = survey;
+  const period = Math.max(MILLISECOND, 3 * storage.writeTime);
+  // The crash of one node may cost a cluster more time than the crash of all, because the others must notice it first.
+  const outage = Math.max(storage.restartTime, survey.movesPrimary && nodes > 1 ? paceOfFailover(survey) : 0);
+  const patience = Math.max(50 * MILLISECOND, 5 * period, Math.floor(outage / 4));
+  const pause = patience + 2 * outage;
+  const { writesUntilCleanup = 0 } = storage;
   // Long runs are costly, and the bugs of a log show in short ones too.
   const reachesCleanup = writesUntilCleanup > 0 && (writesUntilCleanup <= USUAL_WRITES || random.chance(1, 3));
   const many = Math.max(USUAL_WRITES, reachesCleanup ? writesUntilCleanup + 1 : 0);

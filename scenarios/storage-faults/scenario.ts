@@ -18,9 +18,10 @@ export function storageFaultsOf(design: SurveyedDesign, survey: DesignSurvey): S
 
     plan(random) {
       const limits = random("limits");
-      const course = drawStorageCourse(random("course"), survey.storage, survey.nodes);
+      const course = drawStorageCourse(random("course"), survey);
       const engine = limits.chance(1, 2) ? SMALL_ENGINE : drawCluster(limits).cluster.engine;
-      const after = course.end + course.patience;
+      // Clients fall behind while nodes are down. The healing begins earlier if they are done.
+      const after = 2 * course.end;
       return {
         // The course is paced by the survey, so it needs the same machines.
         ...machines("nvme"),
