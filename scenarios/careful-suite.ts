@@ -74,6 +74,8 @@ const SHORT = [
 const LONG = [
   "long-outages",
   "repeated-failovers",
+  "interrupted-reactions",
+  "storage-faults",
   "ablation",
   "interrupted-copies",
   "renewed-replicas",
