@@ -11,6 +11,12 @@ import type { Plan } from "./plan.ts";
 /** How often a run checks whether its next phase can begin. */
 export const POLL: Duration = SECOND / 100;
 
+/**
+ * How long a run waits for a cluster that a fault has struck in its first start. Such a cluster may never become ready,
+ * and would then be neither healed nor judged.
+ */
+const STRUCK_START: Duration = 3 * SECOND;
+
 /** When a core was healed, and its hosts. */
 interface Healing {
   readonly at: number;
@@ -72,7 +78,7 @@ export class Phases {
   watch(): void {
     const { cluster, nemesis, clients, simulation } = this.participants;
     const { healing } = this.plan;
-    if (!this.faultsBegan && cluster.ready) {
+    if (!this.faultsBegan && (cluster.ready || this.isStartOverdue())) {
       this.begunAt = simulation.kernel.now;
       nemesis.begin();
       for (const arm of this.awaitingBegin) arm(this.begunAt);
@@ -81,6 +87,12 @@ export class Phases {
     if (this.faultsBegan && clients.every((client) => client.mainFinished)) this.heal();
     if (!this.faultsBegan || (healing !== undefined && this.healed === undefined))
       simulation.at(POLL, () => this.watch());
+  }
+
+  private isStartOverdue(): boolean {
+    const { nemesis, simulation } = this.participants;
+    if (simulation.kernel.now < STRUCK_START) return false;
+    return nemesis.reports().some(({ strike }) => strike !== undefined);
   }
 
   private heal(): void {

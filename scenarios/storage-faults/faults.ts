@@ -28,7 +28,7 @@ const ALL_CLIENTS: FaultSubject = { ...ALL_NODES, role: "client" };
 const CRASHES = ["kill", "power-loss", "power-loss"] as const;
 /** A crash matters most beside a call that changes the disk. Calls that are not listed have the weight 1. */
 const FOR_CRASHES: CallWeights = { open: 3, pwrite: 5, fsync: 5, ftruncate: 10, rename: 10, link: 10, unlink: 10 };
-const FOR_ERRORS: CallWeights = { open: 2, pread: 5, pwrite: 5, fsync: 8, ftruncate: 3, rename: 4, unlink: 2 };
+const FOR_ERRORS: CallWeights = { open: 2, pread: 10, pwrite: 5, fsync: 8, ftruncate: 3, rename: 4, unlink: 2 };
 /** The survey leaves no torn record, so it does not see the calls that repair one. */
 const REPAIRS: readonly CountedCall[] = [
   { call: "ftruncate", count: 1 },
@@ -85,8 +85,10 @@ export class StorageFaults {
 
   private strikeFirstStart(): void {
     const due = { at: 0, fromStart: true };
-    if (this.drawsError()) this.addError(due, this.drawAim(FIRST_START, FOR_ERRORS));
-    else this.addCrash(due, this.drawAim(FIRST_START, {}));
+    const aim = this.drawAim(FIRST_START, {});
+    if (!this.drawsError()) return this.addCrash(due, aim);
+    this.addError(due, aim);
+    this.addCrash({ ...due, at: this.course.patience });
   }
 
   /**
@@ -110,14 +112,23 @@ export class StorageFaults {
   }
 
   private strikeRound(round: WriteRound): void {
-    const { random, survey } = this;
+    const { random, survey, course } = this;
     const working = this.expectCalls(round);
-    if (working.length === 0 || random.chance(1, 5)) this.addCrash({ at: this.drawTime(round) });
-    else this.addAimed({ at: round.at }, working);
+    const next = { at: round.at, afterPrevious: true };
+    if (working.length === 0 || random.chance(1, 5)) {
+      this.addCrash({ at: this.drawTime(round) });
+      if (random.chance(1, 2)) this.addAimed(next, survey.recovering);
+    } else {
+      this.addAimed({ at: round.at }, working);
+    }
     for (let left = random.pick([0, 0, 1, 1, 3]); left > 0; left--) {
       const calls = random.pick([survey.recovering, survey.recovering, REPAIRS, working, SOON]);
-      this.addAimed({ at: round.at, afterPrevious: true }, calls.length > 0 ? calls : SOON);
+      this.addAimed(next, calls);
     }
+    // A store that refuses all writes after an error makes no more calls, so only a crash at a fixed time restarts it.
+    const hasEndedWithError = !CRASHES.some((kind) => kind === this.faults.at(-1)?.fault.kind);
+    if (hasEndedWithError && random.chance(2, 3))
+      this.addCrash({ at: round.at + round.writes * course.period + course.patience });
   }
 
   /**
@@ -137,7 +148,7 @@ export class StorageFaults {
   private addAimed(due: DueTime, calls: readonly CountedCall[]): void {
     const { random } = this;
     const isError = this.drawsError();
-    const aim = this.drawAim(calls, isError ? FOR_ERRORS : FOR_CRASHES);
+    const aim = this.drawAim(calls.length > 0 ? calls : SOON, isError ? FOR_ERRORS : FOR_CRASHES);
     // The disk takes a part of the write, and the fault strikes the rest. That tears even the smallest record.
     const tears = aim.call === "pwrite" && this.isTolerated("short-transfer") && random.chance(1, 2);
     if (tears) this.add(due, this.course.period, PARTIAL_WRITES, this.triggerAt(aim, "begins"));
@@ -164,7 +175,7 @@ export class StorageFaults {
   private addError(due: DueTime, aim: CallAim): void {
     const { random, course } = this;
     // An error after a call strikes the next one, which may be of a kind that the survey has not seen.
-    const edge = random.chance(1, 8) ? "ends" : "begins";
+    const edge = aim.call !== "pwrite" && random.chance(1, 8) ? "ends" : "begins";
     this.add(due, random.between(2, 12) * course.period, this.drawError(aim.call), this.triggerAt(aim, edge));
   }
 
@@ -180,6 +191,9 @@ export class StorageFaults {
       const dropsPages = this.isTolerated("sync-failure") && random.chance(1, 2);
       return { kind: "sync-failure", mode: dropsPages ? "marked-clean" : "stays-dirty", ...rate };
     }
+    // A full disk refuses only new pages, which small records seldom need. With copy-on-write, it can refuse any write.
+    if (call === "pwrite" && random.chance(1, 2))
+      return { kind: "disk-error", code: "ENOSPC", when: "before", perMillion: ALWAYS, times: 1 };
     const when = random.chance(1, 4) ? "after" : "before";
     return { kind: "disk-error", code: "EIO", when, ...rate, ...(call === "pread" && { calls: "reads" }) };
   }
