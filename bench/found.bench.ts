@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { ExitCode } from "../cli/shell/exit-code.ts";
 import { changeSource } from "./flaws/designs.ts";
 import { FLAWS, nameFlaw, type Flaw } from "./flaws/flaws.ts";
-import { TUNED_STORAGE_FLAWS } from "./flaws/storage-flaws.ts";
+import { TUNED_STORAGE_FLAWS, UNSEEN_STORAGE_FLAWS } from "./flaws/storage-flaws.ts";
 import { readOptions, refuse } from "./options.ts";
 import { timeCommand } from "./time-command.ts";
 
@@ -18,6 +18,7 @@ const USAGE = `usage: npm run bench found -- [options]
 const GROUPS: Readonly<Record<string, readonly Flaw[]>> = {
   "replicated designs": FLAWS,
   "storage, tuned": TUNED_STORAGE_FLAWS,
+  "storage, unseen": UNSEEN_STORAGE_FLAWS,
 };
 
 /** The fields of `faultline-hunt/1` that this benchmark prints. */

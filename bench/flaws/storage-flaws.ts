@@ -45,3 +45,45 @@ export const TUNED_STORAGE_FLAWS: readonly Flaw[] = [
     change: ['await this.writeWhole("MANIFEST.new", manifest);', "try { $& } catch { return; }"],
   },
 ];
+
+/** These were kept aside until the scenario for storage was finished. */
+export const UNSEEN_STORAGE_FLAWS: readonly Flaw[] = [
+  // https://github.com/rustic-ai/uni-db/issues/275
+  {
+    design: "store",
+    name: "manifest-required",
+    rule: "A store that crashed before its first manifest must open again.",
+    change: ['names.includes("MANIFEST")', "names.length > 0"],
+  },
+  // https://github.com/facebook/rocksdb/issues/4990
+  {
+    design: "store",
+    name: "outputs-removed",
+    rule: "A manifest whose sync failed may still count, so its new files must stay.",
+    change: [
+      "await this.saveManifest(manifest);",
+      "try { $& } catch (error) { await this.removeObsolete(); throw error; }",
+    ],
+  },
+  // https://github.com/vmware/splinterdb/issues/454
+  {
+    design: "store",
+    name: "overflow-dropped",
+    rule: "A compaction writes all its data, even if one table cannot hold it.",
+    change: ["splitBySize(kept)", "splitBySize(kept).slice(0, 1)"],
+  },
+  // https://github.com/Log2n-io/Typhon/issues/712
+  {
+    design: "store",
+    name: "sequence-reused",
+    rule: "After recovery, sequence numbers continue behind those in the log.",
+    change: ["this.memtable.at(-1)?.sequence ?? sequence", "sequence"],
+  },
+  // https://github.com/facebook/rocksdb/pull/14780
+  {
+    design: "store",
+    name: "recovered-table-unnamed",
+    rule: "Recovery syncs the folder before the manifest names its new table.",
+    change: ['await this.fs.syncDirectory("/"); //', "if (this.log !== undefined) $&"],
+  },
+];

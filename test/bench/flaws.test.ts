@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { changeSource, EDITS, replacementsOf } from "../../bench/flaws/designs.ts";
 import { FLAWS } from "../../bench/flaws/flaws.ts";
-import { TUNED_STORAGE_FLAWS } from "../../bench/flaws/storage-flaws.ts";
+import { TUNED_STORAGE_FLAWS, UNSEEN_STORAGE_FLAWS } from "../../bench/flaws/storage-flaws.ts";
 
-test.each([...FLAWS, ...TUNED_STORAGE_FLAWS])(
+test.each([...FLAWS, ...TUNED_STORAGE_FLAWS, ...UNSEEN_STORAGE_FLAWS])(
   "$design $name changes one line of today's design, and each edit still fits",
   ({ design, change }) => {
     const correct = changeSource(design, []).split("\n");
