@@ -44,6 +44,8 @@ const UNMITIGATED: readonly FindingKind[] = [
 ];
 
 function expectationOf(topology: string): Expectation {
+  // Without fencing, two primaries write to one database, and can leave logs with which it never opens again.
+  if (topology === "shared-disk:careful+no-epochs") return { kind: "holds", except: [...UNMITIGATED, "no-recovery"] };
   const isComplete = topology === "single" || topology === "shared-disk:careful";
   return isComplete ? { kind: "holds" } : { kind: "holds", except: UNMITIGATED };
 }

@@ -11,6 +11,7 @@ test.each([
   ["vote-without-data", "a new replica whose copy does not arrive gets no vote, so none is lost when it gives up"],
   ["late-add", "a group refuses a request to add a replica that arrives after the move was given up"],
   ["copies-to-full-disk", "a leader releases its log although one copy after the other fails on a member's full disk"],
+  ["renewal-after-promotion", "a replica of a shared disk survives a promotion while the renewal of its leases waits"],
 ])("%s: %s", async (name) => {
   const plan = parsePlan(JSON.parse(readFileSync(`test/scenarios/fixed-cases/${name}.json`, "utf8")));
   const { verdict, findings, faults } = await runPlan(plan, { drain: new NodeDrain(), unmeasured: true });

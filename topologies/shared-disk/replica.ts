@@ -191,7 +191,11 @@ export class Replica implements NodeRole, FreshReader {
     // Without epochs, nothing names the primary, so ask one node after the other.
     let turn = 0;
     return {
-      current: () => (switches.epochs ? this.primary : peers[turn % peers.length]),
+      current: () => {
+        // A renewal that has waited for an earlier one may begin after a promotion has closed the view.
+        if (this.follower.view === undefined) return undefined;
+        return switches.epochs ? this.primary : peers[turn % peers.length];
+      },
       unhelpful: () => void turn++,
     };
   }
