@@ -51,18 +51,18 @@ export class NodeRestarts {
   }
 
   /**
-   * Soon restarts each process of the healed core that has had a disk error. Many stores refuse all work after one
-   * without exiting, and their data could not be judged otherwise. This repeats, because a shared disk can report a
-   * failed write much later.
+   * Soon ends each process that has had a disk error, and restarts those of the healed core. Many stores refuse all work
+   * after such an error without exiting, and a primary that does so outside the core would never be replaced. This
+   * repeats, because a shared disk can report a failed write much later.
    */
   restartSurvivors(): void {
-    const { simulation } = this.world;
+    const { simulation, machines } = this.world;
     simulation.at(SELF_RECOVERY, () => {
-      for (const machine of this.core ?? []) {
+      for (const machine of machines.values()) {
         if (!machine.hasHadDiskError) continue;
         this.stops.push({ host: machine.name, time: simulation.kernel.now });
         machine.kill();
-        machine.restart();
+        if (this.core?.includes(machine) === true) machine.restart();
       }
       this.restartSurvivors();
     });

@@ -8,6 +8,7 @@ import type { Plan } from "../../runs/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { Tally } from "../../runs/tally.ts";
 import { failed } from "../../topologies/refusal.ts";
+import { onLocalDisks } from "../../topologies/replication/local-disks.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import {
   answered,
@@ -80,6 +81,8 @@ describe("a run without a violation", () => {
         (operation, node) => (node.registers.has("~probe") ? failed("gone", "no data") : registers(operation, node)),
         {
           promises: [{ property: "linearizable" }, { property: "durable" }],
+          // A single node would fail, because it cannot be waiting for another.
+          place: () => onLocalDisks(["primary", "other"]),
         },
       ),
       planOf(CLIENTS, { healing: HEALING }),

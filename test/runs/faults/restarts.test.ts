@@ -2,6 +2,8 @@ import { describe, expect, test } from "vitest";
 import { SECOND } from "../../../host/time.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import { COMMON_FAULTS, tolerates } from "../../../topologies/fault-model.ts";
+import { onLocalDisks } from "../../../topologies/replication/local-disks.ts";
+import { RoutedClient } from "../../../topologies/routed-client.ts";
 import { logStore, writesUnder } from "../support/log-store.ts";
 import { runOn } from "../support/scripted.ts";
 import { planned } from "../support/struck-cluster.ts";
@@ -46,6 +48,20 @@ test("a node that only refuses is restarted after the healing, unless it promise
   expect(undeclared.data.state).toBe("safe");
   const declared = await runOn(logStore({ onError: "refuse-all", faultModel: DECLARED }), writesUnder(FULL));
   expect(kindsOf(declared)).toEqual(["no-recovery"]);
+});
+
+test("a node that only refuses is ended outside the core too, so that clients turn to another", async () => {
+  const design = logStore({
+    onError: "refuse-all",
+    promises: [{ property: "progress", within: 10 * SECOND }],
+    place: () => onLocalDisks(["first", "second"]),
+    cores: () => [["second"]],
+    connect: (host) => new RoutedClient(host, ["first", "second"]),
+  });
+  const { findings, operations } = await runOn(design, writesUnder(FULL));
+  expect(findings).toEqual([]);
+  expect(operations[19]).toMatchObject({ node: "first", error: "disk" });
+  expect(operations.at(-1)).toMatchObject({ node: "second", outcome: "ok" });
 });
 
 test("a stop is a crash if the fault model says that nodes keep running", async () => {

@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
+import { OpenFlag } from "../../../host/file-system.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import { aimAtMount } from "../../../runs/faults/draw-faults.ts";
 import { COMMON_FAULTS, tolerates } from "../../../topologies/fault-model.ts";
 import { logStore, writesUnder } from "../support/log-store.ts";
-import { runOn } from "../support/scripted.ts";
+import { answered, clientDoing, planOf, read, runOn, scripted, type Script } from "../support/scripted.ts";
 import { planned } from "../support/struck-cluster.ts";
 
 const FULL = planned({ kind: "disk-full" }, { at: 250, lasts: 200 });
@@ -61,4 +62,32 @@ test("the healing repairs the shared disk, even if the design's cores leave it o
   const design = logStore({ mounts: ["shared"], cores: () => [["node"]] });
   const { data } = await runOn(design, writesUnder(planned({ kind: "disk-full" }, { at: 250, lasts: 200_000 })));
   expect(data.state).toBe("safe");
+});
+
+test("a machine's cache does not keep bytes that the server has refused", async () => {
+  const byte = new Uint8Array(1);
+  const overwrite: Script = async (_operation, { host }) => {
+    const file = await host.fs("shared").open("/file", OpenFlag.READ_WRITE | OpenFlag.CREATE);
+    for (const value of [1, 2]) {
+      await file
+        .write(Uint8Array.of(value), 0, 1, 0)
+        .then(() => file.sync())
+        .catch(() => undefined);
+      await file.read(byte, 0, 1, 0);
+    }
+    return answered();
+  };
+  const error = planned(
+    { kind: "disk-error", code: "EIO", when: "before", perMillion: 1_000_000, times: 1 },
+    { at: 0 },
+  );
+  const faults = [{ ...error, trigger: { step: { call: "pwrite", edge: "begins" }, nth: 2 } } as const];
+  const design = scripted(overwrite, {
+    place: () => ({ nodes: [{ name: "primary", mounts: ["shared"] }], sharedDisk: "disk" }),
+  });
+  const client = clientDoing("client", [read("k")], { wait: 50 * MILLISECOND });
+  const report = await runOn(design, planOf([client], { faults, unbounded: true }));
+  expect(report.faults[0]?.fate).toBe("fired");
+  expect(report.operations[0]?.outcome).toBe("ok");
+  expect(byte[0]).toBe(1);
 });

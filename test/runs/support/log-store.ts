@@ -40,7 +40,7 @@ export function logStore(options: LogStoreOptions = {}): Topology {
       }
       let hasFailed = false;
       return async (operation) => {
-        if (hasFailed && onError === "refuse-all") return REFUSAL;
+        if (hasFailed && onError === "refuse-all") return { ...REFUSAL, outcome: "failed" };
         if (operation.op === "read") return { ok: true, value: values.get(operation.key) ?? null };
         if (operation.op !== "write" || operation.key === fatalKey) throw new Error("a bug");
         const { key, value } = operation;
