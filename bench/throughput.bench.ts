@@ -1,23 +1,23 @@
 /**
  * Compares the throughput that `faultline compare` estimates on slowed machines with a run of the same seed at full
- * speed:
- * `npm run bench throughput -- [--system NAME] [--seed N] [--replica-reads] [DESIGN...]`.
+ * speed, with the number of requests in progress for which that throughput is stated:
+ * `npm run bench throughput -- [--system NAME] [--seed N] [--requests N] [--replica-reads] [DESIGN...]`.
  */
 import { parseArgs } from "node:util";
+import { concurrencyOf } from "../evaluation/figures/concurrency.ts";
 import { UNREDUCED } from "../evaluation/hardware.ts";
 import { fullSpeedPlan, rateOf, throughput } from "../evaluation/performance.ts";
+import { SHIPPED } from "../evaluation/saved/shipped.ts";
 import { isStandardSystem, MAIN_DESIGNS, STANDARD_NAMES, STANDARD_SYSTEMS } from "../evaluation/standard-systems.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
-import { SECOND } from "../host/time.ts";
-import { fullLoad, LOAD_CLIENTS, WINDOW_ROUND_TRIPS, type Load } from "../runs/load/load.ts";
+import { fullLoad, LOAD_CLIENTS, type Load } from "../runs/load/load.ts";
 import type { Plan } from "../runs/plan.ts";
 import { runPlanOn } from "../runs/run.ts";
 import { topologies } from "../scenarios/catalogue.ts";
 import { processorSeconds } from "./measure.ts";
+import { refuse } from "./options.ts";
 
 const TOLERANCE = 0.25;
-/** This many requests in flight saturate a cluster with short round trips. */
-const MIN_IN_FLIGHT = 512;
 const REQUESTS_PER_SESSION = 32;
 /** The sessions of all client machines must stay below the 1,024 that Raft remembers. */
 const MAX_SESSIONS = 120;
@@ -34,28 +34,32 @@ const { values: options, positionals } = parseArgs({
   options: {
     system: { type: "string", multiple: true, default: ["one-rack", "three-regions"] },
     seed: { type: "string", default: "1" },
+    requests: { type: "string" },
     "replica-reads": { type: "boolean", default: false },
   },
 });
 const seed = Number(options.seed);
+const requests = options.requests === undefined ? undefined : Number(options.requests);
+if (requests !== undefined && !(Number.isSafeInteger(requests) && requests >= LOAD_CLIENTS.length)) {
+  refuse(`--requests must be a whole number of at least ${LOAD_CLIENTS.length}`);
+}
 const readFrom = options["replica-reads"] ? "replica" : "primary";
 const experiment = throughput(readFrom);
 const designs = positionals.length > 0 ? positionals : MAIN_DESIGNS.map(({ id }) => id);
 
 for (const name of options.system) {
-  if (!isStandardSystem(name)) throw new Error(`--system must be one of ${STANDARD_NAMES.join(", ")}`);
+  if (!isStandardSystem(name)) refuse(`--system must be one of ${STANDARD_NAMES.join(", ")}`);
   const system = STANDARD_SYSTEMS[name];
   for (const design of designs) {
     const topology = topologies.get(design);
-    if (topology === undefined) throw new Error(`there is no design ${design}`);
+    if (topology === undefined) refuse(`there is no design ${design}`);
     if (!experiment.appliesTo(topology, system)) continue;
     const run = async (plan: Plan) =>
       (await runPlanOn(topology, plan, { drain: new NodeDrain(), answersOnly: true })).metrics;
     const trial = { system, topology, size: "quick", seed } as const;
     const estimate = Number(experiment.values(await run(experiment.plan(trial)), trial)["rate"]);
-    // By Little's law, fewer requests could not reach the estimate while they wait for distant replicas.
-    const waiting = (estimate * WINDOW_ROUND_TRIPS * system.roundTrip["node-node"]) / SECOND;
-    const inFlight = Math.max(MIN_IN_FLIGHT, Math.ceil(waiting));
+    const stated = concurrencyOf(topology, SHIPPED[name], readFrom === "primary" ? "highest-rate" : "replica-rate");
+    const inFlight = requests ?? stated ?? refuse(`${design} has no stated concurrency; give one with --requests`);
     const before = processorSeconds();
     const plan = steadyPlan(fullSpeedPlan(trial, readFrom, inFlight), inFlight);
     const rate = rateOf(await run(plan), trial, UNREDUCED);

@@ -174,6 +174,13 @@ describe("a failure", () => {
     },
   );
 
+  test("costs asynchronous replication the whole lag and the one-way delay in the first seed", async () => {
+    const system = { ...STANDARD_SYSTEMS["three-regions"], load: SMALL.load };
+    const { lostTime } = await measure("machine", "wal-stream:async", system);
+    expect(lostTime).toBeGreaterThanOrEqual(135 * MILLISECOND);
+    expect(lostTime).toBeLessThan(170 * MILLISECOND);
+  });
+
   test("costs asynchronous replication more with a longer lag", async () => {
     const replication = { ...SMALL.replication, lag: 500 * MILLISECOND };
     const { lostTime } = await measure("machine", "wal-stream:async", { ...SMALL, replication });
