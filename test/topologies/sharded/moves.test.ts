@@ -181,22 +181,25 @@ test("clients keep changing a range while it is copied, and the new owner has al
 });
 
 describe("the balancer", () => {
-  test("moves load away from a busy group without an operator", async () => {
-    const settings = { ...TWO_RANGES, balanceEvery: 200 * MILLISECOND, hotAbove: 20 };
-    await new ShardStory(shardedReadIndex, settings).run(async (story) => {
-      // A write takes the client to the leader, which alone reports its load.
-      await story.do({ op: "write", key: "a", value: "1" });
-      const shared = (): boolean => new Set(owners(story).split(" m:")[0]?.match(/\d/g)).size === 2;
-      for (let round = 0; !shared(); round++) {
-        expect(round).toBeLessThan(2_000);
-        await story.sleep(2);
-        await story.do({ op: "read", key: ["a", "b", "c", "d"][round % 4] as string });
-      }
-      expect(story.events("shard-map-changed").map(({ data }) => data["what"])).toEqual(
-        expect.arrayContaining(["split", "move"]),
-      );
-    });
-  });
+  test.each(["primary", "replica"] as const)(
+    "moves load away from a group whose %s is busy with reads",
+    async (role) => {
+      const settings = { ...TWO_RANGES, balanceEvery: 200 * MILLISECOND, hotAbove: 20 };
+      await new ShardStory(shardedReadIndex, settings).run(async (story) => {
+        // A write shows the client which node is the leader.
+        await story.do({ op: "write", key: "a", value: "1" });
+        const shared = (): boolean => new Set(owners(story).split(" m:")[0]?.match(/\d/g)).size === 2;
+        for (let round = 0; !shared(); round++) {
+          expect(round).toBeLessThan(2_000);
+          await story.sleep(2);
+          await story.read(["a", "b", "c", "d"][round % 4], { role, choice: round });
+        }
+        expect(story.events("shard-map-changed").map(({ data }) => data["what"])).toEqual(
+          expect.arrayContaining(["split", "move"]),
+        );
+      });
+    },
+  );
 });
 
 test("a balancer that makes the load less equal breaks an invariant", async () => {
@@ -214,8 +217,6 @@ test("a balancer that makes the load less equal breaks an invariant", async () =
     },
   });
   const outcome = new ShardStory(unfair, settings).run(async (story) => {
-    // A write takes the client to the leader, which alone reports its load.
-    await story.do({ op: "write", key: "a", value: "1" });
     for (let round = 0; round < 100; round++) {
       await story.do({ op: "read", key: "a" });
       await story.sleep(5);
