@@ -60,7 +60,7 @@ test("a node that only refuses is ended outside the core too, so that clients tu
   });
   const { findings, operations } = await runOn(design, writesUnder(FULL));
   expect(findings).toEqual([]);
-  expect(operations[19]).toMatchObject({ node: "first", error: "disk" });
+  expect(operations.find(({ by }) => by === "verifier")).toMatchObject({ node: "first", error: "disk" });
   expect(operations.at(-1)).toMatchObject({ node: "second", outcome: "ok" });
 });
 
