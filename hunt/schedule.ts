@@ -34,7 +34,9 @@ export interface HuntSchedule {
 type DesignShape = "failover" | "fixedRoles" | "oneNode";
 
 /** How many turns each scenario has in one cycle. A scenario that needs the survey is also listed in `fitted.ts`. */
-const TURNS: Readonly<Record<string, Readonly<Record<DesignShape, number>>>> = {
+type TurnTable = Readonly<Record<string, Readonly<Record<DesignShape, number>>>>;
+
+const TURNS: TurnTable = {
   "repeated-failovers": { failover: 40, fixedRoles: 40, oneNode: 8 },
   failover: { failover: 6, fixedRoles: 6, oneNode: 2 },
   "hot-key": { failover: 6, fixedRoles: 20, oneNode: 8 },
@@ -57,6 +59,23 @@ const TURNS: Readonly<Record<string, Readonly<Record<DesignShape, number>>>> = {
   "tolerated-faults": { failover: 3, fixedRoles: 3, oneNode: 2 },
 };
 
+/**
+ * The scenarios for races between the tasks of one node. A program whose goroutines interleave has many such races, and
+ * is so slow that its hunt may end within the first cycle, so these get every second run. For other designs, they end
+ * each cycle.
+ */
+const RACE_TURNS: TurnTable = {
+  "busy-clients": { failover: 1, fixedRoles: 1, oneNode: 3 },
+  "stalled-disk": { failover: 1, fixedRoles: 1, oneNode: 1 },
+  "paused-reads": { failover: 2, fixedRoles: 1, oneNode: 0 },
+};
+
+interface ScenarioTurns {
+  readonly scenario: Scenario;
+  readonly turns: number;
+  readonly reason: UntriedReason | undefined;
+}
+
 const ABOUT_ENGINE: ReadonlySet<string> = new Set(["compaction-race", "stale-manifest"]);
 
 /** Returns why a scenario cannot test a design; undefined if it can. */
@@ -71,28 +90,40 @@ function shapeOf({ nodes, movesPrimary }: DesignSurvey): DesignShape {
   return movesPrimary ? "failover" : "fixedRoles";
 }
 
-/** @param survey what `surveyDesign` found out about the design */
-export function huntSchedule(design: Topology, survey: DesignSurvey): HuntSchedule {
-  const shape = shapeOf(survey);
-  const all = Object.entries(TURNS).flatMap(([name, { [shape]: turns }]) => {
+function fitTurns(table: TurnTable, design: Topology, survey: DesignSurvey): ScenarioTurns[] {
+  return Object.entries(table).flatMap(([name, { [shapeOf(survey)]: turns }]) => {
     if (turns === 0) return [];
     const scenario = fitToSurvey(scenarios.get(name) as Scenario, design, survey);
     return { scenario, turns, reason: whyUntried(scenario, design, survey.opensEngine) };
   });
+}
+
+/** Spreads the turns of each scenario over a cycle, so that a short hunt has about the same blend as a long one. */
+function spreadTurns(all: readonly ScenarioTurns[]): Scenario[] {
   const tried = all.filter(({ reason }) => reason === undefined);
-  // The turns of each scenario are spread over the cycle, so that a short hunt has about the same blend as a long one.
-  const cycle = tried
+  return tried
     .flatMap(({ scenario, turns }, place) =>
       Array.from({ length: turns }, (_, turn) => ({ scenario, due: (turn + place / tried.length) / turns })),
     )
-    .sort((a, b) => a.due - b.due);
+    .sort((a, b) => a.due - b.due)
+    .map(({ scenario }) => scenario);
+}
+
+/** @param survey what `surveyDesign` found out about the design */
+export function huntSchedule(design: Topology, survey: DesignSurvey): HuntSchedule {
+  const usual = fitTurns(TURNS, design, survey);
+  const races = fitTurns(RACE_TURNS, design, survey);
+  const all = [...usual, ...races];
+  const parts = [spreadTurns(usual), spreadTurns(races)].filter((part) => part.length > 0);
+  const cycles = design.wasiProgram?.interleaves === true ? parts : [parts.flat()];
   return {
-    tried: tried.map(({ scenario }) => scenario),
+    tried: all.flatMap(({ scenario, reason }) => (reason === undefined ? [scenario] : [])),
     untried: all.flatMap(({ scenario, reason }) => (reason === undefined ? [] : [{ scenario: scenario.name, reason }])),
     runAt(index, firstSeed) {
-      const turn = cycle[index % cycle.length];
-      if (turn === undefined) throw new RangeError(`no scenario can test ${design.id}`);
-      return { scenario: turn.scenario, seed: firstSeed + index };
+      const cycle = cycles[index % cycles.length] ?? [];
+      const scenario = cycle[Math.floor(index / cycles.length) % cycle.length];
+      if (scenario === undefined) throw new RangeError(`no scenario can test ${design.id}`);
+      return { scenario, seed: firstSeed + index };
     },
   };
 }

@@ -5,6 +5,9 @@ import type { Topology } from "../topologies/topology.ts";
 import { surveyDesign, type DesignSurvey, type SurveyedDesign } from "./design-survey.ts";
 import { interruptedReactionsOf } from "./interrupted-reactions.ts";
 import { COMMON_FAULTS, MILLISECOND, SECOND, type Scenario } from "./kit.ts";
+import { busyClientsOf } from "./races/busy-clients.ts";
+import { pausedReadsOf } from "./races/paused-reads.ts";
+import { stalledDiskOf } from "./races/stalled-disk.ts";
 import { repeatedFailoversOf } from "./repeated-failovers/scenario.ts";
 import { storageFaultsOf } from "./storage-faults/scenario.ts";
 import type { SurveyOptions } from "./sweep/survey.ts";
@@ -12,7 +15,15 @@ import { toleratedFaultsOf } from "./tolerated-faults.ts";
 
 type FitScenario = (design: SurveyedDesign, survey: DesignSurvey) => Scenario;
 
-const FITS: readonly FitScenario[] = [repeatedFailoversOf, interruptedReactionsOf, storageFaultsOf, toleratedFaultsOf];
+const FITS: readonly FitScenario[] = [
+  repeatedFailoversOf,
+  interruptedReactionsOf,
+  storageFaultsOf,
+  toleratedFaultsOf,
+  busyClientsOf,
+  stalledDiskOf,
+  pausedReadsOf,
+];
 
 const TYPICAL_DESIGN: SurveyedDesign = { faultModel: tolerates(...COMMON_FAULTS) };
 const TYPICAL_SURVEY: DesignSurvey = {

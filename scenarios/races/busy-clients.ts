@@ -1,0 +1,65 @@
+import { supportedWorkloads } from "../../runs/supported-operations.ts";
+import { DEFAULT_LIMIT } from "../define-scenario.ts";
+import { SMALL_ENGINE, SURVEYED, type DesignSurvey, type SurveyedDesign } from "../design-survey.ts";
+import { ALL_NODES, defineScenario, hold, machines, SECOND } from "../kit.ts";
+import type { ClientPlan, ClientStep, RandomStream, Scenario } from "../kit.ts";
+import { strike } from "../schedules/schedule.ts";
+import { keyedOperations } from "../workloads/keyed-operations.ts";
+
+/** A merge of tables usually follows several flushes, and the survey has seen only the first of those. */
+const CLEANUPS = 12;
+const MIN_WRITES = 150;
+const MAX_WRITES = 700;
+/** The writes of a cluster cost several times as much as those of one node. */
+const CLUSTER_WRITES = 80;
+
+/**
+ * A read races with a flush or a compaction only if both are under way at once. Most runs have no fault, because a
+ * fault would excuse a read that fails, which is how a table that was removed too early shows.
+ */
+export function busyClientsOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
+  return defineScenario({
+    name: "busy-clients",
+    summary: "many clients read and write without a pause, while the store flushes and compacts",
+    expectations: hold("single", "shared-disk:careful", "wal-stream:semi", "raft:read-index"),
+    createsSteps: true,
+
+    plan(random) {
+      const limits = random("limits");
+      const after = 30 * SECOND;
+      const isSlow = design.faultModel.within.has("disk-slow") && limits.chance(1, 8);
+      return {
+        ...machines("nvme"),
+        cluster: { replicas: 2, engine: SMALL_ENGINE, settings: SURVEYED.settings },
+        clients: drawClients(random("clients"), design, survey),
+        faults: isSlow ? [strike(0, after, ALL_NODES, { kind: "disk-slow", factor: 10 })] : [],
+        onCall: SURVEYED.onCall,
+        healing: { after, core: limits.below(60) },
+        limit: after + DEFAULT_LIMIT,
+      };
+    },
+  });
+}
+
+function drawClients(random: RandomStream, design: SurveyedDesign, { nodes, storage }: DesignSurvey): ClientPlan[] {
+  const [workload = "register"] = supportedWorkloads(design);
+  const { writesUntilCleanup = 0, valueBytes } = storage;
+  const wanted = Math.min(MAX_WRITES, Math.max(MIN_WRITES, CLEANUPS * writesUntilCleanup));
+  const writes = nodes === 1 ? wanted : CLUSTER_WRITES;
+  const bytes = writesUntilCleanup > 0 ? valueBytes * random.pick([1, 2, 4]) : 20;
+  const { change, read } = keyedOperations(workload, bytes);
+  const mayDelete = workload === "register" && (design.operations?.includes("delete") ?? true);
+  const deletesInEight = mayDelete ? random.pick([0, 1]) : 0;
+  const keys = random.pick([10, 30, 60]);
+  const readsPerWrite = random.between(1, 3);
+  const clients = Array.from({ length: random.between(4, 10) }, (): ClientStep[] => []);
+  const drawKey = (): string => `k${random.below(keys)}`;
+  for (let place = 0; place < writes; place++) {
+    const key = drawKey();
+    const changed = random.chance(deletesInEight, 8) ? ({ op: "delete", key } as const) : change(key);
+    // A flush moves the key that was just written, and a compaction moves the older ones.
+    const reads = Array.from({ length: readsPerWrite }, () => read(random.chance(1, 2) ? key : drawKey()));
+    clients[place % clients.length]?.push(...[changed, ...reads].map((operation) => ({ at: 0, wait: 0, operation })));
+  }
+  return clients.map((steps, place) => ({ name: `client-${place + 1}`, workload, steps }));
+}
