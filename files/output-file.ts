@@ -17,7 +17,7 @@ export class OutputError extends MessageError {
  *
  * @throws OutputError
  */
-export function writeOutput(path: string, content: string): void {
+export function writeOutput(path: string, content: string | Uint8Array): void {
   try {
     const target = followLink(resolve(path));
     const found = statSync(target, { throwIfNoEntry: false });

@@ -4,6 +4,7 @@ import type { CommandTable } from "../shell/command.ts";
 export const commands: CommandTable = new Map([
   ["start", async () => (await import("./start.ts")).start],
   ["init", async () => (await import("./init.ts")).init],
+  ["build", async () => (await import("./build.ts")).build],
   ["hunt", async () => (await import("./hunt.ts")).hunt],
   ["compare", async () => (await import("./compare.ts")).compare],
   ["why", async () => (await import("./why.ts")).why],

@@ -500,7 +500,19 @@ describe.each(Object.entries(WAYS))("%s does not pass a broken subject", (way, a
 });
 
 /** Commands whose exit code 0 says that they have done their work, and not that a user's subject is sound. */
-const OTHER_COMMANDS = ["init", "why", "report", "ui", "list", "cause", "shrink", "bugs", "completion", "claims"];
+const OTHER_COMMANDS = [
+  "init",
+  "build",
+  "why",
+  "report",
+  "ui",
+  "list",
+  "cause",
+  "shrink",
+  "bugs",
+  "completion",
+  "claims",
+];
 
 /** Functions that read or draw what others judge. */
 const OTHER_FUNCTIONS = [

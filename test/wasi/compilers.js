@@ -4,7 +4,13 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { fromCondaForge } from "../../tooling/programs/conda-forge.js";
 
-const GO = "go-nocgo=1.26.3";
+/** The oldest and the newest Go that `faultline build` supports. */
+export const GO_VERSIONS = { oldest: "1.24.13", newest: "1.26.3" };
+
+/** Returns a PATH on which `go` has this version. @param {string} version */
+export function pathWithGo(version) {
+  return [dirname(fromCondaForge([`go-nocgo=${version}`], "go")), process.env["PATH"]].join(delimiter);
+}
 
 /** Debian 12 has Rust 1.63, in which the target still has its old name. */
 const DEBIAN_RUST_TARGET = "/usr/lib/rustlib/wasm32-wasi";
@@ -20,8 +26,9 @@ export function provideCompilers(folder) {
   mkdirSync(folder, { recursive: true });
   if (existsSync(DEBIAN_RUST_TARGET)) writeFileSync(join(folder, "rustc"), DEBIAN_RUSTC, { mode: 0o755 });
   const variables = {
-    PATH: [folder, dirname(fromCondaForge([GO], "go")), process.env["PATH"]].join(delimiter),
+    PATH: [folder, pathWithGo(GO_VERSIONS.newest)].join(delimiter),
     GOPROXY: "off",
+    GOSUMDB: "off",
   };
   for (const compiler of ["rustc", "clang"]) {
     try {

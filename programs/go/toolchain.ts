@@ -1,0 +1,98 @@
+import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { text, UsageError } from "../../terminal/usage-error.ts";
+
+const OLDEST_MINOR = 24;
+/** A newer Go is tried as well. It is refused only if the edits to its standard library do not fit. */
+const SUPPORTED = { oldest: `1.${OLDEST_MINOR}`, newest: "1.26" };
+
+/** How to call Go. */
+export interface GoCall {
+  readonly executable: string;
+  readonly cwd: string;
+  readonly env: Readonly<Record<string, string>>;
+  /** The flags that `go list` and `go build` share. */
+  readonly flags: readonly string[];
+  readonly signal: AbortSignal;
+}
+
+export interface GoToolchain {
+  /** Such as 1.26.3. */
+  readonly version: string;
+  readonly root: string;
+  readonly moduleCache: string;
+  readonly call: GoCall;
+}
+
+/** What `go list` says about a package. */
+export interface GoPackage {
+  readonly ImportPath: string;
+  readonly Name?: string;
+  /** Missing if Go did not find the package. */
+  readonly Dir?: string;
+  readonly Standard?: boolean;
+  readonly DepOnly?: boolean;
+  readonly GoFiles?: readonly string[];
+  /** The files for other platforms, and those that need cgo. */
+  readonly IgnoredGoFiles?: readonly string[];
+}
+
+/** The command `go` failed. The message is all that it printed. */
+export class GoFailure extends Error {}
+
+/** Finds the Go that `go build` would use in a folder, where go.mod may ask for another one than that on the PATH. */
+export async function findToolchain(cwd: string, signal: AbortSignal): Promise<GoToolchain> {
+  const env = { GOOS: "wasip1", GOARCH: "wasm", CGO_ENABLED: "0", PWD: cwd };
+  const names = ["GOVERSION", "GOROOT", "GOMODCACHE", "GOFLAGS"] as const;
+  const printed = await runGo({ executable: "go", cwd, env: { PWD: cwd }, flags: [], signal }, "env", [
+    "-json",
+    ...names,
+  ]);
+  const settings = JSON.parse(printed) as Record<(typeof names)[number], string>;
+  const [version = "?", minor = "0"] = /(?<=go)1\.(\d+)[\w.]*/.exec(settings.GOVERSION) ?? [];
+  if (Number(minor) < OLDEST_MINOR) throw refuseVersion(version);
+  const executable = join(settings.GOROOT, "bin", process.platform === "win32" ? "go.exe" : "go");
+  // Without these flags, the program has another hash in each folder and after each commit, and replays warn of that.
+  const flags = ["-trimpath", "-buildvcs=false"];
+  // With -mod=mod, Go would edit the user's go.mod.
+  if (settings.GOFLAGS.includes("-mod=mod")) flags.push("-mod=readonly");
+  return {
+    version,
+    root: settings.GOROOT,
+    moduleCache: settings.GOMODCACHE,
+    call: {
+      executable: existsSync(executable) ? executable : "go",
+      cwd,
+      env: { ...env, GOROOT: settings.GOROOT, GOTOOLCHAIN: "local" },
+      flags,
+      signal,
+    },
+  };
+}
+
+/** @param part the file or package of the standard library that Faultline's edits do not fit */
+export function refuseVersion(version: string, part?: string): UsageError {
+  const reason = part === undefined ? text("go-too-old", { version }) : text("go-unsupported", { version, part });
+  return new UsageError(reason, text("go-install", SUPPORTED));
+}
+
+/** Lists the targets and all that they import, also packages that would not compile. */
+export async function listPackages(call: GoCall, targets: readonly string[]): Promise<GoPackage[]> {
+  const fields = "ImportPath,Name,Dir,Standard,DepOnly,GoFiles,IgnoredGoFiles";
+  const printed = await runGo(call, "list", ["-e", "-deps", `-json=${fields}`, "--", ...targets]);
+  return JSON.parse(`[${printed.replaceAll("\n}\n{", "},{")}]`) as GoPackage[];
+}
+
+/** @returns the standard output @throws GoFailure */
+export function runGo(call: GoCall, command: string, words: readonly string[]): Promise<string> {
+  const { executable, cwd, env, flags, signal } = call;
+  const options = { cwd, env: { ...process.env, ...env }, signal, maxBuffer: Infinity };
+  return new Promise((resolve, reject) => {
+    execFile(executable, [command, ...flags, ...words], options, (error, stdout, stderr) => {
+      if (error === null) resolve(stdout);
+      else if (error.code === "ENOENT") reject(new UsageError(text("go-missing"), text("go-install", SUPPORTED)));
+      else reject(new GoFailure(stderr.trim() || `go ${command}: ${error.signal ?? error.code}`));
+    });
+  });
+}
