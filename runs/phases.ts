@@ -3,7 +3,7 @@ import type { Machine } from "../sim/machine.ts";
 import type { Simulation } from "../sim/simulation.ts";
 import type { Topology } from "../topologies/topology.ts";
 import type { Cluster } from "./cluster.ts";
-import { failsDiskCalls, toleratesRestarts } from "./faults/excuse.ts";
+import { hasFailedDiskCalls, toleratesRestarts } from "./faults/excuse.ts";
 import type { FaultReport } from "./faults/fault-report.ts";
 import type { Nemesis } from "./faults/nemesis.ts";
 import type { Plan } from "./plan.ts";
@@ -113,7 +113,7 @@ export class Phases {
 
 /** Whether there were disk errors from which the design does not promise to recover by itself. */
 function mayNeedRestart({ promises, faultModel }: Topology, faults: readonly FaultReport[]): boolean {
-  const errors = faults.filter((fault) => fault.fate === "fired" && failsDiskCalls(fault));
+  const errors = faults.filter(hasFailedDiskCalls);
   const promisesProgress = promises.some(({ property }) => property === "progress");
   return toleratesRestarts(faultModel) && errors.some(({ beyond }) => beyond || !promisesProgress);
 }

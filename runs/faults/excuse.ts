@@ -25,7 +25,11 @@ export function excuseOf(faults: readonly FaultReport[], model: FaultModel): Exc
   return beyond.every(failsDiskCalls) && toleratesRestarts(model) ? "outage" : "progress";
 }
 
-export function failsDiskCalls({ planned }: FaultReport): boolean {
+export function hasFailedDiskCalls(report: FaultReport): boolean {
+  return report.fate === "fired" && failsDiskCalls(report);
+}
+
+function failsDiskCalls({ planned }: FaultReport): boolean {
   return definitionOf(planned.fault.kind).failsCalls === true;
 }
 

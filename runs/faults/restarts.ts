@@ -18,6 +18,11 @@ export interface NodeStop {
 /** Restarts nodes as a service manager would: soon after they stop on a disk error, and at the healing. */
 export class NodeRestarts {
   readonly stops: NodeStop[] = [];
+  /**
+   * How long `restartSurvivors` keeps a process waiting; 0 if it finds none. That wait is not the design's, so it must
+   * not count against the promised time of recovery.
+   */
+  survivorDelay: Duration = 0;
   private readonly world: TargetCluster;
   /** The last stop on a disk error, by host. */
   private readonly stopped = new Map<string, NodeCrash>();
@@ -57,9 +62,11 @@ export class NodeRestarts {
    */
   restartSurvivors(): void {
     const { simulation, machines } = this.world;
+    const findSurvivors = (): Machine[] => [...machines.values()].filter((machine) => machine.hasHadDiskError);
+    if (findSurvivors().length > 0) this.survivorDelay = SELF_RECOVERY;
     simulation.at(SELF_RECOVERY, () => {
-      for (const machine of machines.values()) {
-        if (!machine.hasHadDiskError) continue;
+      for (const machine of findSurvivors()) {
+        this.survivorDelay = SELF_RECOVERY;
         this.stops.push({ host: machine.name, time: simulation.kernel.now });
         machine.kill();
         if (this.core?.includes(machine) === true) machine.restart();

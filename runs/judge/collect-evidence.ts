@@ -53,6 +53,7 @@ export function collectEvidence(run: EndedRun, budget: CheckBudget | undefined):
     nonsenseFrom: () =>
       hasInvalidStep(plan) ? 0 : firstStrike(faults.filter(({ planned }) => planned.fault.kind === "foreign-messages")),
     healing: healedAt === undefined || verification === undefined ? undefined : { ...verification, at: healedAt },
+    survivorDelay: world.nemesis.restarts.survivorDelay,
     clientsFinished: world.clientsFinished(),
     finished: result.end === "done",
     time: result.time,

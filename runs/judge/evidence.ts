@@ -55,6 +55,8 @@ export interface Evidence {
   readonly broken: readonly BrokenInvariant[];
   /** What the verifier found after the healing; undefined when there was no healing. */
   readonly healing: (Readonly<Verification> & { readonly at: number }) | undefined;
+  /** See `NodeRestarts.survivorDelay`. Default 0. */
+  readonly survivorDelay?: Duration;
   /** Whether every client did all its steps before the limit. */
   readonly clientsFinished: boolean;
   /** Whether the verifier, too, came to its end. */

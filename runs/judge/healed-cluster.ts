@@ -142,15 +142,16 @@ export function divergence(within: Duration, evidence: Evidence, undecided: Mess
 /** Finds a cluster in which no change succeeded in time after the healing, or then a read. */
 export function missingRecovery(
   within: Duration,
-  { healing, time, finished }: Evidence,
+  { healing, time, finished, survivorDelay = 0 }: Evidence,
   undecided: Message[],
 ): Finding[] {
   if (healing === undefined) return [];
-  if (healing.recovered !== undefined && healing.recovered <= within) {
+  const allowed = within + survivorDelay;
+  if (healing.recovered !== undefined && healing.recovered <= allowed) {
     const { unread } = healing;
     if (unread === undefined) return [];
     const { keys, tried, code } = unread;
-    if (tried > within) {
+    if (tried > allowed) {
       return [
         {
           ...findingAt("no-recovery", "", time, {}),
@@ -162,14 +163,14 @@ export function missingRecovery(
     return [];
   }
   const since = time - healing.at;
-  if (healing.recovered === undefined && !finished && since < within) {
+  if (healing.recovered === undefined && !finished && since < allowed) {
     undecided.push({ id: "unknown-cut-short", params: { time: since, within } });
     return [];
   }
   return [findingAt("no-recovery", "", time, { within, healed: healing.at })];
 }
 
-/** Finds data that the only node cannot read any more; see `VerifierSurroundings.mustBeReadable`. */
+/** Finds data that a store cannot read any more; see `VerifierSurroundings.mustBeReadable`. */
 export function findUnreadableStore({ healing, time }: Evidence): Finding[] {
   if (healing?.isUnreadable !== true || healing.unread === undefined) return [];
   const message = { id: "finding-unreadable-store", params: healing.unread };

@@ -57,7 +57,7 @@ export abstract class InodeTable {
   /** The kernel events that removed the last name of recently deleted inodes. */
   readonly removedBy = new Map<number, number>();
   capacity: number;
-  /** The number of calls that failed because the disk was full. */
+  /** Grows whenever a call fails, or writes only a part, because the disk was full. */
   refusals = 0;
   /** Called when a clean file or directory becomes dirty. */
   onDirty: () => void = () => undefined;

@@ -84,7 +84,7 @@ export class VirtualDisk implements MountableDisk {
   readonly locks = new LockTable<FileLock>();
   volume: Volume;
   /** Called when a node's call begins, and when it has taken effect. */
-  onCall: ((call: DiskCall, edge: "begins" | "ends", path: string) => void) | undefined;
+  onCall: ((host: string, call: DiskCall, edge: "begins" | "ends", path: string) => void) | undefined;
   private readonly options: VirtualDiskOptions;
   private readonly crashRandom: RandomStream;
   private readonly killRandom: RandomStream;

@@ -315,6 +315,7 @@ export class Volume extends InodeTable {
     const end = findEndOfRoom(file.holes, pagesOf(file.size), first, this.freeBytes / PAGE_BYTES);
     const room = end * PAGE_BYTES - position;
     if (room <= 0) throw this.full();
+    if (room < wanted) this.refusals++;
     return Math.min(wanted, room);
   }
 }

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { SECOND } from "../../../host/time.ts";
+import { ALL_NODES } from "../../../runs/faults/fault.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import { COMMON_FAULTS, tolerates } from "../../../topologies/fault-model.ts";
 import { onLocalDisks } from "../../../topologies/replication/local-disks.ts";
@@ -62,6 +63,36 @@ test("a node that only refuses is ended outside the core too, so that clients tu
   expect(findings).toEqual([]);
   expect(operations.find(({ by }) => by === "verifier")).toMatchObject({ node: "first", error: "disk" });
   expect(operations.at(-1)).toMatchObject({ node: "second", outcome: "ok" });
+});
+
+test("the wait for that restart does not count against the promised time of recovery", async () => {
+  const options = {
+    onError: "refuse-all",
+    promises: ["durable", { property: "progress", within: SECOND / 2 }],
+  } as const;
+  expect((await runOn(logStore(options), writesUnder(FULL))).data.state).toBe("safe");
+  expect(kindsOf(await runOn(logStore({ ...options, onRestart: "hang" }), writesUnder(FULL)))).toEqual(["no-recovery"]);
+});
+
+test("a full disk that only cuts a write short has struck, so a node that then refuses is restarted", async () => {
+  const { faults, data } = await runOn(logStore({ onError: "refuse-all", recordBytes: 3000 }), writesUnder(FULL));
+  expect(faults[0]?.fate).toBe("fired");
+  expect(data.state).toBe("safe");
+});
+
+test("a cluster that promises no progress must be readable after disk errors, if all its nodes are healed", async () => {
+  const nodes = ["a", "b"].map((name) => ({ name, mounts: ["local"] as const }));
+  const runWithCore = (core: string[]): Promise<RunReport> => {
+    const design = logStore({
+      promises: ["durable"],
+      onRestart: "hang",
+      place: () => ({ nodes, sharedDisk: undefined }),
+      cores: () => [core],
+    });
+    return runOn(design, writesUnder({ ...FULL, on: ALL_NODES }));
+  };
+  expect((await runWithCore(["a", "b"])).findings).toMatchObject([{ message: { id: "finding-unreadable-store" } }]);
+  expect((await runWithCore(["a"])).data.state).toBe("untested");
 });
 
 test("a stop is a crash if the fault model says that nodes keep running", async () => {

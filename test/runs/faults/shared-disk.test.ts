@@ -25,13 +25,15 @@ test.each([
   },
 );
 
-test("a disk fault reaches a cluster file system, which has no server", async () => {
+test("a disk fault reaches a cluster file system, which has no server, and can wait for a call on it", async () => {
   const design = logStore({
     mounts: ["shared"],
     onError: "acknowledge",
     place: () => ({ nodes: [{ name: "node", mounts: ["shared"] }], sharedDisk: undefined, mount: { posix: true } }),
   });
-  expect((await runOn(design, writesUnder(FULL))).data.harms[0]?.harm).toBe("lost-writes");
+  const trigger = { step: { call: "fsync", edge: "ends" }, nth: 3 } as const;
+  for (const fault of [FULL, { ...FULL, trigger }])
+    expect((await runOn(design, writesUnder(fault))).data.harms[0]?.harm).toBe("lost-writes");
 });
 
 test.each([

@@ -14,15 +14,22 @@ interface LogStoreOptions extends Design {
   readonly onRestart?: "recover" | "throw" | "hang";
   /** It crashes when a client writes this key. */
   readonly fatalKey?: string;
+  /** By default, each record takes a page, so that a full disk refuses all of the next one. */
+  readonly recordBytes?: number;
 }
 
-/** Each record takes a page, so that a full disk refuses the next one. */
-const RECORD_BYTES = 4096;
 const REFUSAL = { ok: false, outcome: "unknown", code: "disk", message: "" } as const;
 
 /** A single node that syncs each write to a log. It is correct by default. */
 export function logStore(options: LogStoreOptions = {}): Topology {
-  const { mounts = ["local"], onError = "stop", onRestart = "recover", fatalKey, ...design } = options;
+  const {
+    mounts = ["local"],
+    onError = "stop",
+    onRestart = "recover",
+    fatalKey,
+    recordBytes = 4096,
+    ...design
+  } = options;
   return completeTopology({
     place: () => ({ nodes: [{ name: "node", mounts }], sharedDisk: mounts.includes("shared") ? "disk" : undefined }),
     async serve(host) {
@@ -32,9 +39,9 @@ export function logStore(options: LogStoreOptions = {}): Topology {
       const log = await fs.open("/log", OpenFlag.READ_WRITE | OpenFlag.CREATE);
       await fs.syncDirectory("/");
       const values = new Map<string, string>();
-      const buffer = new Uint8Array(RECORD_BYTES);
+      const buffer = new Uint8Array(recordBytes);
       let end = 0;
-      for (; (await log.read(buffer, 0, RECORD_BYTES, end)) === RECORD_BYTES; end += RECORD_BYTES) {
+      for (; (await log.read(buffer, 0, recordBytes, end)) === recordBytes; end += recordBytes) {
         const [key = "", value = ""] = new TextDecoder().decode(buffer).split(" ");
         values.set(key, value);
       }
@@ -45,14 +52,15 @@ export function logStore(options: LogStoreOptions = {}): Topology {
         if (operation.op !== "write" || operation.key === fatalKey) throw new Error("a bug");
         const { key, value } = operation;
         try {
-          await log.write(new TextEncoder().encode(`${key} ${value}`.padEnd(RECORD_BYTES)), 0, RECORD_BYTES, end);
+          const record = new TextEncoder().encode(`${key} ${value}`.padEnd(recordBytes));
+          if ((await log.write(record, 0, recordBytes, end)) < recordBytes) throw new Error("a short write");
           await log.sync();
         } catch (error) {
           if (onError === "stop") throw error;
           hasFailed = true;
           return onError === "acknowledge" ? { ok: true } : REFUSAL;
         }
-        end += RECORD_BYTES;
+        end += recordBytes;
         values.set(key, value);
         return { ok: true };
       };
