@@ -57,6 +57,9 @@ export interface FileSystemStat {
  * as an error.
  */
 export interface FileHandle {
+  /** The file's {@link FileStat.inode}. Only simulated disks have it. */
+  readonly inode?: number;
+
   /**
    * Reads up to `length` bytes at `position` into `buffer`, starting at `offset`.
    *
@@ -95,13 +98,21 @@ export interface FileHandle {
   /** Sets or clears the flag APPEND, like `fcntl`. Only simulated disks have it. */
   setAppend?(appends: boolean): void;
 
+  /**
+   * Locks the open file, like `flock`, but never waits. Closing the handle does not release the lock. Only simulated
+   * disks have it.
+   *
+   * @throws FileSystemError EAGAIN if the file has a lock, unless both are shared
+   */
+  lock?(isShared: boolean): Promise<FileLock>;
+
   stat(): Promise<FileStat>;
 
   /** Releases the handle, even if the call fails. On a network mount it also writes back cached data. */
   close(): Promise<void>;
 }
 
-/** An exclusive advisory lock. The system releases it when its owner dies. */
+/** An advisory lock. The system releases it when its owner dies. */
 export interface FileLock {
   /** Whether the lock is known to be held. On a network mount, a lock can be lost without notice. */
   readonly held: boolean;

@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { contentHash } from "../../files/content-hash.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
-import { WASI_MODULE } from "./abi.ts";
+import { EXTENSION_MODULE, WASI_MODULE } from "./abi.ts";
 import { MAX_MEMORY } from "./limits.ts";
 import { wasm, type CompiledModule } from "./webassembly.ts";
 
@@ -13,7 +13,7 @@ const MEMORY_SECTION = 5;
 const PAGE_BYTES = 1 << 16;
 
 /** Compiles a program. @throws MessageError that says why the file is no WASI program with one thread */
-export function loadProgram(path: string): { path: string; hash: string; module: CompiledModule } {
+export function loadProgram(path: string): { path: string; hash: string; module: CompiledModule; hasSockets: boolean } {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
     throw new MessageError(text("wasi-missing", { path }));
   const bytes = readFileSync(path);
@@ -25,13 +25,17 @@ export function loadProgram(path: string): { path: string; hash: string; module:
   } catch (error) {
     throw new MessageError(text("wasi-invalid", { reason: (error as Error).message }));
   }
-  const foreign = wasm.Module.imports(module).filter((each) => each.module !== WASI_MODULE || each.kind !== "function");
+  const imports = wasm.Module.imports(module);
+  const foreign = imports.filter(
+    (each) => ![WASI_MODULE, EXTENSION_MODULE].includes(each.module) || each.kind !== "function",
+  );
   if (foreign.some(({ name }) => name === "thread-spawn")) throw new MessageError(text("wasi-threads"));
   const [name] = foreign.map((each) => JSON.stringify(`${each.module}.${each.name}`));
   if (name !== undefined) throw new MessageError(text("wasi-import", { name }));
   const exported = wasm.Module.exports(module).map((each) => each.name);
   if (!exported.includes("_start") || !exported.includes("memory")) throw new MessageError(text("wasi-no-start"));
-  return { path: realpathSync(path), hash: contentHash(bytes), module };
+  const hasSockets = imports.some((each) => each.module === EXTENSION_MODULE);
+  return { path: realpathSync(path), hash: contentHash(bytes), module, hasSockets };
 }
 
 /**

@@ -1,10 +1,12 @@
 import { posix } from "node:path";
 import { isFileSystemError } from "../../host/file-system-error.ts";
 import { OpenFlag, type FileHandle, type FileStat, type FileSystem } from "../../host/file-system.ts";
+import type { Host } from "../../host/host.ts";
 import type { RandomStream } from "../../host/random.ts";
 import {
   CallError,
   FD_FLAG,
+  LOCK,
   OPEN_FLAG,
   PREOPENED,
   RIGHT,
@@ -14,7 +16,10 @@ import {
   WHENCE,
   type FILE_TYPE,
 } from "./abi.ts";
+import { FileLocks } from "./file-locks.ts";
+import { FileMappings, type MappedRange } from "./file-mappings.ts";
 import { MAX_WRITTEN, MEBIBYTE } from "./limits.ts";
+import type { Notice } from "./turns.ts";
 
 /** A path relative to an open directory. */
 export interface Place {
@@ -44,12 +49,16 @@ export class OpenFiles {
   private readonly descriptors = new Map<number, Descriptor>();
   private readonly random: RandomStream;
   private readonly ranks = new Map<string, number>();
+  private readonly locks: FileLocks;
+  private readonly mappings: FileMappings;
   private isMountPointKnown: boolean;
 
-  /** @param random decides the order of listings */
-  constructor(fs: FileSystem, random: RandomStream, isFirstStart: boolean) {
-    this.isMountPointKnown = !isFirstStart;
-    this.random = random;
+  /** @param notify gets the changes of mapped memory */
+  constructor(fs: FileSystem, host: Pick<Host, "clock" | "incarnation" | "random">, notify: (notice: Notice) => void) {
+    this.isMountPointKnown = host.incarnation > 1;
+    this.random = host.random("order of listings");
+    this.locks = new FileLocks(host.clock);
+    this.mappings = new FileMappings(notify);
     this.fs = fs;
     const usual = { flags: 0, rights: RIGHT.ALL };
     for (const fd of [STDIN, STDOUT, STDERR]) this.descriptors.set(fd, { ...usual, type: "stream" });
@@ -61,13 +70,45 @@ export class OpenFiles {
     let fd = PREOPENED.ROOT + 1;
     while (this.descriptors.has(fd)) fd++;
     this.descriptors.set(fd, { ...opened, flags, rights });
+    if (opened.type === "file" && this.mappings.has(opened.handle)) {
+      if ((how & OPEN_FLAG.TRUNCATE) !== 0) this.mappings.showSize(opened.handle, 0);
+      else await this.reloadMappings(opened.handle);
+    }
     return fd;
   }
 
   async close(fd: number): Promise<void> {
     const descriptor = this.find(fd);
     this.descriptors.delete(fd);
-    if (descriptor.type === "file") await descriptor.handle.close();
+    const handle = descriptor.type === "file" ? descriptor.handle : undefined;
+    try {
+      // Closing any descriptor of a file releases the lock that belongs to the process.
+      for (const holder of [descriptor, handle?.inode ?? 0])
+        if (this.locks.has(holder)) await this.locks.release(holder);
+    } finally {
+      if (handle !== undefined) await handle.close();
+    }
+  }
+
+  /** @param belongsToProcess true for fcntl(2), and false for flock(2) */
+  async lock(fd: number, how: number, belongsToProcess: boolean): Promise<void> {
+    const descriptor = this.find(fd);
+    if (descriptor.type === "directory") return await this.locks.change(descriptor, await this.statOpen(fd), how);
+    const { handle } = this.findFile(fd);
+    const { inode = 0 } = handle;
+    await this.locks.change(belongsToProcess ? inode : descriptor, { inode, handle }, how);
+    if ((how & LOCK.UNLOCK) === 0) await this.reloadMappings(handle);
+  }
+
+  async map(fd: number, range: MappedRange): Promise<void> {
+    const descriptor = this.find(fd);
+    if (descriptor.type !== "file") throw new CallError("ENODEV");
+    if ((descriptor.rights & RIGHT.READ) === 0) throw new CallError("EACCES");
+    await this.mappings.add(descriptor.handle, range);
+  }
+
+  unmap(address: number): void {
+    this.mappings.remove(address);
   }
 
   async renumber(from: number, to: number): Promise<void> {
@@ -111,7 +152,8 @@ export class OpenFiles {
     // A pwrite appends too, but must not move a position that is only known as "the end of the file".
     if (position !== undefined) await this.seek(fd, 0, WHENCE.CURRENT);
     const from = appends ? 0 : checkOffset(position ?? (await this.seek(fd, 0, WHENCE.CURRENT)));
-    const done = await file.handle.write(data, 0, data.length, from);
+    const done = await this.watchChange(file.handle, file.handle.write(data, 0, data.length, from));
+    this.mappings.showWrite(file.handle, appends ? undefined : from, data.subarray(0, done));
     if (position === undefined) file.position = appends ? undefined : from + done;
     // Record the position now: a later read must start after this write, even if another descriptor appends more.
     if (appends && (rights & RIGHT.READ) !== 0) await this.seek(fd, 0, WHENCE.CURRENT);
@@ -131,13 +173,17 @@ export class OpenFiles {
   async sync(fd: number, call: "sync" | "datasync"): Promise<void> {
     const descriptor = this.find(fd);
     if (descriptor.type === "stream") throw new CallError("EINVAL");
-    await (descriptor.type === "file" ? descriptor.handle[call]() : this.fs.syncDirectory(descriptor.path));
+    await (descriptor.type === "file"
+      ? this.watchChange(descriptor.handle, descriptor.handle[call]())
+      : this.fs.syncDirectory(descriptor.path));
   }
 
   async truncate(fd: number, size: number): Promise<void> {
     // After an append, the position is only known as "the end of the file". Resolve it before the size changes.
     await this.seek(fd, 0, WHENCE.CURRENT);
-    await this.findFile(fd).handle.truncate(checkOffset(size));
+    const { handle } = this.findFile(fd);
+    await this.watchChange(handle, handle.truncate(checkOffset(size)));
+    this.mappings.showSize(handle, size);
   }
 
   async allocate(fd: number, position: number, length: number): Promise<void> {
@@ -146,19 +192,18 @@ export class OpenFiles {
     if ((this.find(fd).rights & RIGHT.WRITE) === 0) throw new CallError("EBADF");
     const end = checkOffset(checkOffset(position) + length);
     await this.seek(fd, 0, WHENCE.CURRENT);
-    if (handle.allocate !== undefined) return await handle.allocate(position, length);
-    if (end > MAX_WRITTEN) throw new CallError("ENOTSUP");
-    // A network disk cannot reserve space, so write zeros, as glibc does there.
-    for (let { size } = await handle.stat(); size < end;) {
-      const zeros = new Uint8Array(Math.min(end - size, MEBIBYTE));
-      size += await handle.write(zeros, 0, zeros.length, size);
-    }
+    await (handle.allocate?.(position, length) ?? extendWithZeros(handle, end));
+    this.mappings.showSize(handle, Math.max(end, this.mappings.sizeOf(handle) ?? 0));
   }
 
   async statOpen(fd: number): Promise<Stat> {
     const descriptor = this.find(fd);
     if (descriptor.type === "stream") return { type: "stream", size: 0, inode: 0, links: 1, modified: 0 };
-    return await (descriptor.type === "file" ? descriptor.handle.stat() : this.fs.stat(descriptor.path));
+    if (descriptor.type === "directory") return await this.fs.stat(descriptor.path);
+    const stat = await descriptor.handle.stat();
+    if (stat.size !== (this.mappings.sizeOf(descriptor.handle) ?? stat.size))
+      await this.reloadMappings(descriptor.handle);
+    return stat;
   }
 
   /**
@@ -197,6 +242,22 @@ export class OpenFiles {
     for (const each of this.descriptors.values())
       if (each.type === "directory" && `${each.path}/`.startsWith(moved))
         each.path = posix.resolve(to, each.path.slice(moved.length));
+  }
+
+  /** A failed call may have had any part of its effect, which mappings must show. */
+  private watchChange<Value>(handle: FileHandle, change: Promise<Value>): Promise<Value> {
+    if (!this.mappings.has(handle)) return change;
+    return change.catch(async (error: unknown) => {
+      await this.reloadMappings(handle);
+      throw error;
+    });
+  }
+
+  /** As with NFS, a mapping shows the writes of other machines once the file is opened, locked, or seen to have grown. */
+  private async reloadMappings({ inode }: FileHandle): Promise<void> {
+    for (const each of this.descriptors.values())
+      if (each.type === "file" && each.handle.inode === inode && (each.rights & RIGHT.READ) !== 0)
+        return await this.mappings.reload(each.handle);
   }
 
   /** Like the hashes by which ext4 lists names, the ranks are arbitrary, but the same in the next listing. */
@@ -276,6 +337,15 @@ export class OpenFiles {
     const descriptor = this.find(fd);
     if (descriptor.type !== "directory") throw new CallError("ENOTDIR");
     return descriptor;
+  }
+}
+
+/** A network disk cannot reserve space, so glibc writes zeros there. */
+async function extendWithZeros(handle: FileHandle, end: number): Promise<void> {
+  if (end > MAX_WRITTEN) throw new CallError("ENOTSUP");
+  for (let { size } = await handle.stat(); size < end;) {
+    const zeros = new Uint8Array(Math.min(end - size, MEBIBYTE));
+    size += await handle.write(zeros, 0, zeros.length, size);
   }
 }
 

@@ -1,12 +1,15 @@
 import { isFileSystemError } from "../../host/file-system-error.ts";
 import type { FileSystem } from "../../host/file-system.ts";
 import type { Host } from "../../host/host.ts";
+import { isNetworkError } from "../../host/network-error.ts";
 import { MINUTE } from "../../host/time.ts";
 import { CallError } from "./abi.ts";
 import { MAX_PRINTED, MEBIBYTE, ProgramStopped } from "./limits.ts";
 import { OpenFiles } from "./open-files.ts";
 import type { ProgramThread } from "./program-thread.ts";
-import type { Call, Command, Result } from "./turns.ts";
+import type { DirectConnection } from "./sockets/direct-connection.ts";
+import { OpenSockets } from "./sockets/open-sockets.ts";
+import type { Call, Command, FileCall, Notice, Order, Result } from "./turns.ts";
 
 export type Ending = Extract<Call, { kind: "ended" }>;
 
@@ -14,6 +17,9 @@ interface Listener {
   readonly stdout: (line: string) => void;
   readonly stderr: (line: string) => void;
   readonly wroteFile?: () => void;
+  /** These two are called when a socket carries data to and from another machine. */
+  readonly sent?: () => void;
+  readonly received?: () => void;
 }
 
 /** A program may ask to sleep for centuries, which a timer cannot hold. It goes back to sleep if it wakes early. */
@@ -22,22 +28,44 @@ const LONGEST_SLEEP = 60 * MINUTE;
 /** The errors that come from the state of a disk, and not from a wrong call. */
 const DISK_ERRORS = ["EIO", "ENOSPC", "EROFS", "ENODEV", "ENXIO", "ESTALE", "ETIMEDOUT"];
 
-/** A WASI program on a simulated host, whose files, clocks and random numbers it gets. */
+/** A WASI program on a simulated host, whose files, sockets, clocks and random numbers it gets. */
 export class WasiProcess {
   /** Whether the disk has failed a call, or has written less than the program asked for. */
   hasMetDiskError = false;
-  isWaitingForDisk = false;
   private readonly host: Host;
   private readonly files: OpenFiles;
   private readonly listener: Listener;
   private readonly unfinished = { stdout: "", stderr: "" };
+  private sockets: OpenSockets | undefined;
+  private readonly notices: Notice[] = [];
+  private diskCalls = 0;
+  /** What an ordered call has thrown. {@link run} throws it. */
+  private failure: Error | undefined;
   private stdin = "";
   private onInput: (() => void) | undefined;
 
   constructor(host: Host, fs: FileSystem, listener: Listener) {
     this.host = host;
-    this.files = new OpenFiles(fs, host.random("order of listings"), host.incarnation === 1);
+    this.files = new OpenFiles(fs, host, (notice) => void this.notices.push(notice));
     this.listener = listener;
+  }
+
+  get isWaitingForDisk(): boolean {
+    return this.diskCalls > 0;
+  }
+
+  /** The ports on which the program listens. */
+  get ports(): number[] {
+    return this.sockets?.ports ?? [];
+  }
+
+  isListening(port: number): boolean {
+    return this.ports.includes(port);
+  }
+
+  /** Returns undefined if the program does not listen on the port. */
+  connect(port: number): DirectConnection | undefined {
+    return this.sockets?.connectDirectly(port);
   }
 
   writeLine(line: string): void {
@@ -47,18 +75,51 @@ export class WasiProcess {
 
   /** Runs the program to its end. @throws ProgramStopped at a limit */
   async run(thread: ProgramThread, command: Command): Promise<Ending> {
-    const { clock } = this.host;
-    for (let result: Result = { start: command }; ;) {
-      const reply = { monotonic: clock.monotonic(), wall: clock.wall(), stdin: this.stdin, ...result };
+    const { host } = this;
+    const { clock } = host;
+    const { hosts = [host.name] } = command;
+    const { sent, received } = this.listener;
+    const sockets = new OpenSockets({ host, sent, received, notify: (notice) => this.notify(notice) }, hosts);
+    this.sockets = sockets;
+    for (let result: Result = { start: { ...command, hosts, hostName: host.name } }; ;) {
+      if (this.failure !== undefined) throw this.failure;
+      const notices = this.notices.splice(0).filter((notice) => this.isWanted(notice));
+      const reply = { monotonic: clock.monotonic(), wall: clock.wall(), stdin: this.stdin, notices, ...result };
       this.stdin = "";
-      const { call, stdout, stderr } = thread.resume(command.module, reply);
+      const { call, orders, stdout, stderr } = thread.resume(command.module, reply);
       if (call.kind === "stopped") throw new ProgramStopped(call.reason);
       this.emitLines("stderr", call.kind === "ended" ? `${stderr}\n` : stderr);
       this.emitLines("stdout", stdout);
+      for (const order of orders) {
+        if (order.kind === "file") void this.performOrder(order);
+        else sockets.perform(order);
+      }
       if (call.kind === "ended") return call;
       if (call.kind === "wait") result = await this.wait(call.until, call.forInput);
-      else result = call.kind === "random" ? this.drawBytes(call.length) : await this.callFiles(call.method, call.args);
+      else if (call.kind === "file") result = await this.callFiles(call);
+      else result = call.kind === "random" ? this.drawBytes(call.length) : openSocket(sockets, call);
     }
+  }
+
+  private notify(notice: Notice): void {
+    if (!this.isWanted(notice)) return;
+    this.notices.push(notice);
+    this.onInput?.();
+  }
+
+  private isWanted(notice: Notice): boolean {
+    return !("fd" in notice) || this.sockets?.isOpen(notice.fd) === true;
+  }
+
+  private async performOrder(order: Extract<Order, FileCall>): Promise<void> {
+    let result: Result = {};
+    try {
+      if (order.delay > 0) await this.host.clock.sleep(order.delay);
+      result = await this.callFiles(order);
+    } catch (error) {
+      this.failure ??= error as Error;
+    }
+    this.notify({ kind: "done", ticket: order.ticket, result });
   }
 
   private emitLines(stream: "stdout" | "stderr", text: string): void {
@@ -75,6 +136,7 @@ export class WasiProcess {
 
   private wait(until: number, forInput: boolean): Promise<Result> {
     const { clock } = this.host;
+    if (forInput && this.notices.length > 0) return Promise.resolve({});
     return new Promise((resolve) => {
       const wake = (): void => {
         timer?.cancel();
@@ -92,10 +154,10 @@ export class WasiProcess {
     return { value: new Uint8Array(length).map(() => random.uint32()) };
   }
 
-  private async callFiles(method: keyof OpenFiles, args: readonly unknown[]): Promise<Result> {
+  private async callFiles({ method, args }: FileCall): Promise<Result> {
     if (method === "write") this.listener.wroteFile?.();
     const files = this.files as Record<keyof OpenFiles, (...args: never[]) => unknown>;
-    this.isWaitingForDisk = true;
+    this.diskCalls++;
     try {
       const value = await files[method](...(args as never[]));
       this.hasMetDiskError ||= method === "write" && value !== (args[1] as Uint8Array).length;
@@ -105,7 +167,16 @@ export class WasiProcess {
       this.hasMetDiskError ||= DISK_ERRORS.includes(error.code);
       return { error: error.code };
     } finally {
-      this.isWaitingForDisk = false;
+      this.diskCalls--;
     }
+  }
+}
+
+function openSocket(sockets: OpenSockets, { kind, ip, port }: Extract<Call, { port: number }>): Result {
+  try {
+    return { value: sockets[kind](ip, port) };
+  } catch (error) {
+    if (error instanceof CallError || isNetworkError(error)) return { error: error.code };
+    throw error;
   }
 }

@@ -16,17 +16,60 @@ export interface ThreadData {
   readonly turn: Int32Array;
 }
 
+export interface FileCall {
+  readonly kind: "file";
+  readonly method: keyof OpenFiles;
+  readonly args: readonly unknown[];
+}
+
 export type Call =
-  /** Sleeps until the monotonic clock shows `until`, or with `forInput` until there is input. */
+  /** Sleeps until the monotonic clock shows `until`, or with `forInput` until there is input or a notice. */
   | { readonly kind: "wait"; readonly until: number; readonly forInput: boolean }
   | { readonly kind: "random"; readonly length: number }
-  | { readonly kind: "file"; readonly method: keyof OpenFiles; readonly args: readonly unknown[] }
+  | FileCall
+  | { readonly kind: "listen" | "connect"; readonly ip: string; readonly port: number }
   | { readonly kind: "ended"; readonly status?: number; readonly trap?: string; readonly stack?: string }
   | { readonly kind: "stopped"; readonly reason: string };
 
-/** A call, and what the program has printed since its previous one. */
+/**
+ * After this many bytes of a socket, the program waits for the notice "room", and the simulator for the order "drained".
+ * That carries TCP's backpressure across the two threads.
+ */
+export const SOCKET_WINDOW = 1 << 16;
+
+export type SocketOption = "keepAlive" | "idle" | "interval" | "count" | "linger";
+
+export type SocketOrder = { readonly fd: number } & (
+  | { readonly kind: "send"; readonly bytes: Uint8Array }
+  | { readonly kind: "drained" }
+  | { readonly kind: "shutdown" }
+  | { readonly kind: "option"; readonly name: SocketOption; readonly value: number }
+  | { readonly kind: "close"; readonly hasUnread: boolean }
+);
+
+/** What a program asks for without waiting. Orders travel with the next call, because a change of turn is costly. */
+export type Order = SocketOrder | (FileCall & { readonly ticket: number; readonly delay: number });
+
+export type SocketNotice = { readonly fd: number } & (
+  | { readonly kind: "accepted"; readonly accepted: number; readonly local: string; readonly peer: string }
+  | { readonly kind: "connected"; readonly local: string; readonly peer: string }
+  | { readonly kind: "data"; readonly bytes: Uint8Array; readonly isFull: boolean }
+  | { readonly kind: "room" }
+  | { readonly kind: "end" }
+  | { readonly kind: "broken"; readonly error: keyof typeof ERRNO }
+);
+
+/** What has happened to a program's sockets, ordered calls and mapped memory. Notices travel with the next reply. */
+export type Notice =
+  | SocketNotice
+  | { readonly kind: "done"; readonly ticket: number; readonly result: Result }
+  | { readonly kind: "copy"; readonly address: number; readonly bytes: Uint8Array }
+  | { readonly kind: "clear"; readonly address: number; readonly length: number };
+
+/** A call, and what the program has ordered and printed since its previous one. */
 export interface Request {
   readonly call: Call;
+  readonly orders: readonly Order[];
   readonly stdout: string;
   readonly stderr: string;
 }
@@ -37,13 +80,20 @@ export interface Command {
   /** Each has the form NAME=VALUE. */
   readonly env: readonly string[];
   readonly mountPoint: string;
+  /** The names that the program can resolve. The first has the address 10.0.0.1. By default, only its own. */
+  readonly hosts?: readonly string[];
+}
+
+/** A command, and the machine on which it runs. */
+export interface Launch extends Required<Command> {
+  readonly hostName: string;
 }
 
 export interface Result {
   readonly value?: unknown;
   readonly error?: keyof typeof ERRNO;
   /** Abandons the program that made the call, and starts this one. */
-  readonly start?: Command;
+  readonly start?: Launch;
 }
 
 /** The result of a call, with the clocks of the host and the input that has arrived since the previous reply. */
@@ -51,4 +101,5 @@ export interface Reply extends Result {
   readonly monotonic: number;
   readonly wall: number;
   readonly stdin: string;
+  readonly notices: readonly Notice[];
 }

@@ -1,4 +1,4 @@
-import { OpenFlag, type FileHandle, type FileStat } from "../../host/file-system.ts";
+import { OpenFlag, type FileHandle, type FileLock, type FileStat } from "../../host/file-system.ts";
 import type { Duration } from "../../host/time.ts";
 import { never } from "../incarnation.ts";
 import type { DiskCall } from "./disk-fault.ts";
@@ -36,6 +36,10 @@ export class LocalFileHandle implements FileHandle {
     this.file = file;
     this.flags = flags;
     this.lostWrites = file.lostWrites;
+  }
+
+  get inode(): number {
+    return this.file.number;
   }
 
   read(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {
@@ -116,6 +120,10 @@ export class LocalFileHandle implements FileHandle {
 
   setAppend(appends: boolean): void {
     this.flags = appends ? this.flags | OpenFlag.APPEND : this.flags & ~OpenFlag.APPEND;
+  }
+
+  lock(isShared: boolean): Promise<FileLock> {
+    return this.call("flock", true, () => this.mount.takeLock(this.path, this.file, isShared));
   }
 
   stat(): Promise<FileStat> {

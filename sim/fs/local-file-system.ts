@@ -172,16 +172,21 @@ export class LocalFileSystem implements FileSystem {
 
   lock(path: string): Promise<FileLock> {
     return this.metadata("flock", path, undefined, () => {
-      const { volume, locks } = this.disk;
-      const file = this.openFile(volume.resolveParent(path), path, OpenFlag.READ_WRITE | OpenFlag.CREATE);
-      const lock = new LocalLock(this, path, file);
-      if (!locks.take(file.number, lock)) throw new Errno("EAGAIN");
-      // The lock is on the open file, so it stays valid if the file's name is removed.
-      volume.hold(file);
-      this.locks.add(lock);
-      this.report({ kind: "lock-taken", path });
-      return lock;
+      const file = this.openFile(this.disk.volume.resolveParent(path), path, OpenFlag.READ_WRITE | OpenFlag.CREATE);
+      return this.takeLock(path, file, false);
     });
+  }
+
+  /** @throws Errno EAGAIN */
+  takeLock(path: string, file: FileInode, isShared: boolean): FileLock {
+    const { volume, locks } = this.disk;
+    const lock = new LocalLock(this, path, file);
+    if (!locks.take(file.number, lock, isShared)) throw new Errno("EAGAIN");
+    // The lock is on the open file, so it stays valid if the file's name is removed.
+    volume.hold(file);
+    this.locks.add(lock);
+    this.report({ kind: "lock-taken", path });
+    return lock;
   }
 
   /** Closes the files and releases the locks of an incarnation that has ended. */

@@ -1,31 +1,33 @@
-/** Exclusive locks on inodes, each with its owner. */
-export class LockTable<Owner> {
-  private readonly owners = new Map<number, Owner>();
+interface HeldLock<Owner> {
+  readonly inode: number;
+  readonly owner: Owner;
+  readonly isShared: boolean;
+}
 
-  /** Takes the lock. Returns false if it is already held. */
-  take(inode: number, owner: Owner): boolean {
-    if (this.owners.has(inode)) return false;
-    this.owners.set(inode, owner);
+/** Locks on inodes, each with its owner. An inode has one exclusive lock, or any number of shared ones. */
+export class LockTable<Owner> {
+  private locks: HeldLock<Owner>[] = [];
+
+  /** Takes a lock. Returns false if another excludes it. */
+  take(inode: number, owner: Owner, isShared: boolean): boolean {
+    if (this.findRivals(inode, isShared).length > 0) return false;
+    this.locks.push({ inode, owner, isShared });
     return true;
   }
 
-  /** Releases the lock. Returns false if `owner` does not hold it. */
-  release(inode: number, owner: Owner): boolean {
-    return this.owners.get(inode) === owner && this.owners.delete(inode);
+  release(inode: number, owner: Owner): void {
+    this.locks = this.locks.filter((lock) => lock.inode !== inode || lock.owner !== owner);
   }
 
-  ownerOf(inode: number): Owner | undefined {
-    return this.owners.get(inode);
+  /** Returns the owners of the locks that exclude a new one. */
+  findRivals(inode: number, isShared: boolean): Owner[] {
+    return this.locks.filter((lock) => lock.inode === inode && !(isShared && lock.isShared)).map(({ owner }) => owner);
   }
 
   /** Releases the locks whose owner `picks` accepts, and returns their inodes. */
   releaseWhere(picks: (owner: Owner) => boolean): number[] {
-    const released: number[] = [];
-    for (const [inode, owner] of [...this.owners]) {
-      if (!picks(owner)) continue;
-      this.owners.delete(inode);
-      released.push(inode);
-    }
-    return released;
+    const released = this.locks.filter(({ owner }) => picks(owner));
+    this.locks = this.locks.filter((lock) => !released.includes(lock));
+    return released.map(({ inode }) => inode);
   }
 }

@@ -91,7 +91,7 @@ export class Handshake {
     forward.delivered(packet);
     if (this.server?.unfinished !== true) {
       const listener = target.listeners.get(this.to.port);
-      if (listener === undefined) {
+      if (listener === undefined || (listener.isLoopbackOnly && forward.from !== forward.to)) {
         reverse.transmit(new HandshakePacket(reverse, "rst", this, undefined));
         return;
       }

@@ -9,6 +9,8 @@ import { Waiters } from "./waiters.ts";
 export class SimulatedListener implements Listener {
   readonly local: Endpoint;
   readonly incarnation: Incarnation;
+  /** Whether other machines are refused, as by a socket that is bound to 127.0.0.1. */
+  isLoopbackOnly = false;
   private readonly host: HostStack;
   private readonly acceptors: Waiters<Connection>;
   private readonly ready: SimulatedConnection[] = [];

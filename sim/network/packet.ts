@@ -1,4 +1,5 @@
 import type { MessageName } from "../../host/message-name.ts";
+import { EventKind } from "../event-kind.ts";
 import type { EventAction } from "../event-queue.ts";
 import type { Link } from "./link.ts";
 
@@ -77,4 +78,25 @@ export abstract class Packet implements EventAction {
   delayed(): void {
     return;
   }
+}
+
+/** Data that a device sends to a device of another machine. The connection between them is not simulated. */
+class RawPacket extends Packet {
+  private readonly arrive: () => void;
+
+  constructor(link: Link, bytes: number, arrive: () => void) {
+    super(link, "raw", bytes + SEGMENT_HEADER, EventKind.NET_PACKET);
+    this.arrive = arrive;
+  }
+
+  protected override arrived(): void {
+    this.link.delivered(this);
+    this.arrive();
+  }
+}
+
+export function carryRaw(link: Link, bytes: number, arrive: () => void, label: MessageName | undefined): void {
+  const packet = new RawPacket(link, bytes, arrive);
+  if (label !== undefined) packet.label = label;
+  link.transmit(packet);
 }

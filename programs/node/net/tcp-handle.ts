@@ -1,7 +1,8 @@
 import { codeOf } from "../../crash/disk/system-error.ts";
 import type { Connection } from "../../../host/network.ts";
-import { MICROSECOND } from "../../../host/time.ts";
+import { MICROSECOND, SECOND } from "../../../host/time.ts";
 import { SimulatedConnection } from "../../../sim/network/connection.ts";
+import { KeepAlive, LINUX_PROBES } from "../../../sim/network/keep-alive.ts";
 import { IMMEDIATE, Timeout } from "../process/timers.ts";
 import {
   addressOf,
@@ -13,7 +14,6 @@ import {
   socketAddress,
   statusOf,
 } from "./addresses.ts";
-import { KeepAlive } from "./keep-alive.ts";
 import { StreamHandle, type HandleRequest, type SocketAddress, type Status } from "./stream-handle.ts";
 
 /** A simulated connection cannot be half-closed, so an empty message stands for TCP's FIN. Data is never empty. */
@@ -33,6 +33,9 @@ const BUSY_WRITING = 3_000 * MICROSECOND;
 
 /** Node closes handles after the immediates of this turn, and before those that they start. */
 const CLOSING = IMMEDIATE + 1;
+
+/** What `socket.setKeepAlive` sets, according to Node's documentation. */
+const PROBES = { interval: SECOND, count: 10 } as const;
 
 interface Write {
   /** What has not been sent yet. */
@@ -164,7 +167,9 @@ export class TcpHandle extends StreamHandle {
     const connection = this.#connection;
     this.#keepAliveDelay = isOn ? seconds : undefined;
     this.#keepAlive?.stop();
-    this.#keepAlive = isOn && connection !== undefined ? new KeepAlive(this.node, connection, seconds) : undefined;
+    const probes = { ...PROBES, idle: seconds * SECOND || LINUX_PROBES.idle };
+    this.#keepAlive =
+      isOn && connection !== undefined ? new KeepAlive(this.node.host.clock, connection, probes) : undefined;
     return 0;
   }
 

@@ -11,23 +11,26 @@ export function createFileCalls(guest: Guest, mountPoint: string): WasiCalls {
   return { ...createTransferCalls(guest), ...createDescriptorCalls(guest, mountPoint), ...createPathCalls(guest) };
 }
 
-function ask<Method extends keyof OpenFiles>(
+export function ask<Method extends keyof OpenFiles>(
   guest: Guest,
   method: Method,
   ...args: Parameters<OpenFiles[Method]>
 ): Awaited<ReturnType<OpenFiles[Method]>> {
-  return guest.ask({ kind: "file", method, args }) as Awaited<ReturnType<OpenFiles[Method]>>;
+  return guest.callFiles({ kind: "file", method, args }) as Awaited<ReturnType<OpenFiles[Method]>>;
 }
 
 /** Makes a call that has no result but its success. */
-function tell<Method extends keyof OpenFiles>(guest: Guest, method: Method, ...args: Parameters<OpenFiles[Method]>): 0 {
+export function tell<Method extends keyof OpenFiles>(
+  guest: Guest,
+  method: Method,
+  ...args: Parameters<OpenFiles[Method]>
+): 0 {
   ask(guest, method, ...args);
   return 0;
 }
 
 function createTransferCalls(guest: Guest): WasiCalls {
   const { memory } = guest;
-  let isInputBlocking = true;
   const read = (fd: number, buffers: Buffer[], position?: number): number =>
     scatter(ask(guest, "read", fd, sumLengths(buffers), position), buffers);
   const write = (fd: number, buffers: Buffer[], position?: number): number => {
@@ -39,13 +42,7 @@ function createTransferCalls(guest: Guest): WasiCalls {
   return {
     fd_read(fd: number, at: number, count: number, result: number) {
       const buffers = memory.vectors(at, count);
-      while (fd === STDIN && guest.input.length === 0 && sumLengths(buffers) > 0) {
-        if (!isInputBlocking) {
-          guest.countPoll();
-          return ERRNO.EAGAIN;
-        }
-        guest.wait(Infinity, true);
-      }
+      if (fd === STDIN && sumLengths(buffers) > 0 && !guest.awaitInput()) return ERRNO.EAGAIN;
       memory.set32(result, fd === STDIN ? guest.readInput(buffers) : read(fd, buffers));
       return 0;
     },
@@ -58,7 +55,7 @@ function createTransferCalls(guest: Guest): WasiCalls {
     fd_pwrite: (fd: number, at: number, count: number, position: bigint, result: number) =>
       memory.set32(result, write(fd, memory.vectors(at, count), Number(position))),
     fd_fdstat_set_flags(fd: number, flags: number) {
-      if (fd === STDIN) isInputBlocking = (flags & FD_FLAG.NONBLOCK) === 0;
+      if (fd === STDIN) guest.isInputBlocking = (flags & FD_FLAG.NONBLOCK) === 0;
       return tell(guest, "setFlags", fd, flags);
     },
   };

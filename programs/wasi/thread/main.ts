@@ -1,10 +1,11 @@
 /** The thread that runs one WASI program at a time. It sleeps in each call until the simulator has the result. */
 
 import { parentPort, receiveMessageOnPort, workerData } from "node:worker_threads";
-import { CallError, ERRNO, WASI_MODULE } from "../abi.ts";
+import { CallError, ERRNO, EXTENSION_MODULE, WASI_MODULE } from "../abi.ts";
 import { ProgramStopped } from "../limits.ts";
-import { TURN, type Command, type Reply, type Request, type ThreadData } from "../turns.ts";
+import { TURN, type Launch, type Reply, type Request, type ThreadData } from "../turns.ts";
 import { wasm } from "../webassembly.ts";
+import { createExtensionCalls, createShutdownCall } from "./extension-calls.ts";
 import { createFileCalls } from "./file-calls.ts";
 import { Guest, type WasiCalls } from "./guest.ts";
 import { createProcessCalls } from "./process-calls.ts";
@@ -48,14 +49,27 @@ function createImport(guest: Guest, call: WasiCalls[string] | undefined): (...ar
   };
 }
 
-function run(command: Command, first: Reply): void {
+function createImports(guest: Guest, command: Launch): object {
+  const files = createFileCalls(guest, command.mountPoint);
+  const imports = wasm.Module.imports(command.module);
+  const link = (module: string, calls: WasiCalls): object =>
+    Object.fromEntries(
+      imports.filter((each) => each.module === module).map(({ name }) => [name, createImport(guest, calls[name])]),
+    );
+  return {
+    [WASI_MODULE]: link(WASI_MODULE, { ...createProcessCalls(guest, command), ...files, ...createShutdownCall(guest) }),
+    [EXTENSION_MODULE]: {
+      ...link(EXTENSION_MODULE, createExtensionCalls(guest, command, files)),
+      // Taking a lock is no system call, so it counts towards no limit. Small integers are the fastest keys.
+      choose_pause: (func: number, block: number) => guest.choosePause((func << 12) ^ block),
+    },
+  };
+}
+
+function run(command: Launch, first: Reply): void {
   const guest = new Guest(exchange, first);
-  const calls = { ...createProcessCalls(guest, command), ...createFileCalls(guest, command.mountPoint) };
-  const imports = wasm.Module.imports(command.module).map(
-    ({ name }) => [name, createImport(guest, calls[name])] as const,
-  );
   try {
-    const { exports } = new wasm.Instance(command.module, { [WASI_MODULE]: Object.fromEntries(imports) });
+    const { exports } = new wasm.Instance(command.module, createImports(guest, command));
     guest.memory.attach(exports.memory);
     try {
       exports._start();

@@ -1,6 +1,6 @@
 /** The calls of WASI for arguments, variables, clocks, waiting, random numbers and the end of the program. */
 
-import { CallError, ERRNO, STDIN } from "../abi.ts";
+import { CallError, ERRNO, FIRST_SOCKET, STDIN } from "../abi.ts";
 import type { Command } from "../turns.ts";
 import type { Guest, WasiCalls } from "./guest.ts";
 import type { Memory } from "./memory.ts";
@@ -70,32 +70,56 @@ function checkDescriptor(guest: Guest, fd: number): number {
   return guest.ask({ kind: "file", method: "isOpen", args: [fd] }) === true ? 0 : ERRNO.EBADF;
 }
 
+interface PollSubscription {
+  /** Where it begins in the list. */
+  readonly at: number;
+  readonly type: number;
+  /** A clock or a descriptor. */
+  readonly subject: number;
+  /** When it is ready; Infinity if that depends on input, a socket or a disk call. */
+  readonly due: number;
+  readonly error: number;
+}
+
+function readSubscription(guest: Guest, list: Buffer, at: number): PollSubscription {
+  const type = list.readUInt8(at + 8);
+  const subject = list.readUInt32LE(at + 16);
+  if (type === EVENT.CLOCK) {
+    const time = list.readBigUInt64LE(at + 24);
+    const isAbsolute = (list.readUInt8(at + 40) & 1) === 1;
+    const due = isAbsolute ? Number(time - offsetOf(guest, subject)) : guest.now + Number(time);
+    return { at, type, subject, due, error: 0 };
+  }
+  if (subject >= FIRST_SOCKET || (type === EVENT.READ && subject === STDIN))
+    return { at, type, subject, due: Infinity, error: 0 };
+  // Files and the two outputs are always ready.
+  return { at, type, subject, due: 0, error: checkDescriptor(guest, subject) };
+}
+
 /** Waits until one of the subscriptions is ready, writes an event for each that is, and returns their number. */
 function poll(guest: Guest, list: Buffer, events: number): number {
-  const subscriptions: { id: bigint; type: number; due: number; isInput: boolean; error: number }[] = [];
-  for (let at = 0; at < list.length; at += SUBSCRIPTION_BYTES) {
-    const [id, type, subject] = [list.readBigUInt64LE(at), list.readUInt8(at + 8), list.readUInt32LE(at + 16)];
-    const isInput = type === EVENT.READ && subject === STDIN;
-    // Files and the two outputs are always ready.
-    let due = isInput ? Infinity : 0;
-    if (type === EVENT.CLOCK) {
-      const [time, isAbsolute] = [list.readBigUInt64LE(at + 24), (list.readUInt8(at + 40) & 1) === 1];
-      due = isAbsolute ? Number(time - offsetOf(guest, subject)) : guest.now + Number(time);
-    }
-    const error = type === EVENT.CLOCK || isInput ? 0 : checkDescriptor(guest, subject);
-    subscriptions.push({ id, type, due, isInput, error });
-  }
-  const until = Math.min(...subscriptions.map(({ due }) => due));
-  const forInput = subscriptions.some(({ isInput }) => isInput);
+  const subscriptions: PollSubscription[] = [];
+  for (let at = 0; at < list.length; at += SUBSCRIPTION_BYTES) subscriptions.push(readSubscription(guest, list, at));
+  const isReady = ({ type, subject, due }: PollSubscription): boolean => {
+    if (due !== Infinity) return due <= guest.now;
+    return subject === STDIN ? guest.input.length > 0 : guest.isReady(subject, type === EVENT.READ);
+  };
+  const until = subscriptions.reduce((first, { due }) => Math.min(first, due), Infinity);
+  const forInput = subscriptions.some(({ due }) => due === Infinity);
   guest.countPoll();
-  while (guest.now < until && !(forInput && guest.input.length > 0)) guest.wait(until, forInput);
-  const ready = subscriptions.filter(({ due, isInput }) => (isInput ? guest.input.length > 0 : due <= guest.now));
-  for (const [index, { id, type, isInput, error }] of ready.entries()) {
+  let ready = subscriptions.filter(isReady);
+  while (ready.length === 0) {
+    guest.wait(until, forInput);
+    ready = subscriptions.filter(isReady);
+  }
+  // A program may use one buffer for both lists, so read all ids before writing any event.
+  const ids = ready.map(({ at }) => list.readBigUInt64LE(at));
+  for (const [index, { type, subject, error }] of ready.entries()) {
     const event = guest.memory.bytes(events + index * EVENT_BYTES, EVENT_BYTES).fill(0);
-    event.writeBigUInt64LE(id, 0);
+    event.writeBigUInt64LE(ids[index] as bigint, 0);
     event.writeUInt16LE(error, 8);
     event.writeUInt8(type, 10);
-    if (isInput) event.writeUInt32LE(guest.input.length, 16);
+    if (type === EVENT.READ && subject === STDIN) event.writeUInt32LE(guest.input.length, 16);
   }
   return ready.length;
 }

@@ -210,7 +210,7 @@ export class ClientData {
    * Sends unsent writes and has the server make them durable, as Linux does in the background and when a file is closed
    * (`nfs_io_completion_commit`, `nfs_file_flush`). Never rejects: a failure is kept for {@link takeFailure}.
    */
-  private async writeBack(cached: CachedInode, caller: Caller): Promise<void> {
+  async writeBack(cached: CachedInode, caller: Caller): Promise<void> {
     try {
       await this.commit(cached.inode, { ...caller, incarnation: undefined });
     } catch (thrown) {

@@ -28,9 +28,9 @@ export class ClientLocks {
   }
 
   /** @throws Errno EAGAIN */
-  async lock(inode: number, caller: Caller): Promise<ClientLock> {
+  async lock(inode: number, isShared: boolean, caller: Caller): Promise<ClientLock> {
     const { host, boot } = this.client.parts;
-    const owner: LockOwner = { host, boot, id: this.nextOwner++ };
+    const owner: LockOwner = { host, boot, id: this.nextOwner++, isShared };
     // Ask as the machine's operating system: a process that dies meanwhile must not leave an untracked lock.
     const asker: Caller = { ...caller, incarnation: undefined };
     while ((await this.client.ask({ kind: "lock", inode, owner, reclaims: false }, asker)).grace === true) {

@@ -1,4 +1,4 @@
-import { OpenFlag, type FileHandle, type FileStat } from "../../../host/file-system.ts";
+import { OpenFlag, type FileHandle, type FileLock, type FileStat } from "../../../host/file-system.ts";
 import { never } from "../../incarnation.ts";
 import { BufferInFlightError, Errno } from "../errno.ts";
 import type { CachedInode } from "./mount-cache.ts";
@@ -31,6 +31,10 @@ export class SharedFileHandle implements FileHandle {
     this.name = name;
     this.cached = cached;
     this.flags = flags;
+  }
+
+  get inode(): number {
+    return this.cached.inode;
   }
 
   read(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {
@@ -119,6 +123,18 @@ export class SharedFileHandle implements FileHandle {
 
   setAppend(appends: boolean): void {
     this.flags = appends ? this.flags | OpenFlag.APPEND : this.flags & ~OpenFlag.APPEND;
+  }
+
+  /**
+   * As in Linux, the holder of a lock sees what the previous holder wrote: the server's grant carries the file's
+   * attributes, and a release first sends the unsent writes ("Using file locks with NFS" in nfs(5)).
+   */
+  lock(isShared: boolean): Promise<FileLock> {
+    const { mount, cached } = this;
+    return mount.perform("flock", this.path, undefined, async (caller) => {
+      this.checkOpen();
+      return await mount.takeLock(cached, isShared, caller);
+    });
   }
 
   stat(): Promise<FileStat> {

@@ -193,26 +193,33 @@ export class SharedFileSystem implements FileSystem {
   lock(path: string): Promise<FileLock> {
     return this.perform("flock", path, undefined, async (caller) => {
       const { cached } = await this.openInode(path, OpenFlag.READ_WRITE | OpenFlag.CREATE, caller);
-      const lock = await this.client.locks.lock(cached.inode, caller);
-      this.locks.add(lock);
-      const release = (): Promise<void> =>
-        this.perform("flock", path, undefined, async (releasing) => {
-          this.locks.delete(lock);
-          await this.client.locks.unlock(lock, releasing);
-          return () => {
-            this.report({ kind: "lock-released", path });
-          };
-        });
-      return () => {
-        this.report({ kind: "lock-taken", path });
-        return {
-          get held() {
-            return lock.held;
-          },
-          release,
-        };
-      };
+      return await this.takeLock(cached, false, caller);
     });
+  }
+
+  /** @throws Errno EAGAIN */
+  async takeLock(cached: CachedInode, isShared: boolean, caller: Caller): Promise<Completion<FileLock>> {
+    const { path } = caller;
+    const lock = await this.client.locks.lock(cached.inode, isShared, caller);
+    this.locks.add(lock);
+    const release = (): Promise<void> =>
+      this.perform("flock", path, undefined, async (releasing) => {
+        if (cached.opens > 0) await this.client.data.writeBack(cached, releasing);
+        this.locks.delete(lock);
+        await this.client.locks.unlock(lock, releasing);
+        return () => {
+          this.report({ kind: "lock-released", path });
+        };
+      });
+    return () => {
+      this.report({ kind: "lock-taken", path });
+      return {
+        get held() {
+          return lock.held;
+        },
+        release,
+      };
+    };
   }
 
   reserve(generation: number): Promise<void> {

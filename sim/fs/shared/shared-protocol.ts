@@ -22,6 +22,7 @@ export interface LockOwner {
   readonly host: string;
   readonly boot: number;
   readonly id: number;
+  readonly isShared: boolean;
 }
 
 export type Operation =

@@ -10,7 +10,7 @@ async function listFolders(seed: string): Promise<string[]> {
   await onDisk(
     async (fs, host) => {
       for (const name of NAMES) await fs.mkdir(`/${name}`);
-      const files = new OpenFiles(fs, host.random("order"), true);
+      const files = new OpenFiles(fs, host, () => undefined);
       const entries = await files.list(PREOPENED.ROOT, 0);
       expect(await files.list(PREOPENED.ROOT, 0)).toEqual(entries);
       names = entries.map(({ name }) => name);
@@ -31,10 +31,14 @@ test("a program can create its mount point once, and only in its first start", a
   await onDisk(async (fs, host) => {
     const create = (files: OpenFiles): Promise<string> =>
       codeOf(files.change("mkdir", { fd: PREOPENED.MOUNT_POINT, path: "." }));
-    const first = new OpenFiles(fs, host.random("order"), true);
+    const first = new OpenFiles(fs, host, () => undefined);
     expect(await create(first)).toBe("ok");
     expect(await create(first)).toBe("EEXIST");
-    expect(await create(new OpenFiles(fs, host.random("order"), false))).toBe("EEXIST");
+    expect(
+      await create(
+        new OpenFiles(fs, { clock: host.clock, random: (name) => host.random(name), incarnation: 2 }, () => undefined),
+      ),
+    ).toBe("EEXIST");
   });
 });
 
@@ -44,7 +48,7 @@ test("a file has the time of its node's clock, also if that clock is an hour ahe
   world.simulation.host(
     "node",
     async (host) => {
-      const files = new OpenFiles(host.fs("local"), host.random("order"), true);
+      const files = new OpenFiles(host.fs("local"), host, () => undefined);
       const place = { fd: PREOPENED.ROOT, path: "new" };
       await files.change("mkdir", place);
       age = host.clock.wall() - (await files.stat(place)).modified;
