@@ -45,7 +45,7 @@ export function programClues(
   const { nodes } = run.machines;
   const node = nodes.find((each) => each === at.host || each === at.data.node);
   const lines = (node === undefined ? nodes : [node]).flatMap((host) =>
-    linesBefore(run, host, at).slice(node === undefined ? -1 : -MAX_LINES),
+    selectLines(run, linesBefore(run, host, at), at).slice(node === undefined ? -1 : -MAX_LINES),
   );
   const lost = losses.flatMap(({ record }) => lossesAt(run, record));
   return [
@@ -83,6 +83,28 @@ function linesBefore(run: ToldRun, host: string, at: StoryRecord): StoryRecord[]
   const panic = life.find((record) => is(record, "program-ended"))?.data.panic;
   const first = lines.findLastIndex(({ data }) => panic?.startsWith(data.line) === true);
   return first < 0 ? lines : lines.slice(0, first);
+}
+
+/**
+ * Selects the lines that are worth quoting. A quiet program logs only what matters. Of a server's many lines, these are
+ * its last words before an exit, and the warnings and errors that it does not also log in a healthy start.
+ */
+function selectLines(run: ToldRun, lines: readonly StoryRecord[], at: StoryRecord): readonly StoryRecord[] {
+  if (lines.length <= MAX_LINES) return lines;
+  const { records } = run.trace;
+  const begin = records.findIndex((record) => is(record, "fault-began", "client-invoked"));
+  const patternOf = ({ data }: StoryRecord): string => data.line.replaceAll(/\w*\d[\w.]*/g, "0");
+  const start = records.slice(0, Math.max(begin, 0)).filter((record) => is(record, "program-logged"));
+  const usual = new Set(start.map(patternOf));
+  const last = lines.at(-1);
+  const hasEnded = records
+    .slice(last?.index, at.index + 1)
+    .some((record) => is(record, "program-ended") && record.event === last?.event);
+  const unusual = lines.filter(
+    (line) => (hasEnded && line === last) || ("level" in line.data && !usual.has(patternOf(line))),
+  );
+  const latest = new Map(unusual.map((line) => [patternOf(line), line]));
+  return unusual.filter((line) => latest.get(patternOf(line)) === line);
 }
 
 /** Returns the creation of the youngest file that lost something, and the last rename, or else sync, after it. */

@@ -46,6 +46,17 @@ test(
   },
 );
 
+test("of a long log, a story quotes only the warnings that a healthy start lacks, each once", async () => {
+  const serve: Design["serve"] = (host) => {
+    const log = new ProgramLog(host);
+    if (host.incarnation > 1) for (const at of [7, 9]) log.add(`2026/01/02 03:04:05 [WARN] dropped record ${at}`);
+    for (const line of [`W | start ${host.incarnation} without TLS`, "[INFO] listening", "[INFO] ready"]) log.add(line);
+    return () => Promise.resolve({ ok: true });
+  };
+  const story = await tell(serve, "nonlinearizable", "program-logged");
+  expect(story.match(/logs “.*”/g)).toEqual(["logs “[WARN] dropped record 9”"]);
+});
+
 test.each([false, true])("an answer is said to precede a sync only if it does (synced: %s)", async (syncs) => {
   const serve: Design["serve"] = async (host) => {
     const [fs, values] = [host.fs("local"), new Map<string, unknown>()];
