@@ -2,10 +2,10 @@ import type { Drain } from "../host/drain.ts";
 import type { Duration } from "../host/time.ts";
 import { openAsMemfs, openDurableAsMemfs } from "../sim/fs/open-as-memfs.ts";
 import { ObservedTrace } from "../sim/trace.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { ProgramRun, Topology } from "../topologies/topology.ts";
 import { PreparedDatabases } from "./load/prepared-database.ts";
 import type { Plan } from "./plan.ts";
-import { withProgram } from "./program-run.ts";
+import { showFaults, withProgram } from "./program-run.ts";
 import { buildWorld } from "./world.ts";
 
 /** Files with the functions of `node:fs`. */
@@ -38,11 +38,14 @@ export function filesAt(
   moment: RunPoint = { time: Infinity },
   databases = new PreparedDatabases(),
 ): Promise<FilesOfRun> {
-  return withProgram(topology, plan.cluster, (design) => runUntil(design, plan, drain, moment, databases));
+  return withProgram(topology, plan.cluster, (design, program) =>
+    runUntil(design, program, plan, drain, moment, databases),
+  );
 }
 
 async function runUntil(
   topology: Topology,
+  program: ProgramRun | undefined,
   plan: Plan,
   drain: Drain,
   moment: RunPoint,
@@ -52,6 +55,7 @@ async function runUntil(
     trace: new ObservedTrace([]),
     prepared: await databases.disksFor(topology, plan, drain),
   });
+  showFaults(program, world);
   const { simulation, cluster } = world;
   const { kernel } = simulation;
   const { time } = await simulation.run({

@@ -1,4 +1,5 @@
 import type { ClusterConfig, NodeState, ProgramRun, RoleRule, Topology } from "../topologies/topology.ts";
+import type { World } from "./world.ts";
 
 /**
  * Calls `use` with a design that is ready for one run. If its nodes run a compiled program, that is opened and closed.
@@ -23,6 +24,11 @@ export async function withProgram<Result>(
   } finally {
     await program.close();
   }
+}
+
+/** Call this before a world runs. A failed start is a mistake of the user only as long as no fault has struck. */
+export function showFaults(program: ProgramRun | undefined, { nemesis }: World): void {
+  program?.watchFaults(() => nemesis.reports().some(({ strike }) => strike !== undefined));
 }
 
 function withLeader(nodes: ReadonlyMap<string, NodeState>, leader = ""): ReadonlyMap<string, NodeState> {

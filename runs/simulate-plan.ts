@@ -20,6 +20,7 @@ import type { PreparedDatabases } from "./load/prepared-database.ts";
 import { MARKED_KINDS } from "./marks.ts";
 import { MEASURED_KINDS } from "./metrics/catalogue.ts";
 import type { Plan } from "./plan.ts";
+import { showFaults } from "./program-run.ts";
 import { StorageWatch } from "./storage-watch.ts";
 import { buildWorld, type StepListener, type World } from "./world.ts";
 
@@ -116,6 +117,7 @@ async function simulateOnce(
   const { world, invariants, sentKinds } = await buildWatchedWorld(topology, plan, options, trace);
   const { simulation, cluster } = world;
   const { kernel } = simulation;
+  showFaults(program, world);
   const storage = new StorageWatch(cluster);
   const inspect = (): ReturnType<Cluster["sample"]> => cluster.sample();
   // In an unbounded plan, faults beyond the fault model may excuse a broken invariant, so the run must go on.

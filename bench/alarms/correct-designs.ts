@@ -12,6 +12,7 @@ type BuildDesign = (folder: string) => string;
 const CLANG = "clang --target=wasm32-wasi --sysroot=/usr -O2 -o store.wasm store.c";
 const RUSTC = "rustc --edition 2021 -O --target wasm32-wasip1 store.rs";
 const GO = "GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -o store.wasm";
+const FAULTLINE = `node ${JSON.stringify(resolve("cli/faultline.js"))}`;
 const GO_TEMPLATE = "cli/project/templates/go";
 
 /** goleveldb is not listed, because its example shows a bug of that library and has no repaired version. */
@@ -31,6 +32,10 @@ export const CORRECT_DESIGNS: Readonly<Record<string, BuildDesign>> = {
   "go-template": (folder) => {
     cpSync(GO_TEMPLATE, folder, { recursive: true });
     compile(folder, `${GO} .`);
+    return "./design.mjs";
+  },
+  "go-server-template": (folder) => {
+    compile(folder, `${FAULTLINE} init --template go-server && ${FAULTLINE} build`);
     return "./design.mjs";
   },
   "go-etcd-raft": (folder) => {

@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { dirname, isAbsolute, join, relative, sep } from "node:path";
 import { OutputError } from "../../files/output-file.ts";
-import { adaptToGo, GO_TEMPLATE } from "../project/go-template.ts";
+import { adaptToGo, GO_TEMPLATES, type GoTemplate } from "../project/go-template.ts";
 import { foldersUp } from "../../files/folders-up.ts";
 import { NPM, PNPM } from "../project/package-managers.ts";
 import { projectOf, type Project } from "../project/project-of.ts";
@@ -30,7 +30,8 @@ const DESIGNS = new Map(
   readdirSync(new URL("designs/", TEMPLATES)).map((file) => [file.replace(/\.ts$/, ""), `designs/${file}`]),
 )
   .set("quorum", "../../../examples/quorum/quorum.ts")
-  .set("go", GO_TEMPLATE.design);
+  .set("go-server", "go-server/design.mjs")
+  .set("go", "go/design.mjs");
 
 interface NewFile {
   readonly path: string;
@@ -58,7 +59,8 @@ export const init = defineCommand({
     const project = projectOf(folder);
     const design = typescript === true ? "design.ts" : "design.mjs";
     const source = oneOf("template", template, DESIGNS);
-    const files = filesFor(project, source, design);
+    const go = GO_TEMPLATES.get(template);
+    const files = filesFor(project, source, design, go);
     const taken = files.flatMap(({ path, appends = false }) => (!appends && exists(path) ? path : []));
     if (taken.length > 0)
       throw new UsageError(text("init-exists", { paths: taken.join(", ") }), text("init-elsewhere"));
@@ -68,17 +70,17 @@ export const init = defineCommand({
       out,
       files.map(({ path, purpose }) => [path, out.say(purpose)]),
     );
-    printNextSteps(out, project, design, source === GO_TEMPLATE.design);
+    printNextSteps(out, project, design, go);
     return Promise.resolve(ExitCode.AS_EXPECTED);
   },
 });
 
 /** @param design the name of the file to which the template `source` is written */
-function filesFor(project: Project, source: string, design: string): NewFile[] {
-  const isGo = source === GO_TEMPLATE.design;
+function filesFor(project: Project, source: string, design: string, go: GoTemplate | undefined): NewFile[] {
+  const isGo = go !== undefined;
   const template = (name: string): string => {
     const content = readFileSync(new URL(name, TEMPLATES), "utf8").replaceAll("./design.mjs", `./${design}`);
-    return isGo ? adaptToGo(content) : content;
+    return isGo ? adaptToGo(content, go) : content;
   };
   const code = design.endsWith(".ts") ? template(source) : toJavaScript(template(source));
   const copy = (name: string, purpose: MessageId, from = ""): NewFile => ({
@@ -87,7 +89,7 @@ function filesFor(project: Project, source: string, design: string): NewFile[] {
     purpose,
   });
   return [
-    ...(isGo ? GO_TEMPLATE.files.map(({ name, purpose }) => copy(name, purpose, "go/")) : []),
+    ...(isGo ? go.files.map(({ name, purpose, from }) => copy(name, purpose, from)) : []),
     {
       path: join(project.folder, design),
       content: `// ${design}\n${code}`,
@@ -180,8 +182,14 @@ function writeAll(files: readonly NewFile[]): void {
   }
 }
 
-function printNextSteps(out: Terminal, { folder, home, manager }: Project, design: string, isGo: boolean): void {
-  const build = isGo ? [GO_TEMPLATE.build] : [];
+function printNextSteps(
+  out: Terminal,
+  { folder, home, manager }: Project,
+  design: string,
+  go: GoTemplate | undefined,
+): void {
+  const isGo = go !== undefined;
+  const build = isGo ? [go.build(manager.exec)] : [];
   const hunt = `${manager.exec} faultline hunt ./${design}`;
   const above = foldersUp(home);
   const isInstalled = (name: string): boolean => above.some((each) => existsSync(join(each, "node_modules", name)));

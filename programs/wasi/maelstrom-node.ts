@@ -2,18 +2,16 @@ import type { Host } from "../../host/host.ts";
 import { MAX_DATAGRAM_BYTES, type Datagram, type DatagramSocket } from "../../host/network.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { decodeUtf8, encodeUtf8 } from "../../host/utf8.ts";
-import { trace, type BlockEvent, type CommonEvent, type NumberingExhibit } from "../../topologies/events.ts";
-import { isReadOnly, keysText, type ClientOperation } from "../../topologies/operation.ts";
+import type { NumberingExhibit } from "../../topologies/events.ts";
+import type { ClientOperation } from "../../topologies/operation.ts";
 import type { ClientReply } from "../../topologies/protocol.ts";
 import { failed } from "../../topologies/refusal.ts";
 import { sendRequest } from "../../topologies/send-request.ts";
-import { serveClients } from "../../topologies/serve.ts";
-import type { NodeState, Role, TopologyNode } from "../../topologies/topology.ts";
-import { MalformedOutput, ProgramStopped } from "./limits.ts";
+import type { Role } from "../../topologies/topology.ts";
+import { ProgramStopped } from "./limits.ts";
 import { CLIENT_ID, excerpt, parseMessage, SERVICES, type Body, type Message } from "./maelstrom.ts";
-import { WasiProcess } from "./process.ts";
-import { ProgramLog } from "./program-log.ts";
-import type { WasiRun } from "./wasi-run.ts";
+import type { MaelstromRun } from "./maelstrom-run.ts";
+import { WasiNode } from "./wasi-node.ts";
 
 /** Messages travel as datagrams. Those that are too long for one use a connection to the second port. */
 export const PORTS = { datagrams: 7100, longMessages: 7101 } as const;
@@ -32,6 +30,8 @@ const ROLES = new Map<unknown, Role>([
   ["replica", "replica"],
 ]);
 
+const USUAL_ERRORS = ["mismatch", "unavailable", "timeout"];
+
 const WITHOUT_CAS = ` (if it knows no cas, give wasiDesign the option operations: ["read", "write"])`;
 const WITHOUT_INTEGERS = " (if it expects strings as keys and values, give wasiDesign the option strings: true)";
 
@@ -42,41 +42,20 @@ interface PendingRequest {
 }
 
 /** One incarnation of a node: it runs the program, carries its messages, and passes it the operations of clients. */
-export class MaelstromNode implements TopologyNode {
-  readonly isTimeless = true;
-  private readonly host: Host;
-  private readonly shared: WasiRun;
+export class MaelstromNode extends WasiNode<MaelstromRun> {
   private readonly socket: DatagramSocket;
-  private readonly process: WasiProcess;
-  private readonly log: ProgramLog;
   /** The request that each client waits for. As in Maelstrom, a client has only one at a time. */
   private readonly pending = new Map<string, PendingRequest>();
   private readonly idleClients: string[] = [];
-  private isReady = false;
-  private role: Role;
-  private epoch: number | undefined;
 
-  constructor(host: Host, shared: WasiRun) {
-    this.host = host;
-    this.shared = shared;
-    this.role = host.name === shared.settings.primary ? "primary" : "replica";
+  constructor(host: Host, shared: MaelstromRun) {
+    super(host, shared);
     this.socket = host.net.bind(PORTS.datagrams);
-    this.log = new ProgramLog(host);
-    this.process = new WasiProcess(host, host.fs(shared.settings.mount), {
-      stdout: (line) => this.route(line),
-      stderr: (line) => this.log.add(line),
-      wroteFile: () => (shared.hasWrittenFile = true),
-    });
-  }
-
-  inspect(): NodeState {
-    const { isReady: ready, role, epoch } = this;
-    return { ready, role: ready ? role : "none", fields: epoch === undefined ? {} : { epoch } };
   }
 
   async run(): Promise<void> {
     const { host } = this;
-    host.spawn("program", () => this.stopOnMisuse(this.runProgram()));
+    this.startProgram(this.shared.given);
     await this.stopOnMisuse(this.initialize());
     // Until now, messages have waited in the socket: many programs cannot handle one before they know their own id.
     host.spawn("receive", async () => {
@@ -87,49 +66,16 @@ export class MaelstromNode implements TopologyNode {
       return Promise.resolve(new Uint8Array());
     });
     if (host.incarnation === 1) await this.awaitFirstAnswer();
-    this.isReady = true;
-    trace(host, { kind: "node-ready" });
-    await serveClients(host, (operation) => this.stopOnMisuse(this.execute(operation)));
-  }
-
-  /**
-   * Ends the whole run without a verdict if the program exceeds a limit or does not know the protocol. A program that
-   * has answered a client properly does know it, so its malformed output is a bug, and crashes the node.
-   */
-  private async stopOnMisuse<Result>(work: Promise<Result>): Promise<Result> {
-    try {
-      return await work;
-    } catch (error) {
-      const { answered } = this.shared;
-      if (error instanceof MalformedOutput && (error.op === undefined ? answered.size > 0 : answered.has(error.op)))
-        throw new Error(`the program ${error.deed}`, { cause: error });
-      if (error instanceof ProgramStopped) this.shared.stop(this.host.name, error.message);
-      throw error;
-    }
-  }
-
-  private async runProgram(): Promise<void> {
-    const { host, shared } = this;
-    // Programs often seed their election timeouts from the clock. If all started at the same instant, no vote would
-    // succeed.
-    await host.clock.sleep(host.random("start of the program").below(MILLISECOND));
-    const ending = await this.process.run(shared.threadOf(host.name), shared.settings.command);
-    throw this.createFailure(this.log.reportEnd(ending) + this.suggestOption());
-  }
-
-  /** A program that fails before any client or fault has reached it was not tested. A later failure is a crash. */
-  private createFailure(words: string): Error {
-    const isUntested = this.host.incarnation === 1 && !this.isReady && !this.process.hasMetDiskError;
-    return isUntested ? new ProgramStopped(words) : new Error(`the program ${words}`);
+    await this.serve((operation) => this.execute(operation));
   }
 
   /** Names the option that may help a program which has ended at a kind of request that it never answered. */
-  private suggestOption(): string {
-    const { answered, settings } = this.shared;
+  protected suggestOption(): string {
+    const { answered, strings } = this.shared;
     const isAtFirst = (op: string): boolean =>
       !answered.has(op) && [...this.pending.values()].some(({ type }) => type === op);
     if (this.process.hasMetDiskError) return "";
-    if (isAtFirst("read") && this.host.incarnation === 1 && !settings.strings) return WITHOUT_INTEGERS;
+    if (isAtFirst("read") && this.host.incarnation === 1 && !strings) return WITHOUT_INTEGERS;
     return isAtFirst("cas") ? WITHOUT_CAS : "";
   }
 
@@ -168,21 +114,12 @@ export class MaelstromNode implements TopologyNode {
     if (body === undefined) return failed("bad-request", "Maelstrom's lin-kv has no such request");
     const numbering: NumberingExhibit = { kind: "numbering", operation, request: body };
     this.host.recorder?.show({ ...numbering, owner: this, directory: "" });
-    const guessLeader = shared.guess?.watchOperation(this.host.name);
+    const noteReply = this.watchOperation(operation);
     const reply = shared.workload.decodeReply(operation.op, await this.request(body));
-    // A follower may answer reads locally, so use reads to guess the leader only while there is no guess yet.
-    if (reply.ok && (!isReadOnly(operation) || shared.likelyLeader === undefined)) guessLeader?.();
-    if (reply.ok) shared.answered.add(operation.op);
-    else if (reply.code !== "mismatch") this.noteError(operation, reply.code, reply.message);
+    noteReply(reply);
+    if (!reply.ok && !USUAL_ERRORS.includes(reply.code) && !this.process.hasMetDiskError)
+      shared.firstError ??= reply.message || reply.code;
     return reply;
-  }
-
-  private noteError(operation: ClientOperation, code: string, text: string): void {
-    if (code !== "unavailable" && code !== "timeout" && !this.process.hasMetDiskError)
-      this.shared.firstError ??= text || code;
-    if (text === "") return;
-    const event: CommonEvent = { kind: "program-erred", op: operation.op, key: keysText(operation), text };
-    this.host.recorder?.trace(event);
   }
 
   /** Never settles if the program does not answer. The simulated client has a timeout of its own. */
@@ -201,7 +138,7 @@ export class MaelstromNode implements TopologyNode {
     request.resolve(body);
   }
 
-  private route(line: string): void {
+  protected takeOutput(line: string): void {
     const { host, shared } = this;
     const message = parseMessage(line);
     const { dest } = message;
@@ -249,11 +186,6 @@ export class MaelstromNode implements TopologyNode {
         `reported ${excerpt(JSON.stringify(body), 80)}; use the type report, and a role among ${roles}`,
       );
     }
-    this.shared.guess = undefined;
-    const epoch = typeof body["epoch"] === "number" ? body["epoch"] : this.epoch;
-    const isNew = role !== this.role || epoch !== this.epoch;
-    if (isNew) this.host.recorder?.trace({ kind: "state-reported" } satisfies BlockEvent, { role, epoch });
-    if (role !== "replica" && isNew) trace(this.host, { kind: "epoch-began", epoch });
-    [this.role, this.epoch] = [role, epoch];
+    this.takeRole(role, typeof body["epoch"] === "number" ? body["epoch"] : undefined);
   }
 }

@@ -93,7 +93,7 @@ const LIST_PREFIX = "list/";
 
 /** Go encodes an empty slice as null, so both schemas take null for an empty list. */
 const PAIRS = v.nullable(v.array(v.strictTuple([v.string(), v.unknown()])), []);
-const STEPS = v.array(
+export const STEPS = v.array(
   v.union([
     v.strictTuple([v.literal("append"), v.unknown(), v.number()]),
     v.strictTuple([v.literal("r"), v.unknown(), v.nullable(v.array(v.number()), [])]),

@@ -43,6 +43,16 @@ test("a Go project is built in its own folder before the workflow runs it, and G
   expect(read(top, WORKFLOW)).toMatch(/setup-go[^]*go build.*\n +working-directory: "store"[^]*faultline run/);
 });
 
+test("a server in Go is built by Faultline, and needs no package for Maelstrom", async () => {
+  const folder = newFolder();
+  const { out } = await answer(`init ${folder} --template go-server`);
+  expect(out).toMatch(/BREAK ME in main.go.*\n +npx faultline build\n.*faultline hunt/);
+  expect(out).not.toMatch(/maelstrom/i);
+  expect(read(folder, "main.go").match(/BREAK ME/g)).toHaveLength(1);
+  expect(read(folder, "scenario.mjs")).toContain("delete: 1");
+  expect(read(folder, WORKFLOW)).toMatch(/setup-go[^]*npx --no-install faultline build\n[^]*faultline run/);
+});
+
 test.each([
   ["dist\r\nlogs", "dist\r\nlogs\r\n/out/\r\n"],
   ["out\n", "out\n"],

@@ -1,0 +1,98 @@
+/** The types of an adapter, which tells Faultline how to start a server and how to talk to it. */
+import type { ClientOperation, DataValue } from "../../../topologies/operation.ts";
+import type { CompiledOptions } from "../program-design.ts";
+
+export const ADAPTED_OPERATIONS = ["read", "write", "cas", "delete", "scan", "txn"] as const;
+export type AdaptedOperation = (typeof ADAPTED_OPERATIONS)[number];
+
+/** The node on which a server is about to start. */
+export interface StartingNode {
+  /** The node's name, such as "n0", which is also its host name. */
+  readonly id: string;
+  /** The position of `id` in `ids`. */
+  readonly index: number;
+  readonly ids: readonly string[];
+  /** Whether the node has served clients before. A first start that a fault cuts short is repeated with false. */
+  readonly restarted: boolean;
+}
+
+/** A server's whole reply to a request. */
+export interface HttpReply {
+  readonly status: number;
+  /** The names are in lower case. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly text: string;
+  readonly bytes: Uint8Array;
+}
+
+/** A TCP connection. If it breaks or ends too early, its methods throw, and the operation's outcome is unknown. */
+export interface ServerConnection {
+  write(data: string | Uint8Array): Promise<void>;
+  /** Returns the next line, without its "\n" or "\r\n". */
+  readLine(): Promise<string>;
+  /** Returns the next `count` bytes as text. Without `count`, it reads until the server closes the connection. */
+  read(count?: number): Promise<string>;
+  /** Like `read`, for a binary protocol. */
+  readBytes(count?: number): Promise<Uint8Array>;
+}
+
+/** Reaches the server on the node that a client has asked. Its connections are closed when the operation ends. */
+export interface ServerClient {
+  /**
+   * Sends a request, and follows redirects. `target` is a path, or a URL such as "http://n1:8080/join" for another node
+   * or port. A body that is neither text nor bytes is sent as JSON.
+   */
+  readonly http: (
+    method: string,
+    target: string,
+    body?: string | object,
+    headers?: Readonly<Record<string, string>>,
+  ) => Promise<HttpReply>;
+  /** Opens a connection to the node's own server, or to an address such as "n1:6379". */
+  readonly connect: (address?: string) => Promise<ServerConnection>;
+}
+
+/**
+ * What became of an operation. With `ok`, it is done; the `value` of a read is null if the key is missing. The other
+ * three say that it certainly has not happened and never will: `unavailable` lets the client try another node, `failed`
+ * is an error, and `mismatch` is a cas that found another value.
+ */
+export type AdapterResult =
+  | { readonly ok: true; readonly value?: DataValue | undefined }
+  | { readonly unavailable: string }
+  | { readonly failed: string }
+  | { readonly mismatch: true };
+
+/** Carries out one kind of operation. If it returns nothing, the outcome is unknown. */
+export type AdapterMethod<Name> = (
+  operation: Extract<ClientOperation, { op: Name }>,
+  client: ServerClient,
+) => Promise<AdapterResult | undefined>;
+
+/** The options of {@link serverDesign}. Clients ask only for the operations that have a method here. */
+export interface ServerOptions extends CompiledOptions {
+  /** The port on which each node's server listens for clients. */
+  readonly port: number;
+  readonly args?: readonly string[] | ((node: StartingNode) => readonly string[]);
+  readonly env?: Readonly<Record<string, string>> | ((node: StartingNode) => Readonly<Record<string, string>>);
+  /** Whether the first node starts alone. The others follow one by one, once it has taken a write. */
+  readonly joins?: boolean;
+  /** Called on each node in its first start, once the server listens. It is repeated until it returns true. */
+  readonly setup?: (node: StartingNode, client: ServerClient) => Promise<boolean>;
+  /**
+   * Says whether a node leads after it has logged this line; undefined for other lines. Without it, faults for the
+   * leader strike the node that sends most.
+   */
+  readonly leads?: (line: string) => boolean | undefined;
+  /** Whether values lose their padding, for a server that takes only a few dozen bytes. Default false. */
+  readonly shortValues?: boolean;
+  readonly read: AdapterMethod<"read">;
+  readonly write: AdapterMethod<"write">;
+  /** `from` is null if the key must be missing. */
+  readonly cas?: AdapterMethod<"cas">;
+  readonly delete?: AdapterMethod<"delete">;
+  /** Its value is `[[key, value], ...]`. */
+  readonly scan?: AdapterMethod<"scan">;
+  /** Its value repeats the steps, with the list of numbers added to each step "r". */
+  readonly txn?: AdapterMethod<"txn">;
+}

@@ -1,0 +1,81 @@
+/** The client's side of HTTP/1.1 (RFC 9112). Node's own client needs the real event loop, which a run must not use. */
+import { previewValue } from "../../../topologies/preview-value.ts";
+import type { HttpReply } from "./adapter.ts";
+import { NoReplyError, type ByteStream } from "./byte-stream.ts";
+
+export interface HttpRequest {
+  readonly method: string;
+  readonly url: URL;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Buffer;
+}
+
+const WITHOUT_BODY = [204, 304];
+const SEE_OTHER = 303;
+/** Stores also use 301 and 302 to name their leader, so these keep the method and the body, unlike in a browser. */
+const REDIRECTS = [301, 302, SEE_OTHER, 307, 308];
+
+export function createRequest(
+  method: string,
+  url: URL,
+  body: string | object = "",
+  given: HttpRequest["headers"] = {},
+): HttpRequest {
+  const headers = Object.fromEntries(Object.entries(given).map(([name, value]) => [name.toLowerCase(), value]));
+  if (typeof body === "string" || body instanceof Uint8Array) return { method, url, headers, body: Buffer.from(body) };
+  const isForm = body instanceof URLSearchParams;
+  headers["content-type"] ??= isForm ? "application/x-www-form-urlencoded" : "application/json";
+  return { method, url, headers, body: Buffer.from(isForm ? body.toString() : JSON.stringify(body)) };
+}
+
+export function encodeRequest({ method, url, headers, body }: HttpRequest): Buffer {
+  const fields = { host: url.host, connection: "close", "content-length": body.length, ...headers };
+  const lines = Object.entries(fields).map(([name, value]) => `${name}: ${value}\r\n`);
+  return Buffer.concat([Buffer.from(`${method} ${url.pathname}${url.search} HTTP/1.1\r\n${lines.join("")}\r\n`), body]);
+}
+
+/** @throws NoReplyError if the reply is cut off, or is not HTTP */
+export async function readReply(stream: ByteStream, method: string): Promise<HttpReply> {
+  const status = Number(extract(await stream.readLine(), /^HTTP\/1\.[01] (\d{3})/));
+  const headers: Record<string, string> = {};
+  for (let line = await stream.readLine(); line !== ""; line = await stream.readLine()) {
+    const name = extract(line, /^([^:]+):/).toLowerCase();
+    const value = line.slice(name.length + 1).trim();
+    headers[name] = Object.hasOwn(headers, name) ? `${headers[name]}, ${value}` : value;
+  }
+  if (status < 200) return readReply(stream, method);
+  const bytes = method === "HEAD" || WITHOUT_BODY.includes(status) ? Buffer.alloc(0) : await readBody(stream, headers);
+  return { status, headers, text: bytes.toString(), bytes };
+}
+
+/** Returns the request that a reply asks for instead; undefined if it is no redirect to a URL of plain HTTP. */
+export function redirectRequest(
+  request: HttpRequest,
+  { status, headers: { location } }: HttpReply,
+): HttpRequest | undefined {
+  if (!REDIRECTS.includes(status) || location === undefined || !URL.canParse(location, request.url.href))
+    return undefined;
+  const url = new URL(location, request.url);
+  if (url.protocol !== "http:") return undefined;
+  return status === SEE_OTHER ? createRequest("GET", url, "", request.headers) : { ...request, url };
+}
+
+async function readBody(stream: ByteStream, headers: HttpReply["headers"]): Promise<Buffer> {
+  if (headers["transfer-encoding"]?.toLowerCase() !== "chunked") {
+    const length = headers["content-length"];
+    return stream.readBytes(length === undefined ? undefined : Number(extract(length, /^(\d+)$/)));
+  }
+  const chunks: Buffer[] = [];
+  for (;;) {
+    const size = parseInt(extract(await stream.readLine(), /^([\da-f]+)/i), 16);
+    if (size === 0) return Buffer.concat(chunks);
+    chunks.push(await stream.readBytes(size));
+    await stream.readLine();
+  }
+}
+
+function extract(line: string, pattern: RegExp): string {
+  const part = pattern.exec(line)?.[1];
+  if (part === undefined) throw new NoReplyError(`the reply ${previewValue(line)} is not HTTP`);
+  return part;
+}
