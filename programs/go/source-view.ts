@@ -56,11 +56,12 @@ export class GoSourceView {
     writeFileSync(overlay, JSON.stringify({ Replace: Object.fromEntries(this.overlay) }));
     // Go indexes a cached module once for each path, and would miss a file that is added afterwards.
     const GODEBUG = [process.env["GODEBUG"] ?? [], "goindex=0"].flat().join();
+    // A module that only a platform file imports may be unpacked into the temporary cache, which must be removable.
+    const removable = this.toolchain.usesModules ? ["-modcacherw"] : [];
     return {
       ...call,
       env: { ...call.env, GODEBUG, GOMODCACHE: this.cache, GOTMPDIR: this.folder },
-      // A module that only a platform file imports may be unpacked into the temporary cache, which must be removable.
-      flags: [...call.flags, `-overlay=${overlay}`, "-modcacherw"],
+      flags: [...call.flags, `-overlay=${overlay}`, ...removable],
     };
   }
 

@@ -22,6 +22,7 @@ export interface GoToolchain {
   readonly version: string;
   readonly root: string;
   readonly moduleCache: string;
+  readonly usesModules: boolean;
   readonly call: GoCall;
 }
 
@@ -44,7 +45,7 @@ export class GoFailure extends Error {}
 /** Finds the Go that `go build` would use in a folder, where go.mod may ask for another one than that on the PATH. */
 export async function findToolchain(cwd: string, signal: AbortSignal): Promise<GoToolchain> {
   const env = { GOOS: "wasip1", GOARCH: "wasm", CGO_ENABLED: "0", PWD: cwd };
-  const names = ["GOVERSION", "GOROOT", "GOMODCACHE", "GOFLAGS"] as const;
+  const names = ["GOVERSION", "GOROOT", "GOMOD", "GOMODCACHE", "GOFLAGS"] as const;
   const printed = await runGo({ executable: "go", cwd, env: { PWD: cwd }, flags: [], signal }, "env", [
     "-json",
     ...names,
@@ -55,12 +56,14 @@ export async function findToolchain(cwd: string, signal: AbortSignal): Promise<G
   const executable = join(settings.GOROOT, "bin", process.platform === "win32" ? "go.exe" : "go");
   // Without these flags, the program has another hash in each folder and after each commit, and replays warn of that.
   const flags = ["-trimpath", "-buildvcs=false"];
+  const usesModules = settings.GOMOD !== "";
   // With -mod=mod, Go would edit the user's go.mod.
-  if (settings.GOFLAGS.includes("-mod=mod")) flags.push("-mod=readonly");
+  if (usesModules && settings.GOFLAGS.includes("-mod=mod")) flags.push("-mod=readonly");
   return {
     version,
     root: settings.GOROOT,
     moduleCache: settings.GOMODCACHE,
+    usesModules,
     call: {
       executable: existsSync(executable) ? executable : "go",
       cwd,
