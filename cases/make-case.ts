@@ -9,8 +9,10 @@ import { CASE_SCHEMA, findShown, type Case } from "../runs/case.ts";
 import { identityOf, isSameFinding } from "../runs/finding-identity.ts";
 import type { JudgedHarm } from "../runs/judge/data-outcome.ts";
 import type { Plan } from "../runs/plan.ts";
+import { isSlowProgram } from "../runs/program-run.ts";
 import type { RunReport } from "../runs/run.ts";
 import type { Finding } from "../runs/scenario.ts";
+import { cutPlanAfter } from "../runs/shrink/cut-plan.ts";
 import { shrinkViolation } from "../runs/shrink/shrink-violation.ts";
 import type { ShrinkOptions, Shrunk } from "../runs/shrink/shrink.ts";
 import type { NodeCrash } from "../sim/machine.ts";
@@ -29,7 +31,7 @@ export interface FailingRun {
   readonly finding: Finding;
 }
 
-export interface Shrinking extends Pick<ShrinkOptions, "stopped" | "onTry"> {
+export interface Shrinking extends Pick<ShrinkOptions, "stopped" | "onTry" | "guess"> {
   readonly run: PlanRunner;
   /** The most plans to try. With 0, the plan stays as it is. */
   readonly budget: number;
@@ -45,7 +47,11 @@ interface Unrepeated {
 
 export async function shrinkFailure(failing: FailingRun, shrinking: Shrinking): Promise<ShrunkFailure | Unrepeated> {
   const plan = failing.report.shownBy ?? failing.plan;
-  const shrunk = await shrinkKeeping(plan, failing.report, failing.finding, shrinking);
+  const isSlow = isSlowProgram(failing.design) && plan === failing.plan;
+  // A slow program gets few tries, so the first is the one that is most likely to succeed.
+  const guess = isSlow ? cutPlanAfter(plan, failing.report, failing.finding.time) : undefined;
+  const shrunk = await shrinkKeeping(plan, failing.report, failing.finding, { ...shrinking, guess });
+  if (isSlow && shrunk.plan === plan) return { ...failing, ...shrunk };
   const report = await runQuickly(failing.design, shrunk.plan);
   const finding = findShown(report.findings, showsOf(failing.finding));
   if (finding === undefined) return { otherFingerprint: report.fingerprint };
@@ -109,7 +115,7 @@ export async function tellFailure(
   const trace = new RunRecorder(topology, plan);
   const crashes: NodeCrash[] = [];
   const onEnd = (some: readonly NodeCrash[]): void => void crashes.push(...some);
-  const report = await runQuickly(topology, plan, { ...options, trace, onEnd });
+  const report = await runQuickly(topology, plan, { ...options, trace, onStep: trace.onStoryStep, onEnd });
   const finding = findShown(report.findings, showsOf(failing.finding));
   return storyOfRun({ topology, plan, report, trace, thrownAt: placeOfCrash(crashes, finding) }, finding, options);
 }

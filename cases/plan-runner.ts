@@ -8,6 +8,7 @@ import { identityOf, type FindingIdentity } from "../runs/finding-identity.ts";
 import { PreparedDatabases } from "../runs/load/prepared-database.ts";
 import type { Plan } from "../runs/plan.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../runs/run.ts";
+import { surveyDesign, type DesignSurvey } from "../scenarios/design-survey.ts";
 import type { NodeCrash } from "../sim/machine.ts";
 import type { Topology } from "../topologies/topology.ts";
 import type { Finding } from "../runs/scenario.ts";
@@ -23,10 +24,16 @@ export interface SearchedRun extends EntryRun {
   readonly idleFaults?: readonly number[];
   /** Whether a watchdog has found that the run never ends. */
   readonly repeated?: boolean;
+  /** The survey of the design, if the caller asked for it. */
+  readonly survey?: DesignSurvey;
 }
 
 /** Runs a plan for at most `maxEvents`. Resolves with undefined if the user has interrupted the run. */
-export type PlanRunner = (plan: Plan, maxEvents?: number) => Promise<SearchedRun | undefined>;
+export type PlanRunner = (
+  plan: Plan,
+  maxEvents?: number,
+  more?: { readonly surveys?: boolean },
+) => Promise<SearchedRun | undefined>;
 
 export const thisThread = { drain: new NodeDrain(), databases: new PreparedDatabases() };
 
@@ -35,12 +42,13 @@ export function runQuickly(design: Topology, plan: Plan, options: Partial<RunPla
   return runPlanOn(design, plan, { ...thisThread, unmeasured: true, ...options });
 }
 
-export function runOnThisThread(design: Topology): (plan: Plan, maxEvents?: number) => Promise<SearchedRun> {
-  return async (plan, maxEvents) => {
+export function runOnThisThread(design: Topology): (...given: Parameters<PlanRunner>) => Promise<SearchedRun> {
+  return async (plan, maxEvents, more) => {
     const crashes: NodeCrash[] = [];
     const onEnd = (some: readonly NodeCrash[]): void => void crashes.push(...some);
     const report = await runQuickly(design, plan, { onEnd, ...(maxEvents !== undefined && { maxEvents }) });
-    return summarizeRun(plan, report, crashes);
+    const surveyed = more?.surveys === true && { survey: await surveyDesign(design, thisThread) };
+    return { ...summarizeRun(plan, report, crashes), ...surveyed };
   };
 }
 

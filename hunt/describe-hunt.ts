@@ -18,6 +18,8 @@ import type { FoundCase, HuntOutcome } from "./hunt-design.ts";
 
 /** A plan with this many operations and faults is easy to read, so more shrinking is not worth the wait. */
 const SMALL_ENOUGH = 10;
+/** Most flaws of docs/benchmarks.md show within this many runs. */
+const WANTED_RUNS = 1000;
 
 export function resultOfHunt({ request, runs, entries, allowedHarms, untried }: HuntOutcome): HuntResult {
   return {
@@ -63,7 +65,19 @@ export function printHunt(out: Terminal, outcome: HuntOutcome, verbose = false):
   if (stalled !== undefined) suggest("hunt-next-stalled", replay(stalled));
   const harms = attempt === undefined || verdict === "undecided" ? listHarmReplays(outcome) : [];
   if (harms.length > 0) suggest("hunt-next-harm", harms.slice(0, verbose ? undefined : 1).join("\n  "));
+  suggestLongerHunt(out, outcome);
   suggest("hunt-next-repeat", repeatCommand(outcome));
+}
+
+/** Suggests a time if the time limit has ended the hunt of a program after few runs. */
+function suggestLongerHunt(out: Terminal, { request, verdict, runs }: HuntOutcome): void {
+  const { design, word, search } = request;
+  const hasMadeFew = runs < Math.min(search.runs, WANTED_RUNS / 2);
+  if (design.wasiProgram === undefined || verdict !== "nothing-found" || !hasMadeFew) return;
+  const minutes = Math.ceil((search.seconds * WANTED_RUNS) / runs / 60);
+  const time = minutes < 120 ? `${minutes}m` : `${Math.round(minutes / 60)}h`;
+  printWrapped(out, out.say("hunt-next-longer", { runs: counted("run", runs, out.language), wanted: WANTED_RUNS }));
+  out.write(`  ${out.cyan(`npx faultline hunt ${shellWord(word)} --time ${time}`)}\n`);
 }
 
 function printFound(

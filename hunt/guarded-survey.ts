@@ -1,7 +1,8 @@
 import type { PlanRunner } from "../cases/plan-runner.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import type { Plan } from "../runs/plan.ts";
-import { surveyDesign, type DesignSurvey } from "../scenarios/design-survey.ts";
+import { isSlowProgram } from "../runs/program-run.ts";
+import { calmPlan, surveyDesign, type DesignSurvey } from "../scenarios/design-survey.ts";
 import type { Topology } from "../topologies/topology.ts";
 import type { Attempt } from "./search.ts";
 
@@ -14,6 +15,7 @@ class SurveyStopped extends Error {}
  * @returns the run instead that could not be judged, if there was one; undefined if the user has interrupted the survey
  */
 export async function surveyGuarded(design: Topology, run: PlanRunner): Promise<DesignSurvey | Attempt | undefined> {
+  if (isSlowProgram(design)) return surveyThrough(run, calmPlan(design));
   let failed: Attempt | undefined;
   const beforeRun = async (plan: Plan): Promise<void> => {
     const tried = await run(plan);
@@ -26,4 +28,10 @@ export async function surveyGuarded(design: Topology, run: PlanRunner): Promise<
     if (error instanceof SurveyStopped) return failed;
     throw error;
   }
+}
+
+/** Leaves the whole survey to `run`. No plan then runs twice, but a survey that hangs is blamed on the given plan. */
+async function surveyThrough(run: PlanRunner, plan: Plan): Promise<DesignSurvey | Attempt | undefined> {
+  const tried = await run(plan, undefined, { surveys: true });
+  return tried?.verdict === "failed" ? { number: 0, plan, run: tried } : tried?.survey;
 }

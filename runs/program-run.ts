@@ -2,6 +2,14 @@ import type { ClusterConfig, NodeState, ProgramRun, RoleRule, Topology } from ".
 import type { World } from "./world.ts";
 
 /**
+ * Whether a run takes about a second or more, as those of Go servers do. This goes by the kind of program and not by a
+ * clock, so that cases and stories are the same on every machine.
+ */
+export function isSlowProgram({ wasiProgram }: Topology): boolean {
+  return wasiProgram?.interleaves === true;
+}
+
+/**
  * Calls `use` with a design that is ready for one run. If its nodes run a compiled program, that is opened and closed.
  */
 export async function withProgram<Result>(

@@ -40,10 +40,16 @@ export interface SimulatePlanOptions {
   /** Called before each event while a database is being prefilled, with the number of events so far. */
   readonly onPrepare?: (events: number) => void;
   /**
-   * Called between two steps with a function that returns the state of every running node, the time, and the host
-   * whose code ran. It must not change anything. A rerun without some of the faults does not call it.
+   * Called between two steps with a function that returns the state of every running node, the time, the host whose
+   * code ran, and the number of its event. It must not change anything. A rerun without some of the faults does not
+   * call it.
    */
-  readonly onStep?: (inspect: () => ReadonlyMap<string, NodeState>, now: number, ran: string | undefined) => void;
+  readonly onStep?: (
+    inspect: () => ReadonlyMap<string, NodeState>,
+    now: number,
+    ran: string | undefined,
+    event: number,
+  ) => void;
   /**
    * Called with each step that could trigger a fault, from when the cluster is ready until the faults are healed. It
    * must not change anything. A rerun without some of the faults does not call it.
@@ -132,7 +138,7 @@ async function simulateOnce(
       cluster.stepped(kernel.current);
       storage.stepped(host);
       invariants.stepped(host, kernel.now, inspect);
-      options.onStep?.(inspect, kernel.now, host);
+      options.onStep?.(inspect, kernel.now, host, kernel.event);
       return isEnded?.() === true || world.finished() || isCutShort() || program?.stopped !== undefined;
     },
     deadline: plan.limit,

@@ -2,6 +2,7 @@
 
 import type { Step } from "../runs/faults/trigger.ts";
 import { PLAN_SCHEMA } from "../runs/plan.ts";
+import { isSlowProgram } from "../runs/program-run.ts";
 import { runPlanOn } from "../runs/run.ts";
 import { supportedWorkloads } from "../runs/supported-operations.ts";
 import { progressBound } from "../runs/world.ts";
@@ -66,10 +67,15 @@ export function paceOfFailover({ takeover = 0 }: DesignSurvey): Duration {
   return Math.max(takeover, SHORTEST_TAKEOVER);
 }
 
+/** Returns a plan with a few operations and no fault. */
+export function calmPlan(design: Topology): Plan {
+  return surveyPlan(design, [], OUTAGE);
+}
+
 export async function surveyDesign(design: Topology, options: DesignSurveyOptions): Promise<DesignSurvey> {
   const failover = await surveyFailover(design, options);
   const { beforeRun, ...runOptions } = options;
-  const calm = surveyPlan(design, [], OUTAGE);
+  const calm = calmPlan(design);
   const cluster = { ...calm.cluster, engine: SMALL_ENGINE };
   const nodes = design.place(cluster).nodes.length;
   const [workload = "register"] = supportedWorkloads(design);
@@ -88,6 +94,9 @@ export async function surveyDesign(design: Topology, options: DesignSurveyOption
 async function surveyFailover(design: Topology, options: DesignSurveyOptions): Promise<FailoverSurvey> {
   const failsOver = design.failover === true || design.onCall !== undefined || design.takeover !== undefined;
   const everyNode = [0, 1, 2].map((choice): FaultSubject => ({ role: "node", choice }));
+  // Nobody can take over from a single node, so further outages would only cost time.
+  if (isSlowProgram(design) && design.place(calmPlan(design).cluster).nodes.length === 1)
+    return observe(design, everyNode.slice(0, 1), OUTAGE, options);
   if (design.wasiProgram !== undefined && design.leaderless === true) return surveyProgram(design, everyNode, options);
   if (!failsOver) return observe(design, everyNode, OUTAGE, options);
   const brief = await observe(design, [PRIMARY, PRIMARY], OUTAGE, options);

@@ -2,6 +2,7 @@ import { randomInt } from "node:crypto";
 import { checkWritable, OutputError } from "../../files/output-file.ts";
 import { describeAttempt, printHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign, type HuntOutcome, type HuntRequest } from "../../hunt/hunt-design.ts";
+import { isSlowProgram } from "../../runs/program-run.ts";
 import { numberOfWorkers, wholeNumber } from "../../terminal/arguments.ts";
 import { DESIGN_ARGUMENT, REPORTER_OPTIONS, WORKERS_OPTION, type Arguments } from "../../terminal/syntax.ts";
 import { printWrapped } from "../../terminal/terminal.ts";
@@ -23,6 +24,7 @@ import { withWatchedRunner } from "../workers/watched-runner.ts";
 
 const SEARCH_SECONDS = 120;
 const SHRINKING = { runs: 500, seconds: 20 };
+const SLOW_SHRINKING_SECONDS = 60;
 const CASES = "cases";
 
 const FORMS = [
@@ -35,7 +37,7 @@ const FORMS = [
       runs: { value: "N", help: "help-hunt-runs" },
       seeds: { value: "N", hidden: true, aliasOf: ["runs"] },
       seed: { value: "S", help: "help-hunt-seed" },
-      tries: { value: "N", help: "help-hunt-tries", params: SHRINKING },
+      tries: { value: "N", help: "help-hunt-tries", params: { ...SHRINKING, slow: SLOW_SHRINKING_SECONDS } },
       cases: { value: "FOLDER", help: "help-hunt-cases", params: { folder: CASES } },
       workers: WORKERS_OPTION,
       verbose: { help: "help-verbose" },
@@ -94,6 +96,7 @@ async function readSettings({ values, lists, words }: Arguments<typeof FORMS>): 
   const [design, second] = await loadDesigns([...words, ...lists.design]);
   if (design === undefined || second !== undefined) throw new UsageError(text("hunt-which"), text("hunt-which-hint"));
   const seconds = time !== undefined ? parseSeconds("time", time) : runs === undefined ? SEARCH_SECONDS : Infinity;
+  const shrinkingSeconds = isSlowProgram(design) ? SLOW_SHRINKING_SECONDS : SHRINKING.seconds;
   const settings: Settings = {
     design,
     word: design.id,
@@ -101,7 +104,7 @@ async function readSettings({ values, lists, words }: Arguments<typeof FORMS>): 
     search: { runs: runs === undefined ? Infinity : wholeNumber("runs", runs, 1, MAX_SEEDS), seconds },
     shrinking: {
       runs: tries === undefined ? SHRINKING.runs : wholeNumber("tries", tries, 0, MAX_SEEDS),
-      seconds: tries === undefined && seconds < Infinity ? SHRINKING.seconds : Infinity,
+      seconds: tries === undefined && seconds < Infinity ? shrinkingSeconds : Infinity,
     },
     cases: cases ?? CASES,
     workers: numberOfWorkers(values.workers),

@@ -3,8 +3,9 @@ import { findTopology } from "../../loading/find-topology.ts";
 import { workerProgram } from "../../files/worker-program.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
 import type { Plan } from "../../runs/plan.ts";
+import { isSlowProgram } from "../../runs/program-run.ts";
 import type { Scenario } from "../../runs/scenario.ts";
-import { surveyDesign, type DesignSurvey } from "../../scenarios/design-survey.ts";
+import { calmPlan, surveyDesign, type DesignSurvey } from "../../scenarios/design-survey.ts";
 import { fittedScenarios, fitToSurvey } from "../../scenarios/fitted.ts";
 import { WorkerPool } from "./worker-pool.ts";
 
@@ -15,6 +16,8 @@ import { WorkerPool } from "./worker-pool.ts";
  * @returns the plan instead, if its run never came to an end there
  */
 export async function surveyWatched(topology: string): Promise<DesignSurvey | { readonly unfinished: Plan }> {
+  const design = findTopology(topology);
+  if (isSlowProgram(design)) return surveyOnWorker({ ...calmPlan(design), topology });
   let unfinished: Plan | undefined;
   const beforeRun = async (plan: Plan): Promise<void> => {
     if (!isOwnDesign(topology)) return;
@@ -25,11 +28,20 @@ export async function surveyWatched(topology: string): Promise<DesignSurvey | { 
     if (unfinished !== undefined) throw new Error("a run of the survey did not end");
   };
   try {
-    return await surveyDesign(findTopology(topology), { drain: new NodeDrain(), beforeRun });
+    return await surveyDesign(design, { drain: new NodeDrain(), beforeRun });
   } catch (error) {
     if (unfinished === undefined) throw error;
     return { unfinished };
   }
+}
+
+/** Runs no plan twice, but blames a survey that hangs on the given plan. */
+async function surveyOnWorker(plan: Plan): Promise<DesignSurvey | { readonly unfinished: Plan }> {
+  const { scenario, topology, seed } = plan;
+  const job = { scenario, topology, seed, plan, unmeasured: true, surveys: true };
+  let survey: DesignSurvey | undefined;
+  await new WorkerPool({ workers: 1, program: workerProgram }).run([job], (result) => void (survey = result.survey));
+  return survey ?? { unfinished: plan };
 }
 
 /**

@@ -4,7 +4,6 @@ import type { RunFailure } from "../../runs/simulate-plan.ts";
 import type { OperationTrace } from "../../scenarios/traces/trace-table.ts";
 import type { FromThread } from "./watched-thread.ts";
 import type { SearchedRun } from "../../cases/plan-runner.ts";
-import type { DesignSurvey } from "../../scenarios/design-survey.ts";
 
 /** A job that runs one seed. */
 export interface SeedJob {
@@ -38,8 +37,6 @@ export interface SeedResult extends SearchedRun {
   readonly time: number;
   /** The seconds that the thread spent on it. */
   readonly seconds: number;
-  /** The survey of the design, if the job asked for it. */
-  readonly survey?: DesignSurvey;
   /** Where two further runs diverged, if the job asked to compare them. */
   readonly divergence?: string;
 }

@@ -2,23 +2,28 @@ import type { Exhibit } from "../../host/host.ts";
 import { storedDescriber } from "../../runs/describe-stored.ts";
 import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
 import type { Plan } from "../../runs/plan.ts";
-import type { RunReport } from "../../runs/run.ts";
+import type { RunPlanOptions, RunReport } from "../../runs/run.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
-import type { NodeState, Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/topology.ts";
 import type { CallLocator } from "../contents/call-places.ts";
 import { ContentRecorder } from "../contents/content-recorder.ts";
 import type { Contents } from "../contents/contents.ts";
 import { decisiveTimes } from "../contents/limits.ts";
 import { InsidesRecorder } from "../picture/insides-recorder.ts";
+import { FieldHistory } from "../story/field-history.ts";
 import { causalGraph } from "../timeline/causality.ts";
 import type { Recording } from "./run-outcome.ts";
 import { summarise } from "./run-summary.ts";
 import { StateRecorder } from "./state-recorder.ts";
 
+type StepSampler = NonNullable<RunPlanOptions["onStep"]>;
+
 /** Records everything that people are shown of a run. Pass it to the run as `trace`, together with its `onStep`. */
 export class RunRecorder extends InsidesRecorder {
   readonly observer: ContentRecorder;
+  /** A WASI program reports little more than its role, so recording that costs much less than running it again. */
+  readonly programFields = new FieldHistory();
   private readonly topology: Topology;
   private readonly plan: Plan;
   private readonly lanes: Recording["machines"];
@@ -49,7 +54,13 @@ export class RunRecorder extends InsidesRecorder {
     this.observer.show(host, exhibit);
   }
 
-  readonly onStep = (inspect: () => ReadonlyMap<string, NodeState>, now: number): void => {
+  /** Samples only what a story needs. A caller that shows no events passes this to the run in place of `onStep`. */
+  readonly onStoryStep: StepSampler = (inspect, now, ran, event) => {
+    if (this.topology.wasiProgram !== undefined) this.programFields.sample(event, now, ran, inspect());
+  };
+
+  readonly onStep: StepSampler = (inspect, now, ran, event) => {
+    this.onStoryStep(inspect, now, ran, event);
     this.states.sample(inspect);
     this.sample(inspect, now);
   };

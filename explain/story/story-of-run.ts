@@ -1,6 +1,7 @@
 import { storedDescriber } from "../../runs/describe-stored.ts";
 import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
 import type { Plan } from "../../runs/plan.ts";
+import { isSlowProgram } from "../../runs/program-run.ts";
 import { runPlanOn, type RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
@@ -21,7 +22,8 @@ import type { Story } from "./story.ts";
 import { tellFinding, tellIllustration, tellProtection } from "./tell.ts";
 import type { ToldRun } from "./told-run.ts";
 import { breaksPromise, harmShownBy, withEvidence } from "./topic.ts";
-import { tryExt4 } from "./try-ext4.ts";
+import { createTrials, type TrialOptions } from "./trials.ts";
+import { hasStrictFileLoss, tryExt4 } from "./try-ext4.ts";
 import { causesIn, tryRemedy, type Runner } from "./try-remedy.ts";
 
 /** A run whose whole trace was kept. */
@@ -35,15 +37,6 @@ export interface TracedRun {
   readonly thrownAt?: string | undefined;
 }
 
-interface StoryRunner extends Runner {
-  /** Called for each event of the further runs. */
-  readonly onEvent?: () => void;
-  /** Limits the search for the faults that matter. It counts events, so that a story is the same on every machine. */
-  readonly searchEvents?: number;
-}
-
-const SEARCH_EVENTS = 200_000;
-
 /**
  * Tells the story of a run. This runs the plan again: for the states of nodes, without faults, and with the remedy.
  *
@@ -54,7 +47,7 @@ const SEARCH_EVENTS = 200_000;
 export async function storyOfRun(
   traced: TracedRun,
   chosen: Finding | undefined,
-  runner: StoryRunner,
+  runner: TrialOptions,
 ): Promise<Story | undefined> {
   const run = toldRunOf(traced, runner);
   const story = await tell(run, traced, chosen, runner);
@@ -77,19 +70,14 @@ async function tell(run: ToldRun, { plan, report, trace }: TracedRun, chosen: Fi
   return { ...story, ext4, remedy: await tryRemedy(plan, trouble, read, runner) };
 }
 
-export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
-  let left = runner.searchEvents ?? SEARCH_EVENTS;
+export function toldRunOf(traced: TracedRun, runner: TrialOptions): ToldRun {
   const { topology, plan, report, trace } = traced;
   const disks = disksOf(topology, plan);
   const nodes = lanesOf(topology, plan).filter((name) => !disks.includes(name));
   let contents: ContentIndex | undefined;
-  const runAgain = async (changed: Plan): Promise<RunReport | undefined> => {
-    if (left < report.events) return undefined;
-    const maxEvents = left;
-    const again = await runPlanOn(topology, changed, { ...runner, unmeasured: true, maxEvents });
-    left -= again.events;
-    return again.events >= maxEvents ? undefined : again;
-  };
+  const runAgain = createTrials(topology, report.events, runner);
+  // Whether the loss of a file needs the strict POSIX disk is worth more than whether it needs the power loss.
+  const savesTrialForExt4 = isSlowProgram(topology) && hasStrictFileLoss(trace as StoryTrace);
   return {
     trace: trace as StoryTrace,
     thrownAt: traced.thrownAt,
@@ -109,15 +97,12 @@ export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
     async recordCopies(write, last) {
       const again = new InsidesRecorder(nodes, familyOf(plan.topology) === "other" ? storedDescriber(plan) : undefined);
       const copies = new CopyRecorder(again, write);
-      let event = 0;
       await runPlanOn(topology, plan, {
         ...runner,
         trace: again,
         answersOnly: true,
         maxEvents: last + 1,
-        onEvent: (count) => void (event = count),
-        onStep: (inspect, now) => {
-          runner.onEvent?.();
+        onStep: (inspect, now, _ran, event) => {
           again.sample(inspect, now);
           copies.sample(event, now);
         },
@@ -125,6 +110,7 @@ export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
       return { changes: copies.changes, insides: again.insides, hasGap: copies.hasGap };
     },
     async recursWith(kept, finding) {
+      if (savesTrialForExt4) return undefined;
       const again = await runAgain({ ...plan, faults: kept.map(({ planned }) => planned) });
       return again && recurrenceIn(again, report, finding);
     },
@@ -135,16 +121,16 @@ export function toldRunOf(traced: TracedRun, runner: StoryRunner): ToldRun {
   };
 }
 
-async function fieldsUntil({ topology, plan }: TracedRun, last: number, runner: StoryRunner, only?: "roles") {
+async function fieldsUntil({ topology, plan, trace }: TracedRun, last: number, runner: TrialOptions, only?: "roles") {
+  const recorded = trace instanceof RunRecorder ? trace.programFields.changes : [];
+  if (recorded.length > 0)
+    return recorded.filter((change) => change.event <= last && (only === undefined || change.path === "role"));
   const history = new FieldHistory(only);
-  let event = 0;
   await runPlanOn(topology, plan, {
     ...runner,
     answersOnly: true,
     maxEvents: last + 1,
-    onEvent: (count) => void (event = count),
-    onStep: (inspect, time, ran) => {
-      runner.onEvent?.();
+    onStep: (inspect, time, ran, event) => {
       if (event <= last) history.sample(event, time, ran, inspect());
     },
   });

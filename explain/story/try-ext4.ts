@@ -3,13 +3,19 @@ import type { Plan } from "../../runs/plan.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
 import { storyMessage } from "./clues.ts";
-import { is } from "./events.ts";
+import { is, type StoryTrace } from "./events.ts";
 import { lossesAt } from "./lost-files.ts";
 import type { Ext4Trial, Story } from "./story.ts";
 import type { ToldRun } from "./told-run.ts";
 
 /** Chance decides what a power loss leaves, so one run without the finding says little. */
 const MAX_RUNS = 8;
+
+/** Whether a power loss has damaged a file on the strict POSIX disk. */
+export function hasStrictFileLoss({ records }: StoryTrace): boolean {
+  const isStrict = records.some((record) => is(record, "disk-crashed") && record.data.model === "strict");
+  return isStrict && records.some((record) => is(record, ...FILE_LOSSES));
+}
 
 /** Repeats a plan on ext4. Returns undefined unless the story shows a file's loss on the strict POSIX disk. */
 export async function tryExt4(
@@ -20,8 +26,7 @@ export async function tryExt4(
 ): Promise<Ext4Trial | undefined> {
   const { records } = run.trace;
   const shown = story.steps.flatMap(({ record }) => records[record] ?? []).filter((each) => is(each, ...FILE_LOSSES));
-  const isStrict = records.some((record) => is(record, "disk-crashed") && record.data.model === "strict");
-  if (shown[0] === undefined || !isStrict) return undefined;
+  if (shown[0] === undefined || !hasStrictFileLoss(run.trace)) return undefined;
   const posixOnlyLoss = shown.flatMap((step) => lossesAt(run, step)).some(({ data }) => data.withDurableData === true);
   const disks = { ...plan.disks, fileSystem: "ext4" } as const;
   let [runs, recurs] = [0, false];

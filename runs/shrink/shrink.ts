@@ -7,6 +7,8 @@ export interface ShrinkOptions {
   readonly fails: (plan: Plan) => Promise<boolean>;
   /** How long operations took in the run that failed: clients wait that long for each one left out. Default no time. */
   readonly pace?: Pace;
+  /** A plan that probably fails too. It is tried first, if it is smaller. */
+  readonly guess?: Plan | undefined;
   /** The most plans to try. Default 20,000. */
   readonly budget?: number;
   /** Called before each try: true ends the search with the smallest plan so far. */
@@ -37,6 +39,7 @@ const MAX_SALTS = 20;
  */
 export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk> {
   const search = new Search(plan, options);
+  if (options.guess !== undefined && planSize(options.guess) < planSize(plan)) await search.take(options.guess, 1);
   let before: number;
   do {
     before = planSize(search.best);
@@ -87,7 +90,7 @@ class Search {
   }
 
   /** Tries a candidate with several salts; the first that fails becomes the best plan. */
-  private async take(candidate: Plan, max = MAX_SALTS): Promise<boolean> {
+  async take(candidate: Plan, max = MAX_SALTS): Promise<boolean> {
     const salts = Math.min(max, Math.max(FEWEST_SALTS, Math.floor(SALT_BUDGET / (planSize(candidate) + 1))));
     for (const salt of saltsAfter(this.best.salt, salts)) {
       if (this.over) return false;

@@ -1,0 +1,32 @@
+import type { Plan } from "../../runs/plan.ts";
+import { isSlowProgram } from "../../runs/program-run.ts";
+import { runPlanOn, type RunPlanOptions, type RunReport } from "../../runs/run.ts";
+import type { Topology } from "../../topologies/topology.ts";
+
+/** Runs a changed plan. Resolves with undefined if the story's budget for such runs is used up. */
+type RunTrial = (changed: Plan) => Promise<RunReport | undefined>;
+
+export interface TrialOptions extends Pick<RunPlanOptions, "drain" | "databases"> {
+  /** Called for each event of the further runs. */
+  readonly onEvent?: () => void;
+  /** Limits the search for the faults that matter. It counts events, so that a story is the same on every machine. */
+  readonly searchEvents?: number;
+}
+
+const SEARCH_EVENTS = 200_000;
+/** With the run that judges the plan and the one that records it, the story of a slow program costs three runs. */
+const SLOW_PROGRAM_TRIALS = 1;
+
+/** @param events the number of events of the story's own run */
+export function createTrials(topology: Topology, events: number, options: TrialOptions): RunTrial {
+  let eventsLeft = options.searchEvents ?? SEARCH_EVENTS;
+  let trialsLeft = isSlowProgram(topology) ? SLOW_PROGRAM_TRIALS : Infinity;
+  return async (changed) => {
+    if (eventsLeft < events || trialsLeft === 0) return undefined;
+    const maxEvents = eventsLeft;
+    const again = await runPlanOn(topology, changed, { ...options, unmeasured: true, maxEvents });
+    eventsLeft -= again.events;
+    trialsLeft--;
+    return again.events >= maxEvents ? undefined : again;
+  };
+}

@@ -1,0 +1,101 @@
+// @module-tag slow
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { shrinkFailure } from "../../cases/make-case.ts";
+import { runOnThisThread, runQuickly } from "../../cases/plan-runner.ts";
+import { printHunt } from "../../hunt/describe-hunt.ts";
+import { huntDesign, type HuntRequest } from "../../hunt/hunt-design.ts";
+import { checkedTopology } from "../../loading/load-topology.ts";
+import { wasiDesign } from "../../programs/wasi/index.ts";
+import { drawPlan } from "../../runs/draw-plan.ts";
+import { planSize } from "../../runs/shrink/items.ts";
+import { scenarios as catalogue } from "../../scenarios/catalogue.ts";
+import { textTerminal } from "../../terminal/terminal.ts";
+import { bundled, faultline } from "../cli/support/faultline.ts";
+import { assemble, storeSource, WRITE_TABLE, type StoreParts } from "../programs/wasi/programs.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "faultline-slow-"));
+const OPTIONS = { nodes: 1, operations: ["read", "write"] } as const;
+const UNSYNCED = { save: WRITE_TABLE };
+beforeAll(bundled, 120_000);
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Makes a small store pass for a Go server. */
+function createSlowStore(parts: StoreParts, onRun?: () => void) {
+  const plain = wasiDesign(assemble(join(folder, "store.wasm"), storeSource(parts)), OPTIONS);
+  const open: typeof plain.wasiProgram.open = (config) => {
+    onRun?.();
+    return plain.wasiProgram.open(config);
+  };
+  return checkedTopology("store", { ...plain, wasiProgram: { ...plain.wasiProgram, open, interleaves: true } });
+}
+
+/** `totals` has the number of all runs so far, after each run of the search. */
+async function huntStore(parts: StoreParts, runs: number) {
+  let total = 0;
+  const design = createSlowStore(parts, () => total++);
+  const totals: number[] = [];
+  const scenarios: string[] = [];
+  const request: HuntRequest = {
+    design,
+    word: join(folder, "design.mjs"),
+    seed: 1,
+    search: { runs, seconds: Infinity },
+    shrinking: { runs: 0, seconds: Infinity },
+    cases: folder,
+    workers: 1,
+    run: runOnThisThread(design),
+    onCounted({ plan }) {
+      totals.push(total);
+      scenarios.push(plan.scenario);
+    },
+  };
+  const outcome = await huntDesign(request);
+  return { outcome, scenarios, totals, total };
+}
+
+test("a slow program is surveyed once, gets races in every second run, and is told how long to hunt", async () => {
+  const { outcome, scenarios, totals } = await huntStore({}, 6);
+  // A calm plan, three runs of the survey, and the first run with its repetition.
+  expect(totals[0]).toBe(6);
+  expect(scenarios.filter((_, place) => place % 2 === 1)).toEqual(["busy-clients", "busy-clients", "stalled-disk"]);
+  const print = (search: HuntRequest["search"]): string => {
+    const out = textTerminal();
+    printHunt(out, { ...outcome, request: { ...outcome.request, search } });
+    return out.text;
+  };
+  expect(print({ runs: Infinity, seconds: 18 })).toMatch(/only 6 runs.*\n.* --time 50m\n/);
+  expect(print({ runs: 6, seconds: 18 })).not.toContain("--time");
+});
+
+test("the story of a slow program costs three runs at the end of a hunt, and three in a replay", async () => {
+  const { outcome, totals, total } = await huntStore(UNSYNCED, 20);
+  expect(outcome.found.story.faults.needed).toBeGreaterThan(1);
+  expect(total - totals.at(-1)).toBe(3);
+  // A replay runs on two threads, so a file counts its runs.
+  const source = `
+    import { appendFileSync } from "node:fs";
+    import { wasiDesign } from "faultline/wasi";
+    const plain = wasiDesign(new URL("./store.wasm", import.meta.url), ${JSON.stringify(OPTIONS)});
+    function open(config) {
+      appendFileSync(new URL("./runs", import.meta.url), "x");
+      return plain.wasiProgram.open(config);
+    }
+    export default { ...plain, wasiProgram: { ...plain.wasiProgram, open, interleaves: true } };`;
+  writeFileSync(outcome.request.word, source);
+  expect((await faultline(`replay ${outcome.found.file as string}`)).code).toBe(1);
+  expect(readFileSync(join(folder, "runs"), "utf8")).toBe("xxx");
+});
+
+test("the first try of shrinking drops what came after the finding, and changes nothing before it", async () => {
+  const design = createSlowStore({ load: "" });
+  const plan = drawPlan(catalogue.get("stalled-disk"), design.id, 1);
+  const report = await runQuickly(design, plan);
+  const finding = report.findings.find(({ kind }) => kind === "nonlinearizable");
+  const failing = { design, designWord: design.id, plan, report, finding };
+  const shrunk = await shrinkFailure(failing, { run: runOnThisThread(design), budget: 1 });
+  expect(planSize(shrunk.plan)).toBeLessThan(planSize(plan));
+  expect(shrunk.finding.time).toBe(finding.time);
+});
