@@ -7,4 +7,5 @@ export const SHARED_MODULES = {
   chinese: "messages/chinese.ts",
   runner: "library/test/runner.ts",
   wasi: "programs/wasi/wasi-design.ts",
+  "wasi-server": "programs/wasi/server/server-design.ts",
 };
