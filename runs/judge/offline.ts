@@ -14,7 +14,9 @@ const MIN_OUTAGE: Duration = 5 * SECOND;
  */
 export function findOfflineKeys({ strikes = [], operations, time }: Evidence): Finding[] {
   const found = new Map<string, Finding>();
-  for (const { hosts, from, to } of strikes) {
+  for (const { kind, hosts, from, to } of strikes) {
+    // Short transfers take no machine out, so the writes that fail meanwhile have other causes, such as brief crashes.
+    if (kind === "short-transfer") continue;
     const [other] = hosts;
     const end = Math.min(to, time);
     if (other === undefined || end - from < MIN_OUTAGE) continue;

@@ -30,6 +30,7 @@ test.each([
     [...FAILING, ...writes("y", "fail", 2), ...writes("y", "ok", 7)],
   ],
   ["the fault is too short for a failover", [out("a", 2, 6.5)], FAILING],
+  ["the disk only makes short transfers", [{ ...out("a", 0, 8), kind: "short-transfer" }], FAILING],
   ["a second machine is out too", [out("a", 0, 8), out("b", 4, 8)], FAILING],
   ["the clients stop trying early", [out("a", 0, 8)], writes("x", "fail", 1, 2, 3)],
 ])("no key is offline if %s", (_, strikes, attempts) => {
