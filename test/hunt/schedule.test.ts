@@ -1,5 +1,6 @@
 // @module-tag slow
 import { expect, test } from "vitest";
+import smallStore from "../../bench/flaws/small-store.ts";
 import chain from "../../cli/project/templates/designs/chain.ts";
 import { kafka } from "../../examples/kafka/kafka.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
@@ -24,7 +25,7 @@ test("a chain has no failover, gets the engine's scenarios, and soon runs every 
   expect(tried.map(({ name }) => name)).toContain("compaction-race");
   expect(untried).toContainEqual({ scenario: "bank", reason: "not-possible" });
   expect(untried).toContainEqual({ scenario: "stopped-clock", reason: "beyond-model" });
-  const runs = Array.from({ length: 100 }, (_, index) => runAt(index, 1));
+  const runs = Array.from({ length: 120 }, (_, index) => runAt(index, 1));
   expect(new Set(runs.map(({ scenario }) => scenario))).toEqual(new Set(tried));
   expect(runs.flatMap(({ scenario, seed }) => planProblems(drawPlan(scenario, "chain", seed)))).toEqual([]);
 });
@@ -48,4 +49,14 @@ test("an operator's failover sets the pace, and the page draws the same plan as 
   expect(survey.movesPrimary).toBe(true);
   const inPage = await planOf({ scenario: "repeated-failovers", topology, seed: 7 }, new NodeDrain());
   expect(inPage).toEqual(drawPlan(runAt(0, 7).scenario, topology, 7));
+});
+
+test("one node is mostly tested for its storage, at the calls that the survey saw", async () => {
+  const { survey, runAt } = await scheduleOf(completeTopology(smallStore));
+  const names = Array.from({ length: 100 }, (_, index) => runAt(index, 1).scenario.name);
+  expect(names.filter((name) => name === "storage-faults").length).toBeGreaterThan(50);
+  expect(names).not.toContain("interrupted-reactions");
+  expect(survey.storage.writesUntilCleanup).toBe(13);
+  expect(survey.storage.working).toContainEqual({ call: "pwrite", file: ".log", count: survey.storage.writes });
+  expect(survey.storage.recovering).toContainEqual({ call: "pread", path: "/MANIFEST", count: 1 });
 });

@@ -3,7 +3,7 @@ import { isOfKind, messageKind } from "../../../host/message-name.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import { ALL_NODES, type Fault, type PlannedFault } from "../../../runs/faults/fault.ts";
-import type { Trigger } from "../../../runs/faults/trigger.ts";
+import { isAwaited, type Trigger } from "../../../runs/faults/trigger.ts";
 import { conclusionOf } from "../../../runs/gaps.ts";
 import { parsePlan } from "../../../runs/plan-schema.ts";
 import type { Plan } from "../../../runs/plan.ts";
@@ -139,4 +139,9 @@ test("a disk error with a limit fails only the call at which it is aimed", async
   const plan = planWith("single", waiting(error, { step: { call: "fsync", edge: "begins" }, nth: 2 }));
   const { records } = await traced({ ...plan, unbounded: true });
   expect(records.filter(({ data }) => data["injected"] === true)).toMatchObject([{ data: { kind: "fsync-failed" } }]);
+});
+
+test("a whole path selects a directory without the files in it", () => {
+  const sync = { call: "fsync", edge: "begins" } as const;
+  expect(["/db", "/db/LOG"].filter((file) => isAwaited({ ...sync, file }, { ...sync, path: "/db" }))).toEqual(["/db"]);
 });
