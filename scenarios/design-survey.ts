@@ -77,14 +77,14 @@ export async function surveyDesign(design: Topology, options: DesignSurveyOption
   const { beforeRun, ...runOptions } = options;
   const calm = calmPlan(design);
   const cluster = { ...calm.cluster, engine: SMALL_ENGINE };
-  const nodes = design.place(cluster).nodes.length;
+  const placement = design.place(cluster);
   const [workload = "register"] = supportedWorkloads(design);
-  const storage = await surveyStorage(workload, nodes, async (parts, onStepTaken) => {
+  const storage = await surveyStorage(workload, placement, async (parts, onStepTaken) => {
     const plan = { ...calm, cluster, ...parts };
     await beforeRun?.(plan);
     return runPlanOn(design, plan, { ...runOptions, unmeasured: true, onStepTaken });
   });
-  return { ...failover, nodes, storage };
+  return { ...failover, nodes: placement.nodes.length, storage };
 }
 
 /**

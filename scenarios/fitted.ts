@@ -36,6 +36,7 @@ const TYPICAL_SURVEY: DesignSurvey = {
   storage: {
     writes: 1,
     valueBytes: 300,
+    downtime: MILLISECOND,
     writeTime: MILLISECOND,
     restartTime: SECOND,
     working: [

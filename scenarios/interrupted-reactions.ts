@@ -108,14 +108,18 @@ function delayRequest(random: RandomStream, cause: ReactionCause, sent: readonly
 }
 
 /** A node crashes at a step and restarts at once. For a while, it hears from clients but not from other nodes. */
-function restartCutOff(random: RandomStream, cause: ReactionCause, { rare }: DesignSurvey): ReactionInterruption {
+function restartCutOff(
+  random: RandomStream,
+  cause: ReactionCause,
+  { rare, storage }: DesignSurvey,
+): ReactionInterruption {
   const { outage, at, pace } = cause;
   const { step, count } =
     rare.length > 0 && random.chance(1, 4) ? { step: random.pick(rare), count: 1 } : random.pick(DISK_STEPS);
   const trigger = { step, nth: random.between(1, count), there: true };
   const faults = [
     { ...strike(at, drawPercent(random, pace, 150, 300), ALL_NODES, FROM_NODES), trigger },
-    { ...strike(at, random.between(1, 20) * MILLISECOND, ALL_NODES, random.pick(CRASHES)), trigger },
+    { ...strike(at, storage.downtime + random.between(0, 19) * MILLISECOND, ALL_NODES, random.pick(CRASHES)), trigger },
   ];
   // Nodes notice a return at once, but a failure only after a timeout.
   return { faults, showsFrom: Math.max(at, outage.at + pace), isQuiet: random.chance(3, 4) };

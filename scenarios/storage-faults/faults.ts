@@ -8,7 +8,7 @@ import type { CallStep, Trigger } from "../../runs/faults/trigger.ts";
 import type { DiskCall } from "../../sim/fs/disk-fault.ts";
 import type { FaultKind, FaultModel } from "../../topologies/fault-model.ts";
 import type { DesignSurvey } from "../design-survey.ts";
-import { ALL_NODES, drawFaultOf, MILLISECOND } from "../kit.ts";
+import { ALL_NODES, drawFaultOf } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, Plan, PlannedFault, RandomStream } from "../kit.ts";
 import { strike } from "../schedules/schedule.ts";
 import type { StorageCourse, WriteRound } from "./rounds.ts";
@@ -67,7 +67,7 @@ export class StorageFaults {
   draw(): Pick<Plan, "faults" | "unbounded"> {
     const { random, course, faults } = this;
     // Only a restart shows what is on a disk. This plan tells `isBeyondModel` that the scenario cannot test the design.
-    if (this.crashes.length === 0) return { faults: [strike(0, MILLISECOND, ALL_NODES, { kind: "kill" })] };
+    if (this.crashes.length === 0) return { faults: [strike(0, this.survey.downtime, ALL_NODES, { kind: "kill" })] };
     if (random.chance(1, 2)) this.strikeFirstStart();
     if (this.isTolerated("short-transfer") && random.chance(1, 6))
       this.add({ at: 0 }, course.end, { kind: "short-transfer", perMillion: 300_000 });
@@ -100,7 +100,7 @@ export class StorageFaults {
     if (changes.length === 0) return;
     for (const afterPrevious of [false, true, true]) {
       const trigger = this.triggerAt(this.drawAim(changes, {}), "ends");
-      this.add({ at: round.at, afterPrevious }, MILLISECOND, { kind: "power-loss" }, trigger);
+      this.add({ at: round.at, afterPrevious }, this.survey.downtime, { kind: "power-loss" }, trigger);
     }
   }
 
@@ -142,7 +142,7 @@ export class StorageFaults {
     const trigger = removes
       ? this.triggerAt({ call: "unlink", nth }, "ends")
       : { step: { event: "client-answered" }, nth, by: ALL_CLIENTS };
-    this.add({ at, afterPrevious: true }, MILLISECOND, { kind: "power-loss" }, trigger);
+    this.add({ at, afterPrevious: true }, this.survey.downtime, { kind: "power-loss" }, trigger);
   }
 
   private addAimed(due: DueTime, calls: readonly CountedCall[]): void {
@@ -164,12 +164,12 @@ export class StorageFaults {
   private addCrash(due: DueTime, aim?: CallAim): void {
     const { random } = this;
     const crash = { kind: random.pick(this.crashes) };
-    if (aim === undefined) return this.add(due, MILLISECOND, crash);
+    if (aim === undefined) return this.add(due, this.survey.downtime, crash);
     // The most is at stake just before a sync, and just after any other call.
     const trigger = this.triggerAt(aim, random.chance(aim.call === "fsync" ? 3 : 1, 4) ? "begins" : "ends");
     // A missing sync may do no harm until the next writes are acknowledged.
     const delay = random.chance(1, 8) && { delay: random.between(1, 3) * this.course.period };
-    this.add(due, MILLISECOND, crash, { ...trigger, ...delay });
+    this.add(due, this.survey.downtime, crash, { ...trigger, ...delay });
   }
 
   private addError(due: DueTime, aim: CallAim): void {

@@ -3,6 +3,7 @@
 import type { CallStep } from "../../runs/faults/trigger.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { StepListener } from "../../runs/world.ts";
+import type { Topology } from "../../topologies/topology.ts";
 import { ALL_NODES, MILLISECOND, SECOND } from "../kit.ts";
 import type { ClientStep, Duration, Plan, WorkloadKind } from "../kit.ts";
 import { strike } from "../schedules/schedule.ts";
@@ -13,12 +14,14 @@ export interface CountedCall extends Omit<CallStep, "edge"> {
   readonly count: number;
 }
 
-interface SurveyedWrites {
+interface StorageSurveySettings {
   readonly writes: number;
   readonly valueBytes: number;
+  /** The shortest time for which a node stays down after a crash. */
+  readonly downtime: Duration;
 }
 
-export interface StorageSurvey extends SurveyedWrites {
+export interface StorageSurvey extends StorageSurveySettings {
   /** The median time of a write. */
   readonly writeTime: Duration;
   /** The time from a crash of all nodes until a read succeeded. */
@@ -33,20 +36,30 @@ export interface StorageSurvey extends SurveyedWrites {
 
 type RunSurvey = (parts: Pick<Plan, "clients" | "faults">, onStepTaken: StepListener) => Promise<RunReport>;
 
-const FOR_CLUSTER: SurveyedWrites = { writes: 60, valueBytes: 300 };
-const FOR_ONE_NODE: SurveyedWrites = { writes: 120, valueBytes: 300 };
+const FOR_CLUSTER = { writes: 60, valueBytes: 300 };
+const FOR_ONE_NODE = { writes: 120, valueBytes: 300 };
 /** A cluster never gets this much data, because its writes cost several times as much as those of one node. */
-const FOR_LARGE_LIMITS: SurveyedWrites = { writes: 600, valueBytes: 2000 };
+const FOR_LARGE_LIMITS = { writes: 600, valueBytes: 2000 };
+/**
+ * A call of a crashed node may still be on its way to a shared disk. No real machine restarts fast enough to overtake
+ * it, so a node that did would raise false alarms.
+ */
+const DOWNTIME_WITH_SHARED_DISK = 100 * MILLISECOND;
 const KEYS = 16;
 /** No scenario uses such keys; `design-survey.ts` says why. */
 const KEY_PREFIX = "survey";
 const READ_PAUSES = [0, 5, 10, 20, 40, 80, 160, 320, 640, 1280].map((pause) => pause * MILLISECOND);
 const SLOWEST_RESTART = 3 * SECOND;
 
-export async function surveyStorage(workload: WorkloadKind, nodes: number, run: RunSurvey): Promise<StorageSurvey> {
-  if (nodes > 1) return observeCalls(workload, FOR_CLUSTER, run);
-  const brief = await observeCalls(workload, FOR_ONE_NODE, run);
-  return isNeverCleanedUp(brief) ? observeCalls(workload, FOR_LARGE_LIMITS, run) : brief;
+export async function surveyStorage(
+  workload: WorkloadKind,
+  { nodes, sharedDisk }: ReturnType<Topology["place"]>,
+  run: RunSurvey,
+): Promise<StorageSurvey> {
+  const downtime = sharedDisk === undefined ? MILLISECOND : DOWNTIME_WITH_SHARED_DISK;
+  if (nodes.length > 1) return observeCalls(workload, { ...FOR_CLUSTER, downtime }, run);
+  const brief = await observeCalls(workload, { ...FOR_ONE_NODE, downtime }, run);
+  return isNeverCleanedUp(brief) ? observeCalls(workload, { ...FOR_LARGE_LIMITS, downtime }, run) : brief;
 }
 
 /** Whether the design wrote files, but never renamed or removed one. */
@@ -54,9 +67,13 @@ export function isNeverCleanedUp({ working, writesUntilCleanup }: StorageSurvey)
   return writesUntilCleanup === undefined && working.some(({ call }) => call === "pwrite");
 }
 
-async function observeCalls(workload: WorkloadKind, amount: SurveyedWrites, run: RunSurvey): Promise<StorageSurvey> {
+async function observeCalls(
+  workload: WorkloadKind,
+  settings: StorageSurveySettings,
+  run: RunSurvey,
+): Promise<StorageSurvey> {
   const calls: (CallStep & { readonly at: Duration })[] = [];
-  const report = await run(planWrites(workload, amount), (step, _host, at) => {
+  const report = await run(planWrites(workload, settings), (step, _host, at) => {
     if ("call" in step && step.edge === "ends") calls.push({ ...step, at });
   });
   const { operations, faultsFrom = 0 } = report;
@@ -68,8 +85,8 @@ async function observeCalls(workload: WorkloadKind, amount: SurveyedWrites, run:
   const working = calls.filter(({ at }) => faultsFrom + at <= crashed);
   const cleanup = working.find(({ call }) => call === "rename" || call === "unlink");
   return {
+    ...settings,
     writes: written.length,
-    valueBytes: amount.valueBytes,
     writeTime: times[Math.floor(times.length / 2)] ?? MILLISECOND,
     restartTime: recovered - crashed,
     working: countCalls(working),
@@ -78,7 +95,10 @@ async function observeCalls(workload: WorkloadKind, amount: SurveyedWrites, run:
   };
 }
 
-function planWrites(workload: WorkloadKind, { writes, valueBytes }: SurveyedWrites): Pick<Plan, "clients" | "faults"> {
+function planWrites(
+  workload: WorkloadKind,
+  { writes, valueBytes, downtime }: StorageSurveySettings,
+): Pick<Plan, "clients" | "faults"> {
   const { change, read } = keyedOperations(workload, valueBytes);
   const steps: ClientStep[] = [
     ...Array.from({ length: writes }, (_, step) => ({
@@ -93,7 +113,7 @@ function planWrites(workload: WorkloadKind, { writes, valueBytes }: SurveyedWrit
   const trigger = { step, nth: writes + 1, by: { role: "client", choice: 0 } } as const;
   return {
     clients: [{ name: "survey", workload, patience: SECOND, keepAlive: true, steps }],
-    faults: [{ ...strike(0, MILLISECOND, ALL_NODES, { kind: "kill" }), trigger }],
+    faults: [{ ...strike(0, downtime, ALL_NODES, { kind: "kill" }), trigger }],
   };
 }
 

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import smallStore from "../../bench/flaws/small-store.ts";
 import failover from "../../cli/project/templates/designs/failover.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { MILLISECOND } from "../../host/time.ts";
 import { drawPlan } from "../../runs/draw-plan.ts";
 import { parsePlan } from "../../runs/plan-schema.ts";
 import type { RunReport } from "../../runs/run.ts";
@@ -81,4 +82,12 @@ test.each(["partition", "held-messages"])("a reacting node fails while a fault '
   };
   const reports = await runUntil("interrupted-reactions", failover, 30, isInterrupted);
   expect(reports.filter(isInterrupted).map(({ verdict }) => verdict)).toEqual(["holds"]);
+});
+
+test("a node on a shared disk does not restart before its last call has reached the server", async () => {
+  const nodes = [{ name: "node-1", mounts: ["local", "shared"] }] as const;
+  const design = { ...smallStore, place: () => ({ nodes, sharedDisk: "disk" }) };
+  const [{ faults }] = await runUntil("storage-faults", design, 1, isViolated);
+  const crashes = faults.filter(({ planned }) => ["kill", "power-loss"].includes(planned.fault.kind));
+  expect(new Set(crashes.map(({ planned }) => planned.lasts))).toEqual(new Set([100 * MILLISECOND]));
 });

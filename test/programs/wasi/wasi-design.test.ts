@@ -202,12 +202,9 @@ test.each([
 });
 
 test("a hunt warns of a program that writes files, but never renames or removes one", SLOW, async () => {
-  assemble(file, storeSource({}));
-  const design = join(folder, "one-file.mjs");
-  const call = `wasiDesign(${JSON.stringify(file)}, { nodes: 1, operations: ["read", "write"] })`;
-  writeFileSync(design, `import { wasiDesign } from "faultline/wasi"; export default ${call};`);
+  const design = assemble(join(folder, "one-file.wasm"), storeSource({}));
   const { err } = await answer(`hunt ${design} --seed 1 --runs 1 --tries 0 --workers 1 --cases ${folder}`);
-  expect(err).toContain("renamed or removed no file in 600 writes");
+  expect(err).toContain("renamed or removed no file in 60 writes");
 });
 
 test("a program in memory is told what to do, and its report and its case have its hash", SLOW, async () => {
