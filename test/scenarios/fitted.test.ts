@@ -43,7 +43,8 @@ function logStore(mistake: "ignores-errors" | "awaits-creation"): Design {
       return (operation) =>
         lock.run(async () => {
           if (operation.op === "read") return { ok: true, value: log.read(operation.key) };
-          const appending = log.append([{ key: operation.key, value: operation.value }], { sync: true });
+          const { key, value } = operation as { key: string; value: string };
+          const appending = log.append([{ key, value }], { sync: true });
           await (mistake === "ignores-errors" ? appending.catch(() => undefined) : appending);
           return { ok: true };
         });
@@ -87,7 +88,9 @@ test.each(["partition", "held-messages"])("a reacting node fails while a fault '
 test("a node on a shared disk does not restart before its last call has reached the server", async () => {
   const nodes = [{ name: "node-1", mounts: ["local", "shared"] }] as const;
   const design = { ...smallStore, place: () => ({ nodes, sharedDisk: "disk" }) };
-  const [{ faults }] = await runUntil("storage-faults", design, 1, isViolated);
-  const crashes = faults.filter(({ planned }) => ["kill", "power-loss"].includes(planned.fault.kind));
+  const reports = await runUntil("storage-faults", design, 1, isViolated);
+  const crashes = reports
+    .flatMap(listFired)
+    .filter(({ planned }) => ["kill", "power-loss"].includes(planned.fault.kind));
   expect(new Set(crashes.map(({ planned }) => planned.lasts))).toEqual(new Set([100 * MILLISECOND]));
 });
