@@ -12,6 +12,11 @@ const MIN_WRITES = 150;
 const MAX_WRITES = 700;
 /** The writes of a cluster cost several times as much as those of one node. */
 const CLUSTER_WRITES = 80;
+/**
+ * Clients may work in bursts. A run then lasts long enough for work that timers start, and a Go program gets more of its
+ * pauses, which are limited to a share of its time.
+ */
+const BURST_PERIOD = SECOND;
 
 /**
  * A read races with a flush or a compaction only if both are under way at once. Most runs have no fault, because a
@@ -20,7 +25,7 @@ const CLUSTER_WRITES = 80;
 export function busyClientsOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
   return defineScenario({
     name: "busy-clients",
-    summary: "many clients read and write without a pause, while the store flushes and compacts",
+    summary: "many clients read and write at the same time, while the store flushes and compacts",
     expectations: hold("single", "shared-disk:careful", "wal-stream:semi", "raft:read-index"),
     createsSteps: true,
 
@@ -53,13 +58,15 @@ function drawClients(random: RandomStream, design: SurveyedDesign, { nodes, stor
   const keys = random.pick([10, 30, 60]);
   const readsPerWrite = random.between(1, 3);
   const clients = Array.from({ length: random.between(4, 10) }, (): ClientStep[] => []);
+  const burstWrites = Math.ceil(writes / random.pick(nodes === 1 ? [1, 6, 12, 12] : [1, 3]));
   const drawKey = (): string => `k${random.below(keys)}`;
   for (let place = 0; place < writes; place++) {
+    const at = Math.floor(place / burstWrites) * BURST_PERIOD;
     const key = drawKey();
     const changed = random.chance(deletesInEight, 8) ? ({ op: "delete", key } as const) : change(key);
     // A flush moves the key that was just written, and a compaction moves the older ones.
     const reads = Array.from({ length: readsPerWrite }, () => read(random.chance(1, 2) ? key : drawKey()));
-    clients[place % clients.length]?.push(...[changed, ...reads].map((operation) => ({ at: 0, wait: 0, operation })));
+    clients[place % clients.length]?.push(...[changed, ...reads].map((operation) => ({ at, wait: 0, operation })));
   }
   return clients.map((steps, place) => ({ name: `client-${place + 1}`, workload, steps }));
 }
