@@ -138,7 +138,7 @@ export const SECOND_TIER = [
   {
     name: "wasi-full",
     covers:
-      "hunts and stories of etcd's Raft and goleveldb, more seeds of their rows of the table, and all versions of Node",
+      "the etcd server, builds with vendor/ and go.work, hunts and stories of Go libraries, more seeds of their rows, and all versions of Node",
     commands: ["node test/wasi/run.js second-tier"],
   },
   {

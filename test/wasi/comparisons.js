@@ -13,10 +13,16 @@ export const COLUMNS = {
   E: "primary-disk-lost",
 };
 
-const ROWS = [
+/** @typedef {readonly { row: number, mode: string, design: string, races: readonly string[] }[]} RealRows */
+
+/** @type {RealRows} */
+const LIBRARIES = [
   { row: 2, mode: "shared-disk:as-written", design: "./goleveldb/shared-disk.mjs", races: [COLUMNS.A, COLUMNS.B] },
   { row: 9, mode: "raft:read-index", design: "./etcd-raft/store.wasm", races: [] },
 ];
+
+/** @type {RealRows} */
+export const ETCD_SERVER = [{ row: 9, mode: "raft:read-index", design: "./etcd/etcd.mjs", races: [] }];
 
 /** The harms of a race show only in some of its runs. */
 const SEEDS_OF_RACE = 6;
@@ -46,10 +52,10 @@ async function runSeeds(project, words, node = process.execPath) {
  * @param {string} project
  * @param {number} seeds
  */
-export async function compareWithTable(project, seeds) {
+export async function compareWithTable(project, seeds, rows = LIBRARIES) {
   /** @type {Entry[]} */
   const table = JSON.parse(readPage("report/recorded-hazards.json"));
-  for (const { row, mode, design, races } of ROWS) {
+  for (const { row, mode, design, races } of rows) {
     const runAll = async (/** @type {readonly string[]} */ scenarios, /** @type {number} */ count) =>
       scenarios.length === 0
         ? []
@@ -77,10 +83,12 @@ export async function compareWithTable(project, seeds) {
  * @param {string} project
  * @param {readonly string[]} nodes
  */
-export async function compareFingerprints(project, nodes) {
-  const designs = ROWS.map(({ design }) => `--design ${design}`).join(" ");
+export async function compareFingerprints(project, nodes, rows = LIBRARIES) {
+  const designs = rows.map(({ design }) => `--design ${design}`).join(" ");
+  // Each of the two workers needs a run.
+  const scenarios = rows.length === 1 ? "hazard-crash register" : "hazard-crash";
   const fingerprintsOf = async (/** @type {string} */ node, /** @type {number} */ workers) => {
-    const entries = await runSeeds(project, `hazard-crash ${designs} --seed 1 --workers ${workers}`, node);
+    const entries = await runSeeds(project, `${scenarios} ${designs} --seed 1 --workers ${workers}`, node);
     return entries.map(({ data }) => data?.fingerprint);
   };
   const expected = await fingerprintsOf(process.execPath, 2);

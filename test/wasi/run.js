@@ -10,9 +10,10 @@ import { copyProject, followPage, followSteps, GUIDES, needsCompilers } from "..
 import { check, pack } from "../package/tools.js";
 import { otherNodes } from "../../tooling/programs/other-nodes.js";
 import { run } from "../support/run.js";
+import { checkBuildMistakes, checkModuleBuild, checkOtherLayouts } from "./builds/check.js";
 import { compareCalls } from "./calls/compare.js";
-import { compareFingerprints, compareWithTable } from "./comparisons.js";
-import { provideCompilers } from "./compilers.js";
+import { compareFingerprints, compareWithTable, ETCD_SERVER } from "./comparisons.js";
+import { GO_VERSIONS, provideCompilers } from "./compilers.js";
 import { addDebianModules } from "./go-modules.js";
 import { checkRequests } from "./requests/check.js";
 import { checkStories } from "./stories.js";
@@ -40,6 +41,8 @@ const FIRST_TIER = {
     for (const command of commands)
       await shell(command.replace(/--seeds \d+/, "--seeds 1").replace(" hunt ", " hunt --seed 1 --runs 2 "));
   },
+  // The guide builds its server with the newest Go.
+  build: () => checkModuleBuild(project, GO_VERSIONS.oldest),
   table: () => compareWithTable(project, 1),
   fingerprints: () => compareFingerprints(project, otherNodes().slice(-1)),
 };
@@ -48,6 +51,16 @@ const FIRST_TIER = {
 const SECOND_TIER = {
   async examples() {
     for (const name of EXAMPLES) await followSteps(`examples/${name}/README.md`, project);
+  },
+  async etcd() {
+    await followSteps("examples/etcd/README.md", project);
+    await compareWithTable(project, 1, ETCD_SERVER);
+    await compareFingerprints(project, otherNodes().slice(-1), ETCD_SERVER);
+  },
+  async "build-full"() {
+    await checkModuleBuild(project, GO_VERSIONS.newest);
+    await checkOtherLayouts(project);
+    await checkBuildMistakes(project);
   },
   requests: () => checkRequests(project),
   stories: () => checkStories(project),

@@ -33,7 +33,7 @@ func main() {
 	if _, err := leveldb.OpenFile("/data/level", nil); err == nil {
 		logrus.Fatal("goleveldb has not locked its folder")
 	}
-	listener := must(net.Listen("tcp", ":7000"))
+	listener := must(net.Listen("tcp", ":8000"))
 	for {
 		// A request is KEY or KEY=VALUE, and the answer is the key's value.
 		client := must(listener.Accept())
