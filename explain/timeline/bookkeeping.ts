@@ -99,6 +99,8 @@ export function bookkeepingOf(
       case "log-truncated":
         return isService(host) ? data.caller !== undefined : logDirectories.has(data.database);
       default: {
+        // To open a path for a WASI program, Faultline first tries whether it is a file.
+        if (data.injected === false && data.code === "EISDIR" && ownPaths.has(data.path)) return true;
         const isProbe = data.injected === false && (data.code === "ENOENT" || data.code === "EEXIST");
         if (!withDatabase.has(host) || ownPaths.has(data.path) || !(isProbe || FILE_CALLS.test(data.kind)))
           return false;

@@ -70,6 +70,7 @@ export function selectRelated(run: IndexedRun, trail: FollowedEvents, distinct: 
     if (last !== undefined && last <= end && run.at(last).host === host) selection.add(last);
   }
   addOutages(run, selection, found[0]?.index ?? Infinity);
+  addServerRequests(run, selection);
   addConsoleLines(run, selection);
   return selection;
 }
@@ -223,6 +224,20 @@ function addOutages(run: IndexedRun, selection: EventSelection, since: number): 
     if (isEvent(data, "fault-began") && selection.has(index)) open.add(`${host} ${data.fault}`);
     if (isEvent(data, "fault-ended") && open.delete(`${host} ${data.fault}`) && !run.isBookkeeping(record))
       selection.add(index);
+  }
+}
+
+/** Adds the requests into which an adapter has turned the selected operations, and the replies behind their answers. */
+function addServerRequests(run: IndexedRun, selection: EventSelection): void {
+  const answers = selection
+    .list()
+    .map((record) => run.at(record))
+    .filter(({ data }) => isEvent(data, "message-sent") && run.clients.has(data.to));
+  const events = new Set(answers.map(({ event }) => event));
+  for (const { index, event, data } of run.records) {
+    if (isEvent(data, "server-replied") && events.has(event)) selection.add(index);
+    const trigger = isEvent(data, "server-asked") ? run.triggerOf(index) : undefined;
+    if (trigger !== undefined && run.clients.has(trigger.from) && selection.has(trigger.sent)) selection.add(index);
   }
 }
 

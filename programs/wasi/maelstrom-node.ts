@@ -32,6 +32,7 @@ const ROLES = new Map<unknown, Role>([
 
 const USUAL_ERRORS = ["mismatch", "unavailable", "timeout"];
 
+const WITHOUT_ADAPTER = "listens on a port and does not answer init; a server needs an adapter (docs/wasi/adapters.md)";
 const WITHOUT_CAS = ` (if it knows no cas, give wasiDesign the option operations: ["read", "write"])`;
 const WITHOUT_INTEGERS = " (if it expects strings as keys and values, give wasiDesign the option strings: true)";
 
@@ -84,7 +85,8 @@ export class MaelstromNode extends WasiNode<MaelstromRun> {
     const isFirst = host.incarnation === 1;
     const silence = `did not answer init within ${INIT_TIMEOUT / SECOND} s; print init_ok with in_reply_to and a newline, and flush`;
     const giveUp = (): void => {
-      if (!this.process.isWaitingForDisk && !this.process.hasMetDiskError) this.shared.stop(host.name, silence);
+      if (!this.process.isWaitingForDisk && !this.process.hasMetDiskError)
+        this.shared.stop(host.name, this.process.ports.length > 0 ? WITHOUT_ADAPTER : silence);
     };
     // The timeout applies only to the first start. After a restart, a fault may delay the answer indefinitely.
     const timer = isFirst ? host.clock.timer(INIT_TIMEOUT, giveUp) : undefined;

@@ -8,6 +8,7 @@ import { failed, uncertain } from "../../../topologies/refusal.ts";
 import { firstBytes } from "../../node/traffic/message-text.ts";
 import { ProgramStopped } from "../limits.ts";
 import { excerpt } from "../maelstrom.ts";
+import { ipOfHost } from "../sockets/addresses.ts";
 import type { HttpReply, ServerClient } from "./adapter.ts";
 import { ByteStream, NoReplyError, type ByteChannel } from "./byte-stream.ts";
 import { createRequest, encodeRequest, readReply, redirectRequest, type HttpRequest } from "./http.ts";
@@ -34,6 +35,8 @@ export function blameAdapter(method: string, deed: string): ProgramStopped {
 
 /** One call of an adapter's method, with the connections that it opens. */
 export class AdapterCall {
+  /** Whether the adapter has got replies over HTTP, and all of them were errors. */
+  hasOnlyErrors: boolean | undefined;
   private readonly access: ServerAccess;
   private readonly timeout: Duration;
   private readonly channels: ByteChannel[] = [];
@@ -120,7 +123,9 @@ export class AdapterCall {
     this.note("received", String(reply.status), Buffer.from(reply.bytes));
     this.code = BUSY_STATUSES.includes(reply.status) ? "unavailable" : `http-${reply.status}`;
     const next = redirects > 0 ? redirectRequest(request, reply) : undefined;
-    return next === undefined ? reply : this.exchange(next, redirects - 1);
+    if (next !== undefined) return this.exchange(next, redirects - 1);
+    this.hasOnlyErrors = this.hasOnlyErrors !== false && reply.status >= 400;
+    return reply;
   }
 
   private resolve(target: string): URL {
@@ -132,7 +137,7 @@ export class AdapterCall {
   private findNode({ hostname }: URL): string | undefined {
     const { host, nodes } = this.access;
     if (LOOPBACK.test(hostname)) return host.name;
-    return nodes.find((node, index) => hostname === node.toLowerCase() || hostname === `10.0.0.${index + 1}`);
+    return nodes.find((node) => hostname === node.toLowerCase() || hostname === ipOfHost(nodes, node));
   }
 
   private async open(url: URL): Promise<ByteChannel> {
@@ -154,7 +159,7 @@ export class AdapterCall {
   }
 
   private note(direction: "sent" | "received", head: string, bytes: Buffer): void {
-    const text = excerpt(`${head} ${firstBytes(bytes)}`.replaceAll(/\s+/g, " "), 160);
+    const text = excerpt(`${head} ${firstBytes(bytes)}`.replaceAll(/\s+/g, " ").replaceAll(/\.{4,}/g, "…"), 160);
     if (direction === "sent") this.request = text;
     this.answer = direction === "sent" ? "" : text;
     const event: CommonEvent = { kind: direction === "sent" ? "server-asked" : "server-replied", text };

@@ -31,8 +31,7 @@ export class ByteStream implements ServerConnection {
     const bytes = Buffer.from(data);
     if (bytes.length === 0) return Promise.resolve();
     this.onData?.("sent", bytes);
-    // A small Buffer is a view of a pool, all of which would be copied to the program's thread.
-    const sent = this.channel.send(new Uint8Array(bytes)).catch(throwBroken);
+    const sent = this.channel.send(bytes).catch(throwBroken);
     // An adapter need not wait for a write, because its next read fails too.
     sent.catch(() => undefined);
     return sent;

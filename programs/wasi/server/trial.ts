@@ -3,9 +3,9 @@ import { previewValue } from "../../../topologies/preview-value.ts";
 import type { ClientReply } from "../../../topologies/protocol.ts";
 import type { AdapterResult } from "./adapter.ts";
 
-/** It sorts after the keys of the built-in scenarios, so that few scans meet it. */
-export const TRIAL_KEY = "zz-faultline";
-const MISSING_KEY = "zz-missing";
+/** It has the characters of a scenario's keys and sorts after them, so that few scans meet it. */
+export const TRIAL_KEY = "~trial-0";
+const MISSING_KEY = "~trial-1";
 /** It has the characters of a scenario's values. */
 const VALUE = "trial|12|...";
 

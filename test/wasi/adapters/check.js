@@ -35,15 +35,18 @@ const JOINING = `nodes: 3, joins: true, leads: (line) => line.includes("became l
 
 /** Options with which the run must hold, and what its timeline must show. @type {[string, RegExp][]} */
 const CORRECT = [
-  ['fileSystem: "ext4"', /logs “became leader”.*request: PUT \/a v1.*reply: 200 v1/],
-  [OVER_TCP, /request: GET a.*reply: 64 v1/],
-  [JOINING, /GET \/join.*reply: 307.*200 OK/],
-  ['args: ["-setup"], setup: async (node, { http }) => (await http("POST", "/setup")).status === 200', /POST \/setup/],
-  ['args: ["-longest=20"], shortValues: true', /PUT \/a v1\|64\|(?!\.)/],
+  ['fileSystem: "ext4"', /logs “became leader”.*request PUT \/a v1.*replies 200 v1/],
+  [OVER_TCP, /request GET a.*replies 64 v1/],
+  [JOINING, /GET \/join.*replies 307.*200 OK/],
+  [
+    'args: ({ restarted }) => ["-setup=" + !restarted], setup: async (node, { http }) => (await http("POST", "/setup")).status === 200',
+    /POST \/setup/,
+  ],
+  ['args: ["-longest=20"], shortValues: true', /PUT \/a v1\|64\|(?!…)/],
   ['nodes: 2, disk: "shared"', /became leader.*became leader/],
   // The write happens, so the run would not hold if it counted as failed.
   [
-    'async write({ key, value }, { http }) { await http("PUT", "/" + key, value); if (key > "z") return { ok: true }; }',
+    'async write({ key, value }, { http }) { await http("PUT", "/" + key, value); if (key !== "a") return { ok: true }; }',
     /http-200/,
   ],
 ];
@@ -54,7 +57,7 @@ const MISTAKES = [
   ['port: 7000, args: ["-listen=:7000"]', /port 7000, which Faultline's clients use/],
   ['args: ["-wrong"]', /flag provided but not defined: -wrong.*check the adapter's 'args'/],
   ["args: ({ index }) => [index]", /'args' returned \[0\]; it must be a list of strings/],
-  ['args: ["-setup"]', /'write' gave no result .* \(PUT \/zz-faultline .* → 503\)/],
+  ['args: ["-setup"]', /'write' gave no result .* \(PUT \/~trial-0 .* → 503\)/],
   ["setup: async () => {}", /'setup' did not return true/],
   ['read: async ({ key }, { http }) => JSON.parse((await http("GET", "/" + key)).text)', /'read' threw SyntaxError/],
   ['read: async ({ key }, { http }) => (await http("GET", "/" + key)).text', /'read' returned "trial.*return \{ ok/],
@@ -64,17 +67,22 @@ const MISTAKES = [
   ],
   ['read: async () => ({ ok: true, value: "dHJpYWw=" })', /"dHJpYWw=" \} instead of .* just written/],
   ['write({ key, value }, { http }) { http("PUT", "/" + key, value); return { ok: true }; }', /is an await missing/],
+  [
+    'args: ["-setup"], write: async ({ key }, { http }) => (await http("PUT", "/" + key)) && { ok: true }',
+    /check the status/,
+  ],
   ["cas: async () => ({ ok: true })", /'cas' gave .* instead of \{ mismatch: true \}/],
 ];
 
 const STEPS = [
   { op: "write", key: "a", value: "v1", bytes: 64 },
+  { op: "write", key: "b", value: "v2", bytes: 8 },
   { op: "scan", from: "a", limit: 10 },
-  { op: "read", key: "a" },
+  { op: "read", key: "b" },
 ].map((operation) => ({ wait: 0, operation }));
 
 const PLAN = {
-  clients: [{ name: "client", workload: "register", steps: [...STEPS, { ...STEPS[2], wait: 2e9 }] }],
+  clients: [{ name: "client", workload: "register", steps: [...STEPS, { ...STEPS.at(-1), wait: 2e9 }] }],
   faults: [0, 1].map((choice) => ({ fault: "kill", on: { role: "node", choice }, at: 5e8 * (choice + 1), lasts: 1e8 })),
 };
 
@@ -83,10 +91,10 @@ export async function checkAdapters(project) {
   const cwd = join(project, "adapters");
   /** @param {string} words */
   const faultline = (words) =>
-    run(["bash", "-c", `node ../node_modules/faultline/cli/faultline.js ${words} 2>&1`], cwd, { COLUMNS: "400" });
+    run(["bash", "-c", `node ../node_modules/faultline/cli/faultline.js ${words} 2>&1`], cwd);
   /** @param {string} options */
   const replay = (options, flags = "") => {
-    const design = `serverDesign("store.wasm", { ${ADAPTER}, ${options} })`;
+    const design = `serverDesign("store.wasm", Object.assign({ ${ADAPTER} }, { ${options} }))`;
     writeFileSync(join(cwd, "design.mjs"), `import { serverDesign } from "faultline/wasi";\nexport default ${design};`);
     return faultline(`replay ./scenario.mjs --design ./design.mjs --seed 1 ${flags}`);
   };
