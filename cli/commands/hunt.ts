@@ -120,6 +120,7 @@ async function huntWithProgress(request: HuntRequest, { err, interrupted }: Comm
   let runs = 0;
   let describe = (): string => {
     const time = roughly((performance.now() - begun) / 1000);
+    if (runs === 0) return err.say("hunt-progress-survey", { time });
     return err.say("hunt-progress", { runs: counted("run", runs, err.language), time });
   };
   // A timer draws the line, so that it also moves while a run is slow or hangs.

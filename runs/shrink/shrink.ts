@@ -7,7 +7,10 @@ export interface ShrinkOptions {
   readonly fails: (plan: Plan) => Promise<boolean>;
   /** How long operations took in the run that failed: clients wait that long for each one left out. Default no time. */
   readonly pace?: Pace;
-  /** A plan that probably fails too. It is tried first, if it is smaller. */
+  /**
+   * For a search that may get only a few tries: a plan that probably fails too. The search begins with it, and then
+   * makes one pass in which each candidate gets a single salt.
+   */
   readonly guess?: Plan | undefined;
   /** The most plans to try. Default 20,000. */
   readonly budget?: number;
@@ -39,7 +42,10 @@ const MAX_SALTS = 20;
  */
 export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk> {
   const search = new Search(plan, options);
-  if (options.guess !== undefined && planSize(options.guess) < planSize(plan)) await search.take(options.guess, 1);
+  if (options.guess !== undefined) {
+    if (planSize(options.guess) < planSize(plan)) await search.take(options.guess, 1);
+    await search.leaveOut(1);
+  }
   let before: number;
   do {
     before = planSize(search.best);
@@ -69,12 +75,12 @@ class Search {
   }
 
   /** Leaves out ranges of items: first halves, finally single items. */
-  async leaveOut(): Promise<void> {
+  async leaveOut(maxSalts = MAX_SALTS): Promise<void> {
     let items = itemsOf(this.best);
     for (let length = Math.ceil(items.length / 2); length >= 1; length = Math.floor(length / 2)) {
       for (let start = 0; start < items.length && !this.over;) {
         const rest: PlanItem[] = [...items.slice(0, start), ...items.slice(start + length)];
-        if (await this.take(withItems(this.best, rest, this.options.pace))) items = itemsOf(this.best);
+        if (await this.take(withItems(this.best, rest, this.options.pace), maxSalts)) items = itemsOf(this.best);
         else start += length;
       }
     }
@@ -90,7 +96,7 @@ class Search {
   }
 
   /** Tries a candidate with several salts; the first that fails becomes the best plan. */
-  async take(candidate: Plan, max = MAX_SALTS): Promise<boolean> {
+  async take(candidate: Plan, max: number): Promise<boolean> {
     const salts = Math.min(max, Math.max(FEWEST_SALTS, Math.floor(SALT_BUDGET / (planSize(candidate) + 1))));
     for (const salt of saltsAfter(this.best.salt, salts)) {
       if (this.over) return false;
