@@ -15,7 +15,11 @@ import (
 )
 
 func main() {
-	for _, part := range []func(){listeners, endings, deadlines, backpressure, crowd, protocols, locks, mappings, stacks, spinning, signals} {
+	parts := []func(){listeners, endings, deadlines, backpressure, crowd, protocols, locks, mappings, stacks, spinning, signals}
+	if len(os.Args) > 1 && runtime.GOOS == "wasip1" {
+		parts = []func(){simulatedParts[os.Args[1]]}
+	}
+	for _, part := range parts {
 		part()
 	}
 	say("done")
