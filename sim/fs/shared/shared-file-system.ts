@@ -248,9 +248,14 @@ export class SharedFileSystem implements FileSystem {
    */
   end(): void {
     const { client } = this;
-    for (const handle of this.handles) void client.data.closed(handle.cached, systemCaller("close"));
+    const closing = new Map<number, Promise<void>>();
+    for (const { cached } of this.handles) closing.set(cached.inode, client.data.closed(cached, systemCaller("close")));
     this.handles.clear();
-    for (const lock of this.locks) void client.locks.unlock(lock, systemCaller("flock")).catch(ignoreErrno);
+    for (const lock of this.locks) {
+      const unlock = (): Promise<void> => client.locks.unlock(lock, systemCaller("flock")).catch(ignoreErrno);
+      // The next holder must not get the lock while this machine still sends its writes to the locked file.
+      void (closing.get(lock.inode)?.then(unlock) ?? unlock());
+    }
     this.locks.clear();
     client.watchers.removeOf(this.incarnation);
   }

@@ -746,3 +746,39 @@ describe("the determinism of a shared disk", () => {
     },
   );
 });
+
+describe("a lock on an open file of a shared disk", () => {
+  it("can be shared by two machines, and then excludes an exclusive one", async () => {
+    const all = new Shared();
+    const codes: string[] = [];
+    for (const [index, isShared] of [true, true, false].entries())
+      all.node(`n${index}`, async (fs, host) => {
+        await until(host, index);
+        const handle = await fs.open("/a", CREATE);
+        codes.push(await codeOf(Promise.resolve(handle.lock?.(isShared))));
+      });
+    await all.run();
+    expect(codes).toEqual(["ok", "ok", "EAGAIN"]);
+  });
+
+  it.each(["release", "kill"])("shows the next holder all unsent writes after a %s", async (ending) => {
+    const both = new Shared({ mount: { transferBytes: 4096 } });
+    let size: number | undefined;
+    const first = both.node("a", async (fs, host) => {
+      const handle = await fs.open("/a", CREATE);
+      const lock = await handle.lock?.(false);
+      await handle.write(new Uint8Array(100_000), 0, 100_000, 0);
+      await until(host, 0.11);
+      await lock?.release();
+    });
+    if (ending === "kill") both.at(0.1, () => first.kill());
+    both.node("b", async (fs, host) => {
+      await until(host, 0.09);
+      const handle = await fs.open("/a", CREATE);
+      while ((await codeOf(Promise.resolve(handle.lock?.(false)))) !== "ok") await host.clock.sleep(MILLISECOND / 10);
+      ({ size } = await handle.stat());
+    });
+    await both.run();
+    expect(size).toBe(100_000);
+  });
+});
