@@ -3,14 +3,13 @@ import { contentHash } from "../../files/content-hash.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
 import { EXTENSION_MODULE, WASI_MODULE } from "./abi.ts";
 import { MAX_MEMORY } from "./limits.ts";
-import { wasm, type CompiledModule } from "./webassembly.ts";
+import { PAGE_BYTES, wasm, type CompiledModule } from "./webassembly.ts";
 
 const MAGIC = "\0asm";
 const HEADER_BYTES = 8;
 /** The byte of the header that is 1 in a component, which is what compilers make for WASI preview 2. */
 const LAYER_BYTE = 6;
 const MEMORY_SECTION = 5;
-const PAGE_BYTES = 1 << 16;
 
 /** Compiles a program. @throws MessageError that says why the file is no WASI program with one thread */
 export function loadProgram(path: string): { path: string; hash: string; module: CompiledModule; hasSockets: boolean } {

@@ -1,9 +1,12 @@
 /** The part of WebAssembly that the adapter uses. TypeScript declares it only together with the browser's names. */
 
+export const PAGE_BYTES = 1 << 16;
+
 export type CompiledModule = object;
 
 export interface WasmMemory {
   readonly buffer: ArrayBuffer;
+  grow(pages: number): number;
 }
 
 interface WebAssemblyApi {

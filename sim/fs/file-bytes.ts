@@ -9,6 +9,8 @@ const NOTHING = new Uint8Array(0);
 export class FileBytes {
   private content = NOTHING;
   private length = 0;
+  /** How many bytes are in the array. The rest are zeros, so that the 64 MB that etcd reserves for a log cost nothing. */
+  private stored = 0;
   /** Whether another file uses the same array, so that this one must copy it before writing. */
   private shared = false;
 
@@ -17,6 +19,7 @@ export class FileBytes {
     const copied = new FileBytes();
     copied.content = this.content;
     copied.length = Math.min(length, this.length);
+    copied.stored = Math.min(length, this.stored);
     copied.shared = true;
     this.shared = true;
     return copied;
@@ -26,37 +29,41 @@ export class FileBytes {
   read(buffer: Uint8Array, offset: number, length: number, position: number): number {
     const count = Math.min(length, this.length - position);
     if (count <= 0) return 0;
-    buffer.set(viewOf(this.content, position, count), offset);
+    const stored = Math.max(0, Math.min(count, this.stored - position));
+    if (stored > 0) buffer.set(viewOf(this.content, position, stored), offset);
+    if (stored < count) buffer.fill(0, offset + stored, offset + count);
     return count;
   }
 
   /** Writes bytes. If `position` is beyond the end of the file, the gap is filled with zeros. */
   write(buffer: Uint8Array, offset: number, length: number, position: number): void {
     const end = position + length;
-    if (this.shared || end > this.length) this.reserve(Math.max(this.length, end), position);
+    if (this.shared || end > this.stored) this.reserve(Math.max(this.stored, end), position);
+    if (end > this.length) this.length = end;
     this.content.set(offset === 0 && length === buffer.length ? buffer : viewOf(buffer, offset, length), position);
   }
 
   /** Truncates the file, or extends it with zeros. */
   truncate(length: number): void {
-    if (length <= this.length) this.length = length;
-    else this.reserve(length, length);
+    this.length = length;
+    this.stored = Math.min(length, this.stored);
   }
 
   /** Empties the file and frees its memory. */
   clear(): void {
     this.content = NOTHING;
     this.length = 0;
+    this.stored = 0;
     this.shared = false;
   }
 
   /**
-   * Sets the length, which must not shrink, and gives the file an array of its own.
+   * Sets the number of stored bytes, which must not shrink, and gives the file an array of its own.
    *
    * @param written where the caller overwrites all that is new
    */
   private reserve(length: number, written: number): void {
-    const { content, length: before } = this;
+    const { content, stored: before } = this;
     if (this.shared || length > content.length) {
       const room = length > content.length ? Math.max(length, before * 2, 512) : length;
       this.content = new Uint8Array(room);
@@ -66,7 +73,7 @@ export class FileBytes {
       // The array may still hold bytes from before a truncation.
       content.fill(0, before, written);
     }
-    this.length = length;
+    this.stored = length;
   }
 }
 

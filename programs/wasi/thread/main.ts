@@ -2,9 +2,9 @@
 
 import { parentPort, receiveMessageOnPort, workerData } from "node:worker_threads";
 import { CallError, ERRNO, EXTENSION_MODULE, WASI_MODULE } from "../abi.ts";
-import { ProgramStopped } from "../limits.ts";
+import { MAX_MEMORY, ProgramStopped } from "../limits.ts";
 import { TURN, type Launch, type Reply, type Request, type ThreadData } from "../turns.ts";
-import { wasm } from "../webassembly.ts";
+import { PAGE_BYTES, wasm, type WasmMemory } from "../webassembly.ts";
 import { createExtensionCalls, createShutdownCall } from "./extension-calls.ts";
 import { createFileCalls } from "./file-calls.ts";
 import { Guest, type WasiCalls } from "./guest.ts";
@@ -66,10 +66,20 @@ function createImports(guest: Guest, command: Launch): object {
   };
 }
 
+/**
+ * Go grows its memory in small steps, and V8 answers most of them with a full garbage collection. Go first uses the
+ * memory that it finds at its start, and pages that it never touches cost nothing.
+ */
+function growAhead(memory: WasmMemory): void {
+  memory.grow(Math.max(0, MAX_MEMORY / 2 - memory.buffer.byteLength) / PAGE_BYTES);
+}
+
 function run(command: Launch, first: Reply): void {
   const guest = new Guest(exchange, first);
   try {
     const { exports } = new wasm.Instance(command.module, createImports(guest, command));
+    if (wasm.Module.imports(command.module).some(({ module }) => module === EXTENSION_MODULE))
+      growAhead(exports.memory);
     guest.memory.attach(exports.memory);
     try {
       exports._start();

@@ -4,7 +4,7 @@ import type { WasmMemory } from "../webassembly.ts";
 
 /** Reads the arguments of calls from a program's memory, and writes their results. A bad address is EFAULT. */
 export class Memory {
-  private memory: WasmMemory = { buffer: new ArrayBuffer(0) };
+  private memory: Pick<WasmMemory, "buffer"> = { buffer: new ArrayBuffer(0) };
   private whole: Buffer = Buffer.alloc(0);
 
   attach(memory: WasmMemory): void {
