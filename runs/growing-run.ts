@@ -107,7 +107,7 @@ export class GrowingRun {
       if (this.stepped < kernel.event) {
         this.stepped = kernel.event;
         cluster.stepped(kernel.current);
-        onStep?.(inspect, kernel.now, kernel.current?.incarnation.host);
+        onStep?.(inspect, kernel.now, kernel.current?.incarnation.host, kernel.event);
       }
       return stops();
     };
