@@ -65,14 +65,22 @@ function errorClues(run: ToldRun, at: StoryRecord, node: string | undefined): Cl
   const own = run.trace.records.slice(0, at.index + 1).filter(({ host }) => node === undefined || host === node);
   const end = own.findLast((record) => is(record, "program-ended"));
   const stack = own.findLast((record) => is(record, "program-stack") && record.event === end?.event);
+  const begin = findBeginning(run);
   // A client traces a scan without a key.
   const isAnswerTo = ({ data }: StoryRecord): boolean =>
     data.op === at.data.op && (data.op === "scan" || data.key === at.data.key);
-  const error = own.findLast(
-    (record) => is(record, "program-erred") && (!is(at, "client-refused") || isAnswerTo(record)),
-  );
+  const isRelated = (record: StoryRecord): boolean => {
+    if (is(at, "client-refused")) return isAnswerTo(record);
+    return is(at, "client-answered") ? record.data.key === at.data.key : record.index > begin;
+  };
+  const error = own.findLast((record) => is(record, "program-erred") && isRelated(record));
   const weight = is(at, "client-answered") ? Weight.HELPFUL : Weight.ESSENTIAL;
   return [stack, stack && end, error].flatMap((record) => (record === at ? [] : clueAt(record, weight)));
+}
+
+/** Returns the index of the first operation or fault. Errors before it belong to a healthy start. */
+function findBeginning({ trace }: ToldRun): number {
+  return trace.records.find((record) => is(record, "fault-began", "client-invoked"))?.index ?? 0;
 }
 
 /** Returns the lines that a program has logged since it started, without a panic and the stack that follows it. */
@@ -92,9 +100,8 @@ function linesBefore(run: ToldRun, host: string, at: StoryRecord): StoryRecord[]
 function selectLines(run: ToldRun, lines: readonly StoryRecord[], at: StoryRecord): readonly StoryRecord[] {
   if (lines.length <= MAX_LINES) return lines;
   const { records } = run.trace;
-  const begin = records.findIndex((record) => is(record, "fault-began", "client-invoked"));
-  const patternOf = ({ data }: StoryRecord): string => data.line.replaceAll(/\w*\d[\w.]*/g, "0");
-  const start = records.slice(0, Math.max(begin, 0)).filter((record) => is(record, "program-logged"));
+  const patternOf = ({ data }: StoryRecord): string => (data.line ?? "").replaceAll(/\w*\d[\w.]*/g, "0");
+  const start = records.slice(0, findBeginning(run)).filter((record) => is(record, "program-logged"));
   const usual = new Set(start.map(patternOf));
   const last = lines.at(-1);
   const hasEnded = records

@@ -169,7 +169,7 @@ export function checkOptions<Options extends CompiledOptions>(
   }
   if (options.mount === undefined) return;
   if (options.disk !== "shared") throw new TypeError(`${where}: 'mount' needs disk: "shared"`);
-  checkKeys(
+  checkKeys<SharedMount>(
     `${where}: mount`,
     options.mount,
     { attributeCache: 0, lookupCache: 0, export: 0, posix: 0 },

@@ -10,6 +10,7 @@ import { copyProject, followPage, followSteps, GUIDES, needsCompilers } from "..
 import { check, pack } from "../package/tools.js";
 import { otherNodes } from "../../tooling/programs/other-nodes.js";
 import { run } from "../support/run.js";
+import { checkAdapters } from "./adapters/check.js";
 import { checkBuildMistakes, checkModuleBuild, checkOtherLayouts } from "./builds/check.js";
 import { compareCalls } from "./calls/compare.js";
 import { compareFingerprints, compareWithTable, ETCD_SERVER } from "./comparisons.js";
@@ -62,6 +63,7 @@ const SECOND_TIER = {
     await checkOtherLayouts(project);
     await checkBuildMistakes(project);
   },
+  adapters: () => checkAdapters(project),
   requests: () => checkRequests(project),
   stories: () => checkStories(project),
   "table-full": () => compareWithTable(project, 3),
