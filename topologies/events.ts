@@ -28,7 +28,7 @@ export type CommonEvent = Events<{
   "program-erred": { op: string; key: string; text: string };
   /** An adapter has sent a request to a server, or has got a reply. Only recorded runs have these two. */
   "server-asked": { text: string };
-  "server-replied": { text: string };
+  "server-replied": { request: string; text: string };
   /** The functions in which a WASI program has just trapped or panicked, innermost first. Only recorded runs have it. */
   "program-stack": { frames: string };
   /** A WASI program ended by itself. `status` is missing after a trap; `panic` is the first line of its panic. */

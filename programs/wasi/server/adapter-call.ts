@@ -57,8 +57,8 @@ export class AdapterCall {
     const client: ServerClient = {
       http: (...request) => this.fetch(...request),
       connect: async (address) => {
-        const channel = await this.open(this.resolve(address === undefined ? "/" : `//${address}`));
-        return new ByteStream(channel, (direction, bytes) => this.note(direction, "", bytes));
+        const url = this.resolve(address === undefined ? "/" : `//${address}`);
+        return new ByteStream(await this.open(url), (direction, bytes) => this.note(url, direction, "", bytes));
       },
     };
     let result: unknown;
@@ -117,10 +117,10 @@ export class AdapterCall {
     const { method, url } = request;
     const stream = new ByteStream(await this.open(url));
     const place = this.findNode(url) === this.access.host.name ? "" : url.origin;
-    this.note("sent", `${method} ${place}${url.pathname}${url.search}`, request.body);
+    this.note(url, "sent", `${method} ${place}${url.pathname}${url.search}`, request.body);
     await stream.write(encodeRequest(request));
     const reply = await readReply(stream, method);
-    this.note("received", String(reply.status), Buffer.from(reply.bytes));
+    this.note(url, "received", String(reply.status), Buffer.from(reply.bytes));
     this.code = BUSY_STATUSES.includes(reply.status) ? "unavailable" : `http-${reply.status}`;
     const next = redirects > 0 ? redirectRequest(request, reply) : undefined;
     if (next !== undefined) return this.exchange(next, redirects - 1);
@@ -158,11 +158,15 @@ export class AdapterCall {
     return channel;
   }
 
-  private note(direction: "sent" | "received", head: string, bytes: Buffer): void {
+  private note(url: URL, direction: "sent" | "received", head: string, bytes: Buffer): void {
     const text = excerpt(`${head} ${firstBytes(bytes)}`.replaceAll(/\s+/g, " ").replaceAll(/\.{4,}/g, "…"), 160);
     if (direction === "sent") this.request = text;
     this.answer = direction === "sent" ? "" : text;
-    const event: CommonEvent = { kind: direction === "sent" ? "server-asked" : "server-replied", text };
+    // The network traces what goes to another node.
+    if (this.findNode(url) !== this.access.host.name) return;
+    const request = excerpt(this.request?.split(" ", 2).join(" ") ?? "SYN", 60);
+    const event: CommonEvent =
+      direction === "sent" ? { kind: "server-asked", text } : { kind: "server-replied", request, text };
     this.access.host.recorder?.trace(event);
   }
 
