@@ -20,6 +20,22 @@ const BUILD = "faultline build ./cmd/server";
 const RUN = "faultline run register --design ./design.mjs --seeds 1 --workers 1";
 const REFUSED = 254;
 
+const ADAPTER = String.raw`import { serverDesign } from "faultline/wasi";
+
+async function ask(connect, ...parts) {
+  const connection = await connect();
+  await connection.write(parts.map(encodeURIComponent).join("=") + "\n");
+  return { ok: true, value: decodeURIComponent(await connection.readLine()) || null };
+}
+
+export default serverDesign("store.wasm", {
+  nodes: 1,
+  port: 8000,
+  read: ({ key }, { connect }) => ask(connect, key),
+  write: ({ key, value }, { connect }) => ask(connect, key, value),
+});
+`;
+
 /** A folder with a proxy, a module cache of its own, and the module of ./store/. */
 class GoHome {
   /**
@@ -42,6 +58,7 @@ class GoHome {
     const modules = Object.keys(MODULES);
     for (const module of modules) publishModule(this.proxy, module, "v1.0.0", join(this.gopath, "src", module));
     cpSync(join(import.meta.dirname, "store"), this.module, { recursive: true });
+    this.write("design.mjs", ADAPTER);
     this.write(
       "go.mod",
       `module example.com/store\ngo 1.24\n${modules.map((each) => `require ${each} v1.0.0\n`).join("")}`,
