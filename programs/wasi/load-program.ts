@@ -1,8 +1,9 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
+import { setFlagsFromString } from "node:v8";
 import { contentHash } from "../../files/content-hash.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
 import { EXTENSION_MODULE, WASI_MODULE } from "./abi.ts";
-import { MAX_MEMORY } from "./limits.ts";
+import { MAX_MEMORY, MEBIBYTE } from "./limits.ts";
 import { PAGE_BYTES, wasm, type CompiledModule } from "./webassembly.ts";
 
 const MAGIC = "\0asm";
@@ -10,6 +11,9 @@ const HEADER_BYTES = 8;
 /** The byte of the header that is 1 in a component, which is what compilers make for WASI preview 2. */
 const LAYER_BYTE = 6;
 const MEMORY_SECTION = 5;
+const LARGE_PROGRAM = 32 * MEBIBYTE;
+/** A later Node may not know the options, and would print an error. */
+const NEWEST_WITH_OPTIONS = 26;
 
 /** Compiles a program. @throws MessageError that says why the file is no WASI program with one thread */
 export function loadProgram(path: string): { path: string; hash: string; module: CompiledModule; hasSockets: boolean } {
@@ -18,6 +22,7 @@ export function loadProgram(path: string): { path: string; hash: string; module:
   const bytes = readFileSync(path);
   if (bytes.toString("latin1", 0, MAGIC.length) !== MAGIC) throw new MessageError(text("wasi-not-wasm"));
   if (bytes[LAYER_BYTE] === 1) throw new MessageError(text("wasi-component"));
+  if (bytes.length > LARGE_PROGRAM) stopOptimising();
   let module: CompiledModule;
   try {
     module = new wasm.Module(limitMemory(bytes));
@@ -35,6 +40,15 @@ export function loadProgram(path: string): { path: string; hash: string; module:
   if (!exported.includes("_start") || !exported.includes("memory")) throw new MessageError(text("wasi-no-start"));
   const hasSockets = imports.some((each) => each.module === EXTENSION_MODULE);
   return { path: realpathSync(path), hash: contentHash(bytes), module, hasSockets };
+}
+
+/**
+ * A program as large as etcd spreads its time over so many functions that optimising them costs more than it saves. The
+ * options hold for the whole process, and change no result.
+ */
+function stopOptimising(): void {
+  if (Number.parseInt(process.versions.node, 10) <= NEWEST_WITH_OPTIONS)
+    setFlagsFromString("--no-wasm-tier-up --no-wasm-dynamic-tiering");
 }
 
 /**
