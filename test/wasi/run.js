@@ -18,6 +18,7 @@ import { GO_VERSIONS, provideCompilers } from "./compilers.js";
 import { addDebianModules } from "./go-modules.js";
 import { checkRequests } from "./requests/check.js";
 import { checkStories } from "./stories.js";
+import { compareGrpc, compareSystem } from "./system/compare.js";
 
 const EXAMPLES = ["etcd-raft", "goleveldb"];
 
@@ -57,12 +58,14 @@ const SECOND_TIER = {
     await followSteps("examples/etcd/README.md", project);
     await compareWithTable(project, 1, ETCD_SERVER);
     await compareFingerprints(project, otherNodes().slice(-1), ETCD_SERVER);
+    await compareGrpc(project, join(project, "etcd/_gopath"));
   },
   async "build-full"() {
     await checkModuleBuild(project, GO_VERSIONS.newest);
     await checkOtherLayouts(project);
     await checkBuildMistakes(project);
   },
+  system: () => compareSystem(project),
   adapters: () => checkAdapters(project),
   requests: () => checkRequests(project),
   stories: () => checkStories(project),

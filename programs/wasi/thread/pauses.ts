@@ -20,7 +20,9 @@ const MOST_SAVED = 50 * MILLISECOND;
  * A loop that only takes locks would stop the simulated time, so it is paused after `visits` without any waiting. After
  * `patience` such pauses, the loop is taken for endless, and is paused sooner, which saves real time.
  */
-const SPIN = { visits: 1000, patience: 100, laterVisits: 16, pause: MILLISECOND } as const;
+const SPIN = { visits: 1000, patience: 100, laterVisits: 16 } as const;
+/** Those pauses last a millisecond, and one more after each `growsEvery`. A time of `calm` without any starts anew. */
+const SPIN_PAUSE = { growsEvery: 250, longest: 8 * MILLISECOND, calm: 100 * MILLISECOND } as const;
 
 interface PausePlace {
   /** The number of the program's wait after which `visitsInRow` were counted. */
@@ -48,6 +50,7 @@ export class Pauses {
   private paidAt = 0;
   private waits = 0;
   private spins = 0;
+  private lastSpinAt = 0;
 
   constructor(random: RandomStream) {
     this.random = random;
@@ -63,7 +66,7 @@ export class Pauses {
   /** @param key identifies a place in the program, or a kind of call */
   choose(key: number | string, now: number): Duration {
     const place = this.places.get(key) ?? this.addPlace(key);
-    if (this.countSpin(place)) return SPIN.pause;
+    if (this.countSpin(place)) return this.chooseSpinPause(now);
     if (now < this.paidAt) return 0;
     const { random, timeShare } = this;
     if (now >= place.periodEnd) {
@@ -85,8 +88,14 @@ export class Pauses {
     place.wait = this.waits;
     if (++place.visitsInRow < place.mostInRow) return false;
     place.visitsInRow = 0;
-    if (++this.spins > SPIN.patience) place.mostInRow = SPIN.laterVisits;
+    place.mostInRow = ++this.spins > SPIN.patience ? SPIN.laterVisits : SPIN.visits;
     return true;
+  }
+
+  private chooseSpinPause(now: number): Duration {
+    if (now - this.lastSpinAt > SPIN_PAUSE.calm) this.spins = 1;
+    this.lastSpinAt = now;
+    return Math.min(Math.ceil(this.spins / SPIN_PAUSE.growsEvery) * MILLISECOND, SPIN_PAUSE.longest);
   }
 
   private addPlace(key: number | string): PausePlace {
