@@ -27,7 +27,7 @@ export type CommonEvent = Events<{
   /** A WASI program has answered with an error that has a text. Only recorded runs have it. */
   "program-erred": { op: string; key: string; text: string };
   /** An adapter has sent a request to a server, or has got a reply. Only recorded runs have these two. */
-  "server-asked": { text: string };
+  "server-asked": { request: string; text: string };
   "server-replied": { request: string; text: string };
   /** The functions in which a WASI program has just trapped or panicked, innermost first. Only recorded runs have it. */
   "program-stack": { frames: string };

@@ -227,17 +227,19 @@ function addOutages(run: IndexedRun, selection: EventSelection, since: number): 
   }
 }
 
-/** Adds the requests into which an adapter has turned the selected operations, and the replies behind their answers. */
+/** Adds a server's reply behind each selected answer to a client, and the latest request of that name. */
 function addServerRequests(run: IndexedRun, selection: EventSelection): void {
   const answers = selection
     .list()
     .map((record) => run.at(record))
     .filter(({ data }) => isEvent(data, "message-sent") && run.clients.has(data.to));
   const events = new Set(answers.map(({ event }) => event));
-  for (const { index, event, data } of run.records) {
-    if (isEvent(data, "server-replied") && events.has(event)) selection.add(index);
-    const trigger = isEvent(data, "server-asked") ? run.triggerOf(index) : undefined;
-    if (trigger !== undefined && run.clients.has(trigger.from) && selection.has(trigger.sent)) selection.add(index);
+  const requests = new Map<string, number>();
+  for (const { index, event, host, data } of run.records) {
+    if (isEvent(data, "server-asked")) requests.set(`${host} ${data.request}`, index);
+    if (!isEvent(data, "server-replied") || !events.has(event)) continue;
+    selection.add(requests.get(`${host} ${data.request}`));
+    selection.add(index);
   }
 }
 

@@ -165,8 +165,7 @@ export class AdapterCall {
     // The network traces what goes to another node.
     if (this.findNode(url) !== this.access.host.name) return;
     const request = excerpt(this.request?.split(" ", 2).join(" ") ?? "SYN", 60);
-    const event: CommonEvent =
-      direction === "sent" ? { kind: "server-asked", text } : { kind: "server-replied", request, text };
+    const event: CommonEvent = { kind: direction === "sent" ? "server-asked" : "server-replied", request, text };
     this.access.host.recorder?.trace(event);
   }
 
