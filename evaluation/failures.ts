@@ -16,7 +16,16 @@ import type { RunMetrics } from "../runs/metrics/measure-run.ts";
 import type { Plan } from "../runs/plan.ts";
 import { ownTopologies } from "../scenarios/own-topologies.ts";
 import type { NodePlacement, Topology } from "../topologies/topology.ts";
-import { canStrike, hasOwnDisk, isSurvivable, lossBoundOf, machinesOf, placementOf, shardsOf } from "./deployment.ts";
+import {
+  canStrike,
+  hasOwnDisk,
+  isSharded,
+  isSurvivable,
+  lossBoundOf,
+  machinesOf,
+  placementOf,
+  shardsOf,
+} from "./deployment.ts";
 import type { FailureKind, System } from "./system.ts";
 import { failoverTimeoutOf, type Setting } from "./timeouts.ts";
 import {
@@ -40,6 +49,12 @@ const SPREAD: Duration = SECOND;
 const WATCHED = 60;
 /** A run also waits for at least this many failover timeouts, because an election may take several rounds. */
 const WATCHED_TIMEOUTS = 6;
+
+/**
+ * An outage of a sharded cluster is over after this many quick writes in a row for each shard. The chance that they all
+ * miss a shard that is still down is below e^-12. It must be that small, because every held-up write begins a new row.
+ */
+const RECOVERY_WRITES_PER_SHARD = 12;
 
 /** With this many keys, a write after the failure rarely overwrites a lost write and hides the loss. */
 const KEYS = 2_000;
@@ -138,7 +153,10 @@ function planWith(trial: Trial, kind: FailureKind): Plan {
     ...(isOwn(topology) ? { idle: Math.max(IDLE, 2 * (lossBoundOf(topology) ?? 0)) } : {}),
     warmUp: at - busy,
     duration: busy + watched,
-    recovery: { from: at, writes: Math.max(8, 5 * shards, 10 * disks) },
+    recovery: {
+      from: at,
+      writes: Math.max(8, isSharded(topology) ? RECOVERY_WRITES_PER_SHARD * shards : 0, 10 * disks),
+    },
   });
   return {
     ...plan,

@@ -174,6 +174,13 @@ describe("a failure", () => {
     },
   );
 
+  test("of one shard is not over just because 15 writes in a row go to the others (seed 2)", async () => {
+    const system = STANDARD_SYSTEMS["three-regions"];
+    const { down } = await measure("diskStall", "sharded:read-index", system, { seed: 2 });
+    // The leader waits one timeout for its disk before it falls silent, and its followers then wait another.
+    expect(down).toBeGreaterThan(2 * system.timeouts.detection);
+  });
+
   test("costs asynchronous replication the whole lag and the one-way delay in the first seed", async () => {
     const system = { ...STANDARD_SYSTEMS["three-regions"], load: SMALL.load };
     const { lostTime } = await measure("machine", "wal-stream:async", system);
