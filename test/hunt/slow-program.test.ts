@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { shrinkFailure } from "../../cases/make-case.ts";
+import { shrinkFailure, type ShrunkFailure } from "../../cases/make-case.ts";
 import { runOnThisThread, runQuickly } from "../../cases/plan-runner.ts";
 import { printHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign, type HuntRequest } from "../../hunt/hunt-design.ts";
@@ -95,7 +95,7 @@ test("the first try of shrinking drops what came after the finding, and changes 
   const report = await runQuickly(design, plan);
   const finding = report.findings.find(({ kind }) => kind === "nonlinearizable");
   const failing = { design, designWord: design.id, plan, report, finding };
-  const shrunk = await shrinkFailure(failing, { run: runOnThisThread(design), budget: 1 });
+  const shrunk = (await shrinkFailure(failing, { run: runOnThisThread(design), budget: 1 })) as ShrunkFailure;
   expect(planSize(shrunk.plan)).toBeLessThan(planSize(plan));
   expect(shrunk.finding.time).toBe(finding.time);
 });

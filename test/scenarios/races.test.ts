@@ -28,7 +28,8 @@ function impatientStore(patience: number): Design {
       const lock = new Mutex();
       return async (operation) => {
         if (operation.op === "read") return lock.run(async () => ({ ok: true, value: log.read(operation.key) }));
-        const appending = lock.run(() => log.append([{ key: operation.key, value: operation.value }], { sync: true }));
+        const { key, value } = operation as { key: string; value: string };
+        const appending = lock.run(() => log.append([{ key, value }], { sync: true }));
         await Promise.race([appending, host.clock.sleep(patience)]);
         return { ok: true };
       };
@@ -56,7 +57,7 @@ test("busy clients have reads under way while the store removes a dozen files", 
   });
   const isDuringRead = (at: number): boolean =>
     operations.some(({ op, invoked, completed }) => op === "read" && invoked < at && at < completed);
-  expect(removals.filter((at) => isDuringRead(faultsFrom + at)).length).toBeGreaterThanOrEqual(12);
+  expect(removals.filter((at) => isDuringRead(faultsFrom! + at)).length).toBeGreaterThanOrEqual(12);
   expect(verdict).toBe("holds");
 });
 

@@ -1,3 +1,4 @@
+/* oxlint-disable typescript/no-unsafe-class-instance-assignment -- Compiled programs run only on simulated hosts, whose network returns these classes. */
 import { isNetworkError } from "../../../host/network-error.ts";
 import type { SimulatedConnection } from "../../../sim/network/connection.ts";
 import type { SimulatedListener } from "../../../sim/network/listener.ts";

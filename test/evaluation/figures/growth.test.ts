@@ -26,6 +26,6 @@ test("twelve machines with shards carry at least 3.3 times the load of three", (
 });
 
 test("in one rack, no seed of the sharded cluster is more than 15 % from the mean", () => {
-  const { value: mean, seeds } = figureOf("highest-rate", SHARDED, SHIPPED["one-rack"]);
+  const { value: mean, seeds } = figureOf("highest-rate", SHARDED, SHIPPED["one-rack"])!;
   expect(seeds.filter(({ value }) => Math.abs(value / mean - 1) > 0.15)).toEqual([]);
 });

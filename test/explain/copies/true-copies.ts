@@ -103,13 +103,14 @@ export async function expectTrueProtection(story: Story, run: TracedRun): Promis
   if (keeper !== undefined) expect(synced).toContain(keeper);
 }
 
-function sayCount({ copies: { nodes } }: Story, synced: readonly string[]): string {
+function sayCount(story: Story, synced: readonly string[]): string {
+  const { nodes } = story.copies as CopyRecord;
   const share = `${synced.length} of ${nodes.length} nodes${synced.length > nodes.length / 2 ? ", a majority" : ""}`;
   return `it was synced on ${nodes.length === 1 ? "the only node" : share}: ${synced.join(", ")}.`;
 }
 
 async function expectTrueWait(story: Story, run: TracedRun): Promise<void> {
-  const { key, value, nodes, changes } = story.copies;
+  const { key, value, nodes, changes } = story.copies as CopyRecord;
   const { operations } = run.report;
   const why = render(story.why);
   const waits = story.steps.find(({ protects }) => protects);

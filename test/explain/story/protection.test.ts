@@ -76,7 +76,7 @@ test.each(["raft:read-index", "raft:lease"])(
     const { story, report } = await told(planOf("hazard-compaction", topology, 1), null);
     const { node } = report.operations[Number(story.why.params["read"])];
     expect(lifelinesAt(story, story.steps.at(-1))).toContainEqual(
-      expect.objectContaining({ host: node, leads: false }),
+      expect.objectContaining({ host: String(node), leads: false }),
     );
   },
 );
