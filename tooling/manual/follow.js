@@ -20,8 +20,8 @@ const ENVIRONMENT = {
   npm_config_loglevel: "error",
 };
 
-/** A hunt prints its progress every 30 seconds if its output is no terminal, so only a slow machine shows these lines. */
-const PROGRESS_LINE = /^ {2}\d.*(?:Ctrl-C stops and reports|smallest so far: .*)\n/gm;
+/** A hunt or a suite prints its progress every 30 seconds if its output is no terminal, so only a slow machine shows these lines. */
+const PROGRESS_LINE = /^ {2}\d.*(?:Ctrl-C stops and reports|smallest so far: .*|seeds\/s, .* left)\n/gm;
 
 /**
  * Saves and edits the files of a page, and runs its commands. Yields each step after taking it, together with what the
