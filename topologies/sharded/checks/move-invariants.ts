@@ -3,6 +3,7 @@ import type { RaftNodeState } from "../../raft/node.ts";
 import type { Position } from "../../replication/position.ts";
 import type { NodeState, StepInvariant } from "../../topology.ts";
 import type { ShardedNodeState } from "../inspection.ts";
+import { COORDINATOR } from "../layout.ts";
 import { contains, type TokenRange } from "../route-table.ts";
 import type { GroupInspection } from "../shard/group-state.ts";
 import type { Ownership, IncomingRange, OutgoingRange } from "../shard/ownership.ts";
@@ -193,6 +194,8 @@ const decisionsOutliveLocks: StepInvariant = {
       check(nodes) {
         if (decided.size === 0 && !haveDecided(nodes)) return undefined;
         const latest = latestMachines(nodes);
+        // The coordinator holds no data, and its own table claims all keys, which would hide their real owners.
+        latest.delete(COORDINATOR);
         for (const [group, { store }] of latest) known.set(group, Math.max(known.get(group) ?? 0, store.applied.lsn));
         // Skip the check if a group's most advanced replicas are down, because the others may still have old locks.
         // Also skip it while a replica applies entries, because its memory is then ahead of its applied position.

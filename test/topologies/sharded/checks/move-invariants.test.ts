@@ -70,6 +70,20 @@ test("a decision must not be dropped before its locks", () => {
   });
 });
 
+test("the coordinator's own table neither hides a decision nor its loss", () => {
+  const coordinator = replica(3, [], false, new RouteTable([{ from: "", to: undefined, epoch: 1, group: 0 }]));
+  const split = ROUTES.joined([{ from: "m", to: undefined, epoch: 2, group: 2 }]);
+  const groups = (lsn: number, decisions: LeftOver[]) => ({
+    1: replica(lsn, decisions),
+    2: replica(9, [LOCK], false, split),
+  });
+  const watch = decisionsOutliveLocks();
+  expect(watch.check(nodes(groups(5, [DECISION]), { 0: coordinator }))).toBeUndefined();
+  // A restarted node lists the coordinator's group first: seed 169 of shard-chaos.
+  expect(watch.check(nodes({ 0: coordinator }, groups(6, [DECISION])))).toBeUndefined();
+  expect(watch.check(nodes({ 0: coordinator }, groups(7, [])))).toMatchObject({ kind: "invariant-decision-dropped" });
+});
+
 test("a copied lock counts only once its range belongs to the group", () => {
   const copied = (table?: RouteTable) => {
     const watch = decisionsOutliveLocks();
