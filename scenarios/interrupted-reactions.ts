@@ -62,7 +62,7 @@ export function interruptedReactionsOf(design: SurveyedDesign, survey: DesignSur
 
     plan(random) {
       const limits = random("limits");
-      const draws = random("faults");
+      const draws = random("course");
       const cause = drawCause(draws, pace);
       const interruption =
         sent.length > 0 && draws.chance(1, 2) ? delayRequest(draws, cause, sent) : restartCutOff(draws, cause, survey);
