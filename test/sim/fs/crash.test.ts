@@ -400,7 +400,7 @@ describe("under the other crash models", () => {
                 await carryOut(fs, operations);
                 disk.crash();
                 const first = treeOf(disk);
-                const pages = Object.values(inodesOf(disk)).reduce((sum, size) => sum + Math.ceil(size / PAGE), 0);
+                const pages = countFilledPages(disk);
                 expect(disk.volume.capacity - disk.volume.freeBytes).toBe(pages * PAGE);
                 // What survived a crash is durable: another crash changes nothing.
                 disk.crash();
@@ -534,8 +534,13 @@ async function syncTree(fs: FileSystem, path: string): Promise<void> {
   }
 }
 
-function inodesOf(disk: VirtualDisk): Record<number, number> {
-  const sizes: Record<number, number> = {};
-  for (const inode of disk.volume.inodes.values()) if (inode.type === "file") sizes[inode.number] = inode.size;
-  return sizes;
+/** A hole that a truncation has made takes no space. */
+function countFilledPages(disk: VirtualDisk): number {
+  let pages = 0;
+  for (const inode of disk.volume.inodes.values()) {
+    if (inode.type !== "file") continue;
+    for (let page = 0; page * PAGE < inode.size; page++)
+      if (!inode.holes.some(({ from, to }) => from <= page && page < to)) pages++;
+  }
+  return pages;
 }
