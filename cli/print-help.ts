@@ -24,6 +24,7 @@ const GROUPS: readonly (readonly [MessageId, readonly string[]])[] = [
   ["help-group-comparing", ["compare", "why", "claims"]],
   ["help-group-debugging", ["shrink", "cause"]],
   ["help-group-reports", ["report", "ui", "merge", "diff"]],
+  ["help-group-servers", ["build"]],
   ["help-group-crashes", ["crash"]],
   ["help-group-engine", ["bugs"]],
   ["help-group-shell", ["completion"]],

@@ -5,6 +5,7 @@ import { suiteSummary } from "../../messages/suites.ts";
 import type { Expectation } from "../../runs/scenario.ts";
 import { modesOf, type Suite } from "../../runs/suite.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
+import { fittedScenarios } from "../../scenarios/fitted.ts";
 import { suites } from "../../scenarios/suites.ts";
 import { didYouMean } from "../../terminal/arguments.ts";
 import { ExitCode } from "../shell/exit-code.ts";
@@ -111,7 +112,10 @@ function containing(all: Listed, part: string): Listed {
  * Prints a screen and a half: the suites, the scenarios that suit most designs, and the modes that one would choose.
  */
 function printOverview(out: Terminal, all: Listed): void {
-  const everyChange = modesOf(suites.get("ci") as Suite, scenarios);
+  // Users reach the scenarios that need a survey through `hunt`, and seldom name one.
+  const everyChange = modesOf(suites.get("ci") as Suite, scenarios).filter(
+    ({ scenario }) => !fittedScenarios.includes(scenario),
+  );
   const general = all.scenarios.filter(({ name }) => {
     const modes = everyChange.filter(({ scenario }) => scenario.name === name);
     return new Set(modes.map(({ topology }) => topology.split(":")[0])).size >= MIN_DESIGNS;
