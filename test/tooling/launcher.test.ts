@@ -54,6 +54,7 @@ function settle(): void {
     "library/test",
     "programs/wasi",
     "programs/wasi/thread",
+    "programs/wasi/server",
     "loading",
     "programs",
     "messages",
