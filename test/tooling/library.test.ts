@@ -5,15 +5,16 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { LAYERS } from "../../.dependency-cruiser.js";
 import { changedSince } from "../../files/changed-since.js";
-import { buildLibrary } from "../../tooling/build-library.js";
 
 const ROOT = join(import.meta.dirname, "../..");
 
-beforeAll(async () => {
+beforeAll(() => {
   // The gate has built it, which takes as long as all tests here.
   const built = statSync(join(ROOT, "dist/lib/checkers.d.ts"), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const sources = ["tooling", ...Object.keys(LAYERS)].filter((folder) => !["cli", "report-ui"].includes(folder));
-  if (sources.some((folder) => changedSince(join(ROOT, folder), built))) await buildLibrary({ declarations: true });
+  // The build loads faultline/crash, which would replace functions of Node for all later tests of this process.
+  if (sources.some((folder) => changedSince(join(ROOT, folder), built)))
+    execFileSync(process.execPath, [join(ROOT, "tooling/build-library.js"), "--declarations"]);
 });
 
 /** Writes a program inside the package, which can import the package by name like any user. */
