@@ -24,6 +24,7 @@ export async function checkGitHub(programs, folder) {
   const own = join(ROOT, ".github/workflows");
   const files = [
     WORKFLOW,
+    join(ROOT, "deploy/github/hunt.yml"),
     join(ROOT, "cli/project/templates/workflow.yml"),
     ...readdirSync(own).map((name) => join(own, name)),
   ];
