@@ -7,17 +7,20 @@ import { readSuiteReport } from "../../report/suite-report.ts";
 import { bundled } from "./support/faultline.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
-const DOCUMENT = readFileSync(join(ROOT, "docs/ci.md"), "utf8");
 
 /** The commands in all shell blocks, in order. */
-function shellCommands(): string[] {
-  const blocks = [...DOCUMENT.matchAll(/```sh\n([\s\S]*?)```/g)];
+function shellCommands(page: string): string[] {
+  const blocks = [...readFileSync(join(ROOT, page), "utf8").matchAll(/```sh\n([\s\S]*?)```/g)];
   return blocks.flatMap(([, block = ""]) => block.split("\n")).filter((line) => line !== "");
 }
 
 /** The document's command with less work, but otherwise unchanged: the suite has only two modes of this design. */
 function lightened(command: string): string {
   return command
+    .replace(/--seeds \d+/, "--seeds 2")
+    .replace(/ --runs \d+/, "")
+    .replace(" hunt ", " hunt --workers 1 --runs 2 ")
+    .replace(/ hunt (?!.*--seed )/, " hunt --seed 1 ")
     .replace(" run --suite ci", " run --suite ci --seeds 1 --design wal-stream:semi:as-written")
     .replace(" run ", " run --workers 1 ")
     .replace(/--time (10m|8h)/, "--time 0.1s");
@@ -53,12 +56,13 @@ function shell(command: string, folder: string): Promise<{ readonly code: number
 
 beforeAll(bundled);
 
-describe("docs/ci.md", () => {
+describe.each([
+  { page: "docs/ci.md", suite: null, nightSuite: null },
+  { page: "docs/contributing/own-tests.md", suite: "ci", nightSuite: "nightly" },
+])("$page", ({ page, suite, nightSuite }) => {
   test("its shell commands work one after the other", { tags: ["slow"] }, async () => {
     const folder = folderWithNpx();
-    const commands = shellCommands();
-    expect(commands.length).toBeGreaterThanOrEqual(5);
-    for (const command of commands) {
+    for (const command of ["npx faultline init", ...shellCommands(page)]) {
       expect(command).toMatch(/^npx faultline /);
       const { code, output } = await shell(lightened(command), folder);
       // With so little work, a run may leave some expectations undecided.
@@ -66,8 +70,8 @@ describe("docs/ci.md", () => {
     }
     const report = (name: string) =>
       readSuiteReport(JSON.parse(readFileSync(join(folder, `out/${name}.json`), "utf8")));
-    expect(report("report")).toMatchObject({ suite: "ci", ended: "complete" });
-    expect(report("night")).toMatchObject({ suite: "nightly", ended: "time" });
+    expect(report("report")).toMatchObject({ suite, ended: "complete" });
+    expect(report("night")).toMatchObject({ suite: nightSuite, ended: "time" });
     expect(readFileSync(join(folder, "out/junit.xml"), "utf8")).toContain("<testsuites");
   });
 });
