@@ -135,7 +135,7 @@ function printOverview(out: Terminal, all: Listed): void {
 function printFound(out: Terminal, found: Listed, detailed: boolean): void {
   const size = ({ modes, cases, seeds }: Listed["suites"][number]): string =>
     out.list([
-      counted("entry", modes, out.language),
+      counted("pair", modes, out.language),
       counted("case", cases, out.language),
       ...(seeds === 0 ? [] : [counted("seed", seeds, out.language)]),
     ]);

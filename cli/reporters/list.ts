@@ -234,14 +234,9 @@ export class ListReporter implements Reporter {
     const { holds, excused, unknown, failed } = counts.verdicts;
     if (holds > 0 && problems.some(isGap)) print(out.say("tested-untested"), holds, out.yellow);
     else if (holds > 0) print(out.say("run-is-holds"), holds, String, out.say("run-held"));
-    const rows = [
-      ["run-is-excused", excused, out.yellow],
-      ["run-is-unknown", unknown, out.yellow],
-      ["run-is-failed", failed, out.red],
-    ] as const;
-    for (const [name, count, paint] of rows) {
-      if (count > 0) print(out.say(name), count, paint);
-    }
+    if (excused > 0) print(out.say("run-outside-label"), excused, out.yellow, out.say("run-outside-model"));
+    if (unknown > 0) print(out.say("run-is-unknown"), unknown, out.yellow);
+    if (failed > 0) print(out.say("run-is-failed"), failed, out.red);
     printTested(out, counts, indent);
   }
 

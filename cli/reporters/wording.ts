@@ -25,9 +25,9 @@ export function partFailures(part: SuiteReport["engine" | "raftCore"], out: Term
   return (part?.failures ?? []).map(({ problem, command }) => `${crashProblemText(out, problem)}\n${command}`);
 }
 
-/** "3 cases, 12 entries". */
+/** "3 cases, 12 scenario-design pairs". */
 export function casesAndModes(cases: number, modes: number, out: Terminal): string {
-  const all = counted("entry", modes, out.language);
+  const all = counted("pair", modes, out.language);
   if (cases === 0) return all;
   return out.list([counted("case", cases, out.language), all]);
 }

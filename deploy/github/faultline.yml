@@ -10,7 +10,7 @@ jobs:
   shard:
     runs-on: ubuntu-latest
     strategy:
-      # A shard that finds a bug does not stop the others.
+      # A part that finds a bug does not stop the others.
       fail-fast: false
       matrix:
         shard: [1, 2, 3, 4]
@@ -38,7 +38,7 @@ jobs:
 
   merge:
     needs: shard
-    # Also after a shard has found a bug.
+    # Also after a part has found a bug.
     if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     env:

@@ -1,17 +1,17 @@
-# Waits until the shards have ended, well or badly, and judges their results as one. This Job's result is that of the run.
+# Waits until the parts have ended, well or badly, and judges their results as one. This Job's result is that of the run.
 apiVersion: batch/v1
 kind: Job
 metadata:
   name: faultline-merge
 spec:
   backoffLimit: 2
-  # An hour more than the shards have.
+  # An hour more than the parts have.
   activeDeadlineSeconds: 90000
   podFailurePolicy:
     rules:
       - action: Ignore
         onPodConditions: [{ type: DisruptionTarget }]
-      # A violation (1), an undecided result (2), and a missing shard or permission (254) would be the same again.
+      # A violation (1), an undecided result (2), and a missing part or permission (254) would be the same again.
       - action: FailJob
         onExitCodes: { operator: In, values: [1, 2, 254] }
   template:
@@ -21,7 +21,7 @@ spec:
       # With those of the containers, these settings satisfy a namespace that enforces the "restricted" standard.
       securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
       initContainers:
-        # It asks the API server, because files cannot tell a slow shard from one that has run out of retries.
+        # It asks the API server, because files cannot tell a slow part from one that has run out of retries.
         - name: wait
           image: your-project
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
@@ -60,7 +60,7 @@ spec:
               }
 
               process.on("SIGTERM", () => process.exit(130));
-              console.log("waiting for the shards");
+              console.log("waiting for the parts");
               while (!(await shardsHaveEnded().catch((error) => console.error(error.cause ?? error.message)))) {
                 await setTimeout(5000);
               }

@@ -8,9 +8,9 @@ spec:
   # The same number as in --shard below.
   completions: 8
   parallelism: 8
-  # A day. Without it, shards that cannot be scheduled would be waited for forever.
+  # A day. Without it, parts that cannot be scheduled would be waited for forever.
   activeDeadlineSeconds: 86400
-  # Each shard has its own retries, so one that fails does not stop the others.
+  # Each part has its own retries, so one that fails does not stop the others.
   backoffLimitPerIndex: 2
   # A new pod starts only when the old one has saved its progress and ended.
   podReplacementPolicy: Failed

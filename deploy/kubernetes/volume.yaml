@@ -1,4 +1,4 @@
-# The shards' progress and results, and the merged report.
+# The parts' progress and results, and the merged report.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

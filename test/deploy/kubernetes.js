@@ -96,7 +96,7 @@ async function checkRun(cluster, project) {
   check("one shard finds the bug", finder > 0 && codes.filter((code) => code !== 0).length === 1, codes.join());
   check(
     "the merge waits for the last shard",
-    merge.process?.output === "waiting for the shards\n",
+    merge.process?.output === "waiting for the parts\n",
     merge.process?.output,
   );
 

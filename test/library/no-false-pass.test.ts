@@ -206,7 +206,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       command(
         `replay ${moduleOf("beyond.mjs", { plan: { ...kills().plan, unbounded: true } })} --design ${file("modest.mjs", designWith("faultModel: { within: new Map() }"))} --seed 1`,
       ),
-      /exit code 2[^]*excused/,
+      /exit code 2[^]*verdict outside the fault model/,
     ],
   ],
   merge: [
@@ -214,7 +214,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     [
       "one shard under two spellings",
       command(shards(run, "b")[0], `merge ${at("b1")} ${relative(".", at("b1"))}`),
-      /shard/,
+      /part 1\/2 was given twice/,
     ],
     [
       "a fault that cannot strike",

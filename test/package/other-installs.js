@@ -25,7 +25,7 @@ async function checkScenario(faultline, home, what) {
   writeFileSync(join(home, "partition.mjs"), exampleIn("docs/writing-scenarios.md", "partition.mjs"));
   const words = ["run", "./partition.mjs", "--design", "single", "--design", "raft:read-index", "--seeds", "3"];
   const { status, stdout } = await run([faultline, ...words], home);
-  check(what, status === 0 && stdout.includes("the data was safe in 2 of 2 entries"), stdout);
+  check(what, status === 0 && stdout.includes("the data was safe in 2 of 2 results"), stdout);
 }
 
 /**

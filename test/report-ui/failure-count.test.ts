@@ -35,9 +35,9 @@ const suite = reportOf([
 
 test("the terminal, JUnit and the page count failed entries, however many seeds failed", () => {
   const { terminal, junit, page } = show(suite);
-  expect(terminal).toContain("2 of 3 entries failed");
+  expect(terminal).toContain("2 of 3 results failed");
   expect(junit).toContain('tests="3" failures="2"');
-  expect(page("h1")).toEqual(["Failed 2 of 3 entries"]);
+  expect(page("h1")).toEqual(["Failed 2 of 3 results"]);
 });
 
 test("all three lead with the run that lost a write, although others with the same finding came before", () => {

@@ -21,7 +21,7 @@ test("a failure comes first with its command, and an expected violation is no fa
     [single, [holding(1), lost]],
   ]);
   const names = ["compaction-race · single", "compaction-race · shared-disk:as-written"];
-  expect(read(report, "h1")).toEqual(["Failed 1 of 2 entries"]);
+  expect(read(report, "h1")).toEqual(["Failed 1 of 2 results"]);
   expect(read(report, "code")).toEqual([
     "npx faultline replay compaction-race --design single --seed 7 --build abc1234 --finding lost-write",
   ]);
@@ -35,7 +35,7 @@ test("a pass that loses a write says so, and is not shown as safe", () => {
   expect(read(safe, ".result-data")).toEqual(["✔ safe 1 of 1 run"]);
   expect(read(safe, "header")[0]).not.toContain("harm");
   expect(read(harmed, ".result-data")).toEqual(["! loses writes 1 of 2 runs"]);
-  expect(read(harmed, "header")[0]).toMatch(/^Passed.*In 1 entry, the data came to harm/);
+  expect(read(harmed, "header")[0]).toMatch(/^Passed.*In 1 result, the data came to harm/);
 });
 
 test("a report that did not pass gives the reason, also if no promise was broken", () => {

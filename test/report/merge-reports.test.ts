@@ -102,10 +102,10 @@ test("a merge fails if a shard is missing, duplicate or from another run, and na
   });
   const refused = (...parts: Parameters<typeof mergeReports>[0]) => expect(() => mergeReports(parts));
   refused().toThrow(MergeError);
-  refused(part(1, 3), part(3, 3)).toThrow("shard 2/3 missing");
-  refused(part(1, 4)).toThrow("shards 2/4, 3/4, 4/4 missing");
-  refused(part(1, 2), part(1, 2)).toThrow("shard 1/2 was given twice: 1.blob and 1.blob");
-  refused(part(1, 2), part(2, 3)).toThrow("numbers of shards differ");
+  refused(part(1, 3), part(3, 3)).toThrow("part 2/3 missing");
+  refused(part(1, 4)).toThrow("parts 2/4, 3/4, 4/4 missing");
+  refused(part(1, 2), part(1, 2)).toThrow("part 1/2 was given twice: 1.blob and 1.blob");
+  refused(part(1, 2), part(2, 3)).toThrow("numbers of parts differ");
   refused(part(1, 2), part(2, 2, { build: "fff0000" })).toThrow(
     "builds differ: 1.blob has abc1234, 2.blob has fff0000",
   );

@@ -47,7 +47,7 @@ test("a workload is explored with every kind of crash and fault, and holds", () 
   expect(out).toMatch(/first-write +21 +\d+ +\d+ +\d+\n/);
   expect(out).toMatch(/flipped bits: \d+; reported \d+/);
   expect(out).toMatch(/disk faults: \d+, \d+ recoveries after them\n +EIO:before \d+, /);
-  expect(out).toMatch(/lying-sync \d+; recovered in full \d+, damage reported \d+, lost unnoticed \d+ \(excused\)/);
+  expect(out).toMatch(/lying-sync \d+; recovered in full \d+, damage reported \d+, lost unnoticed \d+ \(not counted\)/);
   for (const line of out.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
   expect(out).toContain("every state recovered as promised ✔");
   expect(code).toBe(0);

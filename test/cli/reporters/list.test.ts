@@ -44,7 +44,7 @@ test("no line is wider than 100 columns, and the last line is the command to run
   for (const line of buffer.text.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
   expect(buffer.text).toContain("✘ compaction-race · single · breaks a promise · not as expected · expected: holds");
   expect(buffer.text).toContain("faults        0   struck, from 0 of 6 kinds; never: bit-rot,");
-  expect(buffer.text).toContain("some runs could not be judged · 2 of 2 entries failed");
+  expect(buffer.text).toContain("some runs could not be judged · 2 of 2 results failed");
   expect(buffer.text).toMatch(
     /replay:\n {2}npx faultline replay compaction-race --design single --seed 2 --build \S+\n$/,
   );
@@ -78,7 +78,7 @@ test("a mode that keeps its promises and loses writes gets no tick, and no comma
     /~ compaction-race · wal-stream:async · loses writes · kept its promises, as expected\n +data +1 +loses writes, which this design allows +smallest seed 2\n/,
   );
   expect(buffer.text).toContain("✔: no harm in 1 run; up to 95");
-  expect(buffer.text).toContain("~ the data came to harm that the design allows in 1 of 2 entries\nas expected");
+  expect(buffer.text).toContain("~ the data came to harm that the design allows in 1 of 2 results\nas expected");
   expect(buffer.text).not.toContain("replay:");
 });
 

@@ -61,7 +61,7 @@ describe("a suite", { tags: ["slow"] }, () => {
     // With so few seeds, some expectations stay undecided.
     expect([0, 2]).toContain(code);
     const all = cases + modes;
-    const size = `${cases} cases, ${modes} entries · ${all} seeds · 1 worker`;
+    const size = `${cases} cases, ${modes} scenario-design pairs · ${all} seeds · 1 worker`;
     expect(out).toMatch(new RegExp(`^suite ci · ${size} · build [0-9a-f]{7}\\n`));
     expect(out).toContain(`✘ stale-manifest · ${topology} · stale reads · violates SD-3, as expected`);
     expect(out).toMatch(new RegExp(`(as expected|undecided) · \\d+ of ${all} expectations met`));
@@ -73,7 +73,7 @@ describe("a suite", { tags: ["slow"] }, () => {
     const blobs = [3, 1, 2].map((index) => at(`${index}.blob`)).join(" ");
     const { code, out, err } = await answer(`merge ${blobs} --reporter list --reporter json=${at("merged.json")}`);
     expect([code, err]).toEqual([whole.code, ""]);
-    expect(out).toMatch(new RegExp(`^suite ci · ${cases} cases, ${modes} entries · 3 shards · build`));
+    expect(out).toMatch(new RegExp(`^suite ci · ${cases} cases, ${modes} scenario-design pairs · 3 parts · build`));
     expect(stable(read("merged.json"))).toBe(stable(read("whole.json")));
     const { entries, timings } = read("merged.json");
     expect(entries.map(({ counts }) => counts.seeds)).toEqual([
@@ -98,7 +98,7 @@ describe("a suite", { tags: ["slow"] }, () => {
     const modes = "run compaction-race --design single --design wal-stream:async --seeds 2 --workers 1";
     for (const index of [1, 2]) await answer(`${modes} --shard ${index}/2 --blob ${at(`half-${index}.blob`)}`);
     const { out } = await answer(`merge ${at("half-1.blob")} ${at("half-2.blob")}`);
-    expect(out).toMatch(/^compaction-race · 2 designs · 2 shards · build/);
+    expect(out).toMatch(/^compaction-race · 2 designs · 2 parts · build/);
     expect(out).toContain("no harm in 2 runs");
   });
 
@@ -109,8 +109,8 @@ describe("a suite", { tags: ["slow"] }, () => {
       expect(existsSync(at("never.json"))).toBe(false);
       return err;
     };
-    expect(await merge("1.blob", "3.blob")).toContain("shard 2/3 missing");
-    expect(await merge("1.blob", "2.blob", "2.blob", "3.blob")).toContain("shard 2/3 was given twice");
+    expect(await merge("1.blob", "3.blob")).toContain("part 2/3 missing");
+    expect(await merge("1.blob", "2.blob", "2.blob", "3.blob")).toContain("part 2/3 was given twice");
     await answer(`run --suite ci --seeds 1 --workers 1 --design single --shard 2/3 --blob ${at("other.blob")}`);
     expect(await merge("1.blob", "other.blob", "3.blob")).toContain("options (topology) differ");
     await answer(`run compaction-race --design single --seeds 1 --workers 1 --shard 1/4 --blob ${at("no-suite.blob")}`);

@@ -13,12 +13,12 @@ test("a shard is given by number, or found in the variables of Kubernetes, GitLa
 });
 
 test.each([
-  ["5/4", {}, "is not a shard"],
-  ["0/4", {}, "is not a shard"],
-  ["two", {}, "is not a shard"],
+  ["5/4", {}, "names no part of a run"],
+  ["0/4", {}, "names no part of a run"],
+  ["two", {}, "names no part of a run"],
   ["auto/4", {}, "JOB_COMPLETION_INDEX"],
   ["auto", { JOB_COMPLETION_INDEX: "1" }, "write auto/4"],
-  ["auto/4", { JOB_COMPLETION_INDEX: "4" }, "only 4 shards"],
+  ["auto/4", { JOB_COMPLETION_INDEX: "4" }, "only 4 parts"],
 ])("--shard %s is refused", (given, environment, complaint) => {
   expect(() => parseShard(given, environment)).toThrow(complaint);
 });

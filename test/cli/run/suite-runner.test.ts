@@ -262,7 +262,7 @@ test("a saved run goes on with more seeds, and names the option that differs if 
     return "";
   };
   const fewer = refusal({ options: { ...OPTIONS, seeds: 5 } });
-  expect(fewer).toBe("it belongs to a run of 6 seeds in an entry; it can be continued with more, but not with 5");
+  expect(fewer).toBe("it belongs to a run of 6 seeds for a scenario; it can be continued with more, but not with 5");
   const base = refusal({ options: { ...OPTIONS, firstSeed: 9 } });
   expect(base).toBe("it belongs to another run: --seed-base was 1, and is now 9");
   expect(refusal({ suite: "ci" })).toBe("it belongs to another run: --suite was test, and is now ci");
