@@ -119,6 +119,8 @@ test("an excerpt may be wrapped and shortened, but not changed or reordered", ()
 test("a whole output may differ in its workers, build and real durations, but not in simulated times or counts", () => {
   const shown = "2 cases · 2 workers · build 858f64f\nloses power (down for 24 ms)\nmet (1.3 s, 1.5 seeds/s)\n";
   const elsewhere = "2 cases · 1 worker · build 0a1b2c3\nloses power (down for 24 ms)\nmet (12 s, 0.2 seeds/s)\n";
+  expect(withoutVariableParts("met   (1.3 s)")).toBe(withoutVariableParts("met   (12.0 s)"));
+  expect(withoutVariableParts("stalls (1.3 s)")).not.toBe(withoutVariableParts("stalls (12.0 s)"));
   expect(withoutVariableParts(elsewhere)).toBe(withoutVariableParts(shown));
   expect(withoutVariableParts(shown.replace("24 ms", "25 ms"))).not.toBe(withoutVariableParts(shown));
   expect(withoutVariableParts(shown.replace("2 cases", "3 cases"))).not.toBe(withoutVariableParts(shown));

@@ -323,7 +323,11 @@ export class ListReporter implements Reporter {
 
   private speed({ entries, timings }: SuiteReport): string {
     const done = entries.reduce((sum, { counts }) => sum + counts.seeds, 0);
+    const seconds = timings.seconds.toFixed(1);
+    // A saved case counts as one seed however many of its variants ran, so a rate of cases would mean nothing.
+    const hasRate = done > 1 && entries.some((entry) => entry.case === null);
+    if (!hasRate) return this.out.dim(this.out.say("console-duration", { seconds }));
     const rate = formatRate(done / Math.max(timings.seconds, 0.001));
-    return this.out.dim(this.out.say("console-speed", { seconds: timings.seconds.toFixed(1), rate }));
+    return this.out.dim(this.out.say("console-speed", { seconds, rate }));
   }
 }

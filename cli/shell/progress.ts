@@ -88,8 +88,9 @@ export class Progress extends ProgressLine {
   }
 }
 
-/** Formats a number of seeds per second. Slow runs need a decimal place: 0.3 would otherwise become 0. */
+/** Formats a number of seeds per second. Slow runs need decimal places: 0.03 would otherwise become 0. */
 export function formatRate(rate: number): string {
+  if (rate < 0.1) return rate.toPrecision(1);
   return rate < 10 ? rate.toFixed(1) : String(Math.round(rate));
 }
 

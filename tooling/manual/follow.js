@@ -78,5 +78,5 @@ export function withoutVariableParts(output) {
   return output
     .replaceAll(/ · \d+ workers?\b/g, " · WORKERS")
     .replaceAll(/ · build [\da-f]+$/gm, " · BUILD")
-    .replaceAll(/\([^()\n]+ seeds\/s\)$|\([\d.]+ms\)$|duration_ms [\d.]+$/gm, "DURATION");
+    .replaceAll(/\([^()\n]+ seeds\/s\)$|(?<= {3})\([\d.]+ s\)$|\([\d.]+ms\)$|duration_ms [\d.]+$/gm, "DURATION");
 }

@@ -119,3 +119,22 @@ test("the dot reporter prints a dot for each seed, a hundred in a line, and then
   expect(buffer.text).toContain(`\n${".".repeat(100)}\n.~xX!\n`);
   expect(buffer.text).toContain("✔ safe · kept its promises, as expected");
 });
+
+test("the last line has a rate only for several seeds, and never rounds it to zero", () => {
+  const printed = (seeds: readonly number[], file: string | null): string => {
+    const buffer = textTerminal();
+    const report = reportOf([[single, seeds.map((seed) => holding(seed))]]);
+    const entries = report.entries.map((entry) => ({ ...entry, case: file }));
+    new ListReporter(buffer).end({ ...report, entries, timings: { ...report.timings, seconds: 100 } });
+    return buffer.text;
+  };
+  expect(printed([1, 2], null)).toContain("(100.0 s, 0.02 seeds/s)");
+  expect(printed([1], null)).toContain("(100.0 s)");
+  expect(printed([1, 2], "lost.json")).toContain("(100.0 s)");
+});
+
+test("runs that broke a promise only outside the fault model have a row that says so", () => {
+  const buffer = textTerminal();
+  new ListReporter(buffer).end(reportOf([[single, [holding(1), { ...violating(2, vanished), verdict: "excused" }]]]));
+  expect(buffer.text).toContain("outside       1   broke a promise, but only outside the fault model\n");
+});
