@@ -46,17 +46,22 @@ export function fateTitle(rows: readonly FateRow[], hazard: FateHazard, language
   return say(language, "chart-fates-only", { when, design: fullName(loser.design, language) });
 }
 
-/** Says why Raft kept what asynchronous WAL streaming lost; undefined unless the rows show that reason. */
-export function fateReason(rows: readonly FateRow[], language: Language): string | undefined {
+/** Says why Raft kept what asynchronous WAL streaming lost; returns no sentences unless the rows show that reason. */
+export function fateReason(rows: readonly FateRow[], hazard: FateHazard, language: Language): string[] {
   const loser = rows.find(({ design }) => design === "wal-stream:async");
   const keeper = rows.find(({ design }) => design === "raft:read-index");
-  if (loser === undefined || keeper?.lost !== 0) return undefined;
+  if (loser === undefined || keeper?.lost !== 0) return [];
   const anyWithoutReplicas = ({ faults: [, second = 0] }: FateRow, sent: readonly number[]): boolean =>
     sent.some((before) => before < second);
   const { waiting, kept, unchecked } = keeper.sent;
   const hasWaited = anyWithoutReplicas(keeper, waiting) && !anyWithoutReplicas(keeper, [...kept, ...unchecked]);
-  if (!hasWaited || !anyWithoutReplicas(loser, loser.sent.lost)) return undefined;
-  return say(language, "chart-fates-reason", { keeper: designName(keeper.design, language) });
+  if (!hasWaited || !anyWithoutReplicas(loser, loser.sent.lost)) return [];
+  const isLostByPromotion = hazard !== "disk-lost" && loser.resumed === "by-operator";
+  return [
+    say(language, "chart-fates-reason"),
+    ...(isLostByPromotion ? [say(language, "chart-fates-promoted")] : []),
+    say(language, "chart-fates-majority", { keeper: designName(keeper.design, language) }),
+  ];
 }
 
 /** Sums up a row: "5 acknowledged, then lost". */

@@ -36,8 +36,7 @@ export function growthTitle(lines: readonly GrowthLine[], language: Language): s
   if (sharded === undefined || raft === undefined) return say(language, "chart-growth-plain");
   const { from, to } = sharded;
   const params = { from, to, sharded: sharded.factor.toFixed(1), raft: raft.factor.toFixed(1) };
-  const growsAlone = sharded.factor >= FACTOR_THAT_MATTERS && !raft.grows;
-  return say(language, growsAlone ? "chart-growth-sharded" : "chart-growth-both", params);
+  return say(language, "chart-growth-both", params);
 }
 
 /** Says above which load sharding is worth its work; undefined unless it carries more than any one group. */
@@ -51,7 +50,7 @@ export function growthAdvice(lines: readonly GrowthLine[], language: Language): 
 function measureGrowth(
   lines: readonly GrowthLine[],
   design: string,
-): { from: number; to: number; factor: number; peak: number; grows: boolean } | undefined {
+): { from: number; to: number; factor: number; peak: number } | undefined {
   const points = lines.find((line) => line.design === design)?.points ?? [];
   const [first] = points;
   const last = points.at(-1);
@@ -62,6 +61,5 @@ function measureGrowth(
     to: last.machines,
     factor: last.figure.value / first.figure.value,
     peak,
-    grows: peak >= FACTOR_THAT_MATTERS * first.figure.value,
   };
 }

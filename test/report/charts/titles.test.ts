@@ -31,6 +31,7 @@ describe("the chart of writes", () => {
   const changing = (design: string, change: Partial<FateRow>): FateRow[] =>
     rows.map((row) => (row.design === design ? { ...row, ...change } : row));
   const titleOf = (shown: FateRow[]): string => fateTitle(shown, "crash", "en");
+  const reasonOf = (shown: FateRow[]): string => fateReason(shown, "crash", "en").join(" ");
 
   test("blames one design only if every other is known to have lost nothing", () => {
     expect(titleOf(rows)).toMatch(/^In a crash, only one .*: WAL streaming \(asynchronous/);
@@ -40,10 +41,16 @@ describe("the chart of writes", () => {
   });
 
   test("credits waiting only if Raft acknowledged nothing without its replicas", () => {
-    expect(fateReason(rows, "en")).toContain("Raft needs a majority");
-    expect(fateReason(changing(RAFT, { sent: { ...raft.sent, kept: [MILLISECOND] } }), "en")).toBeUndefined();
-    expect(fateReason(changing(RAFT, { lost: 1 }), "en")).toBeUndefined();
-    expect(fateReason(changing(ASYNC, { sent: raft.sent }), "en")).toBeUndefined();
+    expect(reasonOf(rows)).toContain("Raft needs a majority");
+    expect(reasonOf(changing(RAFT, { sent: { ...raft.sent, kept: [MILLISECOND] } }))).toBe("");
+    expect(reasonOf(changing(RAFT, { lost: 1 }))).toBe("");
+    expect(reasonOf(changing(ASYNC, { sent: raft.sent }))).toBe("");
+  });
+
+  test("blames a promotion only if an operator failed over and the disks survived", () => {
+    expect(reasonOf(rows)).toContain("promoted a replica that lacked them");
+    expect(reasonOf(changing(ASYNC, { resumed: "no" }))).toContain("only its primary had. Raft needs");
+    expect(fateReason(rows, "disk-lost", "en").join(" ")).toContain("only its primary had. Raft needs");
   });
 
   test("says so if the run lost more writes than the chart has crosses", () => {
@@ -96,7 +103,7 @@ describe("the chart of latencies", () => {
       "all",
     );
 
-  test("says that Raft pays a round trip only if it pays neither none nor two", () => {
+  test("says that a Raft write includes a round trip only if it includes neither none nor two", () => {
     expect(latencyTitle(rowsOf(1, 2, 80), "en")).toMatch(/a round trip.* 1 ms .* 80 ms across regions/);
     expect(latencyTitle(rowsOf(1, 2, 3), "en")).toBe("A write takes 1 ms to 3 ms");
     expect(latencyTitle(rowsOf(1, 2, 150), "en")).toBe("A write takes 1 ms to 150 ms");
@@ -130,10 +137,10 @@ describe("the chart of growth", () => {
       }),
     }));
 
-  test("says that one group does not grow only if it grows at no size, and the shards do", () => {
-    expect(growthTitle(linesOf([10, 20, 36], [5, 4, 3]), "en")).toMatch(/12 machines carry 3\.6× .* does not grow/);
-    expect(growthTitle(linesOf([10, 20, 36], [5, 9, 5]), "en")).toContain("1.0× as one Raft group");
-    expect(growthTitle(linesOf([10, 10, 9], [5, 4, 3]), "en")).toContain("0.9× the load of 3 with shards");
+  test("gives the factor of both lines, whether they rise or fall", () => {
+    expect(growthTitle(linesOf([10, 20, 36], [5, 4, 3]), "en")).toMatch(/12 machines carry 3\.6× .* they carry 0\.6×/);
+    expect(growthTitle(linesOf([10, 20, 36], [5, 9, 5]), "en")).toContain("as one Raft group, they carry 1.0×");
+    expect(growthTitle(linesOf([10, 10, 9], [5, 4, 3]), "en")).toContain("With shards, 12 machines carry 0.9×");
     expect(growthTitle([], "en")).toBe("Throughput by the number of machines");
   });
 
