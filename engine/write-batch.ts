@@ -35,7 +35,7 @@ export type BatchOperation =
       readonly to: Uint8Array;
     };
 
-/** Changes take at most 1 GiB; a RangeError refuses one more. */
+/** Changes that a database makes atomically. They take at most 1 GiB; a RangeError refuses one more. */
 export class WriteBatch {
   private buffer: Uint8Array = NO_BYTES;
   private used = BATCH_HEADER_BYTES;

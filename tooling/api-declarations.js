@@ -2,28 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import ts from "typescript";
+import { RARE_MEMBERS } from "./api-pages.js";
 
 const root = join(import.meta.dirname, "..");
-
-/**
- * Types that users only pass on, or whose members are the inner parts of Faultline. The reference has their names and
- * comments. Their members would name ever more types, and each of those would have to be exported too.
- */
-const WITHOUT_MEMBERS = new Set([
-  "DatabaseMetrics",
-  "DrawnKind",
-  "EngineParts",
-  "Family",
-  "Fault",
-  "MomentKind",
-  "OperationStore",
-  "RecordedOperation",
-  "RetainedTrace",
-  "Shown",
-  "TraceScenario",
-  "VerificationReport",
-  "Version",
-]);
 
 /** Classes that are exported as types. Only Faultline creates their instances. */
 const WITHOUT_CONSTRUCTOR = new Set(["Database", "DatabaseIterator", "ReadOnlyDatabase", "Snapshot"]);
@@ -153,8 +134,30 @@ function hiddenMembers(statement) {
     (member) =>
       [ts.SyntaxKind.PrivateKeyword, ts.SyntaxKind.ProtectedKeyword].some((kind) => hasModifier(member, kind)) ||
       /^[#_]/.test(member.name?.getText() ?? "") ||
+      // The compiler declares a method whose name is a symbol a second time, as a property.
+      (ts.isPropertyDeclaration(member) && ts.isComputedPropertyName(member.name)) ||
       (WITHOUT_CONSTRUCTOR.has(nameOf(statement)) && ts.isConstructorDeclaration(member)),
   );
+}
+
+/**
+ * @param {ts.Statement} statement
+ * @returns {ts.Node[]}
+ * @throws {Error} if a member has been renamed or removed, because the reference would still name it
+ */
+function rareMembers(statement) {
+  const members =
+    ts.isClassDeclaration(statement) || ts.isInterfaceDeclaration(statement) ? [...statement.members] : [];
+  return (RARE_MEMBERS[nameOf(statement)] ?? []).map((name) => {
+    const member = members.find((each) => each.name?.getText() === name);
+    if (member === undefined) throw new Error(`tooling/api-pages.js: ${nameOf(statement)} has no member ${name}`);
+    return member;
+  });
+}
+
+/** @param {ts.Statement} statement */
+function omittedMembers(statement) {
+  return [...hiddenMembers(statement), ...rareMembers(statement)];
 }
 
 /**
@@ -162,8 +165,8 @@ function hiddenMembers(statement) {
  *
  * @param {Declaration} declaration
  */
-export function usedBy({ name, file, statements }) {
-  const hidden = statements.flatMap(hiddenMembers);
+export function usedBy({ file, statements }) {
+  const omitted = statements.flatMap(omittedMembers);
   /** @type {Set<string>} */
   const names = new Set();
   /** @type {(node: ts.Node) => void} */
@@ -171,9 +174,9 @@ export function usedBy({ name, file, statements }) {
     if (ts.isTypeReferenceNode(node)) names.add(node.typeName.getText());
     if (ts.isTypeQueryNode(node)) names.add(node.exprName.getText());
     if (ts.isExpressionWithTypeArguments(node)) names.add(node.expression.getText());
-    if (!hidden.includes(node)) node.forEachChild(visit);
+    if (!omitted.includes(node)) node.forEachChild(visit);
   };
-  if (!WITHOUT_MEMBERS.has(name)) statements.forEach(visit);
+  statements.forEach(visit);
   return [...names].flatMap((each) => lookUp(file, each) ?? []);
 }
 
@@ -184,16 +187,39 @@ export function usedBy({ name, file, statements }) {
  * @param {string} name the name under which users import it
  */
 export function publicText(statement, name) {
+  const code = omittedMembers(statement)
+    .reduce((text, member) => text.replace(member.getFullText(), ""), statement.getText())
+    // The formatter rejects a constant that has neither a value nor `declare`.
+    .replace(/^(export )?(declare (?!const ))?/, "")
+    .replace(` ${nameOf(statement)}`, ` ${name}`);
+  return withoutLinkTags(`${commentOf(statement)}\n${code}`.trimStart()).replaceAll(/\breadonly (?=[\w"-]+\??:)/g, "");
+}
+
+/**
+ * Returns the first sentence of a declaration's comment.
+ *
+ * @param {Declaration} declaration
+ * @throws {Error} if the comment does not begin with a sentence
+ */
+export function firstSentenceOf({ name, file, statements }) {
+  const text = withoutLinkTags(statements.map(commentOf).join("\n"))
+    .replaceAll(/^\/\*\*|\*\/$|^ *\*/gm, "")
+    .replace("@deprecated", "(deprecated)")
+    .trim();
+  const [paragraph = ""] = text.split(/\n\s*\n/);
+  const [sentence] = /^[^-@].*?\.(?= |$)/.exec(paragraph.replaceAll(/\s+/g, " ")) ?? [];
+  if (sentence === undefined) throw new Error(`${file}: begin the comment of ${name} with a sentence`);
+  return sentence;
+}
+
+/** @param {ts.Statement} statement */
+function commentOf(statement) {
   const whole = statement.getSourceFile().text;
   const comment = ts.getLeadingCommentRanges(whole, statement.pos)?.at(-1);
-  const code = WITHOUT_MEMBERS.has(name)
-    ? `type ${name} = unknown; // Shortened here. An editor shows the whole type.`
-    : hiddenMembers(statement)
-        .reduce((text, member) => text.replace(member.getFullText(), ""), statement.getText())
-        // The formatter rejects a constant that has neither a value nor `declare`.
-        .replace(/^(export )?(declare (?!const ))?/, "")
-        .replace(` ${nameOf(statement)}`, ` ${name}`);
-  return `${comment === undefined ? "" : `${whole.slice(comment.pos, comment.end)}\n`}${code}`
-    .replaceAll(/\{@link ([^}]+)\}/g, "`$1`")
-    .replaceAll(/\breadonly (?=[\w"-]+\??:)/g, "");
+  return comment === undefined ? "" : whole.slice(comment.pos, comment.end);
+}
+
+/** @param {string} text */
+function withoutLinkTags(text) {
+  return text.replaceAll(/\{@link ([^}]+)\}/g, "`$1`");
 }

@@ -2,75 +2,12 @@
 import { readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { format } from "oxfmt";
-import { exportsOf, kindOf, publicText, usedBy } from "./api-declarations.js";
+import { exportsOf, firstSentenceOf, kindOf, publicText, usedBy } from "./api-declarations.js";
+import { PAGES, RARE_MEMBERS } from "./api-pages.js";
 import { MODULE_SOURCES } from "./build-library.js";
 
 const WIDTH = 120;
 const KINDS = ["Functions", "Classes", "Constants", "Types"];
-const SHARED = "Shared with other modules";
-
-/**
- * @typedef {object} Page
- * @property {string} purpose continues a sentence that begins with the module's name
- * @property {string} guide
- * @property {readonly { title: string, from: RegExp }[]} [topics] the sections of a long page; a declaration belongs to
- *   the first section that matches its source file. Other pages have a section for each kind of declaration.
- */
-
-/**
- * If several modules export a declaration, the first of these pages describes it, and the other pages link to it.
- *
- * @type {Readonly<Record<string, Page>>}
- */
-const PAGES = {
-  engine: {
-    purpose: "is Faultline's LSM-tree storage engine, for real disks and simulated disks",
-    guide: "[Using the engine](using-the-engine.md)",
-  },
-  topologies: {
-    purpose: "has the types and building blocks for your own design of a replicated store",
-    guide: "[Writing a design](writing-a-design.md)",
-    topics: [
-      { title: "A design", from: /^topologies\/design\./ },
-      { title: "Promises and faults", from: /^topologies\/(promises|fault-model)\./ },
-      { title: "Operations and replies", from: /^topologies\/(operation|protocol)\./ },
-      { title: "The host", from: /^host\// },
-      { title: "All fields of a design", from: /^topologies\/topology\./ },
-      { title: "The engine", from: /^engine\// },
-      { title: "Helpers", from: /./ },
-    ],
-  },
-  scenarios: {
-    purpose: "has the types and generators for your own scenarios: what clients do, and which faults occur",
-    guide: "[Writing scenarios](writing-scenarios.md)",
-    topics: [
-      { title: "A scenario", from: /^(scenarios\/(complete-scenario|index)|runs\/scenario)\./ },
-      { title: "Clients", from: /^scenarios\/workloads\// },
-      { title: "Faults", from: /fault/ },
-      { title: "Recorded traces", from: /trace/ },
-      { title: "Plans, machines and time", from: /./ },
-    ],
-  },
-  test: { purpose: "runs designs and scenarios from vitest, node:test or jest", guide: "[Testing](testing.md)" },
-  node: { purpose: "runs unmodified Node programs on simulated machines", guide: "[Node programs](node-programs.md)" },
-  crash: {
-    purpose: "tests whether the files that a library saves survive a crash",
-    guide: "[Crash testing](crash-testing.md)",
-  },
-  wasi: { purpose: "turns a program that is compiled for WASI into a design", guide: "[The guide to WASI](wasi.md)" },
-  checkers: {
-    purpose: "reads recorded histories and checks their consistency",
-    guide: "[Checking histories](checking.md#for-programs)",
-  },
-  messages: {
-    purpose: "turns the messages in results into English or Chinese text",
-    guide: "[Checking histories](checking.md#for-programs)",
-  },
-  "abstract-level": {
-    purpose: "gives the storage engine the interface of the package abstract-level",
-    guide: "[Using the engine](using-the-engine.md#with-abstract-level)",
-  },
-};
 
 /** @typedef {import("./api-declarations.js").Declaration} Declaration */
 /** @typedef {{ module: string, name: string, declaration: Declaration }} Export */
@@ -96,66 +33,132 @@ const isSame = (a, b) => a.file === b.file && a.name === b.name;
 /** @type {(a: { name: string }, b: { name: string }) => number} */
 const byName = (a, b) => a.name.localeCompare(b.name, "en");
 
-/**
- * @param {string} module
- * @param {Page} page
- * @param {readonly Export[]} all
- */
-function markdownOf(module, { purpose, guide, topics }, all) {
-  const describing = (/** @type {Declaration} */ wanted) => all.find(({ declaration }) => isSame(declaration, wanted));
-  const link = (/** @type {Export} */ to) =>
-    `[\`${to.name}\`](${to.module === module ? "" : `api-${to.module}.md`}#${to.name.toLowerCase()})`;
-  const codeOf = (/** @type {Declaration} */ { statements }, /** @type {string} */ name) =>
-    statements.map((statement) => publicText(statement, name)).join("\n");
-  const entryOf = (/** @type {Export} */ entry) => {
-    const first = describing(entry.declaration) ?? entry;
-    if (first !== entry) return `### ${entry.name}\nThe same as ${link(first)} of \`faultline/${first.module}\`.`;
-    return `### ${entry.name}\n\`\`\`ts\n${codeOf(entry.declaration, entry.name)}\n\`\`\``;
-  };
-  const titleOf = (/** @type {Export} */ { declaration }) => {
-    if (describing(declaration)?.module !== module) return SHARED;
-    return topics?.find(({ from }) => from.test(declaration.file))?.title ?? kindOf(declaration);
-  };
-
-  const exported = sorted(all.filter((each) => each.module === module));
-  const sections = [...(topics?.map(({ title }) => title) ?? KINDS), SHARED]
-    .map((title) => ({ title, entries: exported.filter((each) => titleOf(each) === title) }))
-    .filter(({ entries }) => entries.length > 0);
-
-  // The loop also visits what it appends, because a type that no module exports may refer to further such types.
-  const used = exported.map(({ declaration }) => declaration);
-  for (const declaration of used) {
-    if ((describing(declaration)?.module ?? module) !== module) continue;
-    used.push(...usedBy(declaration).filter((each) => !used.some((known) => isSame(known, each))));
-  }
-  const others = used.slice(exported.length).sort(byName);
-  const links = others.flatMap((each) => describing(each) ?? []).map(link);
-  const code = others.filter((each) => describing(each) === undefined).map((each) => codeOf(each, each.name));
-
-  return [
-    `# API: faultline/${module}`,
-    "<!-- Written by tooling/api-reference.js from the comments in the source. Run `npm run renew` to renew it. -->",
-    `\`faultline/${module}\` ${purpose}.\n${guide} shows how to use it. Treat all fields as read-only.` +
-      (used.some(({ name }) => name === "Duration") ? " A `Duration` is a number of nanoseconds." : ""),
-    sections.map(({ title, entries }) => `- **${title}**: ${entries.map(link).join(", ")}`).join("\n"),
-    ...sections.flatMap(({ title, entries }) => [`## ${title}`, ...entries.map(entryOf)]),
-    ...(others.length > 0 ? ["## Other types that this page mentions"] : []),
-    ...(links.length > 0 ? [`Other modules export ${links.join(", ")}.`] : []),
-    ...(code.length > 0 ? [`The following cannot be imported by name.\n\n\`\`\`ts\n${code.join("\n\n")}\n\`\`\``] : []),
-  ].join("\n\n");
+/** @param {Export} entry */
+function isDescribed({ module, name }) {
+  return Object.values(PAGES[module]?.sections ?? {}).some((names) => names.includes(name));
 }
 
 /**
- * Sorts by kind, and then by name. Names that differ only in case share one anchor, so they stay next to each other.
+ * Returns the one export under which the reference describes or lists a declaration; undefined if no module exports it.
  *
- * @param {readonly Export[]} entries
+ * @param {Declaration} wanted
+ * @param {readonly Export[]} all
  */
-function sorted(entries) {
-  const rankOf = (/** @type {Export} */ { name }) => {
-    const namesakes = entries.filter((each) => each.name.toLowerCase() === name.toLowerCase());
-    return Math.min(...namesakes.map(({ declaration }) => KINDS.indexOf(kindOf(declaration))));
+function mainExportOf(wanted, all) {
+  const exported = all.filter(({ declaration }) => isSame(declaration, wanted));
+  return exported.find(isDescribed) ?? exported[0];
+}
+
+/**
+ * @param {Export} to
+ * @param {string} from the module whose page has the link
+ */
+function linkTo(to, from) {
+  const anchor = isDescribed(to) ? to.name : `other-${kindOf(to.declaration)}`;
+  return `[\`${to.name}\`](${to.module === from ? "" : `api-${to.module}.md`}#${anchor.toLowerCase()})`;
+}
+
+/** @type {(declaration: Declaration, name: string) => string} */
+const codeOf = ({ statements }, name) => statements.map((statement) => publicText(statement, name)).join("\n");
+
+/** @param {Export} entry */
+function describe({ name, declaration }) {
+  const rare = RARE_MEMBERS[declaration.name]?.map((member) => `\`${member}\``);
+  return [
+    `### ${name}\n\`\`\`ts\n${codeOf(declaration, name)}\n\`\`\``,
+    ...(rare === undefined ? [] : [`For rare needs, it also has ${rare.join(", ")}.`]),
+  ];
+}
+
+/**
+ * Returns the sections that list the exports which a module's page does not describe.
+ *
+ * @param {string} module
+ * @param {readonly Export[]} all
+ */
+function listOtherExports(module, all) {
+  const others = all.filter((each) => each.module === module && !isDescribed(each)).sort(byName);
+  const mainOf = (/** @type {Export} */ entry) => mainExportOf(entry.declaration, all) ?? entry;
+  const shared = others.filter((each) => mainOf(each).module !== module && mainOf(each).name === each.name);
+  const lineOf = (/** @type {Export} */ entry) => {
+    const main = mainOf(entry);
+    const text = main === entry ? firstSentenceOf(entry.declaration) : `The same as ${linkTo(main, module)}.`;
+    return `- \`${entry.name}\`: ${text}`;
   };
-  return [...entries].sort((a, b) => rankOf(a) - rankOf(b) || byName(a, b));
+  const sections = KINDS.flatMap((kind) => {
+    const lines = others.filter((each) => !shared.includes(each) && kindOf(each.declaration) === kind).map(lineOf);
+    return lines.length === 0 ? [] : [`## Other ${kind.toLowerCase()}`, lines.join("\n")];
+  });
+  if (shared.length === 0) return sections;
+  const links = shared.map((each) => linkTo(mainOf(each), module));
+  return [...sections, "## Shared with other modules", `This module also exports ${links.join(", ")}.`];
+}
+
+/**
+ * Returns the section for the types that a page's descriptions refer to, but that its module does not export.
+ *
+ * @param {string} module
+ * @param {readonly Export[]} all
+ */
+function listMentionedTypes(module, all) {
+  const exported = all.filter((each) => each.module === module);
+  const used = exported.filter(isDescribed).flatMap(({ declaration }) => usedBy(declaration));
+  /** @type {Declaration[]} */
+  const mentioned = [];
+  // The loop also visits what it appends, because a type that no module exports may refer to further such types.
+  for (const declaration of used) {
+    if (exported.some((each) => isSame(each.declaration, declaration))) continue;
+    if (mentioned.some((known) => isSame(known, declaration))) continue;
+    mentioned.push(declaration);
+    if (mainExportOf(declaration, all) === undefined) used.push(...usedBy(declaration));
+  }
+  if (mentioned.length === 0) return [];
+  mentioned.sort(byName);
+  const links = mentioned.flatMap((each) => mainExportOf(each, all) ?? []).map((each) => linkTo(each, module));
+  const code = mentioned.filter((each) => mainExportOf(each, all) === undefined).map((each) => codeOf(each, each.name));
+  return [
+    "## Types that this module does not export",
+    ...(links.length > 0 ? [`Other modules export ${links.join(", ")}.`] : []),
+    ...(code.length > 0 ? [`The following cannot be imported by name.\n\n\`\`\`ts\n${code.join("\n\n")}\n\`\`\``] : []),
+  ];
+}
+
+/**
+ * Returns the page of a module, not yet formatted.
+ *
+ * @param {string} module
+ * @param {import("./api-pages.js").ApiPage} page
+ * @param {readonly Export[]} all
+ * @throws {Error} if the page names something that the module does not export
+ */
+export function markdownOf(module, { purpose, guide, essentials, sections }, all) {
+  const find = (/** @type {string} */ name) => {
+    const found = all.find((each) => each.module === module && each.name === name);
+    if (found === undefined) throw new Error(`tooling/api-pages.js: faultline/${module} does not export ${name}`);
+    return mainExportOf(found.declaration, all) ?? found;
+  };
+  const rows = Object.entries(essentials).map(([name, use]) => `| ${linkTo(find(name), module)} | ${use} |`);
+  const described = Object.entries(sections).flatMap(([title, names]) => [
+    `## ${title}`,
+    ...names.map(find).flatMap(describe),
+  ]);
+  const listed = listOtherExports(module, all);
+  const remarks = ["Treat all fields as read-only."];
+  if (described.some((text) => /\bDuration\b/.test(text))) remarks.push("A `Duration` is a number of nanoseconds.");
+  if (listed.length > 0)
+    remarks.push(
+      "Less common names are only listed, at the end; your editor shows their whole declarations and comments.",
+    );
+  return [
+    `# API: faultline/${module}`,
+    "<!-- Written by tooling/api-reference.js from the comments in the source. Run `npm run renew` to renew it. -->",
+    `\`faultline/${module}\` ${purpose}.\n${guide} shows how to use it.`,
+    ["| start with | use it to |", "| --- | --- |", ...rows].join("\n"),
+    remarks.join("\n"),
+    ...described,
+    ...listed,
+    ...listMentionedTypes(module, all),
+  ].join("\n\n");
 }
 
 /**

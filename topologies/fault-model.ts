@@ -112,7 +112,7 @@ export const SHARED_DISK_FAULTS: readonly DrawnKind[] = SHARED_DISK;
  */
 export type FaultLimit = "any" | "minority" | number;
 
-/** The faults under which a mode's promises hold. A violation that needs further faults may be excused. */
+/** The faults under which a mode's promises hold. A violation that needs further faults may not count. */
 export interface FaultModel {
   /** On how many hosts each kind is tolerated; a kind that is missing is not tolerated at all. */
   readonly within: ReadonlyMap<FaultKind, FaultLimit>;

@@ -8,7 +8,7 @@ import type { Verdict } from "../run.ts";
 import type { Finding } from "../scenario.ts";
 
 /**
- * The worst first.
+ * The kinds of harm that data can suffer, the worst first.
  *
  * - `lost-writes`: an acknowledged change is missing when everything is read at the end, and when it is read again.
  * - `diverged-replicas`: two nodes hold different data at the same position, or still answer differently in the end.
@@ -31,7 +31,7 @@ export const HARMS = [
 export type Harm = (typeof HARMS)[number];
 
 /**
- * The worst first.
+ * The states in which a run can leave the data, the worst first.
  *
  * - `broken`: a promise was broken. Usually it is one against a harm, but it may be another, such as that of progress.
  * - `allowed`: the data came to harm, and the mode does not promise to prevent that, or not under these faults.
@@ -44,6 +44,8 @@ export const DATA_STATES = ["broken", "allowed", "untested", "safe"] as const;
 export type DataState = (typeof DATA_STATES)[number];
 
 /**
+ * The reasons why a run without harm may prove nothing.
+ *
  * - `undecided`: the run failed, was excused or not judged, or a check ended without an answer.
  * - `no-reads`: no read followed an acknowledged change of its key, or all reads or all changes of the clients failed.
  * - `no-final-reads`: the data could not be read after the healing, so a loss would not have shown.

@@ -2,6 +2,7 @@ import { lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
 import { otherNodes } from "../../tooling/programs/other-nodes.js";
+import { documentedExportsOf } from "../support/manual.js";
 import { run } from "../support/run.js";
 import { exampleIn } from "./node-version.js";
 import { QUIET, check } from "./tools.js";
@@ -129,13 +130,10 @@ export async function checkFastCheck(folder, archive) {
   }
 }
 
-/** Returns an import for each page of the API reference, with every name that has a heading there. */
+/** Returns an import for each page of the API reference, with every name that the page gives as an export. */
 function importsOfReference() {
   return MODULES.map((module) => {
-    const page = readFileSync(new URL(`../../docs/api-${module}.md`, import.meta.url), "utf8");
-    const names = (page.match(/(?<=^### )\w+/gm) ?? []).map(
-      (name) => `${name} as ${module.replaceAll("-", "_")}_${name}`,
-    );
+    const names = documentedExportsOf(module).map((name) => `${name} as ${module.replaceAll("-", "_")}_${name}`);
     return `import { ${names.join(", ")} } from "faultline/${module}";\n`;
   });
 }

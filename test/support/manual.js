@@ -17,6 +17,17 @@ export const HAND_WRITTEN = [
 export const readPage = (path) => readFileSync(join(root, path), "utf8").replaceAll("\r\n", "\n");
 
 /**
+ * Returns the names that the API reference gives as the exports of a module: described, listed or shared.
+ *
+ * @param {string} module
+ * @returns {string[]}
+ */
+export function documentedExportsOf(module) {
+  const name = /(?<=^### )\w+|(?<=^- `)\w+|(?<=^This module also exports .*\[`)\w+/gm;
+  return readPage(`docs/api-${module}.md`).match(name) ?? [];
+}
+
+/**
  * Returns the first line of an excerpt that does not occur in the whole text, after the lines before it. Spaces and line
  * breaks do not count, because they depend on the width of a terminal. An ellipsis stands for any text.
  *

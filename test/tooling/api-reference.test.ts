@@ -2,14 +2,23 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import ts from "typescript";
 import { expect, test } from "vitest";
-import { apiReference } from "../../tooling/api-reference.js";
+import { apiReference, markdownOf } from "../../tooling/api-reference.js";
 import { MODULE_SOURCES } from "../../tooling/build-library.js";
+import { documentedExportsOf } from "../support/manual.js";
 
 const ROOT = join(import.meta.dirname, "../..");
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 
 test("the API reference is current; if not, run `npm run renew`", { tags: ["slow"] }, async () => {
   for (const [path, text] of await apiReference()) expect(read(path), path).toBe(text);
+});
+
+test.each([
+  { essentials: { renamed: "do something" }, sections: {} },
+  { essentials: {}, sections: { Functions: ["renamed"] } },
+])("a page cannot recommend or describe a name that its module does not export: %j", (names) => {
+  const page = { purpose: "", guide: "", ...names };
+  expect(() => markdownOf("test", page, [])).toThrow("faultline/test does not export renamed");
 });
 
 /** The names that the sources declare at the top of a file, whether they export them or not. */
@@ -63,7 +72,7 @@ test("each page has exactly the values and types that the compiler finds in its 
     const source = program.getSourceFile(sourceOf(module));
     const symbol = source && checker.getSymbolAtLocation(source);
     const names = symbol && checker.getExportsOfModule(symbol).map(({ name }) => name);
-    expect([...(pageOf(module).match(/(?<=^### ).*/gm) ?? [])].sort(), module).toEqual(names?.sort());
+    expect(documentedExportsOf(module).sort(), module).toEqual(names?.sort());
   }
 });
 
@@ -73,14 +82,15 @@ test.each(MODULES)("the page of faultline/%s has no missing types and no private
   expect(pageOf(module)).not.toMatch(/^ +(private |protected |#)/m);
 });
 
-// Only an export gets a heading. test/package/light-package.js imports each from the installed package.
+// test/package/light-package.js imports each documented export from the installed package.
 test.each(["topologies", "scenarios", "test"])(
   "the page of faultline/%s names nothing that cannot be imported",
   { tags: ["slow"] },
   (module) => {
-    const [page, ours] = [pageOf(module), declaredNames()];
-    const named = namesIn(page).filter((name) => ours.has(name));
+    const ours = declaredNames();
+    const exported = documentedExportsOf(module);
+    const named = namesIn(pageOf(module)).filter((name) => ours.has(name));
     expect(named.length).toBeGreaterThan(10);
-    expect(named.filter((name) => !page.includes(`\n### ${name}\n`))).toEqual([]);
+    expect(named.filter((name) => !exported.includes(name))).toEqual([]);
   },
 );

@@ -13,39 +13,74 @@ import {
 } from "../../terminal/syntax.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 
-const MAX_EXAMPLES = 4;
+/** The commands that the READMEs, templates and guides lead a new user to. */
+const ESSENTIALS = ["start", "init", "build", "hunt", "replay", "run", "compare"];
+const MAX_EXAMPLES = 2;
+/** An option that has the same description in this many commands is described only once. */
+const MIN_SHARING_COMMANDS = 3;
+
+type NamedOption = readonly [name: string, option: Option];
 
 const english = textTerminal("en");
 
 /** @param manual the text of each page of docs/ by its path; the examples are taken from these pages */
 export async function commandReference(manual: ReadonlyMap<string, string>): Promise<string> {
   const all = await Promise.all([...commands.values()].map((load) => load()));
+  const essentials = ESSENTIALS.map((name) => {
+    const command = all.find((each) => each.name === name);
+    if (command === undefined) throw new Error(`ESSENTIALS: there is no command ${name}`);
+    return command;
+  });
+  const others = all.filter((command) => !essentials.includes(command));
+  const common = findCommonOptions(all);
+  const linkTo = ({ name }: Command): string => `[\`${name}\`](#${name})`;
   const blocks = [
     "# Commands",
     "<!-- Written by tooling/renew/command-reference.ts from cli/commands/. Run `npm run renew` to renew it. -->",
-    "Run a command as `npx faultline COMMAND`. Words in capitals stand for your own values, square brackets mark what is\n" +
-      "optional, and `...` marks what can be repeated. All commands use the same [exit codes](ci.md#exit-codes).\n" +
-      "`faultline --version` prints the version and the build.",
+    "Run a command as `npx faultline COMMAND`. Most users need only these:",
     // The formatter would pad each row of a table to the width of the longest description.
     "<!-- prettier-ignore-start -->",
     ...table(
       "command",
-      all.map((command) => [`[\`${command.name}\`](#${command.name})`, summaryOf(english, command)]),
+      essentials.map((command) => [linkTo(command), summaryOf(english, command)]),
     ),
+    `The other commands are ${others.map(linkTo).join(", ")}.`,
+    "Words in capitals stand for your own values, square brackets mark what is optional, and `...` marks what can be\n" +
+      "repeated. All commands use the same [exit codes](ci.md#exit-codes). `faultline --version` prints the version and the build.",
+    "## Common options",
     ...table("option of every command", [
       ...Object.entries(GENERAL_OPTIONS).map(optionRow),
       ["`--help`", "print the forms and options of the command"],
     ]),
-    ...all.flatMap((command) => [...sectionOf(command), ...examplesOf(command, manual)]),
+    ...table("option of several commands", common.map(optionRow)),
+    ...[...essentials, ...others].flatMap((command) => [...sectionOf(command, common), ...examplesOf(command, manual)]),
     "<!-- prettier-ignore-end -->",
   ];
   return `${blocks.join("\n\n")}\n`;
 }
 
-function sectionOf(command: Command): string[] {
+function describedOptionsOf(command: Command): NamedOption[] {
+  return [...allOptions(command)].filter(([, { help }]) => help !== undefined);
+}
+
+function isSameOption(a: NamedOption, b: NamedOption): boolean {
+  return spell(...a) === spell(...b) && describe(a[1]) === describe(b[1]);
+}
+
+function findCommonOptions(all: readonly Command[]): NamedOption[] {
+  const options = all.flatMap(describedOptionsOf);
+  return options.filter((option) => {
+    const uses = options.filter((other) => isSameOption(option, other));
+    return uses.length >= MIN_SHARING_COMMANDS && uses[0] === option;
+  });
+}
+
+function sectionOf(command: Command, common: readonly NamedOption[]): string[] {
   const { name, forms, notes = [] } = command;
   const options = allOptions(command);
-  const described = [...options].filter(([, { help }]) => help !== undefined);
+  const described = describedOptionsOf(command);
+  const own = described.filter((option) => !common.some((other) => isSameOption(option, other)));
+  const shared = described.filter((option) => !own.includes(option)).map((option) => `\`${spell(...option)}\``);
   const usages = forms.map((form) => {
     const usage = form.usage.replaceAll(/--([\w-]+)/g, (_, option: string) => spell(option, options.get(option)));
     return `- \`${`faultline ${name} ${usage}`.trimEnd()}\`: ${describe(form).replace(/:$/, "")}`;
@@ -53,9 +88,10 @@ function sectionOf(command: Command): string[] {
   // In the help, a description that ends in a colon introduces options that only this form takes.
   const apart = forms.filter((form) => describe(form).endsWith(":"));
   const tableOf = (title: string, some: readonly Form[]): string[] =>
-    table(title, described.filter(([option]) => allOptions({ forms: some }).has(option)).map(optionRow));
+    table(title, own.filter(([option]) => allOptions({ forms: some }).has(option)).map(optionRow));
+  const descriptions = [...forms, ...own.map(([, option]) => option)].map(describe).join("\n");
   const hidden = [...options]
-    .filter(([, option]) => option.hidden === true)
+    .filter(([option, details]) => details.hidden === true && !descriptions.includes(`\`--${option}\``))
     .map(([option, { aliasOf }]) => {
       const shown = aliasOf?.[0] ?? described.find(([, other]) => other.aliasOf?.[0] === option)?.[0];
       return `\`--${option}\`${shown === undefined ? "" : ` (the same as \`--${shown}\`)`}`;
@@ -69,7 +105,8 @@ function sectionOf(command: Command): string[] {
       forms.filter((form) => !apart.includes(form)),
     ),
     ...apart.flatMap((form) => tableOf(`option for ${form.usage}`, [form])),
-    ...(hidden.length > 0 ? [`Also accepted, without a line in the help: ${hidden.join(", ")}.`] : []),
+    ...(shared.length > 0 ? [`[Common options](#common-options): ${shared.join(", ")}.`] : []),
+    ...(hidden.length > 0 ? [`Also accepted: ${hidden.join(", ")}.`] : []),
     ...(notes.length > 0
       ? [
           notes
@@ -93,7 +130,7 @@ function noteOf(note: Note): string {
 function examplesOf({ name }: Command, manual: ReadonlyMap<string, string>): string[] {
   const call = new RegExp(`^npx faultline ${name}\\b[^#\\\\\\n]*(?=#|$)`, "gm");
   const [best] = [...manual]
-    .filter(([path]) => !/zh-CN|claim-list|findings/.test(path))
+    .filter(([path]) => !/zh-CN|claim-list|findings|contributing/.test(path))
     .map(([path, text]) => ({ path, text, lines: [...new Set(text.match(call)?.map((line) => line.trimEnd()))] }))
     .sort((a, b) => b.lines.length - a.lines.length || a.path.localeCompare(b.path, "en"));
   if (best === undefined || best.lines.length === 0) return [];
@@ -107,7 +144,7 @@ function examplesOf({ name }: Command, manual: ReadonlyMap<string, string>): str
   ];
 }
 
-function optionRow([name, option]: readonly [string, Option]): string[] {
+function optionRow([name, option]: NamedOption): string[] {
   return [`\`${spell(name, option)}\``, describe(option)];
 }
 

@@ -27,6 +27,7 @@ export const docs = {
     ...BUNDLED_FOLDERS,
     "tooling/api-reference.js",
     "tooling/api-declarations.js",
+    "tooling/api-pages.js",
     COMMAND_REFERENCE,
     "package.json",
     "docs",

@@ -51,7 +51,7 @@ export interface Right<State = NodeState, Of extends Holding = Holding> {
 }
 
 /**
- * Returns the invariant of a right:
+ * Returns the invariant of a right, such as a lease. It requires the following:
  *
  * 1. A holder's belief ends before each grantor's promise, even if from now on the holder's clock is as slow and the
  *    grantor's as fast as they may be.

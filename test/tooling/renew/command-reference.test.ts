@@ -18,6 +18,13 @@ test.each(all)("docs/commands.md has every form and option of $name", (command) 
   expect([...allOptions(command).keys()].filter((option) => !named.has(option))).toEqual([]);
 });
 
+test("an option that many commands share is described once, and each of them links to it", async () => {
+  const page = await commandReference(new Map());
+  expect(page.match(/^\| `--workers N` /gm)).toHaveLength(1);
+  expect(sectionOf(page, "Common options")).toContain("| `--workers N` |");
+  expect(sectionOf(page, "hunt")).toMatch(/\(#common-options\):.*`--workers N`/);
+});
+
 test("the examples of a command come from the page that uses it most, without their comments", async () => {
   const manual = new Map([
     ["docs/a.md", "# A\nnpx faultline list raft\n"],
