@@ -38,7 +38,7 @@ test.each([
 });
 
 test("the manual gives the teacher the same plan as the page", () => {
-  const manual = readFileSync(new URL("../../../docs/writing-lessons.md", import.meta.url), "utf8");
+  const manual = readFileSync(new URL("../../../docs/lessons.md", import.meta.url), "utf8");
   const rows = [...manual.matchAll(/^\| \d +\| (\d+) to (\d+) +\| (\d+) min +\| (\d+) of/gm)];
   expect(rows.map((row) => row.slice(1).map(Number))).toEqual(
     planClasses(lessons).map(({ lessons: taught, minutes, exercises }) => {
