@@ -9,6 +9,7 @@ import { BUNDLED_FOLDERS } from "../source-folders.js";
 import { generating, loadProduct, readText, ROOT, withPart } from "./step.js";
 
 const METRICS = "docs/metrics.md";
+const OWN_TESTS = "docs/contributing/own-tests.md";
 const COMMAND_REFERENCE = "tooling/renew/command-reference.ts";
 const TEMPLATES = "cli/project/templates";
 
@@ -37,7 +38,8 @@ export const docs = {
   ...generating(async () => {
     const pages = await apiReference();
     const { GENERATED_PAGES, listMetrics, renewSeeds } = await loadProduct();
-    pages.set(METRICS, withPart(readText(METRICS), "metrics", listMetrics()));
+    pages.set(METRICS, withPart(readText(METRICS), "metrics", listMetrics({ forClaims: false })));
+    pages.set(OWN_TESTS, withPart(readText(OWN_TESTS), "metrics", listMetrics({ forClaims: true })));
     for (const { path, write } of GENERATED_PAGES)
       pages.set(
         path,

@@ -23,10 +23,32 @@ export function overviewOf(report: SuiteReport, language: Language): string {
   return out.text.replace(/ (open|start) (?=out.report\.html)/, " xdg-open ").replace(/^\n+|\n+$/g, "");
 }
 
-/** Returns a list in Markdown of all metrics with their titles, and of all ratios with their formulas. */
-export function listMetrics(): string {
+/** These metrics serve the claims about built-in designs, so the page for users leaves them out. */
+const CLAIM_METRIC_PREFIXES = [
+  "file-changes",
+  "reader-file-changes",
+  "reads-before-flush",
+  "opens-",
+  "printed-order-",
+  "design-",
+  "full-syncs",
+  "rewinds",
+  "incomplete-manifests",
+  "changes-noticed",
+  "upgrade-time",
+  "overlaps",
+  "shard-changes",
+];
+
+function isForClaims(name: string): boolean {
+  return CLAIM_METRIC_PREFIXES.some((prefix) => name.startsWith(prefix));
+}
+
+/** Returns a list in Markdown of metrics with their titles, and of ratios with their formulas. */
+export function listMetrics({ forClaims }: { readonly forClaims: boolean }): string {
   const titles: Readonly<Record<string, string>> = metricsEnglish;
-  const lines = metricNames.map((name) => {
+  const names = metricNames.filter((name) => isForClaims(name) === forClaims);
+  const lines = names.map((name) => {
     const ratio = ratios.get(name);
     const meaning = ratio === undefined ? titles[`metric-${name}`] : `\`${ratio.of}\` divided by \`${ratio.to}\``;
     return `- \`${name.replace(/\/$/, "/LABEL")}\`: ${meaning?.replace("{label}", "LABEL")}`;
