@@ -155,7 +155,16 @@ export const PAGES = {
         "CaseOptions",
         "CaseResult",
       ],
-      "Single runs": ["planArbitrary", "runPlan", "PlanOptions", "PlanResult", "Verdict", "DataResult", "HarmResult"],
+      "Single runs": [
+        "planArbitrary",
+        "runPlan",
+        "PlanOptions",
+        "PlanResult",
+        "Verdict",
+        "DataResult",
+        "HarmResult",
+        "UNTESTED_REASONS",
+      ],
     },
   },
   node: {
