@@ -9,6 +9,7 @@ import { systemError } from "./disk/system-error.ts";
 import { comesFromTools, isCalledByNode } from "./node-fs/call-site.ts";
 import { ORIGINAL, replace, type AnyFunction } from "./node-fs/replace.ts";
 import { callingProcess, noteEscape } from "./node-fs/scope.ts";
+import { shortenSourcePath } from "./short-paths.ts";
 
 const THREAD = msg`it started a worker thread, whose files are not simulated`;
 const PROGRAM = msg`it started another program, whose files are not simulated`;
@@ -79,7 +80,7 @@ const TOOLS = /[\\/](@?rollup|@?rolldown|@?esbuild|@?swc|@?lightningcss|fsevents
 /** Lists the native code in this process. The test cannot see whether a library uses it for its files. */
 export function nativeCode(): Translatable[] {
   const loaded = Object.keys(createRequire(join(process.cwd(), "any.js")).cache);
-  const files = loaded.filter((file) => file.endsWith(".node") && !TOOLS.test(file));
+  const files = loaded.filter((file) => file.endsWith(".node") && !TOOLS.test(file)).map(shortenSourcePath);
   // Importing node:sqlite in order to watch it would print a warning in some versions.
   const { moduleLoadList = [] } = process as { readonly moduleLoadList?: readonly string[] };
   if (moduleLoadList.includes("NativeModule sqlite")) files.unshift("node:sqlite");

@@ -2,6 +2,7 @@ import { inspect, isDeepStrictEqual } from "node:util";
 import { msg, type Translatable } from "../../host/text/translatable.ts";
 import { codeOf } from "./disk/system-error.ts";
 import { HangingError } from "./run-program.ts";
+import { shortenSimulatedPaths } from "./short-paths.ts";
 
 /** What `check` found: a value, or the error that it threw. */
 export type ProgramOutcome = { readonly value: unknown } | { readonly error: unknown };
@@ -68,7 +69,7 @@ export function describeError(error: unknown): string | Translatable {
   if (error instanceof HangingError) return msg`it never ends`;
   if (typeof error !== "object" || error === null || !("message" in error)) return describeValue(error);
   const { name, message } = error as Error;
-  return shorten(`${name}: ${message}`);
+  return shorten(shortenSimulatedPaths(`${name}: ${message}`));
 }
 
 function shorten(text: string): string {

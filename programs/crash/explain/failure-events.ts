@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
-import { relative } from "node:path";
 import { msg, type Translatable } from "../../../host/text/translatable.ts";
 import type { Line } from "../crash-test-error.ts";
 import { describeCall, isNumbered, type InjectedFault } from "../disk/disk-call.ts";
 import type { Failure } from "../failure.ts";
 import { nameOf } from "../folder-content.ts";
 import { describeValue } from "../outcome.ts";
+import { shortenSourcePath } from "../short-paths.ts";
 
 /** A longer list of calls is shortened by omitting its earliest calls. */
 const MAX_CALLS = 24;
@@ -87,9 +87,7 @@ function describeStrike(strike: InjectedFault): Translatable {
 /** Returns the place of a call with the text of its line. */
 function sourceLine(caller: string): string {
   const [, file = caller, line = ""] = /^(.*):(\d+)$/.exec(caller) ?? [];
-  const short = file.includes("/node_modules/")
-    ? file.replace(/^.*\/node_modules\//, "")
-    : relative(process.cwd(), file);
+  const short = shortenSourcePath(file);
   let source = "";
   try {
     source = readFileSync(file, "utf8").split("\n")[Number(line) - 1]?.trim() ?? "";

@@ -193,3 +193,15 @@ test("a long text that check returns wrongly is shown where it differs from the 
   });
   expect(message).toMatch(/slice\(500, 520\) = '!'.* check returned .*slice\(500, 520\) = '\?'/);
 });
+
+test("an error of the library names a file as the list of calls does, without the test's folder", async () => {
+  const failing = crashTest({
+    async workload({ folder, saved }) {
+      await writeFile(join(folder, "data.tmp"), "one", { flush: true });
+      await rename(join(folder, "data.tmp"), join(folder, "data"));
+      saved("one");
+    },
+    check: ({ folder }) => readFile(join(folder, "data"), "utf8"),
+  });
+  await expect(failing).rejects.toThrow("no such file or directory, open 'data'");
+});
