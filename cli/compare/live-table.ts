@@ -1,8 +1,10 @@
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import type { LastWrites } from "../../report/charts/last-writes.ts";
 import type { EntryRun, EntrySubject } from "../../report/entry-record.ts";
 import { buildHazardTable, cellsOf, type HazardEntry, type HazardTable } from "../../report/hazard-table.ts";
 import { DataTally } from "../../runs/data-tally.ts";
 import { UNJUDGED } from "../../runs/judge/data-outcome.ts";
+import { MetricsTally } from "../../runs/metrics/metrics-tally.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";
 import { displayWidth, type Terminal } from "../../terminal/terminal.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
@@ -14,6 +16,9 @@ interface CellTally {
   readonly subject: EntrySubject;
   readonly data: DataTally;
   seeds: number;
+  /** Counts only the machines, because the table needs no other metric and is drawn after every run. */
+  readonly machines: MetricsTally;
+  lastWrites?: LastWrites;
 }
 
 /**
@@ -40,7 +45,7 @@ export class LiveTable {
       const column = HAZARDS.findIndex((hazard) => hazard.column.name === subject.scenario);
       const cell = rows.find(({ topology }) => topology === subject.topology)?.cells[column];
       if (cell === undefined || subject.case !== null) return [];
-      return [{ address: cell.address, subject, data: new DataTally(), seeds: 0 }];
+      return [{ address: cell.address, subject, data: new DataTally(), machines: new MetricsTally(), seeds: 0 }];
     });
     this.drawn = out.interactive ? [] : undefined;
   }
@@ -50,11 +55,16 @@ export class LiveTable {
     return this.tallyOf(subject) !== undefined;
   }
 
-  add(subject: EntrySubject, { seed, fingerprint, data }: Pick<EntryRun, "seed" | "fingerprint" | "data">): void {
+  add(subject: EntrySubject, { seed, fingerprint, data, metrics, lastWrites }: EntryRun): void {
     const tally = this.tallyOf(subject);
     if (tally === undefined) return;
     tally.data.add(seed, fingerprint, data ?? UNJUDGED);
     tally.seeds++;
+    tally.machines.add(
+      seed,
+      metrics.filter(({ name }) => name === "machines"),
+    );
+    if (lastWrites !== undefined) tally.lastWrites = lastWrites;
     this.draw();
   }
 
@@ -89,6 +99,12 @@ export class LiveTable {
   }
 }
 
-function toEntry({ subject, seeds, data: { summary } }: CellTally): HazardEntry {
-  return { ...subject, counts: { seeds }, ...(summary && { data: summary }) };
+function toEntry({ subject, seeds, machines: { metrics }, lastWrites, data: { summary } }: CellTally): HazardEntry {
+  return {
+    ...subject,
+    counts: { seeds },
+    metrics,
+    ...(lastWrites && { lastWrites }),
+    ...(summary && { data: summary }),
+  };
 }

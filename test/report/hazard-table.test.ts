@@ -18,6 +18,13 @@ import { modesOf } from "../../runs/suite.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { comparison } from "../../scenarios/comparison-suite.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
+import { recordLastWrites } from "../../report/charts/last-writes.ts";
+import { EntryRecord } from "../../report/entry-record.ts";
+import { summarizeRun } from "../../cases/plan-runner.ts";
+import { runPlanOn } from "../../runs/run.ts";
+import { ROLES } from "../../topologies/design.ts";
+import { raftReadIndex } from "../../topologies/raft/raft.ts";
+import { single } from "../../topologies/single/single.ts";
 
 const tableOf = (...entries: HazardEntry[]) => buildHazardTable({ entries }, comparedBy({}));
 const recorded = buildHazardTable(undefined, comparedBy({}));
@@ -116,3 +123,33 @@ describe("the recorded runs, which `npm run renew` saves,", () => {
     },
   );
 });
+
+test.each([
+  [1, ["no-replica", "untested"]],
+  [3, ["safe", "safe"]],
+])(
+  "a user's design on %i nodes is safe only from the hazards that it met",
+  { tags: ["slow"] },
+  async (nodes, expected) => {
+    const base = nodes === 1 ? single : raftReadIndex;
+    const topology = `./table-${nodes}.mjs`;
+    const entries: HazardEntry[] = [];
+    for (const scenario of ["hazard-manifest", "primary-crash"]) {
+      const plan = drawPlan(scenarios.get(scenario) as Scenario, topology, 1);
+      const run = await runPlanOn({ ...base, roles: ROLES }, plan, { drain: new NodeDrain() });
+      const lastWrites = recordLastWrites(scenario, 1, run);
+      const record = new EntryRecord({
+        scenario,
+        topology,
+        case: null,
+        expectation: { kind: "holds" },
+        firstSeed: 1,
+        planned: 1,
+      });
+      record.add({ ...summarizeRun(plan, run), lastWrites });
+      entries.push(record.finish(true));
+    }
+    const [, manifest, , crash] = cellsOf(topology, ...entries);
+    expect([manifest?.result, crash?.result]).toEqual(expected);
+  },
+);

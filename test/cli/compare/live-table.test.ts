@@ -37,18 +37,18 @@ test.each(languages)("the table appears before any run, without results, in 80 b
 
 test("a cell gets its tick only after its last seed", () => {
   const { table, row9 } = open();
-  for (const seed of [1, 2, 3, 4]) table.add(D9, { seed, fingerprint: "", data: SAFE });
+  for (const seed of [1, 2, 3, 4]) table.add(D9, { seed, fingerprint: "", metrics: [], data: SAFE });
   expect(row9()).toContain("4/5");
   expect(row9()).not.toContain("✔");
-  table.add(D9, { seed: 5, fingerprint: "", data: SAFE });
+  table.add(D9, { seed: 5, fingerprint: "", metrics: [], data: SAFE });
   expect(row9()).toContain("✔");
 });
 
 test("a harm appears with the run that finds it, and stays", () => {
   const { table, row9 } = open();
-  table.add(D9, { seed: 1, fingerprint: "", data: STALE });
+  table.add(D9, { seed: 1, fingerprint: "", metrics: [], data: STALE });
   expect(row9()).toContain("stale");
-  table.add(D9, { seed: 2, fingerprint: "", data: SAFE });
+  table.add(D9, { seed: 2, fingerprint: "", metrics: [], data: SAFE });
   expect(row9()).toContain("stale");
 });
 
@@ -60,7 +60,7 @@ test("erasing goes up by exactly the lines that were drawn", () => {
 
 test.each([{ isTTY: false }, { columns: 70 }, { columns: 20 }, { rows: 20 }])("nothing is drawn with %o", (size) => {
   const { table, writes } = open(size);
-  table.add(D9, { seed: 1, fingerprint: "", data: STALE });
+  table.add(D9, { seed: 1, fingerprint: "", metrics: [], data: STALE });
   table.erase();
   expect(writes).toEqual([]);
 });
@@ -76,7 +76,7 @@ test.each([
 test("a window that becomes too narrow is left alone, because its lines may have wrapped", () => {
   const { table, stream, writes } = open();
   stream.columns = 60;
-  table.add(D9, { seed: 1, fingerprint: "", data: STALE });
+  table.add(D9, { seed: 1, fingerprint: "", metrics: [], data: STALE });
   table.erase();
   expect(writes).toHaveLength(1);
 });
