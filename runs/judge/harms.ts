@@ -105,7 +105,7 @@ function shownByReads(evidence: Evidence, registers: readonly Operation[]): Inst
   const tooHigh = new Set(foreign.flatMap(({ read, value }) => (typeof value === "number" ? read.index : [])));
   const lost = (
     isEndFlawed || evidence.healing?.hasReadRemains === true
-      ? lostChanges(withUnreadableAsMissing(evidence), evidence)
+      ? lostChanges(withUnreadableAsMissing(operations, evidence.healing?.hasReadRemains), evidence)
       : []
   )
     .filter(({ operation = -1 }) => !tooHigh.has(operation))
@@ -183,7 +183,7 @@ function measureLoss(lost: readonly Instance[], evidence: Evidence): Pick<FoundH
   const { operations, healing } = evidence;
   const others = lost.filter(({ read = -1 }) => operations[read]?.workload !== "register");
   const changes = new Set(others.map(({ read = -1, write }) => write ?? operations[read]?.key));
-  const writes = findLostWrites(withUnreadableAsMissing(evidence), healing?.at);
+  const writes = findLostWrites(withUnreadableAsMissing(operations, healing?.hasReadRemains), healing?.at);
   return { count: writes.length + changes.size, ...(isTotalLoss(writes, evidence) && { all: true }) };
 }
 
@@ -259,8 +259,11 @@ function isTotalLoss(lost: readonly Operation[], { operations, calmUntil }: Evid
  * Returns the operations, with the final reads that found no readable database as reads of nothing. That is right only
  * after a disk was destroyed: otherwise a repair may bring the files back.
  */
-function withUnreadableAsMissing({ operations, healing }: Evidence): readonly RecordedOperation[] {
-  if (healing?.hasReadRemains !== true) return operations;
+export function withUnreadableAsMissing(
+  operations: readonly RecordedOperation[],
+  hasReadRemains = false,
+): readonly RecordedOperation[] {
+  if (!hasReadRemains) return operations;
   const lastReads = new Map(operations.filter(isFinalRead).map((read) => [read.key, read]));
   return operations.map((read) => {
     const isUnreadable = read.error === "unreadable" || MISSING_DATA.has(read.error ?? "");

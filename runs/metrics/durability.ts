@@ -1,3 +1,4 @@
+import { withUnreadableAsMissing } from "../judge/harms.ts";
 import { findDirtyReads, findLostElements, findLostWrites } from "../judge/healed-cluster.ts";
 import type { RecordedOperation } from "../operation-log.ts";
 import type { MetricGroup } from "./metric.ts";
@@ -21,12 +22,14 @@ export const durability: MetricGroup = {
     // Reads of a value that was not acknowledged yet, and is missing at the end.
     { name: "dirty-reads", unit: "count", better: "lower" },
   ],
-  measure({ all, strikes: [strike], healedAt, load }, add) {
+  measure({ all: recorded, strikes: [strike], healedAt, hasReadRemains, load }, add) {
     if (healedAt === undefined) return;
+    // The figures of a load report a database that cannot be read as an outcome of its own, so they need no count.
+    const all = load === undefined ? withUnreadableAsMissing(recorded, hasReadRemains) : recorded;
     // If nothing could be read at the end, a comparison must not count that as "nothing was lost".
     const isFinalRead = ({ by, readOnly, outcome }: RecordedOperation): boolean =>
       by === "verifier" && readOnly && outcome === "ok";
-    if (load !== undefined && !all.some(isFinalRead)) return;
+    if (!all.some(isFinalRead)) return;
     const lost = findLostWrites(all, healedAt);
     add("lost-writes", lost.length + findLostElements(all).length);
     // Use `reduce`, because a load may lose more writes than `Math.min(...)` accepts as arguments.

@@ -47,6 +47,8 @@ export interface MeasuredRun {
   readonly strikes: readonly (StrikeReport & { readonly kind: Fault["kind"] })[];
   /** True time of the healing; undefined when there was none. */
   readonly healedAt: number | undefined;
+  /** Whether the final reads were made in a cluster that has not recovered from the loss of a disk. Default false. */
+  readonly hasReadRemains?: boolean | undefined;
   /** How long the healed nodes took to agree once a change had succeeded; undefined if they did not, or need not. */
   readonly converged: Duration | undefined;
   /** The size of the design; undefined if it was never counted. */

@@ -4,6 +4,24 @@ import { durability } from "../../../runs/metrics/durability.ts";
 import type { MeasuredRun } from "../../../runs/metrics/metric.ts";
 import { OperationLog } from "../../../runs/operation-log.ts";
 import type { PlannedOperation } from "../../../runs/plan.ts";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { drawPlan } from "../../../runs/draw-plan.ts";
+import { primaryDiskLost } from "../../../scenarios/hazards/primary-reads.ts";
+import { runPlan } from "../../../scenarios/run-plan.ts";
+
+test("the writes on a destroyed disk count as lost, although no read succeeds any more", async () => {
+  const plan = drawPlan(primaryDiskLost, "shared-disk:as-written", 1);
+  const { data, metrics } = await runPlan(plan, { drain: new NodeDrain() });
+  const count = metrics.find(({ name }) => name === "lost-writes")?.values.max;
+  expect(data.harms[0]).toMatchObject({ harm: "lost-writes", all: true, count });
+});
+
+test("a run without final reads does not say that it lost nothing", () => {
+  const measured: string[] = [];
+  const run: Partial<MeasuredRun> = { all: [], strikes: [], healedAt: 0 };
+  durability.measure(run as MeasuredRun, (metric) => void measured.push(metric));
+  expect(measured).toEqual([]);
+});
 
 test("a run can lose more writes than a call can have arguments", () => {
   const COUNT = 150_000;
