@@ -11,7 +11,7 @@ import type { Plan } from "../runs/plan.ts";
 import type { RunReport } from "../runs/run.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import { formatMessage } from "../host/text/translatable.ts";
-import { fitScenario, fittedScenarios } from "../scenarios/fitted.ts";
+import { fittedScenarios, fitToSurvey } from "../scenarios/fitted.ts";
 import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
 import type { NodeCrash } from "../sim/machine.ts";
 import { findTopology } from "../loading/find-topology.ts";
@@ -23,7 +23,7 @@ import { redirectConsole } from "./shell/user-console.ts";
 import { databases } from "./workers/prepared-databases.ts";
 import { serveSeeds, type Watched } from "./workers/serve-seeds.ts";
 import type { SeedJob, SeedResult, WorkerNote } from "./workers/worker-messages.ts";
-import { surveyDesign } from "../scenarios/design-survey.ts";
+import { surveyDesign, type DesignSurvey } from "../scenarios/design-survey.ts";
 
 warnings.printWith((warning) => {
   // The main thread has loaded the same files, and has warned of their keys.
@@ -32,20 +32,17 @@ warnings.printWith((warning) => {
   parentPort?.postMessage({ type: "warning", warning } satisfies WorkerNote);
 });
 
-/**
- * The scenarios that this thread has loaded, by name or path, so that a user's module is loaded, and a design is
- * surveyed, only once.
- */
+/** The scenarios that this thread has loaded, by name or path. Those that adapt to a design are kept for each design. */
 const loaded = new Map<string, Scenario>();
+/** The survey of each design. It takes several runs, so all scenarios share it. */
+const surveys = new Map<string, DesignSurvey>();
 
 async function runSeed(job: SeedJob, { onEvent, onPrepare, onEnd }: Watched): Promise<SeedResult> {
   const begun = performance.now();
   await loadTopology(job.topology);
   const draw = await drawerOf(job, onPrepare);
   const plan = draw();
-  const surveyed = job.surveys === true && {
-    survey: await surveyDesign(findTopology(job.topology), { drain: new NodeDrain(), onEvent: onPrepare }),
-  };
+  const surveyed = job.surveys === true && { survey: await surveyOnce(job.topology, onPrepare) };
   const limit = job.maxEvents === undefined ? {} : { maxEvents: job.maxEvents };
   const { answersOnly = false, unmeasured = false, countsMessages = false } = job;
   const crashes: NodeCrash[] = [];
@@ -85,14 +82,24 @@ async function drawerOf(
   if (plan !== undefined) return () => plan;
   if (trace !== undefined) setEnvironmentData(name, trace);
   const key = name === SWEEP || fittedScenarios.some((each) => each.name === name) ? `${name} ${topology}` : name;
-  const options = { drain: new NodeDrain(), onEvent: onPrepare };
-  const scenario =
-    loaded.get(key) ??
-    (await (name === SWEEP
-      ? new Sweep(findTopology(topology)).survey(options)
-      : fitScenario(await loadScenario(name), findTopology(topology), options)));
+  const scenario = loaded.get(key) ?? (await prepareScenario(name, topology, onPrepare));
   loaded.set(key, scenario);
   return () => drawPlan(scenario, topology, seed);
+}
+
+async function prepareScenario(name: string, topology: string, onEvent: Watched["onPrepare"]): Promise<Scenario> {
+  if (name === SWEEP) return new Sweep(findTopology(topology)).survey({ drain: new NodeDrain(), onEvent });
+  const scenario = await loadScenario(name);
+  const design = findTopology(topology);
+  if (!fittedScenarios.includes(scenario)) return scenario;
+  return fitToSurvey(scenario, design, await surveyOnce(topology, onEvent));
+}
+
+async function surveyOnce(topology: string, onEvent: Watched["onPrepare"]): Promise<DesignSurvey> {
+  const survey =
+    surveys.get(topology) ?? (await surveyDesign(findTopology(topology), { drain: new NodeDrain(), onEvent }));
+  surveys.set(topology, survey);
+  return survey;
 }
 
 function describeCrash({ findings }: RunReport, crashes: readonly NodeCrash[]): SeedResult["crash"] {
