@@ -92,7 +92,7 @@ export class Phases {
   private isStartOverdue(): boolean {
     const { nemesis, simulation } = this.participants;
     if (simulation.kernel.now < STRUCK_START) return false;
-    return nemesis.reports().some(({ strike }) => strike !== undefined);
+    return nemesis.hasStruck;
   }
 
   private heal(): void {

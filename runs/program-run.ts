@@ -36,7 +36,7 @@ export async function withProgram<Result>(
 
 /** Call this before a world runs. A failed start is a mistake of the user only as long as no fault has struck. */
 export function showFaults(program: ProgramRun | undefined, { nemesis }: World): void {
-  program?.watchFaults(() => nemesis.reports().some(({ strike }) => strike !== undefined));
+  program?.watchFaults(() => nemesis.hasStruck);
 }
 
 function withLeader(nodes: ReadonlyMap<string, NodeState>, leader = ""): ReadonlyMap<string, NodeState> {
