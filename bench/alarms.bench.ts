@@ -6,22 +6,13 @@ import { join } from "node:path";
 import { CORRECT_DESIGNS } from "./alarms/correct-designs.ts";
 import { readOptions, refuse } from "./options.ts";
 import { timeCommand } from "./time-command.ts";
+import { timeHunt } from "./time-hunt.ts";
 
 const USAGE = `usage: npm run bench alarms -- [options]
   --seed S         the first seed of each hunt (default: a new one)
   --runs N         the most runs of each hunt (default 1000)
   --seconds N      the most processor time of each hunt (default 300)
   --only NAME,...  only designs whose names begin so: ${Object.keys(CORRECT_DESIGNS).join(", ")}`;
-
-/** The fields of `faultline-hunt/1` that this benchmark reads. */
-interface HuntForAlarms {
-  readonly verdict: string;
-  readonly interrupted: boolean;
-  readonly runs: number;
-  readonly repeat: string;
-  readonly run?: { readonly scenario: string; readonly seed: number; readonly error?: string };
-  readonly found?: { readonly text: string };
-}
 
 const options = readOptions(USAGE, {
   seed: { type: "string", default: String(randomInt(1, 1_000_000_000)) },
@@ -38,11 +29,16 @@ console.log(`seed ${options.seed}`);
 timeCommand(".", ["--version"]);
 for (const [name, build] of chosen) {
   const folder = mkdtempSync(join(tmpdir(), "faultline-alarm-"));
-  const limits = ["--seed", options.seed, "--runs", options.runs, "--tries", "0", "--workers", "1"];
-  const words = ["hunt", build(folder), ...limits, "--json"];
-  const { stdout, stderr, seconds } = timeCommand(".", words, folder, Number(options.seconds));
-  if (stdout === "") refuse(`${name}: ${stderr.trim()}`);
-  const { verdict, interrupted, runs, repeat, run, found } = JSON.parse(stdout) as HuntForAlarms;
+  const { verdict, interrupted, runs, repeat, run, found, seconds } = timeHunt({
+    title: name,
+    root: ".",
+    folder,
+    design: build(folder),
+    seed: options.seed,
+    runs: options.runs,
+    tries: 0,
+    maxSeconds: Number(options.seconds),
+  });
   const isQuiet = verdict === "nothing-found" || (interrupted && runs > 0 && run === undefined);
   console.log(
     `  ${name.padEnd(20)}${seconds.toFixed(0).padStart(5)} s  ${isQuiet ? "no alarm" : verdict} in ${runs} runs`,

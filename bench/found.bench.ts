@@ -2,12 +2,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ExitCode } from "../cli/shell/exit-code.ts";
 import { changeSource } from "./flaws/designs.ts";
 import { FLAWS, nameFlaw, type Flaw } from "./flaws/flaws.ts";
 import { TUNED_STORAGE_FLAWS, UNSEEN_STORAGE_FLAWS } from "./flaws/storage-flaws.ts";
 import { readOptions, refuse } from "./options.ts";
 import { timeCommand } from "./time-command.ts";
+import { timeHunt } from "./time-hunt.ts";
 
 const USAGE = `usage: npm run bench found -- [options]
   --seed S           the first seed of each hunt (default 1)
@@ -21,14 +21,6 @@ const GROUPS: Readonly<Record<string, readonly Flaw[]>> = {
   "storage, unseen": UNSEEN_STORAGE_FLAWS,
 };
 
-/** The fields of `faultline-hunt/1` that this benchmark prints. */
-interface PrintedHunt {
-  readonly verdict: string;
-  readonly runs: number;
-  readonly run?: { readonly scenario: string; readonly seed: number };
-  readonly found?: { readonly kind: string };
-}
-
 const { seed, runs, only, checkout } = readOptions(USAGE, {
   seed: { type: "string", default: "1" },
   runs: { type: "string", default: "1000" },
@@ -40,16 +32,16 @@ const { seed, runs, only, checkout } = readOptions(USAGE, {
 function huntFlaw(flaw: Flaw): boolean {
   const folder = mkdtempSync(join(tmpdir(), "faultline-flaw-"));
   writeFileSync(join(folder, "design.ts"), changeSource(flaw.design, [flaw.change]));
-  const words = ["hunt", "./design.ts", "--seed", seed, "--runs", runs, "--tries", "1", "--workers", "1", "--json"];
-  const { status, stdout, stderr, seconds } = timeCommand(checkout, words, folder);
+  const title = nameFlaw(flaw);
+  const hunted = timeHunt({ title, root: checkout, folder, design: "./design.ts", seed, runs, tries: 1 });
   rmSync(folder, { recursive: true });
-  if (status === null || status > ExitCode.UNKNOWN) refuse(`${nameFlaw(flaw)}: ${stderr.trim()}`);
-  const { verdict, run, found, runs: made } = JSON.parse(stdout) as PrintedHunt;
+  const { verdict, interrupted, run, found, runs: made, seconds } = hunted;
+  if (verdict === "failed" || interrupted) refuse(`${title}: ${run?.error ?? "the hunt did not finish"}`);
   const result =
     run === undefined || found === undefined
       ? `${verdict} in ${made} runs`
       : `run ${run.seed - Number(seed) + 1}, ${run.scenario}: ${found.kind}`;
-  console.log(`  ${nameFlaw(flaw).padEnd(32)}${seconds.toFixed(1).padStart(7)} s  ${result}`);
+  console.log(`  ${title.padEnd(32)}${seconds.toFixed(1).padStart(7)} s  ${result}`);
   return found !== undefined;
 }
 

@@ -1,4 +1,3 @@
-import { parseArgs } from "node:util";
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,6 +9,7 @@ import { CommandRecords, JudgeProcess } from "./mutants/judge-process.ts";
 import { describeMutant, drawSample, type Mutant } from "./mutants/mutant.ts";
 import { loadResults, saveResults, type Results } from "./mutants/saved-results.ts";
 import { printScore } from "./mutants/score.ts";
+import { readOptions, refuse } from "./options.ts";
 
 const USAGE = `usage: npm run mutants -- [options]
   --sample N       judge N mutants (default 200)
@@ -23,36 +23,10 @@ const USAGE = `usage: npm run mutants -- [options]
 const home = join(process.cwd(), "bench/mutants");
 const own = readdirSync(home).filter((name) => name.endsWith(".ts"));
 
-/** Ends the program with a line for the user. */
-function refuse(message: string): never {
-  console.error(message);
-  process.exit(254);
-}
-
 function wholeNumber(name: string, given: string): number {
   if (!/^\d{1,9}$/.test(given) || Number(given) < 1)
     refuse(`--${name} must be a whole number of at least 1, not '${given}'`);
   return Number(given);
-}
-
-function readOptions() {
-  try {
-    const { values } = parseArgs({
-      options: {
-        sample: { type: "string", default: "200" },
-        seed: { type: "string", default: "1" },
-        budget: { type: "string", default: "10" },
-        workers: { type: "string", default: "1" },
-        file: { type: "string" },
-        mutant: { type: "string" },
-        resume: { type: "string" },
-        help: { type: "boolean", default: false },
-      },
-    });
-    return values;
-  } catch (error) {
-    return refuse(`${(error as Error).message}\n${USAGE}`);
-  }
 }
 
 /** Returns the mutants to judge. */
@@ -101,7 +75,16 @@ function printJudged(): void {
   );
 }
 
-const options = readOptions();
+const options = readOptions(USAGE, {
+  sample: { type: "string", default: "200" },
+  seed: { type: "string", default: "1" },
+  budget: { type: "string", default: "10" },
+  workers: { type: "string", default: "1" },
+  file: { type: "string" },
+  mutant: { type: "string" },
+  resume: { type: "string" },
+  help: { type: "boolean", default: false },
+});
 if (options.help) {
   console.log(USAGE);
   process.exit();

@@ -7,6 +7,7 @@ import { ExitCode } from "../cli/shell/exit-code.ts";
 import { readOptions, refuse } from "./options.ts";
 import { RACES, SYNC_MANIFEST, type GoFileChange, type PlantedRace } from "./races/races.ts";
 import { timeCommand } from "./time-command.ts";
+import { timeHunt } from "./time-hunt.ts";
 
 const USAGE = `usage: npm run bench races -- [options]     (needs Go on the PATH)
   --seed S          the first seed of each hunt (default 1)
@@ -18,14 +19,6 @@ const USAGE = `usage: npm run bench races -- [options]     (needs Go on the PATH
 const LEVELDB_PACKAGES = ["golang-github-syndtr-goleveldb-dev", "golang-github-golang-snappy-dev"];
 /** The processor time ends a hunt long before this many runs. */
 const MAX_RUNS = 100_000;
-
-/** The fields of `faultline-hunt/1` that this benchmark prints. */
-interface RaceHunt {
-  readonly verdict: string;
-  readonly runs: number;
-  readonly run?: { readonly scenario: string };
-  readonly found?: { readonly text: string };
-}
 
 const options = readOptions(USAGE, {
   seed: { type: "string", default: "1" },
@@ -79,11 +72,16 @@ function build(program: PlantedRace["program"], race?: PlantedRace): string {
 
 /** Prints a row, and returns the number of runs. */
 function hunt(title: string, folder: string, maxRuns: number): number {
-  const limits = ["--seed", options.seed, "--runs", String(maxRuns), "--tries", "1", "--workers", "1"];
-  const words = ["hunt", "./design.mjs", ...limits, "--json"];
-  const { stdout, stderr, seconds } = timeCommand(options.package, words, folder, Number(options.seconds));
-  if (stdout === "") refuse(`${title}: ${stderr.trim()}`);
-  const { verdict, runs, run, found } = JSON.parse(stdout) as RaceHunt;
+  const { verdict, runs, run, found, seconds } = timeHunt({
+    title,
+    root: options.package,
+    folder,
+    design: "./design.mjs",
+    seed: options.seed,
+    runs: String(maxRuns),
+    tries: 1,
+    maxSeconds: Number(options.seconds),
+  });
   const result = run && found ? `run ${runs}, ${run.scenario}: ${found.text}` : `${verdict} in ${runs} runs`;
   console.log(`${title.padEnd(24)}${seconds.toFixed(0).padStart(5)} s  ${result}`);
   return runs;

@@ -17,6 +17,7 @@ import type { Topology } from "../topologies/topology.ts";
 import { raftReadIndex } from "../topologies/raft/raft.ts";
 import { single } from "../topologies/single/single.ts";
 import { print, quantile } from "./measure.ts";
+import { refuse } from "./options.ts";
 import { comparePeer } from "./reality/compare-peer.ts";
 import { diskOf } from "./reality/disk-of.ts";
 import { reportUsage } from "./reality/node-usage.ts";
@@ -217,11 +218,6 @@ function readMeasurement(path: string): Measurement {
     return refuse(`${path}: ${error instanceof Error ? error.message : String(error)}`);
   }
   return refuse(`${path}: this file does not come from --save`);
-}
-
-function refuse(message: string): never {
-  console.error(message);
-  process.exit(254);
 }
 
 async function main(): Promise<void> {

@@ -1,0 +1,35 @@
+import { refuse } from "./options.ts";
+import { timeCommand } from "./time-command.ts";
+
+interface HuntToTime {
+  /** Names the hunt in an error. */
+  readonly title: string;
+  /** The checkout or package of Faultline that hunts. */
+  readonly root: string;
+  readonly folder: string;
+  readonly design: string;
+  readonly seed: string;
+  readonly runs: string;
+  readonly tries: number;
+  /** The processor time after which the hunt is interrupted. Default: no limit. */
+  readonly maxSeconds?: number;
+}
+
+/** The fields of `faultline-hunt/1` that benchmarks read, and the processor time of the hunt. */
+interface TimedHunt {
+  readonly verdict: string;
+  readonly interrupted: boolean;
+  readonly runs: number;
+  readonly repeat: string;
+  readonly run?: { readonly scenario: string; readonly seed: number; readonly error?: string };
+  readonly found?: { readonly kind: string; readonly text: string };
+  readonly seconds: number;
+}
+
+/** Hunts with one worker in a new process. Ends the benchmark if the hunt gives no result. */
+export function timeHunt({ title, root, folder, design, seed, runs, tries, maxSeconds }: HuntToTime): TimedHunt {
+  const words = ["hunt", design, "--seed", seed, "--runs", runs, "--tries", String(tries), "--workers", "1", "--json"];
+  const { status, stdout, stderr, seconds } = timeCommand(root, words, folder, maxSeconds);
+  if (status === null || stdout === "") refuse(`${title}: ${stderr.trim()}`);
+  return { ...(JSON.parse(stdout) as Omit<TimedHunt, "seconds">), seconds };
+}
