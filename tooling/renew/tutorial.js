@@ -1,6 +1,6 @@
-/** The outputs and pictures of the tutorial, which come from following the page with the packed package. */
+/** The outputs and pictures of the tutorial, and the picture of the guide to debugging. All come from following the pages. */
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -18,6 +18,13 @@ const PICTURES = [
   { report: "out/stale-read.html", harm: "stale-reads", path: "docs/pictures/tutorial-stale-read.png" },
 ];
 
+const GUIDE = "docs/debugging.md";
+
+/** The report page that the guide's first hunt writes, and the step of its story that the guide tells the reader to select. */
+const TIMELINE = { report: "out/hunt.html", step: 3, path: "docs/pictures/debugging-timeline.png" };
+
+const PICTURE_PATHS = [...PICTURES, TIMELINE].map(({ path }) => path);
+
 /** Follows the tutorial with what is built in dist/. Returns the reader's folder, and the page with today's outputs. */
 async function followTutorial() {
   const home = mkdtempSync(join(tmpdir(), "faultline-tutorial-"));
@@ -33,6 +40,39 @@ async function followTutorial() {
   }
   // Durations alone must not change the page. Otherwise all outputs are replaced, so that they name the same build.
   return { home, text: hasChanged ? withOutputs(page, outputs) : page };
+}
+
+/**
+ * Follows the guide until it has written its report page, and returns the path of that page.
+ *
+ * @param {string} project a folder in which the package is installed
+ */
+async function followGuide(project) {
+  const home = join(project, "debugging");
+  mkdirSync(home);
+  const report = join(home, TIMELINE.report);
+  for await (const { step } of takeSteps(GUIDE, stepsOf(readText(GUIDE)), home)) {
+    if (step.kind === "run" && existsSync(report)) return report;
+  }
+  throw new RenewError(`no command of ${GUIDE} writes ${TIMELINE.report}`);
+}
+
+/** Takes a screenshot of the timeline, after the clicks that the guide describes. @param {string} report */
+async function shootTimeline(report) {
+  const browser = await launchForScreenshots();
+  try {
+    const page = await browser.newPage({ locale: "en-GB", colorScheme: "light", reducedMotion: "reduce" });
+    await page.setViewportSize({ width: 1280, height: 900 });
+    await page.goto(pathToFileURL(report).href);
+    await page.getByRole("link", { name: "Timeline", exact: true }).click();
+    await page.getByText(/^Related/).click();
+    await page.locator(`.row-event:has(.step-number:text-is("${TIMELINE.step}")) time`).click();
+    await page.evaluate("document.querySelector('.row-scroller').scrollTop = 0");
+    await page.mouse.move(0, 0);
+    replaceFile(TIMELINE.path, encodePng([await page.screenshot({ animations: "disabled" })]));
+  } finally {
+    await browser.close();
+  }
 }
 
 /** Takes a screenshot of each story at its last step. @param {string} home the reader's folder */
@@ -58,16 +98,16 @@ async function shootStories(home) {
 
 /** @type {import("./step.js").Step} */
 export const tutorial = {
-  files: [...BUNDLED_FOLDERS, "report-ui", "package-lock.json", PAGE, ...PICTURES.map(({ path }) => path)],
+  files: [...BUNDLED_FOLDERS, "report-ui", "package-lock.json", PAGE, GUIDE, ...PICTURE_PATHS],
 
   async renew() {
     execFileSync("npm", ["run", "--silent", "build"], { cwd: ROOT, stdio: "inherit" });
     const { home, text } = await followTutorial();
     await shootStories(home);
-    const pictures = PICTURES.map(({ path }) => path);
-    if (text === readText(PAGE)) return pictures;
+    await shootTimeline(await followGuide(home));
+    if (text === readText(PAGE)) return PICTURE_PATHS;
     replaceFile(PAGE, text);
-    return [...pictures, `${PAGE} (check that its prose still fits the outputs)`];
+    return [...PICTURE_PATHS, `${PAGE} (check that its prose still fits the outputs)`];
   },
 
   check: async () => ((await followTutorial()).text === readText(PAGE) ? [] : [`${PAGE} is out of date`]),
