@@ -1,4 +1,5 @@
 import { aimAtMount } from "../runs/faults/draw-faults.ts";
+import { definitionOf } from "../runs/faults/fault-table.ts";
 import { FAULT_KINDS } from "../topologies/fault-model.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { failover } from "./failover.ts";
@@ -16,6 +17,11 @@ export function toleratedFaultsOf({ faultModel }: Pick<Topology, "faultModel">):
   const classes = FAULT_KINDS.filter(
     (kind): kind is DrawnKind => kind !== "operator" && kind !== "held-messages" && faultModel.within.has(kind),
   ).filter((kind) => !COMMON_FAULTS.includes(kind));
+  // Limited kinds that damage data count against the same hosts for the whole run. In one plan, the first of them would
+  // use up the limit, and the others would be withheld.
+  const limited = classes.filter(
+    (kind) => definitionOf(kind).damage !== undefined && faultModel.within.get(kind) !== "any",
+  );
   return defineScenario({
     name: "tolerated-faults",
     summary: "the same as failover, with the rarer faults that the design claims to tolerate",
@@ -25,8 +31,9 @@ export function toleratedFaultsOf({ faultModel }: Pick<Topology, "faultModel">):
       const { faults = [], clients, ...plan } = failover.plan(random, seed);
       const draws = random("tolerated");
       const span = Math.max(SHORTEST_SPAN, ...faults.map(({ at }) => at));
+      const damage = limited.length > 0 ? draws.pick(limited) : undefined;
       const added = classes
-        .filter(() => draws.chance(1, 2))
+        .filter((kind) => (limited.includes(kind) ? kind === damage : draws.chance(1, 2)))
         .flatMap((kind) => drawFaults(draws, { classes: [kind], roles: ["primary", "node"], span, longest: 2 * span }));
       const all = [...faults, ...added].sort((a, b) => a.at - b.at);
       return {
