@@ -244,6 +244,27 @@ async function decide(context, address) {
 }
 
 /**
+ * Returns the time that a code opens in a new page. Reloading a story's page at another address would race with the
+ * story, which writes its own address after a delay.
+ *
+ * @param {Context} context
+ * @param {string} address
+ * @param {string} code
+ */
+async function pasteCode(context, address, code) {
+  const { page, problems } = await openPage(context);
+  await page.goto(`${address}#playground`);
+  await page.waitForSelector(".live-stage .picture");
+  await page.locator(".other-runs summary").click();
+  await page.locator(".ask-code input").fill(code);
+  await page.locator(".ask-code button").click();
+  const time = await page.locator(".story-time").getAttribute("title");
+  check("pasting a code caused no errors or requests", problems.length === 0, problems);
+  await page.close();
+  return time;
+}
+
+/**
  * @param {Context} context
  * @param {string} address
  * @param {string} build
@@ -266,14 +287,8 @@ async function followCode(context, address, build) {
   await page.getByRole("button", { name: textOf("run-copy-code") }).click();
   await page.waitForSelector(".copied:not(:empty)");
   const code = await page.evaluate("navigator.clipboard.readText()");
-  await page.goto(`${address}#playground`);
-  await page.reload();
-  await page.locator(".other-runs summary").click();
-  await page.locator(".ask-code input").fill(String(code));
-  await page.locator(".ask-code button").click();
-  await page.waitForSelector(".story-time");
-  const opened = await exactTime();
-  check("a copied code opens the same moment in a page that was reloaded", opened === earlier, [code, opened]);
+  const opened = await pasteCode(context, address, String(code));
+  check("a copied code opens the same moment in another page", opened === earlier, [code, opened]);
   await page.goto(`${address}#m1/${build}/compaction-race/nowhere/3`);
   await page.waitForSelector(".run-progress .bad");
   check("a code that names an unknown design is refused", true);
