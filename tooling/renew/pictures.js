@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { launchChromium } from "../programs/chromium.js";
+import { computeBuildHash } from "../build-hash.js";
 import { buildPage } from "../build-page.js";
 import { digestOf, digestOfFiles, readState, RenewError, replaceFile, ROOT, updateState } from "./step.js";
 import { BUNDLED_FOLDERS } from "../source-folders.js";
@@ -12,30 +13,10 @@ import { BUNDLED_FOLDERS } from "../source-folders.js";
 /** @typedef {import("playwright-core").Page} Page */
 
 const address = pathToFileURL(join(ROOT, "dist/page/report.html")).href;
-/** In milliseconds: a frame, and how long the finding stays before the animation begins again. */
-const FRAME = 100;
-const LAST_FRAME = 4_000;
-const MAX_FRAMES = 1_000;
 const MAX_BYTES = 1_000_000;
 
 /** Turns off the coloured edges of letters, which suit only one kind of screen and would fill a picture's palette. */
 export const launchForScreenshots = () => launchChromium(["--disable-lcd-text"]);
-
-/** Opens the first screen, which shows the shipped measurements and the recorded runs. @param {Page} page */
-async function openFirstScreen(page) {
-  await page.setViewportSize({ width: 1280, height: 900 });
-  await page.goto(address);
-  await page.waitForSelector(".comparison .links");
-}
-
-/** @param {Page} page */
-async function shootFirstScreen(page) {
-  const links = await page.locator(".comparison .links").boundingBox();
-  if (links === null) throw new Error("the first screen has no links to end at");
-  const height = Math.round(links.y + links.height) + 16;
-  const clip = { x: 0, y: 0, width: 1280, height };
-  return encodePng([await page.screenshot({ fullPage: true, animations: "disabled", clip })]);
-}
 
 /** @param {Page} page */
 async function openCharts(page) {
@@ -52,41 +33,26 @@ async function shootChart(page) {
   return encodePng([await page.screenshot({ fullPage: true, clip })]);
 }
 
-/** Opens the story of a failed read with a clock of its own, so that the frames do not depend on the machine's speed. @param {Page} page */
-async function openStory(page) {
+/** Opens the timeline of cell D4, and selects the message with which the write is lost. @param {Page} page */
+async function openTimeline(page) {
   await page.setViewportSize({ width: 1280, height: 800 });
-  await page.clock.install({ time: 0 });
-  await page.goto(address);
-  await page
-    .locator('[data-topology="shared-disk:as-written"] [data-harm="failed-reads"]')
-    .first()
-    .dispatchEvent("click");
-  await page.waitForSelector(".story .mark.wrong");
+  await page.goto(`${address}#m1/${computeBuildHash(ROOT).slice(0, 7)}/primary-crash/wal-stream:async/1/story`);
+  await page.locator(".story-steps button").nth(2).click();
+  await page.click(".story-now a");
+  await page.waitForSelector(".state-log .is-followed");
+  await page.mouse.move(0, 0);
 }
 
-/** Plays the story, and returns it as an animation. @param {Page} page */
-async function shootStory(page) {
-  await page.clock.pauseAt(3_600_000);
-  const play = page.locator(".story-controls .primary");
-  const stopped = await play.textContent();
-  await play.dispatchEvent("click");
-  const frames = [];
-  do {
-    await page.clock.runFor(FRAME);
-    frames.push(await page.screenshot({ animations: "disabled" }));
-    if (frames.length > MAX_FRAMES) throw new Error("the story does not end");
-  } while ((await play.textContent()) !== stopped);
-  // Begin with the finding as well: some viewers show only the first frame.
-  const finding = await page.screenshot({ animations: "disabled" });
-  const pause = Array.from({ length: LAST_FRAME / 2 / FRAME }, () => finding);
-  return encodePng([...pause, ...frames, ...pause]);
+/** @param {Page} page */
+async function shootTimeline(page) {
+  return encodePng([await page.screenshot({ animations: "disabled" })]);
 }
 
 /** One palette keeps a picture small. Several frames become an endless animation. @param {Buffer[]} frames */
 export function encodePng(frames) {
   // ffmpeg writes the number of frames last, so it cannot write to a pipe.
   const file = join(mkdtempSync(join(tmpdir(), "faultline-pictures-")), "animation.png");
-  const input = ["-f", "image2pipe", "-framerate", String(1_000 / FRAME), "-i", "-"];
+  const input = ["-f", "image2pipe", "-framerate", "10", "-i", "-"];
   const palette = ["-filter_complex", "split[a][b];[a]palettegen[p];[b][p]paletteuse=dither=none"];
   const output = ["-f", "apng", "-plays", "0", "-compression_level", "9", "-pred", "none", file];
   try {
@@ -103,9 +69,8 @@ export function encodePng(frames) {
 }
 
 const PICTURES = [
-  { name: "first-screen", open: openFirstScreen, shoot: shootFirstScreen },
+  { name: "timeline", open: openTimeline, shoot: shootTimeline },
   { name: "chart", open: openCharts, shoot: shootChart },
-  { name: "failure", open: openStory, shoot: shootStory },
 ].flatMap(({ name, ...steps }) => [
   { path: `docs/pictures/${name}.png`, locale: "en-GB", ...steps },
   { path: `docs/pictures/${name}.zh-CN.png`, locale: "zh-CN", ...steps },
@@ -113,11 +78,11 @@ const PICTURES = [
 
 /**
  * Reads the page's words. Pixels cannot be compared, because they depend on the machine's fonts, and so may the labels of
- * drawings. It is given as text, because it uses names that exist only in browsers.
+ * drawings, and the number of rows that fit into a timeline. It is given as text, because it uses names that exist only in browsers.
  */
 const READ_TEXT = `(() => {
   const main = document.querySelector("main").cloneNode(true);
-  for (const hidden of main.querySelectorAll("svg, details:not([open]) > :not(summary)")) hidden.remove();
+  for (const hidden of main.querySelectorAll("svg, .row-scroller, details:not([open]) > :not(summary)")) hidden.remove();
   return main.textContent;
 })()`;
 
