@@ -28,17 +28,20 @@ function returnOf(writes: readonly RecordedOperation[], from: number, load: Full
   const [heldUp, needed] = [heldUpTime(load), load.recovery?.writes ?? IN_A_ROW];
   // A fault may need a moment to stop anything, so a load that waits for a recovery does not trust its first writes.
   const mayEndAtOnce = load.recovery === undefined;
-  let [last, row, gaveUp] = [from, 0, false];
-  for (const { invoked, outcome, completed } of writes) {
+  let last = from;
+  let row = 0;
+  let gaveUpAt: number | undefined;
+  for (const { invoked, outcome, completed, returned } of writes) {
     if (outcome === "ok" && completed - invoked <= heldUp) {
-      // If the previous write was given up, this one is the first sign that writes work again.
-      if (gaveUp) last = Math.max(last, completed);
-      gaveUp = false;
+      // If the previous write was given up, this one is the first sign that writes work again. But it may have gone to
+      // a healthy shard, so the outage lasted at least for as long as the previous write was tried.
+      if (gaveUpAt !== undefined) last = Math.max(last, completed, gaveUpAt);
+      gaveUpAt = undefined;
       if (++row >= needed && (mayEndAtOnce || last > from)) return last;
       continue;
     }
-    gaveUp = outcome !== "ok";
-    if (!gaveUp) last = Math.max(last, completed);
+    gaveUpAt = outcome === "ok" ? undefined : (returned?.time ?? invoked);
+    if (outcome === "ok") last = Math.max(last, completed);
     row = 0;
   }
   return row >= needed ? last : undefined;
