@@ -62,7 +62,7 @@ async function shootTimeline(report) {
   const browser = await launchForScreenshots();
   try {
     const page = await browser.newPage({ locale: "en-GB", colorScheme: "light", reducedMotion: "reduce" });
-    await page.setViewportSize({ width: 1280, height: 900 });
+    await page.setViewportSize({ width: 1280, height: 980 });
     await page.goto(pathToFileURL(report).href);
     await page.getByRole("link", { name: "Timeline", exact: true }).click();
     await page.getByText(/^Related/).click();
