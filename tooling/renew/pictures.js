@@ -1,8 +1,6 @@
 /** The pictures of both READMEs, which are screenshots of the page without a report. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { launchChromium } from "../programs/chromium.js";
 import { computeBuildHash } from "../build-hash.js";
@@ -30,7 +28,7 @@ async function shootChart(page) {
   const chart = await page.locator(".chart-fates").boundingBox();
   if (chart === null) throw new Error("the page has no chart of writes");
   const clip = { x: 0, y: Math.round(chart.y) - 20, width: 1100, height: Math.round(chart.height) };
-  return encodePng([await page.screenshot({ fullPage: true, clip })]);
+  return encodePng(await page.screenshot({ fullPage: true, clip }));
 }
 
 /** Opens the timeline of cell D4, and selects the message with which the write is lost. @param {Page} page */
@@ -45,27 +43,22 @@ async function openTimeline(page) {
 
 /** @param {Page} page */
 async function shootTimeline(page) {
-  return encodePng([await page.screenshot({ animations: "disabled" })]);
+  return encodePng(await page.screenshot({ animations: "disabled" }));
 }
 
-/** One palette keeps a picture small. Several frames become an endless animation. @param {Buffer[]} frames */
-export function encodePng(frames) {
-  // ffmpeg writes the number of frames last, so it cannot write to a pipe.
-  const file = join(mkdtempSync(join(tmpdir(), "faultline-pictures-")), "animation.png");
-  const input = ["-f", "image2pipe", "-framerate", "10", "-i", "-"];
+/** Reduces a screenshot to a palette, which keeps the package small. @param {Buffer} screenshot */
+export function encodePng(screenshot) {
+  const input = ["-f", "image2pipe", "-i", "-"];
   const palette = ["-filter_complex", "split[a][b];[a]palettegen[p];[b][p]paletteuse=dither=none"];
-  const output = ["-f", "apng", "-plays", "0", "-compression_level", "9", "-pred", "none", file];
-  try {
-    const { error, status } = spawnSync("ffmpeg", ["-loglevel", "error", ...input, ...palette, ...output], {
-      input: Buffer.concat(frames),
-      stdio: ["pipe", "inherit", "inherit"],
-    });
-    if (status !== 0)
-      throw new RenewError("ffmpeg is missing or has failed; on Debian: apt install ffmpeg", { cause: error });
-    return readFileSync(file);
-  } finally {
-    rmSync(dirname(file), { recursive: true });
-  }
+  const output = ["-f", "image2pipe", "-c:v", "png", "-compression_level", "9", "-pred", "none", "-"];
+  const { error, status, stdout } = spawnSync("ffmpeg", ["-loglevel", "error", ...input, ...palette, ...output], {
+    input: screenshot,
+    stdio: ["pipe", "pipe", "inherit"],
+    maxBuffer: Infinity,
+  });
+  if (status !== 0)
+    throw new RenewError("ffmpeg is missing or has failed; on Debian: apt install ffmpeg", { cause: error });
+  return stdout;
 }
 
 const PICTURES = [

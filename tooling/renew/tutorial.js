@@ -69,7 +69,7 @@ async function shootTimeline(report) {
     await page.locator(`.row-event:has(.step-number:text-is("${TIMELINE.step}")) time`).click();
     await page.evaluate("document.querySelector('.row-scroller').scrollTop = 0");
     await page.mouse.move(0, 0);
-    replaceFile(TIMELINE.path, encodePng([await page.screenshot({ animations: "disabled" })]));
+    replaceFile(TIMELINE.path, encodePng(await page.screenshot({ animations: "disabled" })));
   } finally {
     await browser.close();
   }
@@ -89,7 +89,7 @@ async function shootStories(home) {
       if (shown !== harm)
         throw new RenewError(`${PAGE} explains ${harm}, but ${report} shows ${shown}; give that hunt another seed`);
       await page.waitForSelector(".story .mark.wrong");
-      replaceFile(path, encodePng([await story.screenshot({ animations: "disabled" })]));
+      replaceFile(path, encodePng(await story.screenshot({ animations: "disabled" })));
     }
   } finally {
     await browser.close();
