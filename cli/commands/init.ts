@@ -60,7 +60,8 @@ export const init = defineCommand({
     const design = typescript === true ? "design.ts" : "design.mjs";
     const source = oneOf("template", template, DESIGNS);
     const go = GO_TEMPLATES.get(template);
-    const files = filesFor(project, source, design, go);
+    const hasOwnServer = go?.hasAdapter === true && exists(join(project.folder, "go.mod"));
+    const files = filesFor(project, source, design, hasOwnServer ? { ...go, files: [] } : go);
     const taken = files.flatMap(({ path, appends = false }) => (!appends && exists(path) ? path : []));
     if (taken.length > 0)
       throw new UsageError(text("init-exists", { paths: taken.join(", ") }), text("init-elsewhere"));
@@ -70,7 +71,7 @@ export const init = defineCommand({
       out,
       files.map(({ path, purpose }) => [path, out.say(purpose)]),
     );
-    printNextSteps(out, project, design, go);
+    printNextSteps(out, project, design, go, hasOwnServer);
     return Promise.resolve(ExitCode.AS_EXPECTED);
   },
 });
@@ -187,6 +188,7 @@ function printNextSteps(
   { folder, home, manager }: Project,
   design: string,
   go: GoTemplate | undefined,
+  hasOwnServer: boolean,
 ): void {
   const isGo = go !== undefined;
   const build = isGo ? [go.build(manager.exec)] : [];
@@ -197,19 +199,22 @@ function printNextSteps(
   const nearest = above.find((each) => existsSync(join(each, "package.json"))) ?? home;
   const isWorkspaceRoot = manager === PNPM && existsSync(join(nearest, "pnpm-workspace.yaml"));
   const step = (id: MessageId, ...commands: readonly string[]): void => {
-    out.write(`\n${wrap(out.say(id, { design: isGo ? "main.go" : design }), out.width, "").join("\n")}\n`);
+    out.write(
+      `\n${wrap(out.say(id, { design: isGo && !hasOwnServer ? "main.go" : design }), out.width, "").join("\n")}\n`,
+    );
     for (const command of commands) out.write(`  ${out.cyan(command)}\n`);
   };
   if (!isInstalled("faultline")) step("init-not-installed");
+  const enter = relative(".", folder) === "" ? [] : [`cd ${shellWord(folder)}`];
+  if (hasOwnServer) {
+    step("init-next-adapt");
+    step("init-next-own-hunt", ...enter, ...build, hunt);
+  } else {
+    step("init-next-hunt", ...enter, ...build, `${hunt} --time 10s`);
+    step("init-next-break", ...build, hunt);
+  }
   step(
-    "init-next-hunt",
-    ...(relative(".", folder) === "" ? [] : [`cd ${shellWord(folder)}`]),
-    ...build,
-    `${hunt} --time 10s`,
-  );
-  step("init-next-break", ...build, hunt);
-  step(
-    "init-next-test",
+    hasOwnServer ? "init-next-own-test" : "init-next-test",
     ...(isInstalled("vitest") ? [] : [`${manager.add}${isWorkspaceRoot ? " --workspace-root" : ""} vitest`]),
     ...build,
     `${manager.exec} vitest run design.test.mjs`,

@@ -8,6 +8,8 @@ export interface GoTemplate {
   /** Returns the command that compiles the store. `exec` runs a program of an installed package. */
   readonly build: (exec: string) => string;
   readonly hasDelete: boolean;
+  /** Whether its design also serves a program that was not written for Faultline. */
+  readonly hasAdapter: boolean;
 }
 
 const COMMON_FILES: GoTemplate["files"] = [
@@ -19,6 +21,7 @@ const SERVER: GoTemplate = {
   files: [{ name: "main.go", from: "go-server/", purpose: "init-go-main" }, ...COMMON_FILES],
   build: (exec) => `${exec} faultline build`,
   hasDelete: true,
+  hasAdapter: true,
 };
 
 const MAELSTROM: GoTemplate = {
@@ -30,6 +33,7 @@ const MAELSTROM: GoTemplate = {
   // Without the two flags, the program has another hash in each folder and after each commit, and replays warn of that.
   build: () => "GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -o store.wasm .",
   hasDelete: false,
+  hasAdapter: false,
 };
 
 export const GO_TEMPLATES: ReadonlyMap<string, GoTemplate> = new Map([

@@ -53,6 +53,18 @@ test("a server in Go is built by Faultline, and needs no package for Maelstrom",
   expect(read(folder, WORKFLOW)).toMatch(/setup-go[^]*npx --no-install faultline build\n[^]*faultline run/);
 });
 
+test("a Go module gets an adapter for its own server, and no Go file", async () => {
+  const folder = newFolder();
+  for (const file of ["go.mod", "main.go"]) writeFileSync(join(folder, file), "mine");
+  expect((await answer(`init ${folder} --template go`)).err).toContain("nothing was written");
+  const { code, out } = await answer(`init ${folder} --template go-server`);
+  expect([code, read(folder, "go.mod"), read(folder, "main.go")]).toEqual([0, "mine", "mine"]);
+  expect(readdirSync(folder)).not.toContain("wal");
+  expect(read(folder, "design.mjs")).toContain("serverDesign");
+  expect(out).toMatch(/into\sdesign.mjs[^]*faultline build\n.*faultline hunt[^]*vitest run/);
+  expect(out).not.toContain("BREAK ME");
+});
+
 test.each([
   ["dist\r\nlogs", "dist\r\nlogs\r\n/out/\r\n"],
   ["out\n", "out\n"],
