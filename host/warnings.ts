@@ -9,12 +9,13 @@ export interface Warning {
     | "memory-only"
     | "integers-refused"
     | "never-compacted"
+    | "loopback-only"
     | "late-import";
-  /** The file, field or function that was given it. */
+  /** The file, field or function that was given it, or the address of a listener. */
   readonly where: string;
-  /** The key, the number of nanoseconds or writes, the host, or the mode that a short name means. */
+  /** The key, the number of nanoseconds or writes, the host, the port, or the mode that a short name means. */
   readonly key: string;
-  /** The valid keys or hosts. */
+  /** The valid keys or hosts, or the host of a listener. */
   readonly known?: readonly string[];
 }
 
@@ -49,7 +50,8 @@ export function printToConsole({ kind, where, key, known = [] }: Warning): void 
     "late-import": "awaits import(), for which the simulation does not wait; import at the top of the file",
     "integers-refused": `answers only with errors, such as '${key}'; if it expects strings, use wasiDesign(FILE, { strings: true })`,
     "memory-only": `writes no file, so a crash loses its data; to test it without crashes, use wasiDesign(FILE, { disk: "none" })`,
-    "never-compacted": `renamed or removed no file in ${key} writes; if it flushes or compacts, lower its limits so that the hunt tests that`,
+    "never-compacted": `renamed or removed no file in ${key} writes; if it flushes or compacts, lower its limits so that the hunt tests that; if it never does, ignore this`,
+    "loopback-only": `is the only address on which ${known.join(", ")} listens at port ${key}, so it refused another node; make it listen on :${key}, for example through 'args'`,
   }[kind];
   // oxlint-disable-next-line determinism/globals -- every platform has a console, and no run depends on what it shows
   const { console } = globalThis as unknown as { readonly console: { warn(text: string): void } };

@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import { DATA_MARKS } from "../explain/describe-data.ts";
 import { counted, findingTitle, problemText } from "../explain/describe-problem.ts";
 import type { HuntResult } from "./hunt-result.ts";
@@ -60,6 +61,8 @@ export function printHunt(out: Terminal, outcome: HuntOutcome, verbose = false):
     suggest("hunt-next-replay", `${fileReplay(found.file)} --messages`);
     if (!found.minimal && planSize(found.plan) > SMALL_ENOUGH)
       suggest("hunt-next-shrink", `npx faultline shrink ${shellWord(found.file)} --out ${shellWord(found.file)}`);
+    const program = request.design.wasiProgram;
+    if (program !== undefined) printWrapped(out, out.say("hunt-next-build", { file: basename(program.path) }));
     suggest("hunt-next-cases", `npx faultline run --cases ${shellWord(request.cases)}`);
   } else if (attempt !== undefined && attempt.number > 0) suggest("hunt-next-run", replay(attempt));
   if (stalled !== undefined) suggest("hunt-next-stalled", replay(stalled));

@@ -92,6 +92,7 @@ export class Handshake {
     if (this.server?.unfinished !== true) {
       const listener = target.listeners.get(this.to.port);
       if (listener === undefined || (listener.isLoopbackOnly && forward.from !== forward.to)) {
+        listener?.onRefused?.(this.client.local.host);
         reverse.transmit(new HandshakePacket(reverse, "rst", this, undefined));
         return;
       }

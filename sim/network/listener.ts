@@ -11,6 +11,8 @@ export class SimulatedListener implements Listener {
   readonly incarnation: Incarnation;
   /** Whether other machines are refused, as by a socket that is bound to 127.0.0.1. */
   isLoopbackOnly = false;
+  /** Called with the name of each machine that is refused for that reason. */
+  onRefused: ((host: string) => void) | undefined;
   private readonly host: HostStack;
   private readonly acceptors: Waiters<Connection>;
   private readonly ready: SimulatedConnection[] = [];

@@ -70,6 +70,12 @@ test("a slow program is surveyed once, gets races in every second run, and is to
   expect(print({ runs: 6, seconds: 18 })).not.toContain("--time");
 });
 
+test("a hunt says to build a program again before its repair is checked", async () => {
+  const out = textTerminal();
+  printHunt(out, (await huntStore(UNSYNCED, 20)).outcome);
+  expect(out.text).toMatch(/build store.wasm again.*\nCheck your repair/);
+});
+
 test("the story of a slow program costs three runs at the end of a hunt, and three in a replay", async () => {
   const { outcome, totals, total } = await huntStore(UNSYNCED, 20);
   expect(outcome.found.story.faults.needed).toBeGreaterThan(1);

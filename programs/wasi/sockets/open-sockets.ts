@@ -1,5 +1,6 @@
 /* oxlint-disable typescript/no-unsafe-class-instance-assignment -- Compiled programs run only on simulated hosts, whose network returns these classes. */
 import { isNetworkError } from "../../../host/network-error.ts";
+import { warnings } from "../../../host/warnings.ts";
 import type { SimulatedConnection } from "../../../sim/network/connection.ts";
 import type { SimulatedListener } from "../../../sim/network/listener.ts";
 import { CallError, FIRST_SOCKET } from "../abi.ts";
@@ -108,6 +109,7 @@ export class OpenSockets {
     const { host } = this.owner;
     const listener = host.net.listen(port) as SimulatedListener;
     const open = { listener, bindings: [] };
+    listener.onRefused = (peer) => this.warnOfLoopback(open, peer);
     this.openPorts.set(listener.local.port, open);
     host.spawn("accept", async () => {
       try {
@@ -117,6 +119,13 @@ export class OpenSockets {
       }
     });
     return open;
+  }
+
+  /** Only a node counts, because the fault foreign-messages also tries ports that are rightly private. */
+  private warnOfLoopback({ listener, bindings: [binding] }: OpenPort, peer: string): void {
+    if (binding === undefined || !this.hosts.includes(peer)) return;
+    const { host, port } = listener.local;
+    warnings.add({ kind: "loopback-only", where: binding.ip, key: String(port), known: [host] });
   }
 
   private bind(open: OpenPort, bindings: OpenPort["bindings"]): void {

@@ -1,6 +1,7 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import { printToConsole, warnings, type Warning } from "../../../host/warnings.ts";
 import { ERRNO } from "../../../programs/wasi/abi.ts";
 import { OpenSockets } from "../../../programs/wasi/sockets/open-sockets.ts";
 import { SocketBuffers } from "../../../programs/wasi/thread/socket-buffers.ts";
@@ -50,6 +51,21 @@ test.each([
   ["127.0.0.1", ERRNO.ECONNREFUSED],
 ])("a listener on '%s' answers another machine with error number %i", async (ip, errno) => {
   expect(await connect((client, fd) => client.buffers.find(fd).checkHandshake(), ip)).toBe(errno);
+});
+
+test.each([
+  { peer: "client", port: 80, warns: true },
+  { peer: "client", port: 81, warns: false },
+  { peer: "stranger", port: 80, warns: false },
+])("a listener on loopback causes a warning only if it refuses a node: %o", async ({ peer, port, warns }) => {
+  const given: Warning[] = [];
+  warnings.printWith((warning) => given.push(warning));
+  onTestFinished(() => warnings.printWith(printToConsole));
+  const world = new World();
+  world.host("server", (host) => Promise.resolve(void new Program(host).sockets.listen("127.0.0.1", 80)));
+  world.host(peer, async (host) => void (await host.net.connect({ host: "server", port }).catch(() => undefined)));
+  await world.run({ deadline: SECOND });
+  expect(given).toEqual(warns ? [{ kind: "loopback-only", where: "127.0.0.1", key: "80", known: ["server"] }] : []);
 });
 
 test("a peer that does not read stops the writer once the buffers are full", async () => {
