@@ -29,6 +29,8 @@ export type CommonEvent = Events<{
   /** An adapter has sent a request to a server, or has got a reply. Only recorded runs have these two. */
   "server-asked": { request: string; text: string };
   "server-replied": { request: string; text: string };
+  /** An adapter has its result from the server of another node, as after a redirect. Only recorded runs have it. */
+  "answer-relayed": { node: string };
   /** The functions in which a WASI program has just trapped or panicked, innermost first. Only recorded runs have it. */
   "program-stack": { frames: string };
   /** A WASI program ended by itself. `status` is missing after a trap; `panic` is the first line of its panic. */

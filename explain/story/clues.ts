@@ -2,7 +2,7 @@ import type { Message } from "../../host/text/message.ts";
 import { traceOfAnswer, traceOfCall } from "../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { CopyRecord } from "../copies/copy-record.ts";
-import type { IdAfter } from "../../messages/english.ts";
+import { checkedMessage, type IdAfter } from "../../messages/english.ts";
 import { statesTheSame } from "../../messages/shown-values.ts";
 import { messageOf } from "../timeline/record-message.ts";
 import { isDown, type StoryRecord } from "./events.ts";
@@ -80,12 +80,19 @@ export function eventAt(
   { host: own, data, index: eventRecord }: StoryRecord,
   hosts: readonly string[] = [own],
 ): Message {
-  const [host, event] = [hosts.join(", "), messageOf(data)];
+  const host = hosts.join(", ");
+  const event = describeEventOn(hosts, data);
   const { group } = data;
   // The text of a shard event already names the group.
   if (group === undefined || data.kind.startsWith("shard-"))
     return storyMessage("event", { host, eventRecord }, { event });
   return storyMessage("event-in-group", { host, eventRecord, group: String(group) }, { event });
+}
+
+/** Returns the words for an event that follow the names of its hosts. */
+export function describeEventOn(hosts: readonly string[], data: StoryRecord["data"]): Message {
+  const isOfSeveral = hosts.length > 1 && data.kind === "host-lost-power";
+  return isOfSeveral ? checkedMessage("event-hosts-lost-power", {}) : messageOf(data);
 }
 
 /** Whether two records would be told in the same words. */

@@ -1,4 +1,5 @@
 import type { Message } from "../../host/text/message.ts";
+import { checkedMessage } from "../../messages/english.ts";
 import type { StrikeReport } from "../../runs/faults/fault-report.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
@@ -42,7 +43,7 @@ export function lostFileClues(
     .flatMap((crash) => {
       const [record, ...others] = lossesAt(run, crash);
       if (record === undefined) return [];
-      const losses = listLosses(record, others, MAX_LOSSES);
+      const losses = listLosses(run, record, others, MAX_LOSSES);
       return { record, weight: Weight.ESSENTIAL, message: storyMessage("losses", { host: crash.host }, { losses }) };
     });
   // A story with too many steps drops the last clues, so the losses after the write come first.
@@ -50,12 +51,20 @@ export function lostFileClues(
   return [...new Set([...afterWrite, ...clues.reverse()])].slice(0, MAX_DISKS);
 }
 
-function listLosses(loss: StoryRecord, [next, ...others]: readonly StoryRecord[], room: number): Message {
-  const first = storyMessage("loss", { lossRecord: loss.index }, { event: messageOf(loss.data) });
+/** Describes a loss. A compiled program reads its files itself, so it gets its own paths, and what it may find there. */
+export function describeLoss({ mountPoint }: Pick<ToldRun, "mountPoint">, loss: StoryRecord): Message {
+  if (mountPoint === undefined) return messageOf(loss.data);
+  const locate = (path: string | undefined) => path && mountPoint.replace(/\/$/, "") + path;
+  const message = messageOf({ ...loss.data, path: locate(loss.data.path), former: locate(loss.data.former) });
+  return is(loss, "disk-lost-bytes") ? checkedMessage("event-disk-lost-content", message.params) : message;
+}
+
+function listLosses(run: ToldRun, loss: StoryRecord, [next, ...others]: readonly StoryRecord[], room: number): Message {
+  const first = storyMessage("loss", { lossRecord: loss.index }, { event: describeLoss(run, loss) });
   if (next === undefined) return first;
   const rest =
     room > 1
-      ? listLosses(next, others, room - 1)
+      ? listLosses(run, next, others, room - 1)
       : storyMessage("losses-more", { count: others.length + 1, listed: MAX_LOSSES });
   return storyMessage("losses-list", {}, { first, rest });
 }

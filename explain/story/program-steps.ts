@@ -2,11 +2,14 @@
  * Steps for a compiled program. The trace has its messages, its calls on files and its log, but not what it stores or
  * decides, so these steps state nothing about that.
  */
+import { traceOfCall } from "../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../runs/operation-log.ts";
 import type { Finding } from "../../runs/scenario.ts";
+import { findRelay } from "./answering-node.ts";
 import { clueAt, endOf, eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
 import { is, isDown, type StoryRecord } from "./events.ts";
 import { lossesAt } from "./lost-files.ts";
+import { findBearing, stoppedClue } from "./stopped-messages.ts";
 import { messageBehind, recordsIn, type ToldRun } from "./told-run.ts";
 
 const MAX_LINES = 3;
@@ -43,7 +46,7 @@ export function programClues(
   losses: readonly Clue[],
 ): Clue[] {
   const { nodes } = run.machines;
-  const node = nodes.find((each) => each === at.host || each === at.data.node);
+  const node = findNodeOf(run, at);
   const lines = (node === undefined ? nodes : [node]).flatMap((host) =>
     selectLines(run, linesBefore(run, host, at), at).slice(node === undefined ? -1 : -MAX_LINES),
   );
@@ -54,6 +57,42 @@ export function programClues(
     ...(write === undefined ? [] : loneAnswerClue(run, at)),
     ...lines.reverse().map((record, age) => ({ record, weight: age === 0 ? Weight.IMPORTANT : Weight.HELPFUL })),
   ];
+}
+
+/** Returns the node on which a step happened, or whose program gave its answer. */
+function findNodeOf(run: ToldRun, at: StoryRecord): string | undefined {
+  const { node } = (findRelay(run, at) ?? at).data;
+  return run.machines.nodes.find((each) => each === at.host || each === node);
+}
+
+/**
+ * Returns the start of an acknowledged write if one of the story's faults struck before its answer, and a lost message
+ * that carried it to the node of the marked step.
+ */
+export function hinderedWriteClues(
+  run: ToldRun,
+  at: StoryRecord,
+  write: RecordedOperation,
+  faults: readonly Clue[],
+): Clue[] {
+  const { invoked, completed, outcome } = write;
+  if (outcome !== "ok" || completed > at.time) return [];
+  const isStruck = faults.some(({ record }) => invoked < record.time && record.time < completed);
+  const call = isStruck ? traceOfCall(write, recordsIn(run, invoked, invoked)) : undefined;
+  const start = call && storyMessage("answered-later", { lasted: completed - invoked }, { event: eventAt(call) });
+  return [...clueAt(call, Weight.IMPORTANT, start), ...lostMessageClue(run, at, write)];
+}
+
+function lostMessageClue(run: ToldRun, at: StoryRecord, { op, key, input, invoked }: RecordedOperation): Clue[] {
+  if (op !== "write" || key === undefined || typeof input !== "string") return [];
+  const node = findNodeOf(run, at);
+  const change = { key, value: input };
+  const carriers = recordsIn(run, invoked, at.time)
+    .filter((record) => is(record, "message-dropped", "message-delivered"))
+    .filter(({ data }) => data.to === node && run.machines.nodes.includes(data.from))
+    .filter((record) => findBearing(run, record, change) === "carries");
+  // A loss explains nothing if another message has brought the value.
+  return carriers.some((record) => is(record, "message-delivered")) ? [] : stoppedClue(run, carriers, change);
 }
 
 /**
@@ -142,7 +181,10 @@ function unsyncedAnswerClues(
   // The syncs of a shared disk are recorded on its server.
   if (write.outcome !== "ok" || write.key === undefined || run.machines.disks.length > 0) return [];
   const params = { key: write.key, operation: write.index };
+  const relay = findRelay(run, endOf(run, write));
   const clues = run.machines.nodes.flatMap((host) => {
+    // A node that only redirects has nothing to sync.
+    if (host === relay?.host) return [];
     const own = recordsIn(run, write.invoked, at.time).filter((record) => record.host === host);
     const to = host === write.node ? endOf(run, write)?.host : write.node;
     const sent = own.findLast((each) => each.time < write.completed && is(each, "message-sent") && each.data.to === to);

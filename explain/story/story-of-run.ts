@@ -82,6 +82,7 @@ export function toldRunOf(traced: TracedRun, runner: TrialOptions): ToldRun {
     trace: trace as StoryTrace,
     thrownAt: traced.thrownAt,
     isCompiled: topology.wasiProgram !== undefined,
+    mountPoint: topology.wasiProgram?.mountPoint,
     operations: report.operations,
     machines: {
       nodes,

@@ -3,6 +3,7 @@ import { judgedHarmOf, type JudgedHarm } from "../../runs/judge/data-outcome.ts"
 import type { Finding, Shown } from "../../runs/scenario.ts";
 import { isMessageId, type IdAfter } from "../../messages/english.ts";
 import { shownValues, statesTheSame } from "../../messages/shown-values.ts";
+import { nameAnsweringNodes } from "./answering-node.ts";
 import { cluesBehind } from "./behind-steps.ts";
 import { clueAt, eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
 import { is, type StoryRecord } from "./events.ts";
@@ -21,7 +22,7 @@ import { followValue } from "./follow-value.ts";
 import { lineagesOf } from "./lineage.ts";
 import { lostFileClues } from "./lost-files.ts";
 import { neededFaults } from "./needed-faults.ts";
-import { followProgramEnd, programClues } from "./program-steps.ts";
+import { followProgramEnd, hinderedWriteClues, programClues } from "./program-steps.ts";
 import { addCopies } from "./protection/acknowledgement.ts";
 import { followProtection } from "./protection/follow-protection.ts";
 import { decisiveStep, MAX_LIFELINE_STEPS, MAX_STEPS, type Story, type StoryStep } from "./story.ts";
@@ -109,6 +110,8 @@ export async function tellFinding(
       own.some(({ record }) => is(record, "database-opened")));
   const losses = mayConcernFiles ? lostFileClues(run, strikes, at, write) : [];
   const ofProgram = run.isCompiled && at !== undefined ? programClues(run, at, write, losses) : [];
+  if (run.isCompiled && at !== undefined && write !== undefined)
+    ofProgram.push(...hinderedWriteClues(run, at, write, struck).filter((clue) => !isOfOmittedFault(clue)));
   const quorums = quorumClues(run, own.filter(isTraced));
   // A likely mistake in a user's code proves no cause, but it is the first thing to look at.
   const suspect = recordsIn(run, 0, finding.time).find((record) => is(record, "promise-read", "unknown-field-read"));
@@ -200,7 +203,9 @@ async function follow(run: ToldRun, finding: Finding): Promise<Trail> {
   if (kind === "node-crashed") return followProgramEnd(run, finding) ?? followCrash(run, finding);
   if (isStall(finding)) return (await followOutage(run, finding)) ?? followStall(run, finding);
   const isOfState = operation === undefined || propertiesOf(kind).follows === "state";
-  return isOfState ? followState(run, finding) : followValue(run, finding);
+  if (isOfState) return followState(run, finding);
+  const trail = await followValue(run, finding);
+  return run.isCompiled ? nameAnsweringNodes(run, trail) : trail;
 }
 
 type Body = Omit<Story, "title">;

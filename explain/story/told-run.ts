@@ -20,6 +20,8 @@ export interface ToldRun {
   readonly thrownAt?: string | undefined;
   /** Whether the nodes run a compiled program, whose stores and decisions the trace does not show. */
   readonly isCompiled: boolean;
+  /** The folder in which a compiled program sees its disk. */
+  readonly mountPoint?: string | undefined;
   readonly faults: readonly FaultReport[];
   /** Returns what a record said or stored; undefined if that was not recorded. */
   contentOf(record: StoryRecord): RecordContent | undefined;

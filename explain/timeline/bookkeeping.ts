@@ -6,6 +6,7 @@ import { isControlPacket, isOpeningPacket } from "./transmissions.ts";
 
 /** Events whose result has an event of its own. */
 const IMPLIED: ReadonlySet<string> = new Set<TraceKind>([
+  "answer-relayed",
   "connection-closed",
   "connection-opened",
   "database-closed",

@@ -23,6 +23,8 @@ export class IndexedRun {
   readonly messages: Transmissions;
   readonly lifetimes: readonly Lifetime[];
   readonly clients: ReadonlySet<string>;
+  /** Whether the nodes run a server that is reached through an adapter. */
+  readonly hasAdapter: boolean;
   readonly isBookkeeping: (record: TraceRecord) => boolean;
   /** The numbers of the story's steps, counted from 1, by record. */
   readonly steps = new Map<number, number[]>();
@@ -42,6 +44,7 @@ export class IndexedRun {
     this.messages = findTransmissions(source.records);
     this.lifetimes = [...findOutages(source.records), ...findPrimaries(source)];
     this.clients = new Set(source.machines.clients);
+    this.hasAdapter = source.records.some(({ data }) => isEvent(data, "server-asked"));
     this.isBookkeeping = bookkeepingOf(source.records, this.contents);
     this.arrivals = findArrivals(source);
     for (const [at, step] of (source.story?.steps ?? []).entries()) {

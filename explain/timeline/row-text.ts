@@ -14,6 +14,7 @@ import type { IndexedRun } from "./indexed-run.ts";
 import { nameMessageOf } from "./message-name.ts";
 import { AS_TRACED, messageOf, shownParams } from "./record-message.ts";
 import type { Lifetime, RowText } from "./sequence.ts";
+import { shortenHttp } from "./server-rows.ts";
 
 /** Matches the templates of events that continue a sentence whose subject is the machine. Others follow a colon. */
 const BEGINS_WITH_VERB = /^(?!its )([a-z]+s|cannot|could|would|will|no longer)( |$)/;
@@ -208,8 +209,16 @@ function describeContent(run: IndexedRun, record: TraceRecord, language: Languag
 function describeBody(run: IndexedRun, record: number, language: Language): string {
   const { body, gaps = [] } = run.contents.of(record) ?? {};
   const parts = gaps.map((gap) => say(language, `row-content-${gap}`));
-  if (body !== undefined) parts.unshift(contentText(withPlainNames(run, body)));
-  return parts.join(" ");
+  if (body !== undefined) parts.unshift(quoteBody(run, record, body));
+  return parts.filter((part) => part !== "").join(" ");
+}
+
+/** A server's data keeps its real keys and values, as its requests and its log do. */
+function quoteBody(run: IndexedRun, record: number, body: ContentValue): string {
+  if (!run.hasAdapter) return contentText(withPlainNames(run, body));
+  if (typeof body !== "string" || run.packetAt(record) === undefined) return contentText(body);
+  const text = shortenHttp(body, eventField(run.at(record).data, "name"));
+  return text === "" ? "" : contentText(text);
 }
 
 function withPlainNames(run: IndexedRun, value: ContentValue): ContentValue {

@@ -133,7 +133,7 @@ export function createProgramDesign(
     roles: (clients === "any" ? OPTIONAL_ROLES : ROLES).map((rule) =>
       rule.role === "disk" && sharedDisk !== undefined ? { ...rule, holders: () => [sharedDisk] } : rule,
     ),
-    wasiProgram: { path, hash, interleaves: hasSockets, open },
+    wasiProgram: { path, hash, mountPoint, interleaves: hasSockets, open },
     place: (config) => ({
       nodes: listNodes(config).map((id) => ({ name: id, mounts: [mounted] })),
       sharedDisk,

@@ -1,9 +1,8 @@
 import { nameMessageOf } from "../../timeline/message-name.ts";
-import { messageOf } from "../../timeline/record-message.ts";
-import { readsTheSame } from "../clues.ts";
+import { describeEventOn, readsTheSame } from "../clues.ts";
 import type { StoryRecord } from "../events.ts";
 import { TOGETHER } from "../follow-stores.ts";
-import { lossesAt } from "../lost-files.ts";
+import { describeLoss, lossesAt } from "../lost-files.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { findBearing } from "../stopped-messages.ts";
 import { messageBehind } from "../told-run.ts";
@@ -42,7 +41,7 @@ export const EVENT_PROOFS: Proofs = {
 
   "story-losses": joins,
   "story-losses-list": joins,
-  "story-loss": (t) => t.reads("event", messageOf(t.named("lossRecord", { host: t.text("host") }).data)),
+  "story-loss": (t) => t.reads("event", describeLoss(t.sources, t.named("lossRecord", { host: t.text("host") }))),
   "story-losses-more": (t) => t.that(lossesAt(t.sources, t.at).length === t.number("listed") + t.number("count")),
 
   "story-times": (t) => {
@@ -86,7 +85,7 @@ function event(t: Evidence): StoryRecord {
   const record = t.named("eventRecord");
   const hosts = t.text("host").split(", ");
   t.that(hosts.includes(record.host));
-  t.reads("event", messageOf(record.data));
+  t.reads("event", describeEventOn(hosts, record.data));
   const [from, to] = [t.indexAt(record.time - 1) + 1, t.indexAt(record.time)];
   for (const host of hosts)
     if (host !== record.host) t.find({ host, kind: record.data.kind, fault: record.data.fault }, from, to);

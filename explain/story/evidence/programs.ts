@@ -1,3 +1,5 @@
+import { messageOf } from "../../timeline/record-message.ts";
+import { findRelay } from "../answering-node.ts";
 import type { Evidence, Proofs } from "./evidence.ts";
 import { changeOf } from "./stores.ts";
 
@@ -13,6 +15,15 @@ export const PROGRAM_PROOFS: Proofs = {
     const { key, invoked } = changeOf(t);
     t.that(key === t.text("key") && invoked <= t.at.time);
     t.none({ host: t.at.host, kind: "file-synced" }, t.indexAt(invoked - 1) + 1, t.at.index);
+  },
+  "story-relayed": (t) => {
+    const answer = t.cite(t.at, { host: t.text("host"), kind: "client-answered", node: t.text("asked") });
+    const { node } = t.cite(findRelay(t.sources, answer)).data;
+    t.reads("event", messageOf({ ...answer.data, node }));
+  },
+  "story-answered-later": (t) => {
+    const call = t.cite(t.at, { kind: "client-invoked" });
+    t.that(t.answerOf(t.operationOf(call)).time - call.time === t.number("lasted"));
   },
   "story-answers-alone": (t) => {
     const { host } = t.cite(t.at, { host: t.text("host"), kind: "message-sent", to: t.text("client") });

@@ -40,6 +40,8 @@ export class AdapterCall {
   private readonly access: ServerAccess;
   private readonly timeout: Duration;
   private readonly channels: ByteChannel[] = [];
+  /** The nodes whose servers have replied with more than a redirect. */
+  private readonly answering = new Set<string | undefined>();
   private openRequests = 0;
   private isOver = false;
   private request: string | undefined;
@@ -58,7 +60,10 @@ export class AdapterCall {
       http: (...request) => this.fetch(...request),
       connect: async (address) => {
         const url = this.resolve(address === undefined ? "/" : `//${address}`);
-        return new ByteStream(await this.open(url), (direction, bytes) => this.note(url, direction, "", bytes));
+        return new ByteStream(await this.open(url), (direction, bytes) => {
+          if (direction === "received") this.answering.add(this.findNode(url));
+          this.note(url, direction, "", bytes);
+        });
       },
     };
     let result: unknown;
@@ -83,6 +88,7 @@ export class AdapterCall {
     }
     if (this.openRequests > 0 && this.answer === "")
       throw blameAdapter(method, "returned before the server replied; is an await missing?");
+    if (result !== undefined) this.noteRelay();
     return result;
   }
 
@@ -124,6 +130,7 @@ export class AdapterCall {
     this.code = BUSY_STATUSES.includes(reply.status) ? "unavailable" : `http-${reply.status}`;
     const next = redirects > 0 ? redirectRequest(request, reply) : undefined;
     if (next !== undefined) return this.exchange(next, redirects - 1);
+    this.answering.add(this.findNode(url));
     this.hasOnlyErrors = this.hasOnlyErrors !== false && reply.status >= 400;
     return reply;
   }
@@ -167,6 +174,14 @@ export class AdapterCall {
     const request = excerpt(this.request?.split(" ", 2).join(" ") ?? "SYN", 60);
     const event: CommonEvent = { kind: direction === "sent" ? "server-asked" : "server-replied", request, text };
     this.access.host.recorder?.trace(event);
+  }
+
+  /** If several servers have replied, only the adapter knows whose reply counts. */
+  private noteRelay(): void {
+    const { host } = this.access;
+    const [node] = this.answering;
+    if (this.answering.size === 1 && node !== undefined && node !== host.name)
+      host.recorder?.trace({ kind: "answer-relayed", node } satisfies CommonEvent);
   }
 
   private noteFailure(code: string, words: string): void {

@@ -1,9 +1,16 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { ProgramLog } from "../../../programs/wasi/program-log.ts";
+import { eventAt } from "../../../explain/story/clues.ts";
+import { hinderedWriteClues } from "../../../explain/story/program-steps.ts";
+import type { ToldRun } from "../../../explain/story/told-run.ts";
+import { prove } from "../../../explain/story/evidence/prove.ts";
+import { render } from "../../../messages/render.ts";
+import { traceOf, type Told } from "../support/trace-of.ts";
 import { toldRunOf } from "../../../explain/story/story-of-run.ts";
 import { tellFinding } from "../../../explain/story/tell.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
+import { CLIENT_PORT } from "../../../topologies/protocol.ts";
 import { text, writeFile } from "../../sim/fs/support/world.ts";
 import { findSeed } from "../../support/find-seed.ts";
 import { planOf, textOf, told } from "./told.ts";
@@ -22,7 +29,7 @@ async function tell(serve: Design["serve"], kind: string, event: string): Promis
     (seed) => told({ ...planOf("register", "raft:read-index", seed), ...work }, kind, design),
     ({ hasTopic, events }) => hasTopic && events(event).length > 0,
   );
-  const compiled = { ...toldRunOf(run, { drain: new NodeDrain() }), isCompiled: true };
+  const compiled = { ...toldRunOf(run, { drain: new NodeDrain() }), isCompiled: true, mountPoint: "/data" };
   const story = await tellFinding(compiled, run.finding, undefined, true);
   expect(story.omitted).toEqual([]);
   return textOf(story);
@@ -72,6 +79,59 @@ test.each([false, true])("an answer is said to precede a sync only if it does (s
   const story = await tell(serve, "nonlinearizable", "disk-lost-bytes");
   expect(story.includes("has synced no file since the change of k")).toBe(!syncs);
   expect(story).toContain("answers verifier without hearing from any other node");
+  expect(story).toMatch(/\/data\/\w+ has \d+ of its \d+ bytes zeroed, garbled or cut off/);
+  expect(story).not.toMatch(/first sent to|sent now/);
   expect(story).not.toMatch(/applied|stored/);
-  expect(story).toContain("The copies are not counted");
+  expect(story).toContain("The copies of the write are not counted");
+});
+
+test("after a redirect, a story names the node that answered, and quotes its log", async () => {
+  const serve: Design["serve"] = (host) => {
+    new ProgramLog(host).add(`this is ${host.name}`);
+    const node = host.name === "node-1" ? "node-2" : "node-1";
+    return async () => {
+      (await host.net.connect({ host: node, port: CLIENT_PORT })).close();
+      host.recorder?.trace({ kind: "answer-relayed", node });
+      return { ok: true };
+    };
+  };
+  const story = await tell(serve, "nonlinearizable", "answer-relayed");
+  const [, answering, asked] = /read k → nothing from (\S+) \(first sent to (\S+)\)/.exec(story);
+  expect(answering).not.toBe(asked);
+  expect(story.match(/logs “.*”/g)).toEqual([`logs “this is ${answering}”`]);
+  expect(story).toContain(`${answering} answered that k is nothing`);
+});
+
+test.each([false, true])("a write that a fault meets is told from its start (sent again: %s)", (isResent) => {
+  const operation = { process: 0, op: "write", key: "k", value: "v" };
+  const message = { from: "a", to: "b", packet: "data", name: "POST /copy", bytes: 9 };
+  const again: Told[] = isResent ? [["b", "message-delivered", message]] : [];
+  const run = {
+    trace: {
+      records: traceOf([
+        ["c", "client-invoked", operation],
+        ["a", "fault-began", { fault: "partition" }],
+        ["a", "message-dropped", { ...message, cause: "rule" }],
+        ["c", "client-answered", { ...operation, node: "a" }],
+        ...again,
+        ["c", "client-answered", { process: 0, op: "read", key: "k", node: "b" }],
+      ]),
+    },
+    operations: [{ ...operation, input: "v", outcome: "ok", invoked: 0, completed: 3_000_000 }],
+    machines: { nodes: ["a", "b"] },
+    contentOf: () => ({ writes: [{ key: "k", value: "v" }] }),
+  } as unknown as ToldRun;
+  const { records } = run.trace;
+  const clues = hinderedWriteClues(run, records.at(-1), run.operations[0], [{ record: records[1], weight: 1 }]);
+  expect(clues.map((clue) => render(clue.message))).toEqual([
+    "c: write k = v (sent now, answered 3 ms later)",
+    ...(isResent ? [] : ["a: POST /copy from a to b is lost: the link is cut (it carries k = v)"]),
+  ]);
+  expect(prove({ ...run, fields: [], reported: undefined }, clues[0].message, records[0])).toEqual([0, 3]);
+});
+
+test("a power loss of several nodes is told as that of each", () => {
+  const [record] = traceOf([["a", "host-lost-power", {}]]) as unknown as ToldRun["trace"]["records"];
+  expect(render(eventAt(record))).toBe("a: loses power");
+  expect(render(eventAt(record, ["a", "b"]))).toBe("a, b: each loses power");
 });

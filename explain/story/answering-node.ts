@@ -1,0 +1,42 @@
+/** An adapter follows redirects, so the node that a client has asked need not be the one whose server answered. */
+import { messageOf } from "../timeline/record-message.ts";
+import { storyMessage, type Clue, type Trail } from "./clues.ts";
+import { is, type RecordOf, type StoryRecord } from "./events.ts";
+import { recordsIn, type ToldRun } from "./told-run.ts";
+
+/** Finds the record that names the server behind a client's answer; undefined if the asked node answered itself. */
+export function findRelay(
+  run: Pick<ToldRun, "trace" | "operations">,
+  answer: StoryRecord | undefined,
+): RecordOf<"answer-relayed"> | undefined {
+  if (answer === undefined || !is(answer, "client-answered")) return undefined;
+  const { time, data } = answer;
+  const operation = run.operations.find(({ process, completed }) => process === data.process && completed === time);
+  if (operation === undefined) return undefined;
+  const own = recordsIn(run, operation.invoked, time).filter(({ host }) => host === operation.node);
+  const replies = own.filter(
+    (record) => is(record, "message-sent") && record.data.to === answer.host && record.data.outcome === "ok",
+  );
+  return own
+    .filter((record) => is(record, "answer-relayed"))
+    .findLast(({ event }) => replies.some((reply) => reply.event === event));
+}
+
+/** Makes the answers and the symptom of a trail name the nodes whose servers answered. */
+export function nameAnsweringNodes(run: ToldRun, trail: Trail): Trail {
+  const { seen } = trail;
+  const relay = findRelay(run, run.trace.records[Number(seen?.params["answerRecord"])]);
+  return {
+    ...trail,
+    clues: trail.clues.map((clue) => nameAnsweringNode(run, clue)),
+    seen: seen && relay ? { ...seen, params: { ...seen.params, host: relay.data.node } } : seen,
+  };
+}
+
+function nameAnsweringNode(run: ToldRun, clue: Clue): Clue {
+  const relay = findRelay(run, clue.record);
+  if (relay === undefined || clue.message !== undefined) return clue;
+  const { host, data } = clue.record;
+  const event = messageOf({ ...data, node: relay.data.node });
+  return { ...clue, message: storyMessage("relayed", { host, asked: relay.host }, { event }) };
+}

@@ -1,0 +1,36 @@
+import { expect, test } from "vitest";
+import type { Story } from "../../../explain/story/story.ts";
+import { shortenHttp } from "../../../explain/timeline/server-rows.ts";
+import { ScriptedRun, sentencesOf } from "./scripted-run.ts";
+
+const REQUEST = { kind: "server-asked", request: "PUT /trial", text: "PUT /trial" };
+
+test("the trial of an adapter has rows only if nothing follows it, or if they are asked for", () => {
+  const script = new ScriptedRun();
+  script.trace("a", { kind: "program-logged", line: "listening" });
+  script.trace("a", REQUEST);
+  const start = ["a logs “listening”", "a gets the request PUT /trial"];
+  expect(sentencesOf(script.finish(), { level: "distinct" })).toEqual(start);
+  const first = script.trace("c", { kind: "client-invoked", op: "read", key: "k" });
+  const run = script.finish();
+  expect(sentencesOf(run, { level: "distinct", scope: () => true })).toEqual([start[0], "c begins to read k"]);
+  expect(sentencesOf(run, { level: "distinct", scope: ({ index }) => index < first })).toEqual(start);
+  expect(sentencesOf(run, { level: "all" })).toContain(start[1]);
+});
+
+test("a server's data is quoted with its real names", () => {
+  const script = new ScriptedRun();
+  script.trace("a", REQUEST);
+  const sent = script.send("a", "b", "Copy", { body: { key: "f9" } });
+  const story = { steps: [], keys: [], names: [{ of: "key", real: "f9", plain: "x" }] } as unknown as Story;
+  expect(script.finish({ story }).describe(sent, "en").content).toBe("{key:f9}");
+});
+
+test.each([
+  ["PUT /k HTTP/1.1\r\nHost: a\r\ncontent-length: 1\r\n\r\nv", "PUT /k", "v"],
+  ["HTTP/1.1 200 OK\r\nDate: today\r\nX-Term: 3\r\n\r\n", "200 OK", "X-Term: 3"],
+  ["GET /k?term=3 HTTP/1.1\r\nHost: a\r\n\r\n", "GET /k", "GET /k?term=3 HTTP/1.1"],
+  ["SET k\r\nHost: a\r\n\r\n", "SET k", "SET k\r\nHost: a\r\n\r\n"],
+])("a row leaves out only the name and the routine headers of HTTP: %j", (text, name, shown) => {
+  expect(shortenHttp(text, name)).toBe(shown);
+});
