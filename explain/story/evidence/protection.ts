@@ -72,6 +72,14 @@ export const PROTECTION_PROOFS: Proofs = {
     t.that(readOf(t).node === t.text("node") && hasRead(t, readOf(t), t.text("got")));
   },
   "story-held-back-failed": (t) => t.that(unanswered(t, readOf(t)).error === t.text("code")),
+  "story-held-back-write": (t) => {
+    const { host, index } = request(t, "write");
+    const successor = t.text("successor");
+    unanswered(t, changeOf(t));
+    t.find({ host, ...TAKEOVER }, 0, index);
+    const takeover = t.cite(t.all({ host: successor, ...TAKEOVER }, index)[0]);
+    t.find({ kind: /^message-(dropped|held)$/, from: host, to: successor }, index, takeover.index);
+  },
   "story-synced-on-shared-disk": (t) => {
     const { index } = t.cite(t.at, storeOf(t, t.text("value"), { host: t.text("host"), synced: true }));
     t.find({ host: (host) => t.sources.machines.disks.includes(String(host)), kind: "file-synced" }, 0, index);
@@ -124,8 +132,8 @@ function deletionsAfterReplacement(t: Evidence): StoryRecord[] {
   return t.all({ host, kind: "file-delete-started", file: t.text("file"), database: data.database }, index);
 }
 
-function request(t: Evidence): StoryRecord {
-  const about = { aboutType: "read", aboutKey: t.text("key") };
+function request(t: Evidence, op = "read"): StoryRecord {
+  const about = { aboutType: op, aboutKey: t.text("key") };
   return t.named("requestRecord", { host: t.text("host"), kind: "message-delivered", ...about });
 }
 

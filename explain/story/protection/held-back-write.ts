@@ -12,6 +12,7 @@ import { isTakeover, type StoryRecord } from "../events.ts";
 import { stillLeads } from "../leaders.ts";
 import { replicaOf } from "../lineage.ts";
 import { recordsIn } from "../told-run.ts";
+import { findCutOffLeader } from "./cut-off-leader.ts";
 import type { Protection, SafeRun } from "./protection.ts";
 import { requestsOf, type ReceivedRequest } from "./requests.ts";
 import { changeClue, countSynced, findGain, outageClues, recordSafeWrite } from "./safe-copies.ts";
@@ -22,6 +23,7 @@ const MAX_RECORDED = 3;
 /** @param outages only leaders count that one of these struck before the client stopped waiting */
 export async function heldBackWrite(run: SafeRun, outages: readonly StoryRecord[]): Promise<Protection | undefined> {
   if (outages.length === 0) return undefined;
+  if (run.isCompiled) return findCutOffLeader(run, outages);
   const isUnanswered = ({ host }: StoryRecord, { outcome, node, returned }: RecordedOperation): boolean =>
     (outcome !== "ok" || node !== host) &&
     outages.some((outage) => outage.host === host && outage.time <= (returned?.time ?? 0));

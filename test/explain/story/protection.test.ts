@@ -1,6 +1,9 @@
 import { expect, test } from "vitest";
 import { lifelinesAt } from "../../../explain/story/copies/lifelines.ts";
 import type { Story } from "../../../explain/story/story.ts";
+import { toldRunOf } from "../../../explain/story/story-of-run.ts";
+import { tellProtection } from "../../../explain/story/tell.ts";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
 import { drawPlan } from "../../../runs/draw-plan.ts";
 import { withLeanPlans } from "../../../scenarios/lean-plans.ts";
@@ -53,6 +56,9 @@ test("a leader that is cut off keeps its client waiting", { tags: ["slow"] }, as
   const run = await told({ ...plan, clients: plan.clients.filter(({ name }) => name === "scattered") }, null);
   expect(run.text).toMatch(/could not reach node-\d \(cut off\)/);
   await expectTrueProtection(run.story, run);
+  // A compiled program has no record of copies, so the trace alone must tell it.
+  const compiled = await tellProtection({ ...toldRunOf(run, { drain: new NodeDrain() }), isCompiled: true });
+  expect(compiled).toMatchObject({ why: { id: "story-held-back-write" }, copies: undefined, omitted: [] });
 });
 
 test(
