@@ -20,9 +20,6 @@ export function findOfflineKeys({ strikes = [], operations, time }: Evidence): F
     const [other] = hosts;
     const end = Math.min(to, time);
     if (other === undefined || end - from < MIN_OUTAGE) continue;
-    // No design is expected to go on without several machines.
-    const concurrent = strikes.filter((each) => each.from < end && each.to > end - MIN_OUTAGE);
-    if (concurrent.some((each) => each.hosts.some((host) => host !== other))) continue;
     const byKey = changesByKey(operations, from, end);
     const resumed = [...byKey.values()].reduce((latest, attempts) => Math.max(latest, resumedAt(attempts)), from);
     for (const [key, attempts] of byKey) {
@@ -34,6 +31,10 @@ export function findOfflineKeys({ strikes = [], operations, time }: Evidence): F
       const late = attempts.filter(({ invoked }) => invoked > (from + end) / 2);
       const until = last.returned?.time ?? end;
       if (late.length < 2 || until - from < MIN_OUTAGE) continue;
+      // No design is expected to go on without several machines. The fault may outlast the clients, so what counts is
+      // the time in which their attempts failed.
+      const concurrent = strikes.filter((each) => each.from < until && each.to > until - MIN_OUTAGE);
+      if (concurrent.some((each) => each.hosts.some((host) => host !== other))) continue;
       const params = { other, count: attempts.length, age: until - from };
       const finding = findingOf("no-recovery", last, operations, params);
       found.set(key, { ...finding, time: until, message: { ...finding.message, id: "finding-offline" } });

@@ -32,6 +32,11 @@ test.each([
   ["the fault is too short for a failover", [out("a", 2, 6.5)], FAILING],
   ["the disk only makes short transfers", [{ ...out("a", 0, 8), kind: "short-transfer" }], FAILING],
   ["a second machine is out too", [out("a", 0, 8), out("b", 4, 8)], FAILING],
+  [
+    "a second machine is out during the attempts, and the first fault lasts much longer",
+    [out("a", 0, 20), out("b", 7, 14.5)],
+    writes("x", "fail", 9, 12, 14),
+  ],
   ["the clients stop trying early", [out("a", 0, 8)], writes("x", "fail", 1, 2, 3)],
 ])("no key is offline if %s", (_, strikes, attempts) => {
   expect(offlineKeys(strikes, attempts)).toEqual([]);
