@@ -123,7 +123,10 @@ describe("a value that is wrong", () => {
   });
 
   test("stayed with the former owner of a range", { tags: ["slow"] }, async () => {
-    const found = await told(withOwnTimeout(drawPlan(movingAccounts, "sharded:read-index+SR-1", 1)), "wrong-total");
+    const plan = withOwnTimeout(drawPlan(movingAccounts, "sharded:read-index+SR-1", 1));
+    // With balanced leaders, this seed takes another course, and its loss has another explanation.
+    const settings = { ...plan.cluster.settings, balanceLeaders: false };
+    const found = await told({ ...plan, cluster: { ...plan.cluster, settings } }, "wrong-total");
     expect(found.story.why.id).toBe("story-why-copy-early");
     expect(kindsOf(found)).toContain("shard-hand-over");
   });
