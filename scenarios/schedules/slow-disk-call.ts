@@ -26,7 +26,8 @@ export const slowDiskCall: Schedule = (random, { takeover }) => {
   return {
     span: at + lasts + SECOND,
     faults: [
-      { ...strike(at, lasts, on, { kind: "disk-stall" }), moment },
+      // A stall of the shared disk would hold up the successor too, so that no takeover could overtake the call.
+      { ...strike(at, lasts, { ...on, mount: "local" }, { kind: "disk-stall" }), moment },
       { ...shared, duringWrite: isOfPrimary },
       ...(isOfPrimary ? [] : attempt),
       ...begin(random, at + random.between(100, 500) * MILLISECOND, TAKE_OVER),
