@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { ExitCode } from "../cli/shell/exit-code.ts";
 import { readSuiteReport, type SuiteReportEntry } from "../report/suite-report.ts";
-import { parseCase, type Case } from "../runs/case.ts";
+import { parseCase, type Case } from "../runs/plans/case.ts";
 import { changeSource, EDITS, replacementsOf, type Edit, type Replacement } from "./flaws/designs.ts";
 import { FLAWS, nameFlaw, type Flaw } from "./flaws/flaws.ts";
 import { median, print } from "./measure.ts";

@@ -6,7 +6,7 @@ import { NodeDrain } from "../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
 import { isEvent } from "../runs/events.ts";
 import { PreparedDatabases } from "../runs/load/prepared-database.ts";
-import type { Plan } from "../runs/plan.ts";
+import type { Plan } from "../runs/plans/plan.ts";
 import { runPlanOn } from "../runs/run.ts";
 import { RetainedTrace } from "../sim/trace.ts";
 import { shardedReadIndex as topology } from "../topologies/sharded/sharded.ts";

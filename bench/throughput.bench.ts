@@ -11,7 +11,7 @@ import { SHIPPED } from "../evaluation/saved/shipped.ts";
 import { isStandardSystem, MAIN_DESIGNS, STANDARD_NAMES, STANDARD_SYSTEMS } from "../evaluation/standard-systems.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import { fullLoad, LOAD_CLIENTS, type Load } from "../runs/load/load.ts";
-import type { Plan } from "../runs/plan.ts";
+import type { Plan } from "../runs/plans/plan.ts";
 import { runPlanOn } from "../runs/run.ts";
 import { topologies } from "../scenarios/catalogue.ts";
 import { processorSeconds } from "./measure.ts";

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { contentHash } from "../files/content-hash.ts";
 import { writeOutput } from "../files/output-file.ts";
-import type { Case } from "../runs/case.ts";
-import type { Plan } from "../runs/plan.ts";
+import type { Case } from "../runs/plans/case.ts";
+import type { Plan } from "../runs/plans/plan.ts";
 
 /** Only a `file` that the user has named may replace anything else. */
 export type CaseDestination = { readonly file: string } | { readonly folder: string };

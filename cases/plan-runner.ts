@@ -2,11 +2,11 @@
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import { thrownAtWithCaller } from "../loading/thrown-at.ts";
 import type { EntryRun } from "../report/entry-record.ts";
-import { countedData } from "../runs/data-tally.ts";
+import { countedData } from "../runs/results/data-tally.ts";
 import { activationsOf } from "../runs/faults/fault-report.ts";
-import { identityOf, type FindingIdentity } from "../runs/finding-identity.ts";
+import { identityOf, type FindingIdentity } from "../runs/judge/finding-identity.ts";
 import { PreparedDatabases } from "../runs/load/prepared-database.ts";
-import type { Plan } from "../runs/plan.ts";
+import type { Plan } from "../runs/plans/plan.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../runs/run.ts";
 import { itemizeFaults } from "../runs/shrink/single-messages.ts";
 import { surveyDesign, type DesignSurvey } from "../scenarios/design-survey.ts";

@@ -7,12 +7,12 @@ import { NodeDrain } from "../host/nodejs/drain.ts";
 import { memoryAt } from "../explain/twin/memory.ts";
 import { recordRun } from "../explain/twin/twin-run.ts";
 import { PlanError } from "../runs/cluster.ts";
-import { checkMachineNames } from "../runs/machine-names.ts";
+import { checkMachineNames } from "../runs/plans/machine-names.ts";
 import { topologyOf } from "../scenarios/run-plan.ts";
 import { loadTopology } from "../loading/load-topology.ts";
 import type { FromRecorder, ToRecorder } from "./replay/twin/record.ts";
 import { UsageError, wordsOf } from "../terminal/usage-error.ts";
-import { missingOperations } from "../runs/supported-operations.ts";
+import { missingOperations } from "../runs/plans/supported-operations.ts";
 
 /** The number of events between two heartbeats. */
 const BEAT = 1024;

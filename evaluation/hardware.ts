@@ -1,6 +1,6 @@
 import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
 import type { ClusterMachines } from "../runs/cluster.ts";
-import { linkProfile, type DiskNumbers, type NetworkNumbers } from "../runs/hardware.ts";
+import { linkProfile, type DiskNumbers, type NetworkNumbers } from "../runs/plans/hardware.ts";
 import { NETWORK, NVME, type DiskProfile } from "../sim/fs/disk-profile.ts";
 import type { ObjectStoreNumbers } from "../topologies/topology.ts";
 import type { CostConstant } from "./costs.ts";

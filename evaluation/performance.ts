@@ -2,10 +2,10 @@
 
 import { DEFAULT_OPTIONS } from "../engine/base/options.ts";
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND, type Duration } from "../host/time.ts";
-import { linkProfile } from "../runs/hardware.ts";
+import { linkProfile } from "../runs/plans/hardware.ts";
 import { expectedOperations, LOAD_CLIENTS, type Load } from "../runs/load/load.ts";
 import type { RunMetrics } from "../runs/metrics/measure-run.ts";
-import type { Plan } from "../runs/plan.ts";
+import type { Plan } from "../runs/plans/plan.ts";
 import { usesObjectStore } from "../topologies/uses-object-store.ts";
 import { requestCostOf } from "./costs.ts";
 import { MAX_SIMULATED_MACHINES, multipleOf, primariesOf, replicasOf, shardsOf } from "./deployment.ts";

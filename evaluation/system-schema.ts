@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import { MILLISECOND, SECOND } from "../host/time.ts";
-import { natural } from "../runs/basic-schemas.ts";
+import { natural } from "../runs/plans/basic-schemas.ts";
 import { costsFor } from "./costs.ts";
 import { CONSISTENCIES, DEFAULT_SYSTEM, type System } from "./system.ts";
 

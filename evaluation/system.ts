@@ -1,5 +1,5 @@
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND, type Duration } from "../host/time.ts";
-import { S3_STANDARD } from "../runs/object-store.ts";
+import { S3_STANDARD } from "../runs/services/object-store.ts";
 
 /** How long an operation takes: half of all take at most `p50`, and one in a hundred takes more than `p99`. */
 export interface Latency {

@@ -4,7 +4,7 @@
  */
 
 import { SECOND } from "../host/time.ts";
-import { linkProfile } from "../runs/hardware.ts";
+import { linkProfile } from "../runs/plans/hardware.ts";
 import { WINDOW_ROUND_TRIPS } from "../runs/load/load.ts";
 import { MAX_APPEND_BYTES, RAFT_WINDOWS } from "../topologies/raft/core/core-settings.ts";
 import type { ClusterSettings } from "../topologies/topology.ts";

@@ -1,6 +1,6 @@
 /** The marks and words for what happened to the data, in one run (`DataOutcome`) or in many (`DataSummary`). */
 
-import type { CountedData, DataSummary } from "../runs/data-tally.ts";
+import type { CountedData, DataSummary } from "../runs/results/data-tally.ts";
 import { DATA_STATES, mainHarm, type DataState, type Harm, type JudgedHarm } from "../runs/judge/data-outcome.ts";
 import type { MessageId } from "../messages/english.ts";
 import { say, type Language } from "../messages/render.ts";

@@ -1,5 +1,5 @@
 import type { Message } from "../host/text/message.ts";
-import type { ExpectationProblem } from "../runs/agreement.ts";
+import type { ExpectationProblem } from "../runs/results/agreement.ts";
 import { gapMessage } from "./describe-tested.ts";
 import { render, say, wordFor, type Language } from "../messages/render.ts";
 

@@ -1,9 +1,9 @@
 /** Puts into words what runs tested. The terminal, JUnit, GitHub's summary and a replay print the same lines. */
 
 import type { Message } from "../host/text/message.ts";
-import { missesByClass, type Gap } from "../runs/gaps.ts";
-import type { Counts } from "../runs/tally.ts";
-import { findEmptyNodes, findIdleInvariants, total, type Tested } from "../runs/tested.ts";
+import { missesByClass, type Gap } from "../runs/results/gaps.ts";
+import type { Counts } from "../runs/results/tally.ts";
+import { findEmptyNodes, findIdleInvariants, total, type Tested } from "../runs/results/tested.ts";
 import type { MessageId } from "../messages/english.ts";
 import { faultName, render, type Language } from "../messages/render.ts";
 

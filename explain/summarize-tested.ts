@@ -1,7 +1,7 @@
 /** Says in one line how much runs tested, and in another what they did not. `describe-tested.ts` has the full lists. */
 
 import { faultName, say, type Language } from "../messages/render.ts";
-import { findEmptyNodes, findIdleInvariants, NOTHING_TESTED, total, type Tested } from "../runs/tested.ts";
+import { findEmptyNodes, findIdleInvariants, NOTHING_TESTED, total, type Tested } from "../runs/results/tested.ts";
 import type { FaultKind } from "../topologies/fault-model.ts";
 import type { ModePromise } from "../topologies/promises.ts";
 import { counted } from "./describe-problem.ts";

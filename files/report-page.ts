@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import type { PackedRun } from "../explain/recording/saved-run.ts";
-import type { Plan } from "../runs/plan.ts";
+import type { Plan } from "../runs/plans/plan.ts";
 import type { SuiteReport } from "../report/suite-report.ts";
 import type { ProgramTrace } from "../explain/timeline/program-trace.ts";
 import { build } from "./build.ts";

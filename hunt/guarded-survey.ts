@@ -1,6 +1,6 @@
 import type { PlanRunner } from "../cases/plan-runner.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
-import type { Plan } from "../runs/plan.ts";
+import type { Plan } from "../runs/plans/plan.ts";
 import { isSlowProgram } from "../runs/program-run.ts";
 import { calmPlan, surveyDesign, type DesignSurvey } from "../scenarios/design-survey.ts";
 import type { Topology } from "../topologies/topology.ts";

@@ -5,8 +5,8 @@ import { listCases, readDesignOfCase, readFindingOfCase } from "../cases/read-ca
 import { shellWord } from "../explain/replay-command.ts";
 import { fileError } from "../files/read-text-file.ts";
 import { isSameTopology } from "../loading/find-topology.ts";
-import type { FindingIdentity } from "../runs/finding-identity.ts";
-import { propertiesOf } from "../runs/finding-table.ts";
+import type { FindingIdentity } from "../runs/judge/finding-identity.ts";
+import { propertiesOf } from "../runs/judge/finding-table.ts";
 import { text, UsageError, type Sentence } from "../terminal/usage-error.ts";
 
 /** The finding that a case was saved for. */

@@ -1,6 +1,6 @@
 /** Decides which findings of a run are new to a hunt. */
-import { isSameFinding, type FindingIdentity } from "../runs/finding-identity.ts";
-import { compareSeverity, gravestFinding, propertiesOf } from "../runs/finding-table.ts";
+import { isSameFinding, type FindingIdentity } from "../runs/judge/finding-identity.ts";
+import { compareSeverity, gravestFinding, propertiesOf } from "../runs/judge/finding-table.ts";
 import type { PlanRunner, SearchedRun } from "../cases/plan-runner.ts";
 
 type JudgedRun = Pick<SearchedRun, "verdict" | "findings" | "identities">;

@@ -6,14 +6,14 @@ import type { PlanRunner, SearchedRun } from "../cases/plan-runner.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import { loadScenario } from "../loading/load-scenario.ts";
 import type { CaseRetest } from "../report/suite-report.ts";
-import type { ExpectationProblem } from "../runs/agreement.ts";
-import { drawPlan } from "../runs/draw-plan.ts";
+import type { ExpectationProblem } from "../runs/results/agreement.ts";
+import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { PlannedFault } from "../runs/faults/fault.ts";
-import { isGap } from "../runs/gaps.ts";
-import type { Plan } from "../runs/plan.ts";
+import { isGap } from "../runs/results/gaps.ts";
+import type { Plan } from "../runs/plans/plan.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import type { SuiteCase } from "../runs/suite.ts";
-import { drawVariant } from "../runs/variants.ts";
+import { drawVariant } from "../runs/plans/variants.ts";
 import type { DesignSurvey } from "../scenarios/design-survey.ts";
 import { fittedScenarios, fitToSurvey } from "../scenarios/fitted.ts";
 import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
@@ -21,7 +21,7 @@ import { UsageError } from "../terminal/usage-error.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { huntSchedule } from "./schedule.ts";
 import { beginEntry, Search, type Attempt } from "./search.ts";
-import { canRun, isBeyondModel } from "../runs/scenario-fit.ts";
+import { canRun, isBeyondModel } from "../runs/plans/scenario-fit.ts";
 
 /** A search knows less about the bug than the variants do, so it gets this many times their number of runs. */
 const SEARCH_FACTOR = 2;

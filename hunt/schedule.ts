@@ -1,6 +1,6 @@
 /** The blend of scenarios with which a hunt searches a design. It depends on nothing but the design. */
 
-import { canRun, isBeyondModel } from "../runs/scenario-fit.ts";
+import { canRun, isBeyondModel } from "../runs/plans/scenario-fit.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { scenarios } from "../scenarios/catalogue.ts";

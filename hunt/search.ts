@@ -1,9 +1,9 @@
-import { judgeCounts, type ExpectationProblem } from "../runs/agreement.ts";
-import { DataTally, type HarmCount } from "../runs/data-tally.ts";
-import type { Plan } from "../runs/plan.ts";
+import { judgeCounts, type ExpectationProblem } from "../runs/results/agreement.ts";
+import { DataTally, type HarmCount } from "../runs/results/data-tally.ts";
+import type { Plan } from "../runs/plans/plan.ts";
 import type { PlanRunner, SearchedRun } from "../cases/plan-runner.ts";
-import { propertiesOf } from "../runs/finding-table.ts";
-import { Tally, type Counts } from "../runs/tally.ts";
+import { propertiesOf } from "../runs/judge/finding-table.ts";
+import { Tally, type Counts } from "../runs/results/tally.ts";
 import { EntryRecord } from "../report/entry-record.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
 import type { Expectation } from "../runs/scenario.ts";

@@ -1,11 +1,11 @@
 /** Rejects plans that a design cannot carry out. Their runs would test nothing, but seem to pass. */
 
 import { allSettings } from "../evaluation/choice/design-settings.ts";
-import type { Plan } from "../runs/plan.ts";
-import { shapeProblems } from "../runs/plan-schema.ts";
+import type { Plan } from "../runs/plans/plan.ts";
+import { shapeProblems } from "../runs/plans/plan-schema.ts";
 import type { Scenario } from "../runs/scenario.ts";
-import { firstPlans } from "../runs/scenario-fit.ts";
-import { missingOperations } from "../runs/supported-operations.ts";
+import { firstPlans } from "../runs/plans/scenario-fit.ts";
+import { missingOperations } from "../runs/plans/supported-operations.ts";
 import { topologies } from "../scenarios/catalogue.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { didYouMean } from "../terminal/arguments.ts";

@@ -4,7 +4,7 @@ import * as v from "valibot";
 import { warnings } from "../host/warnings.ts";
 import { similarNames } from "../host/similar-names.ts";
 import { MILLISECOND } from "../host/time.ts";
-import { supportedWorkloads } from "../runs/supported-operations.ts";
+import { supportedWorkloads } from "../runs/plans/supported-operations.ts";
 import { ownTopologies } from "../scenarios/own-topologies.ts";
 import { completeTopology, type Design } from "../topologies/design.ts";
 import { FAULT_KINDS } from "../topologies/fault-model.ts";

@@ -1,6 +1,6 @@
 import type { MessageId } from "../messages/english.ts";
-import { caseSchema } from "../runs/case.ts";
-import { planSchema, type PlanShapeError } from "../runs/plan-schema.ts";
+import { caseSchema } from "../runs/plans/case.ts";
+import { planSchema, type PlanShapeError } from "../runs/plans/plan-schema.ts";
 import { didYouMean } from "../terminal/arguments.ts";
 import { text, type Sentence, type Text } from "../terminal/usage-error.ts";
 

@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import { isMessageId, type MessageId } from "../messages/english.ts";
-import { planSchema } from "../runs/plan-schema.ts";
+import { planSchema } from "../runs/plans/plan-schema.ts";
 import { FINDING_KINDS } from "../runs/scenario.ts";
 import { topologies, topologyNamed } from "../scenarios/catalogue.ts";
 import { didYouMean } from "../terminal/arguments.ts";

@@ -4,7 +4,7 @@ import { render as renderMessage } from "../messages/render.ts";
 import type { PackedRun } from "../explain/recording/saved-run.ts";
 import { readSuiteReport, ReportFormatError } from "../report/suite-report.ts";
 import type { ProgramTrace } from "../explain/timeline/program-trace.ts";
-import { parsePlan, PlanShapeError } from "../runs/plan-schema.ts";
+import { parsePlan, PlanShapeError } from "../runs/plans/plan-schema.ts";
 import { EngineRoom } from "./engine-room/engine-room.ts";
 import { RecordedRunScreen } from "./run/recorded-run-screen.tsx";
 import { App } from "./shell/app.tsx";

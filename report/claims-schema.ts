@@ -9,7 +9,7 @@ import {
   type FigureUnit,
   type Measure,
 } from "../runs/metrics/measure.ts";
-import type { ComparisonTable } from "../runs/comparison-table.ts";
+import type { ComparisonTable } from "../runs/results/comparison-table.ts";
 import type { FindingKind } from "../runs/scenario.ts";
 
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
@@ -89,7 +89,7 @@ export const claimSchema = v.strictObject({
   verdict: v.picklist(["confirmed", "qualified", "refuted", "undecided"]),
 }) satisfies v.GenericSchema<unknown, JudgedClaim>;
 
-/** A comparison of topologies: see runs/comparison-table.ts. */
+/** A comparison of topologies: see runs/results/comparison-table.ts. */
 export const tableSchema = v.strictObject({
   title: message,
   scenario: v.string(),

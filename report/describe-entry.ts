@@ -1,9 +1,9 @@
 /** Puts the results of a suite into words that the terminal, the reporters and the page share. */
 
-import { untestedFaults } from "../runs/agreement.ts";
+import { untestedFaults } from "../runs/results/agreement.ts";
 import type { Expectation } from "../runs/scenario.ts";
-import { worstFinding } from "../runs/tally.ts";
-import { total } from "../runs/tested.ts";
+import { worstFinding } from "../runs/results/tally.ts";
+import { total } from "../runs/results/tested.ts";
 import type { JudgedClaim } from "../scenarios/claims/judge-claim.ts";
 import { expectedText, openText, verdictWord } from "./describe-claim.ts";
 import { dataRows } from "../explain/describe-data.ts";

@@ -1,13 +1,13 @@
 import type { Message } from "../host/text/message.ts";
-import { judgeCounts } from "../runs/agreement.ts";
-import { DataTally, type CountedData } from "../runs/data-tally.ts";
+import { judgeCounts } from "../runs/results/agreement.ts";
+import { DataTally, type CountedData } from "../runs/results/data-tally.ts";
 import { UNJUDGED } from "../runs/judge/data-outcome.ts";
 import { MarksTally } from "../runs/marks.ts";
 import type { RunMetrics } from "../runs/metrics/measure-run.ts";
 import type { SeedSample } from "../runs/metrics/resampling.ts";
 import { MetricsTally } from "../runs/metrics/metrics-tally.ts";
 import type { Expectation } from "../runs/scenario.ts";
-import { isUnexpected, Tally, type CountedRun } from "../runs/tally.ts";
+import { isUnexpected, Tally, type CountedRun } from "../runs/results/tally.ts";
 import { chooseLastWrites, type LastWrites } from "./charts/last-writes.ts";
 import { COLUMNS, evaluate, type ColumnId } from "./comparison/columns.ts";
 import type { CaseRetest, ListedRun, NondeterministicSeed, SuiteReportEntry, UnexpectedRun } from "./suite-report.ts";

@@ -1,9 +1,9 @@
 /** Decides how the terminal, JUnit and the page count and order the entries of a report, and which runs they offer. */
 
-import type { Agreement } from "../runs/agreement.ts";
-import { propertiesOf } from "../runs/finding-table.ts";
+import type { Agreement } from "../runs/results/agreement.ts";
+import { propertiesOf } from "../runs/judge/finding-table.ts";
 import { HARMS } from "../runs/judge/data-outcome.ts";
-import { worstFinding } from "../runs/tally.ts";
+import { worstFinding } from "../runs/results/tally.ts";
 import { dataLabel, nameHarm } from "../explain/describe-data.ts";
 import { entryName, worstSeed } from "./describe-entry.ts";
 import { harmOf, hasUnjudgedRuns, summarize, type Severity } from "./hazard-table.ts";

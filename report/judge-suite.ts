@@ -1,4 +1,4 @@
-import type { Agreement } from "../runs/agreement.ts";
+import type { Agreement } from "../runs/results/agreement.ts";
 import { isCompared } from "../scenarios/claims/claim.ts";
 import type { JudgedClaim, JudgedObservation } from "../scenarios/claims/judge-claim.ts";
 import type { SuiteReport, SuiteReportEntry } from "./suite-report.ts";

@@ -1,5 +1,5 @@
 import type { Message } from "../host/text/message.ts";
-import type { PromiseCount } from "../runs/tested.ts";
+import type { PromiseCount } from "../runs/results/tested.ts";
 import { topologyNamed } from "../scenarios/catalogue.ts";
 import type { MessageId } from "../messages/english.ts";
 import type { SuiteReportEntry } from "./suite-report.ts";

@@ -1,4 +1,4 @@
-import { fillTable } from "../runs/comparison-table.ts";
+import { fillTable } from "../runs/results/comparison-table.ts";
 import { changedSource } from "./changed-source.ts";
 import { EntryRecord, withoutSamples } from "./entry-record.ts";
 import { judgeClaims } from "./judge-claims.ts";

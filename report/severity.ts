@@ -1,6 +1,6 @@
 /** Rates runs and stories on the scale of the table of hazards, so that a cell and its story have the same mark. */
 
-import type { CountedData } from "../runs/data-tally.ts";
+import type { CountedData } from "../runs/results/data-tally.ts";
 import { mainHarm } from "../runs/judge/data-outcome.ts";
 import { nameHarm } from "../explain/describe-data.ts";
 import { withSeverity, type Severity } from "./hazard-table.ts";

@@ -2,10 +2,10 @@ import * as v from "valibot";
 import { checkedMessage } from "../messages/english.ts";
 import { MessageError } from "../messages/message-error.ts";
 import { measurementsSchema } from "../evaluation/saved/measurements.ts";
-import type { ExpectationProblem } from "../runs/agreement.ts";
+import type { ExpectationProblem } from "../runs/results/agreement.ts";
 import { lastWritesSchema } from "./charts/last-writes.ts";
 import { COLUMN_IDS } from "./comparison/columns.ts";
-import type { DataSummary } from "../runs/data-tally.ts";
+import type { DataSummary } from "../runs/results/data-tally.ts";
 import { DATA_STATES, HARMS, UNTESTED_REASONS } from "../runs/judge/data-outcome.ts";
 import type { MarkCount } from "../runs/marks.ts";
 import { claimSchema, tableSchema } from "./claims-schema.ts";
@@ -13,7 +13,7 @@ import { checkedBuckets, DistributionError } from "../runs/metrics/distribution.
 import type { MetricSummary, RatioSummary } from "../runs/metrics/metrics-tally.ts";
 import type { SeedSample } from "../runs/metrics/resampling.ts";
 import type { FindingKind } from "../runs/scenario.ts";
-import { MISS_REASONS, PROMISE_STATUSES, type Tested } from "../runs/tested.ts";
+import { MISS_REASONS, PROMISE_STATUSES, type Tested } from "../runs/results/tested.ts";
 
 /** The version of the format of `report.json`. Increase it whenever this build would misread an older report. */
 export const REPORT_SCHEMA = 2;
@@ -48,7 +48,7 @@ const rows = <Entries extends v.ObjectEntries>(entries: Entries) =>
   v.pipe(v.array(v.strictObject(entries)), v.readonly());
 const missReason = v.picklist(MISS_REASONS);
 
-/** The evidence for a verdict; see runs/tested.ts. */
+/** The evidence for a verdict; see runs/results/tested.ts. */
 const tested = v.strictObject({
   promises: rows({
     property: v.string(),
@@ -86,7 +86,7 @@ const stateCount = {
   ...dataRuns,
 };
 
-/** What happened to the data; see runs/data-tally.ts. */
+/** What happened to the data; see runs/results/data-tally.ts. */
 const data = v.strictObject({
   ...stateCount,
   harm: v.exactOptional(v.picklist(HARMS)),

@@ -2,7 +2,7 @@ import { Codec, CodecError } from "../host/codec.ts";
 import { decodeUtf8 } from "../host/utf8.ts";
 import type { DescribeStored } from "../sim/kernel.ts";
 import { nameOfStored } from "../topologies/stored-values.ts";
-import { parsePaddedValue, type Plan } from "./plan.ts";
+import { parsePaddedValue, type Plan } from "./plans/plan.ts";
 
 /** Stands for the value of a deleted key, as in the checkers' messages. */
 export const NOTHING = "nothing";

@@ -4,7 +4,7 @@ import { openAsMemfs, openDurableAsMemfs } from "../sim/fs/open-as-memfs.ts";
 import { ObservedTrace } from "../sim/trace.ts";
 import type { ProgramRun, Topology } from "../topologies/topology.ts";
 import { PreparedDatabases } from "./load/prepared-database.ts";
-import type { Plan } from "./plan.ts";
+import type { Plan } from "./plans/plan.ts";
 import { showFaults, withProgram } from "./program-run.ts";
 import { buildWorld } from "./world.ts";
 

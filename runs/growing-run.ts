@@ -5,7 +5,7 @@ import type { DescribeStored } from "../sim/kernel.ts";
 import type { TraceSink } from "../sim/trace.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { storedDescriber } from "./describe-stored.ts";
-import type { Plan } from "./plan.ts";
+import type { Plan } from "./plans/plan.ts";
 import type { RunPlanOptions } from "./run.ts";
 import { buildWorld, type World } from "./world.ts";
 

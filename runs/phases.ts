@@ -7,7 +7,7 @@ import type { Cluster } from "./cluster.ts";
 import { hasFailedDiskCalls, toleratesRestarts } from "./faults/excuse.ts";
 import type { FaultReport } from "./faults/fault-report.ts";
 import type { Nemesis } from "./faults/nemesis.ts";
-import type { Plan } from "./plan.ts";
+import type { Plan } from "./plans/plan.ts";
 
 /** How often a run checks whether its next phase can begin. */
 export const POLL: Duration = SECOND / 100;

@@ -9,19 +9,19 @@ import { ObservedTrace, type RetainedTrace, type TraceSink } from "../sim/trace.
 import type { NodeState, ProgramRun, StepInvariant, Topology } from "../topologies/topology.ts";
 import type { Cluster } from "./cluster.ts";
 import { guardOf, type SimulateWith } from "./design-guard.ts";
-import { EffectWatch } from "./effect-watch.ts";
+import { EffectWatch } from "./watches/effect-watch.ts";
 import type { FaultReport } from "./faults/fault-report.ts";
 import { definitionOf } from "./faults/fault-table.ts";
-import { InvariantWatch } from "./invariant-watch.ts";
+import { InvariantWatch } from "./watches/invariant-watch.ts";
 import type { EndedRun } from "./judge/collect-evidence.ts";
 import { OBSERVED_KINDS } from "./judge/judge.ts";
 import { completionsOf } from "./judge/refused-steps.ts";
 import type { PreparedDatabases } from "./load/prepared-database.ts";
 import { MARKED_KINDS } from "./marks.ts";
 import { MEASURED_KINDS } from "./metrics/catalogue.ts";
-import type { Plan } from "./plan.ts";
+import type { Plan } from "./plans/plan.ts";
 import { showFaults } from "./program-run.ts";
-import { StorageWatch } from "./storage-watch.ts";
+import { StorageWatch } from "./watches/storage-watch.ts";
 import { buildWorld, type StepListener, type World } from "./world.ts";
 
 export interface SimulatePlanOptions {

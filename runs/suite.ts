@@ -1,6 +1,6 @@
-import type { TableDefinition } from "./comparison-table.ts";
+import type { TableDefinition } from "./results/comparison-table.ts";
 import type { MarkNeeds } from "./marks.ts";
-import type { Plan } from "./plan.ts";
+import type { Plan } from "./plans/plan.ts";
 import type { Expectation, Scenario } from "./scenario.ts";
 
 /** One scenario of a suite, with the topologies and seeds to run it on. */

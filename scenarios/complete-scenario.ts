@@ -4,7 +4,7 @@ import { CLIENT_TIMEOUT } from "../runs/faults/draw-faults.ts";
 import type { FaultDefinition } from "../runs/faults/fault-definition.ts";
 import type { Fault, FaultSubject, PlannedFault } from "../runs/faults/fault.ts";
 import { FAULTS } from "../runs/faults/fault-table.ts";
-import type { ClientPlan, Plan } from "../runs/plan.ts";
+import type { ClientPlan, Plan } from "../runs/plans/plan.ts";
 import type { DrawnPlan, Expectation, FindingKind, Scenario } from "../runs/scenario.ts";
 import type { FaultKind } from "../topologies/fault-model.ts";
 import { DEFAULT_LIMIT } from "./define-scenario.ts";

@@ -3,10 +3,10 @@
 import { messageKind } from "../host/message-name.ts";
 import { stepsOfMoment } from "../runs/faults/moment.ts";
 import { isAwaited, type Step } from "../runs/faults/trigger.ts";
-import { PLAN_SCHEMA } from "../runs/plan.ts";
+import { PLAN_SCHEMA } from "../runs/plans/plan.ts";
 import { isSlowProgram } from "../runs/program-run.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../runs/run.ts";
-import { supportedWorkloads } from "../runs/supported-operations.ts";
+import { supportedWorkloads } from "../runs/plans/supported-operations.ts";
 import { progressBound, type StepListener } from "../runs/world.ts";
 import type { NetworkTraceEvent } from "../sim/network/network-events.ts";
 import { UNNAMED } from "../sim/network/packet.ts";

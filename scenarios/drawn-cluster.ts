@@ -1,7 +1,7 @@
 import type { RandomStream } from "../host/random.ts";
 import { MILLISECOND } from "../host/time.ts";
 import type { MountPlan } from "../runs/cluster.ts";
-import type { Plan } from "../runs/plan.ts";
+import type { Plan } from "../runs/plans/plan.ts";
 
 const UNCACHED: MountPlan = { attributeCacheMin: 0, attributeCacheMax: 0 };
 

@@ -1,7 +1,7 @@
 /** The public module "faultline/scenarios", for writing scenarios of your own. */
 import type { Arbitrary } from "fast-check";
 import { checkKeys } from "../host/check-keys.ts";
-import type { Plan } from "../runs/plan.ts";
+import type { Plan } from "../runs/plans/plan.ts";
 import { planArbitrary as planArbitraryOf } from "../runs/shrink/plan-arbitrary.ts";
 import { completeScenario, type ScenarioFile } from "./complete-scenario.ts";
 
@@ -28,7 +28,7 @@ export type { Fault, FaultSubject, PlannedFault } from "../runs/faults/fault.ts"
 export type { Moment, MomentKind } from "../runs/faults/moment.ts";
 export type { CallStep, EventStep, MessageStep, Step, Trigger } from "../runs/faults/trigger.ts";
 export type { ObjectStoreNumbers } from "../topologies/topology.ts";
-export type { DiskNumbers, DiskProfileName, NetworkNumbers } from "../runs/hardware.ts";
+export type { DiskNumbers, DiskProfileName, NetworkNumbers } from "../runs/plans/hardware.ts";
 export type { Load, RateChange, Recovery } from "../runs/load/load.ts";
 export type {
   ClientPlan,
@@ -38,8 +38,8 @@ export type {
   PlannedOperation,
   StepAim,
   WorkloadKind,
-} from "../runs/plan.ts";
-export { PLAN_SCHEMA, WORKLOAD_KINDS } from "../runs/plan.ts";
+} from "../runs/plans/plan.ts";
+export { PLAN_SCHEMA, WORKLOAD_KINDS } from "../runs/plans/plan.ts";
 export {
   FINDING_KINDS,
   type DrawnPlan,

@@ -4,7 +4,7 @@
  */
 
 import type { MessageStep, Step } from "../runs/faults/trigger.ts";
-import { supportedWorkloads } from "../runs/supported-operations.ts";
+import { supportedWorkloads } from "../runs/plans/supported-operations.ts";
 import { DEFAULT_LIMIT } from "./define-scenario.ts";
 import { paceOfFailover, SURVEYED, type DesignSurvey, type SurveyedDesign } from "./design-survey.ts";
 import { ALL_NODES, defineScenario, drawCluster, hold, MILLISECOND } from "./kit.ts";

@@ -1,4 +1,4 @@
-import { expectationOf, parseCase, type Case } from "../runs/case.ts";
+import { expectationOf, parseCase, type Case } from "../runs/plans/case.ts";
 import { scenarios } from "./catalogue.ts";
 import lostWrite from "./cases/lost-acknowledged-write.json" with { type: "json" };
 import staleHandle from "./cases/stale-handle.json" with { type: "json" };

@@ -1,6 +1,6 @@
 import { SECOND } from "../host/time.ts";
 import type { MountPlan } from "../runs/cluster.ts";
-import type { Plan } from "../runs/plan.ts";
+import type { Plan } from "../runs/plans/plan.ts";
 
 /** How long Linux caches file attributes on network mounts by default (acregmin and acregmax, nfs(5)). */
 export const LINUX_MOUNT: MountPlan = { attributeCacheMin: 3 * SECOND, attributeCacheMax: 60 * SECOND };

@@ -1,5 +1,5 @@
 import { PlanError } from "../runs/cluster.ts";
-import type { Plan } from "../runs/plan.ts";
+import type { Plan } from "../runs/plans/plan.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../runs/run.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { topologyNamed } from "./catalogue.ts";

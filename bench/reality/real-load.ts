@@ -4,7 +4,7 @@ import type { Host } from "../../host/host.ts";
 import type { NetworkedNodeHost } from "../../host/nodejs/node-host.ts";
 import { runLoadClient } from "../../runs/load/load-client.ts";
 import { attemptTime, expectedOperations, fullLoad, LOAD_CLIENTS, type Load } from "../../runs/load/load.ts";
-import { OperationLog, type LoadRequest, type RecordedOperation } from "../../runs/operation-log.ts";
+import { OperationLog, type LoadRequest, type RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { ProcessCluster } from "../../tooling/process-cluster/process-cluster.ts";
 import type { ClusterClient, ClusterConfig, Topology } from "../../topologies/topology.ts";
 import { machineTime, overlap, processorTime, type Span } from "./machine-time.ts";

@@ -4,7 +4,7 @@ import { MICROSECOND, SECOND, type Duration } from "../../host/time.ts";
 import type { FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
 import { expectedOperations, LOAD_CLIENTS, type Load } from "../../runs/load/load.ts";
 import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
-import { PLAN_SCHEMA, type Plan } from "../../runs/plan.ts";
+import { PLAN_SCHEMA, type Plan } from "../../runs/plans/plan.ts";
 import { buildWorld } from "../../runs/world.ts";
 import { ObservedTrace } from "../../sim/trace.ts";
 import type { ClusterConfig, Topology } from "../../topologies/topology.ts";

@@ -15,8 +15,8 @@ import {
   type TriedMoment as Moment,
 } from "../../runs/cause.ts";
 import type { FaultReport } from "../../runs/faults/fault-report.ts";
-import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
-import type { Plan } from "../../runs/plan.ts";
+import { clientsOf, disksOf, lanesOf } from "../../runs/plans/machine-names.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { decisiveStep, type Story } from "../../explain/story/story.ts";
 import { storyOfRun } from "../../explain/story/story-of-run.ts";

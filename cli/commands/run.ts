@@ -4,7 +4,7 @@ import { SeedThread } from "../workers/worker-pool.ts";
 import { workerProgram } from "../../files/worker-program.ts";
 import { defineCommand } from "../shell/command.ts";
 import { REPORTER_OPTIONS, WORKERS_OPTION, type Arguments } from "../../terminal/syntax.ts";
-import { DEFAULT_VARIANTS } from "../../runs/variants.ts";
+import { DEFAULT_VARIANTS } from "../../runs/plans/variants.ts";
 import { setV8Options } from "../shell/v8-options.ts";
 
 const FORMS = [

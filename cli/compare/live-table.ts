@@ -2,7 +2,7 @@ import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import type { LastWrites } from "../../report/charts/last-writes.ts";
 import type { EntryRun, EntrySubject } from "../../report/entry-record.ts";
 import { buildHazardTable, cellsOf, type HazardEntry, type HazardTable } from "../../report/hazard-table.ts";
-import { DataTally } from "../../runs/data-tally.ts";
+import { DataTally } from "../../runs/results/data-tally.ts";
 import { UNJUDGED } from "../../runs/judge/data-outcome.ts";
 import { MetricsTally } from "../../runs/metrics/metrics-tally.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";

@@ -5,7 +5,7 @@ import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { withShipped } from "../../evaluation/saved/shipped.ts";
 import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
-import { missingOperations } from "../../runs/supported-operations.ts";
+import { missingOperations } from "../../runs/plans/supported-operations.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { findTopology } from "../../loading/find-topology.ts";
 import { loadTopology } from "../../loading/load-topology.ts";

@@ -2,7 +2,7 @@ import { msg, type Translatable } from "../../host/text/translatable.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { formatMoment } from "../../messages/format.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { firstDivergence } from "../../sim/divergence.ts";
 import { StepLog, type LoggedStep } from "../../sim/step-log.ts";
 import { databases } from "../workers/prepared-databases.ts";

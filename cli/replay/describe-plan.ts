@@ -1,7 +1,7 @@
 import { SECOND } from "../../host/time.ts";
 import { describeFault } from "../../explain/describe-fault.ts";
 import { fullLoad, LOAD_CLIENTS, type Load } from "../../runs/load/load.ts";
-import type { Plan, PlannedOperation } from "../../runs/plan.ts";
+import type { Plan, PlannedOperation } from "../../runs/plans/plan.ts";
 import { counted } from "../../explain/describe-problem.ts";
 import type { Terminal } from "../../terminal/terminal.ts";
 

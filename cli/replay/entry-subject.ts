@@ -1,5 +1,5 @@
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { text } from "../../terminal/usage-error.ts";
 import { chooseAny } from "../inputs/choose.ts";
 import { readSubject, variantSubject } from "../inputs/read-case.ts";

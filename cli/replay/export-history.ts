@@ -1,8 +1,8 @@
 import { SIMULATED_MODEL } from "../../checkers/catalogue.ts";
 import { isChange, leftBy } from "../../checkers/registers.ts";
 import { shellWord } from "../../explain/replay-command.ts";
-import { historyOf, type RecordedOperation } from "../../runs/operation-log.ts";
-import { PROBE_KEY } from "../../runs/verifier.ts";
+import { historyOf, type RecordedOperation } from "../../runs/clients/operation-log.ts";
+import { PROBE_KEY } from "../../runs/clients/verifier.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { writeOutput } from "../../files/output-file.ts";
 import type { Terminal } from "../../terminal/terminal.ts";

@@ -3,7 +3,7 @@ import type { RunReport } from "../../runs/run.ts";
 import { selectFinding, type Finding } from "../../runs/scenario.ts";
 import type { Subject } from "./replay-plan.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
-import { findShown } from "../../runs/case.ts";
+import { findShown } from "../../runs/plans/case.ts";
 
 /**
  * Returns the finding to explain: one of the requested kind, else the one that a link names or a saved case shows, else

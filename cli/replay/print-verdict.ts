@@ -3,7 +3,7 @@ import { gapMessage } from "../../explain/describe-tested.ts";
 import { listUntested } from "../../explain/summarize-tested.ts";
 import { formatMoment } from "../../messages/format.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
-import { conclusionOf } from "../../runs/gaps.ts";
+import { conclusionOf } from "../../runs/results/gaps.ts";
 import type { RunReport, Verdict } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { printDataOfRun } from "../../terminal/print-data.ts";

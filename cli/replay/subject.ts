@@ -1,9 +1,9 @@
 import { MomentCodeError, parseMomentCode, type MomentCode } from "../../explain/timeline/moment-code.ts";
 import { unpackPlan } from "../../explain/timeline/plan-code.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import { topologyOf } from "../../scenarios/run-plan.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";

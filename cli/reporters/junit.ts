@@ -8,7 +8,7 @@ import type { Terminal } from "../../terminal/terminal.ts";
 import { againstCommand } from "./against-command.ts";
 import { junitDocument, type JunitResult, type TestCase } from "./junit-document.ts";
 import type { Reporter } from "./reporter.ts";
-import { compareSeverity } from "../../runs/finding-table.ts";
+import { compareSeverity } from "../../runs/judge/finding-table.ts";
 import { listResults } from "../../report/entry-result.ts";
 import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
 import {

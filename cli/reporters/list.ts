@@ -1,7 +1,7 @@
 import { zeroFailureUpperBound } from "../../report/comparison/unseen.ts";
 import { DATA_MARKS, dataLabel, stateOf } from "../../explain/describe-data.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
-import { isGap } from "../../runs/gaps.ts";
+import { isGap } from "../../runs/results/gaps.ts";
 import { isForeseen } from "../../runs/scenario.ts";
 import { problemText as crashProblemText, writeIndented } from "../crash/crash-failure.ts";
 import { againstCommand } from "./against-command.ts";
@@ -14,7 +14,7 @@ import { formatRate } from "../shell/progress.ts";
 import { displayWidth, wrap, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
 import type { Reporter, RunTitle } from "./reporter.ts";
-import { compareSeverity } from "../../runs/finding-table.ts";
+import { compareSeverity } from "../../runs/judge/finding-table.ts";
 import { listFailures, listResults } from "../../report/entry-result.ts";
 import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
 import {

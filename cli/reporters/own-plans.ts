@@ -1,6 +1,6 @@
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
-import type { Plan } from "../../runs/plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { loadScenario } from "../../loading/load-scenario.ts";
 import { isScenarioFile } from "../../loading/scenario-word.ts";
 import { labelled, type Terminal } from "../../terminal/terminal.ts";

@@ -5,7 +5,7 @@ import { resultOf } from "../../report/entry-result.ts";
 import { recordRun, type Surroundings } from "../../explain/recording/record-run.ts";
 import { savedRunText, type PackedRun, type SavedRun } from "../../explain/recording/saved-run.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";
 import { ownTopologies } from "../../scenarios/own-topologies.ts";
 import { build } from "../../files/build.ts";

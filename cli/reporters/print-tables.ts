@@ -2,7 +2,7 @@ import { measureTitle } from "../../report/describe-claim.ts";
 import { formatFigure } from "../../messages/format-figure.ts";
 import type { Language } from "../../messages/render.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import type { ComparisonTable } from "../../runs/comparison-table.ts";
+import type { ComparisonTable } from "../../runs/results/comparison-table.ts";
 import { displayWidth, fit, wrap, type Terminal } from "../../terminal/terminal.ts";
 
 const INDENT = "  ";

@@ -6,7 +6,7 @@ import { counted } from "../../explain/describe-problem.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import type { DataState } from "../../runs/judge/data-outcome.ts";
-import { worstFinding } from "../../runs/tally.ts";
+import { worstFinding } from "../../runs/results/tally.ts";
 import { build } from "../../files/build.ts";
 import { replayCommand } from "../inputs/choose.ts";
 import type { Terminal } from "../../terminal/terminal.ts";

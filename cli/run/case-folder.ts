@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { scenarioWord } from "../../report/suite-report.ts";
-import type { Case } from "../../runs/case.ts";
+import type { Case } from "../../runs/plans/case.ts";
 import type { SuiteCase } from "../../runs/suite.ts";
 import { isForeseen, type Expectation } from "../../runs/scenario.ts";
 import { keptCases } from "../../scenarios/kept-cases.ts";

@@ -1,4 +1,4 @@
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { completeScenario, type ScenarioFile } from "../../scenarios/complete-scenario.ts";
 import { importModule } from "../../loading/import-module.ts";

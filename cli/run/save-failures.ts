@@ -4,10 +4,10 @@ import { shrinkFailure, toCase, type Shrinking } from "../../cases/make-case.ts"
 import { runQuickly } from "../../cases/plan-runner.ts";
 import { isSameTopology } from "../../loading/find-topology.ts";
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
-import { identityOf, isSameFinding, type FindingIdentity } from "../../runs/finding-identity.ts";
-import { compareSeverity, propertiesOf } from "../../runs/finding-table.ts";
-import type { Plan } from "../../runs/plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
+import { identityOf, isSameFinding, type FindingIdentity } from "../../runs/judge/finding-identity.ts";
+import { compareSeverity, propertiesOf } from "../../runs/judge/finding-table.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { isForeseen, type Expectation } from "../../runs/scenario.ts";
 import { topologyOf } from "../../scenarios/run-plan.ts";
 import { subjectOfEntry } from "../replay/entry-subject.ts";

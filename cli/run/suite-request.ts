@@ -4,7 +4,7 @@ import { metricsFor } from "../../scenarios/claims/entries-for.ts";
 import type { MarkNeeds } from "../../runs/marks.ts";
 import type { EntrySubject } from "../../report/entry-record.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import type { TableDefinition } from "../../runs/comparison-table.ts";
+import type { TableDefinition } from "../../runs/results/comparison-table.ts";
 import { belongsTo, type Shard, type SuiteCase, type SuiteMode } from "../../runs/suite.ts";
 
 /** A request to run a suite or a single scenario. */

@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { workerProgram } from "../../files/worker-program.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { SeedJob, SeedResult } from "./worker-messages.ts";
 import { WorkerPool, type SeedThread } from "./worker-pool.ts";
 

@@ -2,7 +2,7 @@ import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { findTopology } from "../../loading/find-topology.ts";
 import { workerProgram } from "../../files/worker-program.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { isSlowProgram } from "../../runs/program-run.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { calmPlan, surveyDesign, type DesignSurvey } from "../../scenarios/design-survey.ts";

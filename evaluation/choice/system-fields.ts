@@ -1,6 +1,6 @@
 import { parseDuration } from "../../host/parse-duration.ts";
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../host/time.ts";
-import { LARGEST_VALUE } from "../../runs/plan.ts";
+import { LARGEST_VALUE } from "../../runs/plans/plan.ts";
 import { CONSISTENCIES, DEFAULT_SYSTEM, MINUTES_A_YEAR, type System } from "../system.ts";
 
 const HOUR = 60 * MINUTE;

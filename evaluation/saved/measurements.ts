@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { natural } from "../../runs/basic-schemas.ts";
+import { natural } from "../../runs/plans/basic-schemas.ts";
 import { BOUNDS, SINGLE_VARIATIONS, type Variation } from "../costs.ts";
 import { EXPERIMENT_IDS, type ExperimentId } from "../experiments.ts";
 import { SIZES, type Size } from "../scale.ts";

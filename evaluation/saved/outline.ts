@@ -3,7 +3,7 @@
  */
 
 import * as v from "valibot";
-import { natural } from "../../runs/basic-schemas.ts";
+import { natural } from "../../runs/plans/basic-schemas.ts";
 import { completeTopology } from "../../topologies/design.ts";
 import { FAULT_KINDS } from "../../topologies/fault-model.ts";
 import type { ModePromise } from "../../topologies/promises.ts";

@@ -1,6 +1,6 @@
 import { fieldsOf } from "../../host/message-name.ts";
 import type { EventOf } from "../../runs/events.ts";
-import { valueLabel } from "../../runs/plan.ts";
+import { valueLabel } from "../../runs/plans/plan.ts";
 import type { NumberingExhibit } from "../../topologies/events.ts";
 import { attempt } from "./formats/attempt.ts";
 import type { Pair } from "./stored-pairs.ts";

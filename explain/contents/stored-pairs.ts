@@ -3,7 +3,7 @@ import { MalformedBytesError } from "../../engine/index.ts";
 import { Codec, CodecError } from "../../host/codec.ts";
 import { decodeLeniently } from "../../host/utf8.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
-import { valueLabel } from "../../runs/plan.ts";
+import { valueLabel } from "../../runs/plans/plan.ts";
 import type { DescribeStored } from "../../sim/kernel.ts";
 import { decodeOperation } from "../../topologies/decode-operation.ts";
 import { keysOf, type ClientOperation } from "../../topologies/operation.ts";

@@ -1,5 +1,5 @@
 import { NOTHING } from "../../runs/describe-stored.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import { LOG_DIRECTORY } from "../../topologies/blocks/log.ts";
 import { is, namesKey, type StoryRecord } from "./events.ts";
 import { effectsOf, isAt, isSameValue, type Effect, type Observation, type QualifiedKey } from "./observations.ts";

@@ -1,5 +1,5 @@
-import { clientsOf, disksOf, lanesOf } from "../../runs/machine-names.ts";
-import type { Plan } from "../../runs/plan.ts";
+import { clientsOf, disksOf, lanesOf } from "../../runs/plans/machine-names.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { Topology } from "../../topologies/topology.ts";
 
 /** The machines of a run, in display order. */

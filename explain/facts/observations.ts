@@ -1,6 +1,6 @@
 import type { HistoryValue } from "../../checkers/history.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { StoredKind } from "../../topologies/stored-values.ts";
 
 /** Translates operations into what they mean for single keys, with values as "key-stored" events show them. */

@@ -1,5 +1,5 @@
 import type { RunMetrics } from "../../runs/metrics/measure-run.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Contents } from "../contents/contents.ts";
 import type { CausalGraph } from "./causality.ts";

@@ -1,6 +1,6 @@
 import type { Exhibit } from "../../host/host.ts";
 import { storedDescriber } from "../../runs/describe-stored.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunPlanOptions, RunReport } from "../../runs/run.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { isOwnDesign } from "../../topologies/family.ts";

@@ -2,7 +2,7 @@ import { longestOutageOf } from "../../checkers/availability.ts";
 import { staleReads } from "../../checkers/staleness.ts";
 import { traceOfAnswer } from "../../runs/judge/operation-trace.ts";
 import { registerHistory } from "../../runs/judge/registers.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 
 /** What clients noticed of a run, whether or not it broke a promise. */

@@ -1,4 +1,4 @@
-import { VERIFIER } from "../../runs/machine-names.ts";
+import { VERIFIER } from "../../runs/plans/machine-names.ts";
 import { decisiveStep, type Story, type StoryStep } from "../story/story.ts";
 import { indexOf, type PicturedRun } from "./run-index.ts";
 import type { OperationScene } from "./scene.ts";

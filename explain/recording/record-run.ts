@@ -1,8 +1,8 @@
 import type { Message } from "../../host/text/message.ts";
 import type { Drain } from "../../host/drain.ts";
-import { conclusionOf } from "../../runs/gaps.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
-import type { Plan } from "../../runs/plan.ts";
+import { conclusionOf } from "../../runs/results/gaps.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { selectFinding, type Expectation, type Finding } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";

@@ -1,5 +1,5 @@
 import type { Message } from "../../host/text/message.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunReport, Verdict } from "../../runs/run.ts";
 import type { FindingKind } from "../../runs/scenario.ts";
 import type { RunFacts } from "../facts/run-facts.ts";

@@ -3,7 +3,7 @@
  * the run.
  */
 
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { Story } from "../story/story.ts";
 import type { RunOutcome } from "./run-outcome.ts";
 

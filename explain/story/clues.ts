@@ -1,6 +1,6 @@
 import type { Message } from "../../host/text/message.ts";
 import { traceOfAnswer, traceOfCall } from "../../runs/judge/operation-trace.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { Moment } from "../facts/cause-chain.ts";
 import type { CopyRecord } from "../facts/copy-record.ts";
 import { checkedMessage, type IdAfter } from "../../messages/english.ts";

@@ -1,5 +1,5 @@
 import type { Message } from "../../host/text/message.ts";
-import { OPERATOR, VERIFIER } from "../../runs/machine-names.ts";
+import { OPERATOR, VERIFIER } from "../../runs/plans/machine-names.ts";
 import { isMessageId } from "../../messages/english.ts";
 import { shownValues } from "../../messages/shown-values.ts";
 import { writtenBy } from "../facts/observations.ts";

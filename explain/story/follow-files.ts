@@ -8,7 +8,7 @@ import { dropsTable, recordsIn, tablesIn, type StoryRecord, type StoryTrace } fr
 import { explainForeignWriter } from "./shared-disk/foreign-writer.ts";
 import { explainUnflushed } from "./shared-disk/unflushed.ts";
 import { lastRecord, type ToldRun } from "./told-run.ts";
-import { propertiesOf } from "../../runs/finding-table.ts";
+import { propertiesOf } from "../../runs/judge/finding-table.ts";
 import { baseName } from "../contents/formats/files.ts";
 
 /** Follows a failed or outdated read on a shared disk to the file that it needed, and to the node that changed the file. */

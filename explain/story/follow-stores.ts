@@ -1,5 +1,5 @@
 import { NOTHING } from "../../runs/describe-stored.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import { chainBehind } from "../facts/cause-chain.ts";
 import { endOf, Weight, type Clue } from "./clues.ts";
 import { is, recordsIn, type RecordOf, type StoryRecord } from "../facts/events.ts";

@@ -1,5 +1,5 @@
 import { NOTHING } from "../../runs/describe-stored.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { clueAt, endOf, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
 import { listFacts, listSenders, stateCause } from "./copies/copy-facts.ts";

@@ -1,7 +1,7 @@
 import type { Message } from "../../host/text/message.ts";
 import { checkedMessage } from "../../messages/english.ts";
 import type { StrikeReport } from "../../runs/faults/fault-report.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
 import { messageOf } from "../wording/record-message.ts";
 import { storyMessage, Weight, type Clue } from "./clues.ts";

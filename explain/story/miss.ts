@@ -1,5 +1,5 @@
 import type { Message } from "../../host/text/message.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { StoryRecord } from "../facts/events.ts";
 import type { Holding, Lineage, Version } from "../facts/lineage.ts";
 import type { ToldRun } from "./told-run.ts";

@@ -3,7 +3,7 @@
  * decides, so these steps state nothing about that.
  */
 import { traceOfCall } from "../../runs/judge/operation-trace.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { findAdapterResult, findRelay } from "./answering-node.ts";
 import { clueAt, endOf, eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";

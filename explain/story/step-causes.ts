@@ -1,5 +1,5 @@
 /** Finds the messages that a node got before it acted. It follows the chain of events, and knows no message by its name. */
-import { VERIFIER } from "../../runs/machine-names.ts";
+import { VERIFIER } from "../../runs/plans/machine-names.ts";
 import { arrivalBehind, chainBehind, type Moment } from "../facts/cause-chain.ts";
 import { isRead } from "../facts/event-kinds.ts";
 import { is, isHeard, recordsIn, type StoryRecord } from "../facts/events.ts";

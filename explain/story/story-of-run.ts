@@ -1,5 +1,5 @@
 import { storedDescriber } from "../../runs/describe-stored.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { isSlowProgram } from "../../runs/program-run.ts";
 import { runPlanOn, type RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";

@@ -1,6 +1,6 @@
 import type { Message } from "../../host/text/message.ts";
 import type { JudgedHarm } from "../../runs/judge/data-outcome.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { FindingKind } from "../../runs/scenario.ts";
 import type { CopyRecord } from "../facts/copy-record.ts";
 import { formatTime } from "../../messages/format.ts";

@@ -30,7 +30,7 @@ import { listCauses } from "./step-causes.ts";
 import { findRowOfStep } from "./step-row.ts";
 import { decisiveStep, MAX_LIFELINE_STEPS, MAX_STEPS, type Story, type StoryStep } from "./story.ts";
 import type { ToldRun } from "./told-run.ts";
-import { propertiesOf } from "../../runs/finding-table.ts";
+import { propertiesOf } from "../../runs/judge/finding-table.ts";
 
 /** The most steps that come from the finding's own trail. The rest are kept for faults, roles and decisions. */
 const MAX_FOLLOWED = 7;

@@ -1,6 +1,6 @@
 import type { SampledRun } from "../facts/find-copies.ts";
 import type { FaultReport } from "../../runs/faults/fault-report.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { recordsIn, type StoryRecord } from "../facts/events.ts";
 import type { MessageFacts } from "../facts/exchanges.ts";

@@ -1,4 +1,4 @@
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { isSlowProgram } from "../../runs/program-run.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../../runs/run.ts";
 import type { Topology } from "../../topologies/topology.ts";

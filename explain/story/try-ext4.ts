@@ -1,5 +1,5 @@
 import type { Message } from "../../host/text/message.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
 import { storyMessage } from "./clues.ts";

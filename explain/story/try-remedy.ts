@@ -1,9 +1,9 @@
 import type { Message } from "../../host/text/message.ts";
 import { PlanError } from "../../runs/cluster.ts";
-import { conclusionOf } from "../../runs/gaps.ts";
+import { conclusionOf } from "../../runs/results/gaps.ts";
 import type { Harm } from "../../runs/judge/data-outcome.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../../runs/run.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
 import { repairsFor, type Repair, type Trouble } from "../../scenarios/remedies.ts";

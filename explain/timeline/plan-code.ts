@@ -1,6 +1,6 @@
 import { deflateSync, inflateSync, strFromU8, strToU8 } from "fflate/browser";
-import type { Plan } from "../../runs/plan.ts";
-import { parsePlan, PlanShapeError } from "../../runs/plan-schema.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
+import { parsePlan, PlanShapeError } from "../../runs/plans/plan-schema.ts";
 import { shortened } from "../../messages/format.ts";
 import { MomentCodeError } from "./moment-code.ts";
 

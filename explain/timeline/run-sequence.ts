@@ -2,7 +2,7 @@ import { formatRoughly } from "../../messages/format.ts";
 import { printable } from "../../messages/printable.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { eventField } from "../../runs/events.ts";
-import { OPERATOR, VERIFIER } from "../../runs/machine-names.ts";
+import { OPERATOR, VERIFIER } from "../../runs/plans/machine-names.ts";
 import { selectDistinct } from "./distinct-events.ts";
 import { EventSelection, Presence } from "./event-selection.ts";
 import { Followables, nameWrite, parseWrite, type FollowTarget } from "./follow.ts";

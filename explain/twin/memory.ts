@@ -1,4 +1,4 @@
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { runPlanOn, type RunPlanOptions } from "../../runs/run.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { shortened } from "../../messages/format.ts";

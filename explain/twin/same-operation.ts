@@ -1,5 +1,5 @@
 import { isEvent, eventField } from "../../runs/events.ts";
-import { VERIFIER } from "../../runs/machine-names.ts";
+import { VERIFIER } from "../../runs/plans/machine-names.ts";
 import { isRoutineMessage } from "../wording/message-name.ts";
 import type { Act } from "./acts.ts";
 import { leadingTo } from "./causal-order.ts";

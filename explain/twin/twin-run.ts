@@ -1,7 +1,7 @@
 import type { Message } from "../../host/text/message.ts";
 import type { FaultFate } from "../../runs/faults/fault-report.ts";
-import { conclusionOf } from "../../runs/gaps.ts";
-import type { Plan } from "../../runs/plan.ts";
+import { conclusionOf } from "../../runs/results/gaps.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport, type Verdict } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { RetainedTrace } from "../../sim/trace.ts";

@@ -19,7 +19,7 @@ export interface NamedMessage {
 /** The packets of TCP itself. A reset is not routine: it is how a node learns that its peer is gone. */
 const HANDSHAKE: ReadonlySet<unknown> = new Set(["syn", "syn-ack", "ack", "fin"]);
 
-/** What clients append to the label of a value: its size, and filler (runs/plan.ts). */
+/** What clients append to the label of a value: its size, and filler (runs/plans/plan.ts). */
 const PADDING = /\|\d+\|[.…]*$/;
 
 /** Names the message of a "message-sent", "-held", "-delivered" or "-dropped" record. Each of them has the name. */

@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { streamOf } from "../../runs/shrink/plan-arbitrary.ts";
 import type { FailureOptions } from "./failure.ts";
 

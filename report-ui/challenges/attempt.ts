@@ -1,6 +1,6 @@
 import type { Message } from "../../host/text/message.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { planOfSession } from "../playground/session-plan.ts";
 import type { Session } from "../playground/session.ts";
 import type { ChallengeId } from "./challenge.ts";

@@ -4,7 +4,7 @@ import type { Message } from "../../host/text/message.ts";
 import { checkedMessage, type IdAfter } from "../../messages/english.ts";
 import { excusesHarm } from "../../runs/faults/excuse.ts";
 import type { FoundHarm } from "../../runs/judge/data-outcome.ts";
-import type { RecordedOperation } from "../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { NO_KEY } from "../playground/session-plan.ts";
 import type { ChallengeId } from "./challenge.ts";

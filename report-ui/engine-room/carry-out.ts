@@ -1,9 +1,9 @@
 import type { Drain } from "../../host/drain.ts";
 import { recordRun, type Surroundings } from "../../explain/recording/record-run.ts";
 import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
-import type { Plan } from "../../runs/plan.ts";
-import { parsePlan } from "../../runs/plan-schema.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
+import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { scenarios, topologyNamed } from "../../scenarios/catalogue.ts";
 import { completeScenario } from "../../scenarios/complete-scenario.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";

@@ -1,4 +1,4 @@
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { Attempt, Ruling } from "../challenges/attempt.ts";
 import type { RunOutcome, RunPhase } from "../../explain/recording/run-outcome.ts";
 import type { RunSubject, ShrinkProgress, Stretch, StretchRequest, ToEngineRoom } from "./messages.ts";

@@ -4,7 +4,7 @@ import { InsidesRecorder } from "../../explain/facts/insides-recorder.ts";
 import { machinesOf, type Machines } from "../../explain/facts/machines.ts";
 import { NewsReader } from "../../explain/picture/run-news.ts";
 import { GrowingRun } from "../../runs/growing-run.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { nextAppTurn, planOfSession } from "../playground/session-plan.ts";
 import { isBusy, MAX_UNTIL, topologyOf, type Session } from "../playground/session.ts";

@@ -1,6 +1,6 @@
 import type { Drain } from "../../host/drain.ts";
 import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { selectFinding } from "../../runs/scenario.ts";
 import { planSize } from "../../runs/shrink/items.ts";
 import { shrinkViolation } from "../../runs/shrink/shrink-violation.ts";

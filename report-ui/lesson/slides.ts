@@ -1,7 +1,7 @@
 import { sort } from "d3";
 import type { Language } from "../../messages/render.ts";
 import { Film } from "../../explain/picture/film.ts";
-import { clientsByMachine } from "../../runs/plan.ts";
+import { clientsByMachine } from "../../runs/plans/plan.ts";
 import type { Mark, Target } from "../picture/marks.ts";
 import type { ExtraPart, Part } from "../picture/shapes.ts";
 import type { FoundRuns, Shown } from "./hunt.ts";

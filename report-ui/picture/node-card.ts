@@ -1,6 +1,6 @@
 import { sum } from "d3";
 import type { CopyScene, NodeScene, StoreScene, TableScene, ValueScene } from "../../explain/picture/scene.ts";
-import { PROBE_KEY } from "../../runs/verifier.ts";
+import { PROBE_KEY } from "../../runs/clients/verifier.ts";
 import type { Drawing } from "./drawing.ts";
 import { logRow } from "./log-row.ts";
 import {

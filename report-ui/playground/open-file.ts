@@ -1,9 +1,9 @@
-import { parseCase } from "../../runs/case.ts";
+import { parseCase } from "../../runs/plans/case.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
 import { PlanError } from "../../runs/cluster.ts";
-import type { Plan } from "../../runs/plan.ts";
-import { parsePlan, PlanShapeError } from "../../runs/plan-schema.ts";
-import { checkMachineNames } from "../../runs/machine-names.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
+import { parsePlan, PlanShapeError } from "../../runs/plans/plan-schema.ts";
+import { checkMachineNames } from "../../runs/plans/machine-names.ts";
 import { UnknownModeError } from "../../topologies/unknown-mode.ts";
 import type { OpenedRun } from "../run/run-session.ts";
 

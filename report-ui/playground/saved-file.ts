@@ -1,5 +1,5 @@
-import { CASE_SCHEMA, type Case } from "../../runs/case.ts";
-import type { Plan } from "../../runs/plan.ts";
+import { CASE_SCHEMA, type Case } from "../../runs/plans/case.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
 
 /** The name and content of a file to download. */

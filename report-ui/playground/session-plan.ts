@@ -1,7 +1,7 @@
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { familyOf } from "../../topologies/family.ts";
 import type { FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
-import { PLAN_SCHEMA, type ClientPlan, type ClientStep, type Plan } from "../../runs/plan.ts";
+import { PLAN_SCHEMA, type ClientPlan, type ClientStep, type Plan } from "../../runs/plans/plan.ts";
 import { machines } from "../../scenarios/machines.ts";
 import { isBusy, isPayment, outagesOf, serversOf, type Act, type Session } from "./session.ts";
 

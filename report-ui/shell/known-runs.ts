@@ -1,5 +1,5 @@
 import type { SuiteReport } from "../../report/suite-report.ts";
-import type { Case } from "../../runs/case.ts";
+import type { Case } from "../../runs/plans/case.ts";
 import type { KnownRun, OpenedRun } from "../run/run-session.ts";
 
 /**

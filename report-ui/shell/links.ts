@@ -1,5 +1,5 @@
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { formatRoute, type ScreenSettings } from "./route.ts";
 
 /** Returns the address of a claim of the evaluated document, such as "SD-2". */

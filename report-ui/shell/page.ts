@@ -7,7 +7,7 @@ import { render, type Language } from "../../messages/render.ts";
 import { momentAtTime, timeOf } from "../../explain/facts/history.ts";
 import type { PackedRun } from "../../explain/recording/saved-run.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
 import type { Engine, LiveEngine, Referee } from "../engine-room/engine.ts";
 import { withSavedRuns } from "../engine-room/saved-runs.ts";

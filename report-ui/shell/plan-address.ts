@@ -1,6 +1,6 @@
 import { MomentCodeError } from "../../explain/timeline/moment-code.ts";
 import { packPlan, unpackPlan } from "../../explain/timeline/plan-code.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { formatRowChoice, parseRowChoice, type RowChoice } from "./row-choice.ts";
 
 /** A run with a plan of its own, as an address contains it. */

@@ -1,5 +1,5 @@
 import type { Message } from "../../host/text/message.ts";
-import { worstFinding } from "../../runs/tally.ts";
+import { worstFinding } from "../../runs/results/tally.ts";
 import { judgedConsistency } from "../judged-consistency.ts";
 import { checkedMessage } from "../../messages/english.ts";
 import type { SuiteReport, SuiteReportEntry } from "../suite-report.ts";

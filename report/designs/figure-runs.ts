@@ -5,7 +5,7 @@ import { DEFINITIONS, type Definition, type FigureId } from "../../evaluation/fi
 import { seedsOf, type Measurements } from "../../evaluation/saved/measurements.ts";
 import { systemOfRuns } from "../../evaluation/saved/shipped.ts";
 import { FAILURE_KINDS } from "../../evaluation/system.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
 

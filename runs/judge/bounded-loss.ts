@@ -4,7 +4,7 @@ import type { Duration } from "../../host/time.ts";
 import type { FaultKind } from "../../topologies/fault-model.ts";
 import { LOSS_FAULTS, type ModePromise } from "../../topologies/promises.ts";
 import { definitionOf } from "../faults/fault-table.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { lostChanges } from "./healed-cluster.ts";

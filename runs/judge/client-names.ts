@@ -1,6 +1,6 @@
-import { clientNameOf } from "../machine-names.ts";
-import type { RecordedOperation } from "../operation-log.ts";
-import type { Plan } from "../plan.ts";
+import { clientNameOf } from "../plans/machine-names.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
+import type { Plan } from "../plans/plan.ts";
 import type { Finding } from "../scenario.ts";
 
 /** The parameters in which checkers give the number of a process, or a list of them. */

@@ -4,7 +4,7 @@ import { MISSING_DATA } from "../../checkers/register-flaws.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import type { FaultKind } from "../../topologies/fault-model.ts";
 import { NOT_PRIMARY } from "../../topologies/routed-client.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { Evidence } from "./evidence.ts";
 import { IMPOSSIBLE } from "./service.ts";
 

@@ -1,6 +1,6 @@
 import type { Operation } from "../../checkers/history.ts";
 import type { Violation } from "../../checkers/verdict.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { Finding, FindingKind } from "../scenario.ts";
 import { tracedKeys } from "./operation-trace.ts";
 

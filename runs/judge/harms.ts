@@ -3,7 +3,7 @@
 import { describeValue } from "../../checkers/support/describe-value.ts";
 import type { Operation } from "../../checkers/history.ts";
 import { harmOfDisorder, MISSING_DATA, type ReadFlaw } from "../../checkers/register-flaws.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { Finding } from "../scenario.ts";
 import { allowedRollbacks } from "./bounded-loss.ts";
 import { HARMS, type FoundHarm, type Harm } from "./data-outcome.ts";
@@ -16,7 +16,7 @@ import { isBinding } from "./promise-status.ts";
 import { readFlaws } from "./read-flaws.ts";
 import { refusedRead } from "./refused-reads.ts";
 import { describeChange } from "./registers.ts";
-import { propertiesOf, UNORDERED } from "../finding-table.ts";
+import { propertiesOf, UNORDERED } from "./finding-table.ts";
 
 /** A loss counts as total only if this many keys from before the faults are gone. Fewer may be just the newest. */
 const MIN_OLD_KEYS = 4;

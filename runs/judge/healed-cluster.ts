@@ -8,7 +8,7 @@ import type { Violation } from "../../checkers/verdict.ts";
 import type { Duration } from "../../host/time.ts";
 import { epochOf, placeOf } from "../../topologies/position.ts";
 import type { SyncMode } from "../../topologies/topology.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { Finding, FindingKind } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingAt, findingFrom, findingOf } from "./findings.ts";

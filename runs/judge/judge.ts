@@ -11,7 +11,7 @@ import { epochOf, placeOf } from "../../topologies/position.ts";
 import type { ModePromise } from "../../topologies/promises.ts";
 import { isEvent, type TraceKind } from "../events.ts";
 import type { Finding } from "../scenario.ts";
-import type { PromiseCount } from "../tested.ts";
+import type { PromiseCount } from "../results/tested.ts";
 import { betweenRollbacks, lossesBeyondBound } from "./bounded-loss.ts";
 import { findUnexplainedCrashes } from "./crashes.ts";
 import { findHandlerPanic } from "./panics.ts";

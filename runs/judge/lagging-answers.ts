@@ -1,6 +1,6 @@
 import { epochOf, placeOf } from "../../topologies/position.ts";
 import { isEvent } from "../events.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { Finding, FindingKind } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingFrom } from "./findings.ts";

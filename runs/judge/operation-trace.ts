@@ -2,7 +2,7 @@ import type { HistoryValue } from "../../checkers/history.ts";
 import { partitionPoint } from "../../host/partition-point.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { isEvent } from "../events.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 
 /** Finds the trace records of an operation: those of its client, and those of the node that answered. */
 

@@ -7,8 +7,8 @@ import { wronglyOverdrawn } from "../../checkers/workloads/impossible-balances.t
 import { wrongRefusals } from "../../checkers/workloads/wrong-refusals.ts";
 import { compareKeys } from "../../topologies/key-order.ts";
 import type { ModePromise } from "../../topologies/promises.ts";
-import type { RecordedOperation } from "../operation-log.ts";
-import { WORKLOAD_KINDS, type WorkloadKind } from "../plan.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
+import { WORKLOAD_KINDS, type WorkloadKind } from "../plans/plan.ts";
 import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingFrom } from "./findings.ts";

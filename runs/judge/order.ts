@@ -1,8 +1,8 @@
 import { checkLinearizable } from "../../checkers/linearizability/check-linearizable.ts";
 import { checkListAppend } from "../../checkers/transactions/list-append.ts";
 import type { CheckResult, Violation } from "../../checkers/verdict.ts";
-import type { RecordedOperation } from "../operation-log.ts";
-import type { WorkloadKind } from "../plan.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
+import type { WorkloadKind } from "../plans/plan.ts";
 import type { FindingKind } from "../scenario.ts";
 import { checkAccounts } from "../../checkers/workloads/accounts.ts";
 import { doubtful, registerHistory } from "./registers.ts";

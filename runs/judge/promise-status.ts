@@ -1,7 +1,7 @@
 import type { ModePromise } from "../../topologies/promises.ts";
 import { isEvent } from "../events.ts";
-import type { RecordedOperation } from "../operation-log.ts";
-import type { PromiseCount, PromiseStatus } from "../tested.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
+import type { PromiseCount, PromiseStatus } from "../results/tested.ts";
 import { testsLossBound } from "./bounded-loss.ts";
 import type { Evidence } from "./evidence.ts";
 import { attemptsAfterTakeover } from "./lone-outage.ts";

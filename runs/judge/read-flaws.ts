@@ -7,7 +7,7 @@ import type { HistoryValue, Operation } from "../../checkers/history.ts";
 import { identityOf, isList, type Identity } from "../../checkers/support/identity.ts";
 import { registerFlaws, type ReadFlaw } from "../../checkers/register-flaws.ts";
 import { registersOf } from "../../checkers/registers.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 
 /**
  * Finds the flaws of all reads. A read of several keys may have one for each.

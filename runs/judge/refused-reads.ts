@@ -1,6 +1,6 @@
 import type { TraceRecord } from "../../sim/trace.ts";
 import { isEvent, type EventOf } from "../events.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findFailedReads, NOT_SERVING } from "./failed-reads.ts";

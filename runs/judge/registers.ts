@@ -4,7 +4,7 @@ import { isAnswer, isChange, leftBy } from "../../checkers/registers.ts";
 import { scansAsReads } from "../../checkers/linearizability/scans.ts";
 import { classifySnapshots, type ClassifiedRead } from "../../checkers/snapshot-reads.ts";
 import { compareKeys } from "../../topologies/key-order.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 
 /**
  * Returns the operations on registers, for checkers of single registers. Replaces each scan by reads with the scan's

@@ -1,7 +1,7 @@
 /** Decides which answers to a repeated final read (`read-again.ts`) may show that a missing write is still there. */
 import type { HistoryValue } from "../../checkers/history.ts";
 import { isAnswer, isChange, leftBy } from "../../checkers/registers.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 
 /** What a node answered when a final read was repeated. */
 export interface RepeatedAnswer {

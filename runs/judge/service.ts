@@ -1,6 +1,6 @@
 import type { Duration } from "../../host/time.ts";
 import { isEvent } from "../events.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingOf } from "./findings.ts";

@@ -1,4 +1,4 @@
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 
 /**
  * Returns what a check finds missing in the final reads, and also in every answer to their repetition

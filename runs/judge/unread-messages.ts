@@ -1,8 +1,8 @@
 import type { TraceEvent } from "../../host/trace.ts";
 import { decodeOperation } from "../../topologies/decode-operation.ts";
 import { isEvent, type EventOf } from "../events.ts";
-import { isOrdinaryOperation } from "../plan-schema.ts";
-import { toClientOperation, type Plan } from "../plan.ts";
+import { isOrdinaryOperation } from "../plans/plan-schema.ts";
+import { toClientOperation, type Plan } from "../plans/plan.ts";
 import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingAt } from "./findings.ts";

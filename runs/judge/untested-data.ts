@@ -1,7 +1,7 @@
 import type { Operation } from "../../checkers/history.ts";
 import type { FaultReport } from "../faults/fault-report.ts";
-import type { Gap } from "../gaps.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { Gap } from "../results/gaps.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { UntestedReason } from "./data-outcome.ts";
 import type { Evidence } from "./evidence.ts";
 import { splitByKey } from "./read-flaws.ts";

@@ -4,7 +4,7 @@ import { epochOf, placeOf } from "../../topologies/position.ts";
 import type { ModePromise } from "../../topologies/promises.ts";
 import type { SyncMode } from "../../topologies/topology.ts";
 import { asDeclared } from "../events.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 
 /**
  * These functions select the operations that a promise covers. A read that it does not cover is left out; a change

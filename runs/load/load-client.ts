@@ -1,8 +1,8 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
 import type { ClusterClient, ReadTarget } from "../../topologies/topology.ts";
-import { carryOut, READY_POLL, type OperationRecorder } from "../client.ts";
-import type { ClientStep } from "../plan.ts";
+import { carryOut, READY_POLL, type OperationRecorder } from "../clients/client.ts";
+import type { ClientStep } from "../plans/plan.ts";
 import { drawExponential } from "./exponential.ts";
 import { keyNamed, LOAD_CLIENTS, preparedLabel, ratePeriods, type FullLoad, type RatePeriod } from "./load.ts";
 import type { RecoveryWatch } from "./recovery-watch.ts";

@@ -1,8 +1,8 @@
 import * as v from "valibot";
 import { MILLISECOND, MINUTE, SECOND, type Duration } from "../../host/time.ts";
 import { msg, type Translatable } from "../../host/text/translatable.ts";
-import { natural, whole } from "../basic-schemas.ts";
-import { clientNetworkSchema, networkSchema } from "../hardware-schema.ts";
+import { natural, whole } from "../plans/basic-schemas.ts";
+import { clientNetworkSchema, networkSchema } from "../plans/hardware-schema.ts";
 import { expectedOperations, fullLoad, type Load } from "./load.ts";
 
 const MAX_OPERATIONS = 1_000_000;

@@ -4,13 +4,13 @@ import { defaultConnectionOptions } from "../../sim/network/connection-options.t
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
 import type { LinkProfile } from "../../sim/network/profile.ts";
 import type { Simulation } from "../../sim/simulation.ts";
-import type { OperationRecorder } from "../client.ts";
+import type { OperationRecorder } from "../clients/client.ts";
 import type { Cluster } from "../cluster.ts";
 import type { FaultReport } from "../faults/fault-report.ts";
-import { linkProfile } from "../hardware.ts";
-import { PREPARATION_PROCESS } from "../machine-names.ts";
-import { type Plan } from "../plan.ts";
-import type { UsedKeys } from "../verifier.ts";
+import { linkProfile } from "../plans/hardware.ts";
+import { PREPARATION_PROCESS } from "../plans/machine-names.ts";
+import { type Plan } from "../plans/plan.ts";
+import type { UsedKeys } from "../clients/verifier.ts";
 import { runLoadClient } from "./load-client.ts";
 import {
   attemptTime,

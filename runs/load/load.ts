@@ -1,6 +1,6 @@
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import type { NetworkProfileName } from "../../sim/network/profile.ts";
-import type { NetworkNumbers } from "../hardware.ts";
+import type { NetworkNumbers } from "../plans/hardware.ts";
 
 /**
  * A measuring load: operations that arrive at random times, whether or not earlier ones have been answered, on a

@@ -8,8 +8,8 @@ import { ObservedTrace } from "../../sim/trace.ts";
 import type { ClientOperation } from "../../topologies/operation.ts";
 import { OperationError, type Topology } from "../../topologies/topology.ts";
 import { Cluster, PlanError } from "../cluster.ts";
-import { paddedValue, type Plan } from "../plan.ts";
-import type { ServiceItem } from "../service.ts";
+import { paddedValue, type Plan } from "../plans/plan.ts";
+import type { ServiceItem } from "../services/service.ts";
 import { ENTRY_OVERHEAD, fullLoad, keyNamed, preparedLabel, type FullLoad } from "./load.ts";
 
 /** What a cluster has stored. */

@@ -1,4 +1,4 @@
-import type { LoadRequest, RecordedOperation } from "../operation-log.ts";
+import type { LoadRequest, RecordedOperation } from "../clients/operation-log.ts";
 import type { FullLoad } from "./load.ts";
 
 /**

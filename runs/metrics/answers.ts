@@ -1,6 +1,6 @@
 import { foreignValues } from "../../checkers/values.ts";
 import { doubtful } from "../judge/registers.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { MetricGroup } from "./metric.ts";
 
 /** Counts how operations ended, and silently wrong answers: one value for each run. */

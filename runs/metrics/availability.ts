@@ -1,6 +1,6 @@
 import { longestOutageOf } from "../../checkers/availability.ts";
 import { definitionOf } from "../faults/fault-table.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import { isAnswered } from "./answers.ts";
 import type { MeasuredRun, MetricGroup } from "./metric.ts";
 

@@ -1,7 +1,7 @@
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
 import { usesObjectStore } from "../../topologies/uses-object-store.ts";
 import type { Cluster } from "../cluster.ts";
-import type { RequestTimes } from "../object-store.ts";
+import type { RequestTimes } from "../services/object-store.ts";
 import type { MetricGroup } from "./metric.ts";
 
 /** Measures what a run used of its machines: one value for each run. */

@@ -1,6 +1,6 @@
 import { withUnreadableAsMissing } from "../judge/harms.ts";
 import { findDirtyReads, findLostElements, findLostWrites } from "../judge/healed-cluster.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { MetricGroup } from "./metric.ts";
 
 /**

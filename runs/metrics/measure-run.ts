@@ -1,7 +1,7 @@
 import type { FaultReport } from "../faults/fault-report.ts";
 import { requestsOf } from "../load/requests.ts";
 import { registerHistory } from "../judge/registers.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import { Distribution, DistributionError, type DistributionData } from "./distribution.ts";
 import { METRIC_GROUPS } from "./catalogue.ts";
 import type { MeasuredRun } from "./metric.ts";

@@ -3,7 +3,7 @@ import type { Ratio, Unit } from "./metric.ts";
 import type { MetricSummary, RatioSummary } from "./metrics-tally.ts";
 import type { SeedSample } from "./resampling.ts";
 import type { FindingKind } from "../scenario.ts";
-import type { Counts } from "../tally.ts";
+import type { Counts } from "../results/tally.ts";
 
 /**
  * How the values of a metric in all runs become one figure: their mean, a quantile, the least, the greatest, their sum,

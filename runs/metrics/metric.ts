@@ -6,7 +6,7 @@ import type { TraceKind } from "../events.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { StrikeReport } from "../faults/fault-report.ts";
 import type { FullLoad } from "../load/load.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { WorldCounters } from "./costs.ts";
 
 /** The unit of a metric's values. "ns": nanoseconds of true time. */

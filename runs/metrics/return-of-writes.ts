@@ -1,5 +1,5 @@
 import { heldUpTime, type FullLoad } from "../load/load.ts";
-import type { LoadRequest, RecordedOperation } from "../operation-log.ts";
+import type { LoadRequest, RecordedOperation } from "../clients/operation-log.ts";
 import type { MeasuredRun, MetricGroup } from "./metric.ts";
 
 /**

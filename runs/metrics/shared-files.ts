@@ -4,7 +4,7 @@ import type { HistoryValue } from "../../checkers/history.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { isEvent, asDeclared, type TraceKind, type EventOf } from "../events.ts";
 import { traceOfRead } from "../judge/operation-trace.ts";
-import type { RecordedOperation } from "../operation-log.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { MeasuredRun, MetricGroup } from "./metric.ts";
 
 /** Events of an engine's background work that create or delete a file. */

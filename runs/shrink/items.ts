@@ -1,8 +1,8 @@
 import type { Duration } from "../../host/time.ts";
 import type { PlannedFault } from "../faults/fault.ts";
 import { expectedOperations } from "../load/load.ts";
-import type { RecordedOperation } from "../operation-log.ts";
-import { LARGEST_VALUE, type ClientStep, type Plan } from "../plan.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
+import { LARGEST_VALUE, type ClientStep, type Plan } from "../plans/plan.ts";
 
 /** How long an operation takes on average, by client. */
 export type Pace = ReadonlyMap<string, Duration>;

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
-import { drawPlan } from "../draw-plan.ts";
-import type { Plan } from "../plan.ts";
+import { drawPlan } from "../plans/draw-plan.ts";
+import type { Plan } from "../plans/plan.ts";
 import type { Scenario } from "../scenario.ts";
 import { itemsOf, withItems } from "./items.ts";
 import { coarseSimplifications, fineSimplifications } from "./simplifications.ts";

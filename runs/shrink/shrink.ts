@@ -1,4 +1,4 @@
-import type { Plan } from "../plan.ts";
+import type { Plan } from "../plans/plan.ts";
 import { itemsOf, planSize, withItems, type Pace, type PlanItem } from "./items.ts";
 import { coarseSimplifications, fineSimplifications } from "./simplifications.ts";
 

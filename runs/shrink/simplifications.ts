@@ -3,7 +3,7 @@ import { MILLISECOND } from "../../host/time.ts";
 import type { Fault, PlannedFault } from "../faults/fault.ts";
 import { definitionOf } from "../faults/fault-table.ts";
 import { fullLoad, type Load } from "../load/load.ts";
-import type { ClientStep, Plan } from "../plan.ts";
+import type { ClientStep, Plan } from "../plans/plan.ts";
 
 /**
  * Simplifies a plan as a whole: tiny engine limits, which less work reaches, fewer replicas, no waiting, no caches, no

@@ -1,7 +1,7 @@
 import type { Drain } from "../../host/drain.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { scenarios } from "../catalogue.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../runs/run.ts";
 import type { FindingKind } from "../../runs/scenario.ts";
 import type { PlantedDesignBug } from "./planted-bug.ts";

@@ -1,6 +1,6 @@
 /** Draws the clients of scenario `dense-faults`. */
 
-import type { StepAim } from "../../runs/plan.ts";
+import type { StepAim } from "../../runs/plans/plan.ts";
 import { keysOf } from "../../topologies/operation.ts";
 import type { ClientStep, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";

@@ -1,4 +1,4 @@
-import { supportedWorkloads } from "../../runs/supported-operations.ts";
+import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { DEFAULT_LIMIT } from "../define-scenario.ts";
 import { paceOfFailover, promotionOf, SURVEYED, type DesignSurvey, type SurveyedDesign } from "../design-survey.ts";
 import { ALL_NODES, defineScenario, hold, machines, SECOND, type ClientPlan, type Scenario } from "../kit.ts";

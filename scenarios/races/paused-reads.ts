@@ -1,4 +1,4 @@
-import { supportedWorkloads } from "../../runs/supported-operations.ts";
+import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { networkProfiles } from "../../sim/network/profile.ts";
 import { DEFAULT_LIMIT } from "../define-scenario.ts";
 import { paceOfFailover, SURVEYED, type DesignSurvey, type SurveyedDesign } from "../design-survey.ts";

@@ -1,4 +1,4 @@
-import { supportedWorkloads } from "../../runs/supported-operations.ts";
+import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { DEFAULT_LIMIT } from "../define-scenario.ts";
 import { paceOfFailover, SMALL_ENGINE, SURVEYED, type DesignSurvey, type SurveyedDesign } from "../design-survey.ts";
 import { ALL_NODES, defineScenario, hold, machines, MILLISECOND } from "../kit.ts";

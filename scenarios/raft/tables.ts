@@ -1,4 +1,4 @@
-import { metricColumns, ratioColumn, type TableDefinition } from "../../runs/comparison-table.ts";
+import { metricColumns, ratioColumn, type TableDefinition } from "../../runs/results/comparison-table.ts";
 import { COST_PROFILES, replicationCostOn } from "../wal-stream/replication-cost.ts";
 import { LEADER_CUTS, leaderCutBy, LOSSES, lostOf } from "./lost-nodes.ts";
 import { NODE_COUNTS, writeScalingOf } from "./write-scaling.ts";

@@ -1,4 +1,4 @@
-import { metricColumns, type TableDefinition } from "../../runs/comparison-table.ts";
+import { metricColumns, type TableDefinition } from "../../runs/results/comparison-table.ts";
 import { upgradeMeasures } from "../wal-stream/tables.ts";
 import { CALM_CHANGES, calmChangeOf } from "./calm-moves.ts";
 import { upgradeToShards } from "./upgrade-to-shards.ts";

@@ -1,7 +1,7 @@
 import { defineScenario, MILLISECOND, reader, SECOND, writer } from "../kit.ts";
 import type { Duration, Expectation, Fault, FaultSubject, FindingKind, PlannedFault, RandomStream } from "../kit.ts";
 import { AS_WRITTEN, CAREFUL, SWITCH_NAMES, type SwitchName } from "../../topologies/shared-disk/switches.ts";
-import type { TableDefinition } from "../../runs/comparison-table.ts";
+import type { TableDefinition } from "../../runs/results/comparison-table.ts";
 import { UNPROTECTED } from "./expectations.ts";
 
 /** The time in which faults begin. */

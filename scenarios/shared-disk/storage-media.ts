@@ -1,5 +1,5 @@
 import type { NetworkProfileName } from "../../sim/network/profile.ts";
-import type { DiskProfileName } from "../../runs/hardware.ts";
+import type { DiskProfileName } from "../../runs/plans/hardware.ts";
 
 /** A shared disk and the network to it. */
 export interface StorageMedium {

@@ -3,7 +3,7 @@
  * what shows one bug hides another: an overwrite, for example, hides the loss of the older value.
  */
 
-import { supportedWorkloads } from "../../runs/supported-operations.ts";
+import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
 import type { ClientPlan, ClientStep, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
 import { keyedOperations } from "../workloads/keyed-operations.ts";

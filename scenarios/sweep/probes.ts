@@ -5,7 +5,7 @@
 
 import type { RandomStream } from "../../host/random.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import type { ClientPlan, ClientStep, PlannedOperation, WorkloadKind } from "../../runs/plan.ts";
+import type { ClientPlan, ClientStep, PlannedOperation, WorkloadKind } from "../../runs/plans/plan.ts";
 
 /** Until then, clients create their data and learn who owns it. */
 export const WARM_UP: Duration = 150 * MILLISECOND;

@@ -1,6 +1,6 @@
 import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
-import type { ClientPlan, ClientStep, PlannedOperation } from "../../runs/plan.ts";
+import type { ClientPlan, ClientStep, PlannedOperation } from "../../runs/plans/plan.ts";
 import { drawTarget, type ReadRole } from "../workloads/draw.ts";
 import type { TracedOperation } from "./trace-table.ts";
 

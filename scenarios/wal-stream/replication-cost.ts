@@ -1,7 +1,7 @@
 import { defineScenario, hold, machines, MILLISECOND, SECOND, type Scenario } from "../kit.ts";
 import { READS_ALONE, registerClients, WRITES_ALONE } from "../workloads/register.ts";
 import type { NetworkProfileName } from "../../sim/network/profile.ts";
-import type { DiskProfileName } from "../../runs/hardware.ts";
+import type { DiskProfileName } from "../../runs/plans/hardware.ts";
 import { CAREFUL } from "./expectations.ts";
 
 /** The network and the disks of the machines. */

@@ -1,4 +1,4 @@
-import { metricColumns, ratioColumn, type TableDefinition } from "../../runs/comparison-table.ts";
+import { metricColumns, ratioColumn, type TableDefinition } from "../../runs/results/comparison-table.ts";
 import { failoverLoss } from "./failover-loss.ts";
 import { CAREFUL } from "./expectations.ts";
 import { primaryLostScenarios } from "./primary-lost.ts";

@@ -1,7 +1,7 @@
 import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { Duration } from "../../host/time.ts";
-import type { ClientPlan } from "../../runs/plan.ts";
+import type { ClientPlan } from "../../runs/plans/plan.ts";
 import { CLIENTS_KEYS, drawn, planTogether, type ClientsOptions, type Range } from "./draw.ts";
 
 /** Options for {@link bankClients}. */

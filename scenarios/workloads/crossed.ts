@@ -1,5 +1,5 @@
 import type { RandomStream } from "../../host/random.ts";
-import type { ClientPlan, ClientStep, PlannedOperation } from "../../runs/plan.ts";
+import type { ClientPlan, ClientStep, PlannedOperation } from "../../runs/plans/plan.ts";
 import { isReadOnly, keysOf, type TransactionStep } from "../../topologies/operation.ts";
 
 /**

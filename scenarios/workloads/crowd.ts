@@ -1,6 +1,6 @@
 import type { RandomStream } from "../../host/random.ts";
 import { MICROSECOND, MILLISECOND, type Duration } from "../../host/time.ts";
-import type { ClientPlan, ClientStep } from "../../runs/plan.ts";
+import type { ClientPlan, ClientStep } from "../../runs/plans/plan.ts";
 import { keyName, planTogether } from "./draw.ts";
 import type { KeyChooser } from "./key-chooser.ts";
 import { READS_ALONE, registerClients } from "./register.ts";

@@ -3,7 +3,7 @@ import type { RandomStream } from "../../host/random.ts";
 import type { Duration } from "../../host/time.ts";
 import { isReadOnly } from "../../topologies/operation.ts";
 import type { ReadTarget } from "../../topologies/topology.ts";
-import type { ClientPlan, ClientStep, WorkloadKind } from "../../runs/plan.ts";
+import type { ClientPlan, ClientStep, WorkloadKind } from "../../runs/plans/plan.ts";
 
 /** A range of numbers to draw from, including both ends. */
 export type Range = readonly [low: number, high: number];

@@ -1,5 +1,5 @@
 import type { RandomStream } from "../../host/random.ts";
-import type { ClientPlan, ClientStep } from "../../runs/plan.ts";
+import type { ClientPlan, ClientStep } from "../../runs/plans/plan.ts";
 
 /**
  * Gives a share of the clients' writes keys of their own, so that no later write can hide their loss.

@@ -1,4 +1,4 @@
-import type { PlannedOperation, WorkloadKind } from "../../runs/plan.ts";
+import type { PlannedOperation, WorkloadKind } from "../../runs/plans/plan.ts";
 
 export type KeyedOperations = Readonly<Record<"change" | "read", (key: string) => PlannedOperation>>;
 

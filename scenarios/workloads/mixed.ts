@@ -1,5 +1,5 @@
 import type { RandomStream } from "../../host/random.ts";
-import type { ClientPlan } from "../../runs/plan.ts";
+import type { ClientPlan } from "../../runs/plans/plan.ts";
 import { compareAndSetClients } from "./compare-and-set.ts";
 import { counterClients } from "./counter.ts";
 import type { Range, ReadRole } from "./draw.ts";

@@ -1,7 +1,7 @@
 import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { Duration } from "../../host/time.ts";
-import type { ClientPlan, ClientStep } from "../../runs/plan.ts";
+import type { ClientPlan, ClientStep } from "../../runs/plans/plan.ts";
 import {
   checkWeights,
   CLIENTS_KEYS,

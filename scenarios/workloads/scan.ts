@@ -1,6 +1,6 @@
 import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
-import type { ClientPlan } from "../../runs/plan.ts";
+import type { ClientPlan } from "../../runs/plans/plan.ts";
 import { CLIENTS_KEYS, drawn, keyName, planTogether, type ClientsOptions, type Range } from "./draw.ts";
 
 /** Options for {@link scanClients}. */

@@ -1,4 +1,4 @@
-import type { ClientPlan } from "../../runs/plan.ts";
+import type { ClientPlan } from "../../runs/plans/plan.ts";
 
 /** Puts each `size` consecutive clients on one machine, where they share a connection to the cluster. */
 export function onSharedMachines(clients: readonly ClientPlan[], size: number): ClientPlan[] {

@@ -1,6 +1,6 @@
 import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
-import type { ClientPlan, ClientStep, PlannedOperation } from "../../runs/plan.ts";
+import type { ClientPlan, ClientStep, PlannedOperation } from "../../runs/plans/plan.ts";
 import { CLIENTS_KEYS, drawn, drawTarget, planTogether, type ClientsOptions, type Range } from "./draw.ts";
 import { keyChooser, type KeyDistribution } from "./key-chooser.ts";
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { saveCase } from "../../cases/case-file.ts";
-import { parseCase, type Case } from "../../runs/case.ts";
+import { parseCase, type Case } from "../../runs/plans/case.ts";
 import released from "../hunt/fixtures/kafka-1.0.0.json" with { type: "json" };
 
 const home = mkdtempSync(join(tmpdir(), "faultline-case-file-"));

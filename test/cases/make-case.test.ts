@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { assertHolds } from "../../library/test/index.ts";
-import { parseCase, type Case } from "../../runs/case.ts";
+import { parseCase, type Case } from "../../runs/plans/case.ts";
 import { planSize } from "../../runs/shrink/items.ts";
 import { answer, bundled } from "../cli/support/faultline.ts";
 

@@ -1,6 +1,6 @@
 import type { SeedResult } from "../../cli/workers/worker-messages.ts";
 import { WorkerPool } from "../../cli/workers/worker-pool.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { describeRun } from "./sample.ts";
 
 /**

@@ -1,10 +1,10 @@
 /** The runs that are compared between threads, versions of Node and Chromium. */
 import type { Drain } from "../../host/drain.ts";
 import { MILLISECOND } from "../../host/time.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { drawFaults, type SwarmOptions } from "../../runs/faults/draw-faults.ts";
 import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";

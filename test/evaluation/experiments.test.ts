@@ -9,7 +9,7 @@ import { P99_VALUES, quantileOf } from "../../evaluation/trial.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../host/time.ts";
 import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
-import { parsePlan } from "../../runs/plan-schema.ts";
+import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { runPlanOn, type RunPlanOptions } from "../../runs/run.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 import { named } from "./support/measured.ts";

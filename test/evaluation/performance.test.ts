@@ -8,7 +8,7 @@ import { OpenFlag } from "../../host/file-system.ts";
 import type { Host } from "../../host/host.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../host/time.ts";
-import { parsePlan } from "../../runs/plan-schema.ts";
+import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { runPlanOn } from "../../runs/run.ts";
 import { networkProfiles } from "../../sim/network/profile.ts";
 import { completeTopology } from "../../topologies/design.ts";

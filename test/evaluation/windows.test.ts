@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { readSystem } from "../../evaluation/choice/read-system.ts";
 import { clusterOf } from "../../evaluation/deployment.ts";
 import { linkOf } from "../../evaluation/hardware.ts";
-import { linkProfile } from "../../runs/hardware.ts";
+import { linkProfile } from "../../runs/plans/hardware.ts";
 import { receiveWindowFor } from "../../runs/load/load-world.ts";
 import { MAX_APPEND_BYTES } from "../../topologies/raft/core/core-settings.ts";
 import { raftSettingsOf } from "../../topologies/raft/group/settings.ts";

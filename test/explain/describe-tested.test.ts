@@ -6,7 +6,7 @@ import { judgedConsistency } from "../../report/judged-consistency.ts";
 import { render } from "../../messages/render.ts";
 import { readSuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { resultOf } from "../../report/entry-result.ts";
-import { NOTHING_TESTED, type PromiseStatus } from "../../runs/tested.ts";
+import { NOTHING_TESTED, type PromiseStatus } from "../../runs/results/tested.ts";
 import { holding, reportOf, single } from "../report/support/suite-reports.ts";
 
 /** A run in which a read succeeded, a pause struck, and promises had these statuses. */

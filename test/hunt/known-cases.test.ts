@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { readKnownCases } from "../../hunt/known-cases.ts";
-import type { Case } from "../../runs/case.ts";
+import type { Case } from "../../runs/plans/case.ts";
 
 const SAVED = JSON.parse(readFileSync("test/hunt/fixtures/kafka-1.0.0.json", "utf8")) as Case;
 const home = mkdtempSync(join(tmpdir(), "faultline-known-"));

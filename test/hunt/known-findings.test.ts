@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { SearchedRun } from "../../cases/plan-runner.ts";
 import { KnownFindings } from "../../hunt/known-findings.ts";
-import type { FindingIdentity } from "../../runs/finding-identity.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { FindingIdentity } from "../../runs/judge/finding-identity.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 
 const BAD_LOG = { kind: "node-crashed", detail: "Error: the log is damaged" } as const;
 const NO_TABLE = { kind: "node-crashed", detail: "Error: table # is missing" } as const;

@@ -9,7 +9,7 @@ import { printHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign, type HuntRequest } from "../../hunt/hunt-design.ts";
 import { checkedTopology } from "../../loading/load-topology.ts";
 import { wasiDesign } from "../../programs/wasi/index.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { planSize } from "../../runs/shrink/items.ts";
 import { scenarios as catalogue } from "../../scenarios/catalogue.ts";
 import { calmPlan, surveyDesign } from "../../scenarios/design-survey.ts";

@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { huntSchedule } from "../../hunt/schedule.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
-import type { Plan } from "../../runs/plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { simulatePlan } from "../../runs/simulate-plan.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import { surveyDesign } from "../../scenarios/design-survey.ts";

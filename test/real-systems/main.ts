@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { findPrograms, Testbed } from "../../bench/reality/programs.ts";
 import type { HarmsResult } from "../../checkers/harms.ts";
-import type { DataSummary } from "../../runs/data-tally.ts";
+import type { DataSummary } from "../../runs/results/data-tally.ts";
 import type { Harm } from "../../runs/judge/data-outcome.ts";
 import { fromCondaForge } from "../../tooling/programs/conda-forge.js";
 import { run } from "../support/run.js";

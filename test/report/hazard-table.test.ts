@@ -12,7 +12,7 @@ import {
 import { cellRuns, cellWords, groupName, legendOf, rowName } from "../../report/hazard-text.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { languages } from "../../messages/render.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { modesOf } from "../../runs/suite.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";

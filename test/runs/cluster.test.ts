@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { buildWorld } from "../../runs/world.ts";
 import { shardChaos } from "../../scenarios/sharded/shard-chaos.ts";
 import { ObservedTrace } from "../../sim/trace.ts";

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, it } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { filesAt, type RunPoint } from "../../runs/files-at.ts";
 import { register } from "../../scenarios/register.ts";
 import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";

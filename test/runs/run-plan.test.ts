@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { SECOND } from "../../host/time.ts";
 import type { Fault } from "../../runs/faults/fault.ts";
-import type { Plan } from "../../runs/plan.ts";
-import { PROBE_KEY } from "../../runs/verifier.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
+import { PROBE_KEY } from "../../runs/clients/verifier.ts";
 import type { ClientReply } from "../../topologies/protocol.ts";
 import { single } from "../../topologies/single/single.ts";
 import { tolerates } from "../../topologies/fault-model.ts";

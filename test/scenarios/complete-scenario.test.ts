@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { drawPlan } from "../../runs/draw-plan.ts";
-import { planProblems } from "../../runs/plan-schema.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
+import { planProblems } from "../../runs/plans/plan-schema.ts";
 import { completeScenario } from "../../scenarios/complete-scenario.ts";
 import { compactionRace } from "../../scenarios/compaction-race.ts";
 import { topologies } from "../../scenarios/catalogue.ts";

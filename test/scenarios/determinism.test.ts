@@ -2,7 +2,7 @@ import { runPlan } from "../../scenarios/run-plan.ts";
 import { beforeAll, expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { firstDivergence } from "../../sim/divergence.ts";
 import { StepLog } from "../../sim/step-log.ts";

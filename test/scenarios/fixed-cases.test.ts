@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { parsePlan } from "../../runs/plan-schema.ts";
+import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
 
 // Each plan once broke a careful mode. Its first fault sets the trap, so the plan tests nothing unless that one fires.

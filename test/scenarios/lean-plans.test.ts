@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
-import type { ClientStep } from "../../runs/plan.ts";
-import { parsePlan } from "../../runs/plan-schema.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
+import type { ClientStep } from "../../runs/plans/plan.ts";
+import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { completeScenario } from "../../scenarios/complete-scenario.ts";

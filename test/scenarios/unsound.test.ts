@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { FindingKind, Scenario } from "../../runs/scenario.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { runOn } from "../runs/support/scripted.ts";

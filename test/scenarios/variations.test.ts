@@ -1,9 +1,9 @@
 // @module-tag slow
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
-import type { Plan } from "../../runs/plan.ts";
-import { planProblems } from "../../runs/plan-schema.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
+import { planProblems } from "../../runs/plans/plan-schema.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { failover } from "../../scenarios/failover.ts";
 import { powerLosses } from "../../scenarios/raft/power-losses.ts";

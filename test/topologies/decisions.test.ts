@@ -4,7 +4,7 @@ import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { isDecision } from "../../host/trace.ts";
 import { languages, render } from "../../messages/render.ts";
 import { messageOf } from "../../explain/wording/record-message.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../runs/run.ts";
 import { scenarios, topologyNamed } from "../../scenarios/catalogue.ts";
 import { RetainedTrace } from "../../sim/trace.ts";

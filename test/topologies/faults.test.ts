@@ -1,4 +1,4 @@
-import { total } from "../../runs/tested.ts";
+import { total } from "../../runs/results/tested.ts";
 import { runPlan as runInFull } from "../../scenarios/run-plan.ts";
 import { planArbitrary, runPlan } from "../../library/test/index.ts";
 import fc from "fast-check";
@@ -6,10 +6,10 @@ import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { SECOND } from "../../host/time.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { COMMON_FAULTS, SHARED_DISK_FAULTS, type DrawnKind } from "../../topologies/fault-model.ts";
 import { drawFaults } from "../../runs/faults/draw-faults.ts";
-import type { Plan } from "../../runs/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { isForeseen, type Expectation, type Scenario } from "../../runs/scenario.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 import { plansToTry } from "../support/thorough.ts";

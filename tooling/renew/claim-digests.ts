@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { requestClaims } from "../../cli/commands/claims.ts";
 import { hasRecord } from "../../cli/run/review-outcomes.ts";
 import { SuiteRun } from "../../cli/run/suite-runner.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { modesOf } from "../../runs/suite.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { isCompared, type Claim } from "../../scenarios/claims/claim.ts";

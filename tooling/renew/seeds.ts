@@ -1,6 +1,6 @@
 /** Keeps the seeds in the manual's commands true, when a change to a design or a scenario has shifted the runs. */
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { drawPlan } from "../../runs/draw-plan.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
 

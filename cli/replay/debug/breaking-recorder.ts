@@ -3,7 +3,7 @@ import { RunRecorder } from "../../../explain/facts/run-recorder.ts";
 import { ownerOfCode } from "../../../loading/code-owner.ts";
 import { callLocatorOf, findUserFrames } from "../../../loading/user-frames.ts";
 import { isEvent } from "../../../runs/events.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 import type { Terminal } from "../../../terminal/terminal.ts";
 import { text, UsageError } from "../../../terminal/usage-error.ts";

@@ -1,6 +1,6 @@
 import { relative } from "node:path";
 import { isDebugged } from "../../../host/nodejs/debugger.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
 import { wholeNumber } from "../../../terminal/arguments.ts";
 import type { Terminal } from "../../../terminal/terminal.ts";

@@ -6,7 +6,7 @@ import * as v from "valibot";
 import { AS_TRACED } from "../../../explain/wording/record-message.ts";
 import { SENTENCE, type Act } from "../../../explain/twin/acts.ts";
 import { wordingOf } from "../../../explain/twin/align.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 import { ExitCode } from "../../shell/exit-code.ts";
 import type { Recorded } from "./record.ts";
 

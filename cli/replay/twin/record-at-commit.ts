@@ -17,7 +17,7 @@ import { tmpdir } from "node:os";
 import { CommitFiles } from "../../project/commit-files.ts";
 import { foldersUp } from "../../../files/folders-up.ts";
 import type { Repository } from "../../project/repository.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 import { installPackages } from "../../project/install-packages.ts";
 import type { Terminal } from "../../../terminal/terminal.ts";
 import { UsageError, wordsOf } from "../../../terminal/usage-error.ts";

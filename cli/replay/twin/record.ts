@@ -2,7 +2,7 @@ import { fork } from "node:child_process";
 import type { Language } from "../../../messages/render.ts";
 import type { Memory } from "../../../explain/twin/memory.ts";
 import type { TwinRun } from "../../../explain/twin/twin-run.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 
 /** A run of a plan on one version of a design, or why there is none. */
 export type Recorded =

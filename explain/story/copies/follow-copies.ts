@@ -1,4 +1,4 @@
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { copyAt, hasCopy, type CopyRecord } from "../../facts/copy-record.ts";
 import type { Insides } from "../../facts/insides.ts";
 import { endOf } from "../clues.ts";

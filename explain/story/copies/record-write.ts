@@ -1,5 +1,5 @@
 /** Makes the record of copies from which both failing and safe runs are told, and decides whether it is complete. */
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { hasCopy, type CopyRecord } from "../../facts/copy-record.ts";
 import { findCopies } from "../../facts/find-copies.ts";
 import type { Insides } from "../../facts/insides.ts";

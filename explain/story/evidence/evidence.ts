@@ -2,7 +2,7 @@ import type { Message } from "../../../host/text/message.ts";
 import type { TraceValue } from "../../../host/trace.ts";
 import type { TraceKind, EventField, RunEvent } from "../../../runs/events.ts";
 import { countUntil } from "../../../runs/judge/operation-trace.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { nestedIn } from "../../../messages/render.ts";
 import { statesTheSame } from "../../../messages/shown-values.ts";
 import type { StoryRecord } from "../../facts/events.ts";

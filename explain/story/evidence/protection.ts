@@ -1,4 +1,4 @@
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { dropsTable, tablesIn, type StoryRecord } from "../../facts/events.ts";
 import { DOWN, TAKEOVER, type Evidence, type Proofs } from "./evidence.ts";
 import { applied, changeOf, had, hasRead, lacks, storeOf } from "./stores.ts";

@@ -1,6 +1,6 @@
 import type { TraceValue } from "../../../host/trace.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import { isSameValue, observationsOf, shownValue, type QualifiedKey } from "../../facts/observations.ts";
 import type { Evidence, Pattern } from "./evidence.ts";

@@ -1,5 +1,5 @@
 import { NOTHING } from "../../../runs/describe-stored.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import { effectsOf, observationsOf } from "../../facts/observations.ts";
 import { appliedPath } from "../../facts/field-history.ts";

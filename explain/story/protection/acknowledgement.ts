@@ -1,5 +1,5 @@
 /** Shows who had synced a write when it was acknowledged. The trace alone shows only when each node applied it. */
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { copyAt, hasCopy, type CopyRecord } from "../../facts/copy-record.ts";
 import { clueAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
 import { listSenders, nameWrite } from "../copies/copy-facts.ts";

@@ -1,6 +1,6 @@
 import { tableName } from "../../../engine/base/file-names.ts";
 import { traceOfRead } from "../../../runs/judge/operation-trace.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { clueAt, endOf, storyMessage, Weight } from "../clues.ts";
 import { dropsTable, recordsIn, tablesIn, type StoryRecord } from "../../facts/events.ts";
 import { MAX_TRIED, type Protection, type ReadFilter, type SafeRun } from "./protection.ts";

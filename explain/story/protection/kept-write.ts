@@ -1,5 +1,5 @@
 import { tableName } from "../../../engine/base/file-names.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { clueAt, faultClues, storyMessage, Weight, type Clue } from "../clues.ts";
 import { dropsTable, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { takeoversIn } from "../../facts/leaders.ts";

@@ -1,6 +1,6 @@
 import type { Message } from "../../../host/text/message.ts";
 import type { IdAfter } from "../../../messages/english.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { Trail } from "../clues.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import type { Lineage } from "../../facts/lineage.ts";

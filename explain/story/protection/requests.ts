@@ -1,5 +1,5 @@
 import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { stillLeads, takeoversIn } from "../../facts/leaders.ts";
 import { MAX_TRIED, type SafeRun } from "./protection.ts";

@@ -1,6 +1,6 @@
 /** What the stories of safe runs take from the record of copies. */
 import type { Message } from "../../../host/text/message.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { copyAt, hasCopy, type CopyChange, type CopyRecord } from "../../facts/copy-record.ts";
 import { isOutage } from "../../facts/outages.ts";
 import { faultClues, storyMessage, Weight, type Clue } from "../clues.ts";

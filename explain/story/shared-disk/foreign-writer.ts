@@ -1,6 +1,6 @@
 import { describeValue } from "../../../checkers/support/describe-value.ts";
 import { traceOfClient } from "../../../runs/judge/operation-trace.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { Telling } from "../../../runs/scenario.ts";
 import { namesFile } from "../../../scenarios/shared-disk/names-file.ts";
 import { checkedMessage } from "../../../messages/english.ts";

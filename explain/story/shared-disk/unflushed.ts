@@ -1,5 +1,5 @@
 import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { Finding, Telling } from "../../../runs/scenario.ts";
 import { checkedMessage, type MessageId } from "../../../messages/english.ts";
 import { isFromCache, type StoryRecord } from "../../facts/events.ts";

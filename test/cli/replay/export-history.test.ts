@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { findHarms, models, parseHistory, type HistoryModel } from "../../../checkers/index.ts";
 import { historyText } from "../../../cli/replay/export-history.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { runPlan } from "../../../scenarios/run-plan.ts";

@@ -15,7 +15,7 @@ import { Film } from "../../../explain/picture/film.ts";
 import { recordRun } from "../../../explain/recording/record-run.ts";
 import { outcomeAbout, parseSavedRun } from "../../../explain/recording/saved-run.ts";
 import { unpackText } from "../../../report-ui/shell/embedded.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { answer, bundled } from "../support/faultline.ts";
 

@@ -8,7 +8,7 @@ import { readMessage } from "../../../explain/contents/formats/messages.ts";
 import { fitBody, MAX_BODIES, MAX_BODY, selectBodies } from "../../../explain/contents/limits.ts";
 import { Codec } from "../../../host/codec.ts";
 import { encodeUtf8 } from "../../../host/utf8.ts";
-import { paddedValue } from "../../../runs/plan.ts";
+import { paddedValue } from "../../../runs/plans/plan.ts";
 import { encodeFrame } from "../../../topologies/raft/group/frames.ts";
 
 const padded = (value: string): string => paddedValue({ value, bytes: 40 });

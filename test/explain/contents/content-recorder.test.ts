@@ -7,7 +7,7 @@ import { OpenFlag } from "../../../host/file-system.ts";
 import { fieldsOf } from "../../../host/message-name.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { encodeUtf8 } from "../../../host/utf8.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";

@@ -4,7 +4,7 @@ import { MILLISECOND } from "../../../host/time.ts";
 import { encodeUtf8 } from "../../../host/utf8.ts";
 import { findCopies } from "../../../explain/facts/find-copies.ts";
 import { toldRunOf } from "../../../explain/story/story-of-run.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 import { completeTopology } from "../../../topologies/design.ts";
 import { ReplicatedLog } from "../../../topologies/replication/replicated-log.ts";
 import { encodeStoredChanges } from "../../../topologies/replication/stored-changes.ts";

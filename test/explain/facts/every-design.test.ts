@@ -6,7 +6,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { canRun } from "../../../runs/scenario-fit.ts";
+import { canRun } from "../../../runs/plans/scenario-fit.ts";
 import { topologies, topologyNamed } from "../../../scenarios/catalogue.ts";
 import { HAZARDS } from "../../../scenarios/hazards/all.ts";
 import { hotKey } from "../../../scenarios/hot-key.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND } from "../../../host/time.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
 import { NodeCaller, openDatabase, OperationExecutor } from "../../../topologies/index.ts";

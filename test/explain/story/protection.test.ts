@@ -6,7 +6,7 @@ import { toldRunOf } from "../../../explain/story/story-of-run.ts";
 import { tellProtection } from "../../../explain/story/tell.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { withLeanPlans } from "../../../scenarios/lean-plans.ts";
 import { raftChaos } from "../../../scenarios/raft/raft-chaos.ts";
 import { findSeed } from "../../support/find-seed.ts";

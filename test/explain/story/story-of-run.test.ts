@@ -11,7 +11,7 @@ import { tellFinding } from "../../../explain/story/tell.ts";
 import { storyOfRun, toldRunOf } from "../../../explain/story/story-of-run.ts";
 import type { FaultReport } from "../../../runs/faults/fault-report.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
 import { completeTopology } from "../../../topologies/design.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Message } from "../../../host/text/message.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { movingAccounts } from "../../../scenarios/sharded/moving-accounts.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { HARMS, type Harm } from "../../../runs/judge/data-outcome.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 import { topologies } from "../../../scenarios/catalogue.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { repairsFor } from "../../../scenarios/remedies.ts";

@@ -2,7 +2,7 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { render } from "../../../messages/render.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import type { TracedRun } from "../../../explain/story/story-of-run.ts";
-import { clientsOf, lanesOf } from "../../../runs/machine-names.ts";
+import { clientsOf, lanesOf } from "../../../runs/plans/machine-names.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import type { RaftNodeState } from "../../../topologies/raft/node.ts";
 import type { ShardedNodeState } from "../../../topologies/sharded/inspection.ts";

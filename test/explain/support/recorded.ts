@@ -1,7 +1,7 @@
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
 import type { Recording, RunOutcome } from "../../../explain/recording/run-outcome.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 
 const around = { drain: new NodeDrain(), build: "test", now: () => 0, onProgress: () => undefined };
 const known = new Map<string, RunOutcome>();

@@ -8,9 +8,9 @@ import { chooseEvents, printEvents, rowsOfStory, selectEvents } from "../../../c
 import { RunRecorder } from "../../../explain/facts/run-recorder.ts";
 import { storyOfRun } from "../../../explain/story/story-of-run.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { findShown, parseCase } from "../../../runs/case.ts";
-import { lanesOf } from "../../../runs/machine-names.ts";
-import { parsePlan } from "../../../runs/plan-schema.ts";
+import { findShown, parseCase } from "../../../runs/plans/case.ts";
+import { lanesOf } from "../../../runs/plans/machine-names.ts";
+import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
 import { printStory } from "../../../terminal/print-story.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { memoryAt, memoryDifferences, type Memory } from "../../../explain/twin/memory.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios, topologyNamed } from "../../../scenarios/catalogue.ts";
 import type { Topology } from "../../../topologies/topology.ts";

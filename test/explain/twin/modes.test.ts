@@ -4,7 +4,7 @@ import { decisiveStep, type StoryStep } from "../../../explain/story/story.ts";
 import { compareRuns } from "../../../explain/twin/compare-runs.ts";
 import { textOfLine, type Line } from "../../../explain/twin/describe-acts.ts";
 import { recordRun } from "../../../explain/twin/twin-run.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
 import { firstRun, plansOf } from "../story/told.ts";

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import type { TraceEvent } from "../../../host/trace.ts";
 import { messageName, withoutAbout } from "../../../explain/wording/message-name.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
 import { register } from "../../../scenarios/register.ts";

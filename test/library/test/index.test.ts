@@ -4,7 +4,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { assertHolds, planArbitrary, runPlan } from "../../../library/test/index.ts";
-import { parseCase } from "../../../runs/case.ts";
+import { parseCase } from "../../../runs/plans/case.ts";
 import { single } from "../../../topologies/single/single.ts";
 import type { Topology } from "../../../topologies/topology.ts";
 import { answer } from "../../cli/support/faultline.ts";

@@ -16,7 +16,7 @@ import {
   type Deed,
   type Session,
 } from "../../../report-ui/playground/session.ts";
-import { parsePlan } from "../../../runs/plan-schema.ts";
+import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { runPlan } from "../../../scenarios/run-plan.ts";
 import { NamedStream } from "../../../sim/random.ts";
 import { RetainedTrace, type TraceRecord } from "../../../sim/trace.ts";

@@ -5,7 +5,7 @@ import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
 import { planOfSession } from "../../../report-ui/playground/session-plan.ts";
 import { MODES, newSession, serversOf, type Act, type Session } from "../../../report-ui/playground/session.ts";
-import { parsePlan } from "../../../runs/plan-schema.ts";
+import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 
 async function run(session: Session) {

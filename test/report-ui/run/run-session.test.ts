@@ -5,7 +5,7 @@ import type { RunOutcome } from "../../../explain/recording/run-outcome.ts";
 import type { ToEngineRoom } from "../../../report-ui/engine-room/messages.ts";
 import { RunSession, type OpenedRun } from "../../../report-ui/run/run-session.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 
 const RUN: OpenedRun = {

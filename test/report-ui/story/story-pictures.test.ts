@@ -8,7 +8,7 @@ import { focusIn, focusOf } from "../../../explain/picture/story-focus.ts";
 import { recordRun } from "../../../explain/recording/record-run.ts";
 import type { Recording } from "../../../explain/recording/run-outcome.ts";
 import type { Story } from "../../../explain/story/story.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { runPlan, topologyOf } from "../../../scenarios/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { recordLastWrites, type LastWrites } from "../../../report/charts/last-writes.ts";
 import { EntryRecord } from "../../../report/entry-record.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { primaryCrash, primaryDiskLost } from "../../../scenarios/hazards/primary-reads.ts";
 import { runPlan } from "../../../scenarios/run-plan.ts";

@@ -3,7 +3,7 @@ import { storyOfRun } from "../../../explain/story/story-of-run.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { documentClaims } from "../../../report/document/document-claims.ts";
 import { MAIN_FINDINGS, type DocumentFinding } from "../../../report/document/main-findings.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { runPlan, topologyOf } from "../../../scenarios/run-plan.ts";

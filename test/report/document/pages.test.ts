@@ -4,7 +4,7 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { GENERATED_PAGES } from "../../../report/document/pages.ts";
 import { shippedFigure } from "../../../report/document/shipped-figures.ts";
 import { isMessageId } from "../../../messages/english.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { plantedBugs, plantedDesignBugs } from "../../../scenarios/bugs/catalogue.ts";
 import { MECHANISMS } from "../../../scenarios/bugs/mechanisms.ts";

@@ -4,7 +4,7 @@ import { REPORT_SCHEMA, type SuiteReport } from "../../../report/suite-report.ts
 import type { Claim } from "../../../scenarios/claims/claim.ts";
 import { metricsFor } from "../../../scenarios/claims/entries-for.ts";
 import { judgeClaim } from "../../../scenarios/claims/judge-claim.ts";
-import { fillTable, type TableDefinition } from "../../../runs/comparison-table.ts";
+import { fillTable, type TableDefinition } from "../../../runs/results/comparison-table.ts";
 import { UNJUDGED } from "../../../runs/judge/data-outcome.ts";
 import type { Shard } from "../../../runs/suite.ts";
 

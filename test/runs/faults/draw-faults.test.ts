@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
 import { createFailoverWith } from "../../../scenarios/added-faults.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { drawChaos, drawFaults } from "../../../runs/faults/draw-faults.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import { failover } from "../../../scenarios/failover.ts";

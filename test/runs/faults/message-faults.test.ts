@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { ALL_NODES, type Fault, type PlannedFault } from "../../../runs/faults/fault.ts";
-import { parsePlan } from "../../../runs/plan-schema.ts";
+import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { itemizeFaults } from "../../../runs/shrink/single-messages.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
 import { COMMON_FAULTS, serveCalls, serveMessages, tolerates } from "../../../topologies/index.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import type { Moment } from "../../../runs/faults/moment.ts";
-import { parsePlan, PlanShapeError } from "../../../runs/plan-schema.ts";
+import { parsePlan, PlanShapeError } from "../../../runs/plans/plan-schema.ts";
 import { runPlan } from "../../../scenarios/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { clientDoing, planOf, write } from "../support/scripted.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { listUntested } from "../../../explain/summarize-tested.ts";
 import { activationsOf } from "../../../runs/faults/fault-report.ts";
-import { conclusionOf } from "../../../runs/gaps.ts";
-import { canRun } from "../../../runs/scenario-fit.ts";
+import { conclusionOf } from "../../../runs/results/gaps.ts";
+import { canRun } from "../../../runs/plans/scenario-fit.ts";
 import { completeScenario } from "../../../scenarios/complete-scenario.ts";
 import { tolerates } from "../../../topologies/fault-model.ts";
 import { clientDoing, planOf, read, registers, runOn, scripted, write } from "../support/scripted.ts";

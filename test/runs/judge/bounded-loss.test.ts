@@ -3,7 +3,7 @@ import { Mutex, openDatabase, WriteBatch } from "../../../engine/index.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
 import { render } from "../../../messages/render.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
-import type { Plan, PlannedOperation } from "../../../runs/plan.ts";
+import type { Plan, PlannedOperation } from "../../../runs/plans/plan.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
 import { addChanges, effectOf } from "../../../topologies/effect.ts";

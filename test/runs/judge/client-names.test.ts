@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { english } from "../../../messages/english.ts";
 import { languages, render } from "../../../messages/render.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { withNamedClients } from "../../../runs/judge/client-names.ts";
 import { findingAt } from "../../../runs/judge/findings.ts";
-import { clientNameOf, PREPARATION_PROCESS } from "../../../runs/machine-names.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
-import type { ClientPlan } from "../../../runs/plan.ts";
+import { clientNameOf, PREPARATION_PROCESS } from "../../../runs/plans/machine-names.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
+import type { ClientPlan } from "../../../runs/plans/plan.ts";
 import { register } from "../../../scenarios/register.ts";
 import { steadyLoad } from "../../../scenarios/steady-load.ts";
 

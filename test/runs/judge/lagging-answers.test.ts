@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Evidence } from "../../../runs/judge/evidence.ts";
 import { laggingAnswers } from "../../../runs/judge/lagging-answers.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { positionOf } from "../../../topologies/position.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
 import { shardedWalStream } from "../../../topologies/sharded/wal-stream/sharded-wal-stream.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { SECOND } from "../../../host/time.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { lateRenewals } from "../../../scenarios/wal-stream/late-renewals.ts";

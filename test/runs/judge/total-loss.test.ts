@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { primaryDiskLost } from "../../../scenarios/hazards/primary-reads.ts";
 import { runPlan } from "../../../scenarios/run-plan.ts";
 

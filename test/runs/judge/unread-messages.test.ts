@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { hasInvalidStep } from "../../../runs/judge/unread-messages.ts";
-import { isOrdinaryOperation } from "../../../runs/plan-schema.ts";
-import type { PlannedOperation } from "../../../runs/plan.ts";
+import { isOrdinaryOperation } from "../../../runs/plans/plan-schema.ts";
+import type { PlannedOperation } from "../../../runs/plans/plan.ts";
 
 const isExcused = (operation: PlannedOperation): boolean =>
   hasInvalidStep({ clients: [{ name: "client", workload: "register", steps: [{ wait: 0, operation }] }] });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import { boundsAsked, epochsBegun, epochsOf, keptPromises, withReads } from "../../../runs/judge/views.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 import { epochOf, placeOf, positionOf } from "../../../topologies/position.ts";
 import { recorded } from "../support/recorded.ts";

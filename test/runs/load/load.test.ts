@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import type { Load } from "../../../runs/load/load.ts";
-import { parsePlan } from "../../../runs/plan-schema.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import { parsePlan } from "../../../runs/plans/plan-schema.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import { Distribution } from "../../../runs/metrics/distribution.ts";
 import { planSize } from "../../../runs/shrink/items.ts";

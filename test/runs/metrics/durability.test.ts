@@ -2,10 +2,10 @@
 import { expect, test } from "vitest";
 import { durability } from "../../../runs/metrics/durability.ts";
 import type { MeasuredRun } from "../../../runs/metrics/metric.ts";
-import { OperationLog } from "../../../runs/operation-log.ts";
-import type { PlannedOperation } from "../../../runs/plan.ts";
+import { OperationLog } from "../../../runs/clients/operation-log.ts";
+import type { PlannedOperation } from "../../../runs/plans/plan.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { primaryDiskLost } from "../../../scenarios/hazards/primary-reads.ts";
 import { runPlan } from "../../../scenarios/run-plan.ts";
 

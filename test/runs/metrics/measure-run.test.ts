@@ -6,7 +6,7 @@ import { metricOf } from "../../../runs/metrics/catalogue.ts";
 import { Distribution } from "../../../runs/metrics/distribution.ts";
 import { measureRun, type MetricsInput } from "../../../runs/metrics/measure-run.ts";
 import type { WorldCounters } from "../../../runs/metrics/costs.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { recorded } from "../support/recorded.ts";
 import { planned } from "../support/struck-cluster.ts";
 

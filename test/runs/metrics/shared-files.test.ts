@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { sharedFiles } from "../../../runs/metrics/shared-files.ts";
 import type { MeasuredRun } from "../../../runs/metrics/metric.ts";
-import type { RecordedOperation } from "../../../runs/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 
 const record = (time: number, host: string, data: TraceRecord["data"]): TraceRecord => ({

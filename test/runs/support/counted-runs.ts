@@ -1,5 +1,5 @@
 import type { Verdict } from "../../../runs/run.ts";
-import type { CountedRun } from "../../../runs/tally.ts";
+import type { CountedRun } from "../../../runs/results/tally.ts";
 
 export const vanished = { kind: "table-vanished", claim: "SD-2" } as const;
 export const stale = { kind: "stale-version", claim: "SD-3" } as const;

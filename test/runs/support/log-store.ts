@@ -1,7 +1,7 @@
 import { OpenFlag } from "../../../host/file-system.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
 import type { Topology } from "../../../topologies/topology.ts";
 import { clientDoing, planOf, write } from "./scripted.ts";

@@ -1,5 +1,5 @@
 import { operationsOf, type HistoryEntry, type Operation } from "../../../checkers/history.ts";
-import { jepsenFunction, type RecordedOperation } from "../../../runs/operation-log.ts";
+import { jepsenFunction, type RecordedOperation } from "../../../runs/clients/operation-log.ts";
 
 const READS: ReadonlySet<string> = new Set(["read", "scan", "read-counter", "read-set", "read-accounts"]);
 

@@ -2,7 +2,7 @@ import type { RunsOfMode } from "../../../runs/metrics/measure.ts";
 import { Distribution } from "../../../runs/metrics/distribution.ts";
 import type { RunMetrics } from "../../../runs/metrics/measure-run.ts";
 import { MetricsTally } from "../../../runs/metrics/metrics-tally.ts";
-import { Tally, type CountedRun } from "../../../runs/tally.ts";
+import { Tally, type CountedRun } from "../../../runs/results/tally.ts";
 
 /** The metrics of a run, from values by name. */
 export function metricsOf(values: Readonly<Record<string, readonly number[]>>): RunMetrics {

@@ -1,7 +1,7 @@
 import type { Host } from "../../../host/host.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
-import type { ClientPlan, Plan, PlannedOperation, WorkloadKind } from "../../../runs/plan.ts";
+import type { ClientPlan, Plan, PlannedOperation, WorkloadKind } from "../../../runs/plans/plan.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../../../runs/run.ts";
 import { NodeCaller } from "../../../topologies/cluster-client.ts";
 import type { ClientOperation } from "../../../topologies/operation.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { careful } from "../../../scenarios/careful-suite.ts";
 import { plainScenarios, scenarios } from "../../../scenarios/catalogue.ts";

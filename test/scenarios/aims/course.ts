@@ -2,7 +2,7 @@ import type { Mark } from "../../../host/mark.ts";
 import type { TraceEvent } from "../../../host/trace.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import type { FaultReport } from "../../../runs/faults/fault-report.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 import { runPlan } from "../../../scenarios/run-plan.ts";
 import { RetainedTrace, type TraceRecord } from "../../../sim/trace.ts";
 

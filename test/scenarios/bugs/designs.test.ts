@@ -6,7 +6,7 @@ import { huntInDesign } from "../../../scenarios/bugs/hunt-design.ts";
 import type { PlantedDesignBug } from "../../../scenarios/bugs/planted-bug.ts";
 import { scenarios, topologies, topologyNamed } from "../../../scenarios/catalogue.ts";
 import { suites } from "../../../scenarios/suites.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { modesOf, type Suite } from "../../../runs/suite.ts";

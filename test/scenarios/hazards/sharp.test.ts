@@ -1,7 +1,7 @@
 /** Each flaw that a hazard is named after must show in at least half of its seeds. Nobody tuned the plans on these seeds. */
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";

@@ -2,7 +2,7 @@ import { runPlan } from "../../../scenarios/run-plan.ts";
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { MetricsTally } from "../../../runs/metrics/metrics-tally.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 

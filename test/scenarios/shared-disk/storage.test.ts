@@ -2,10 +2,10 @@ import { runPlan } from "../../../scenarios/run-plan.ts";
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { Distribution } from "../../../runs/metrics/distribution.ts";
-import type { Plan } from "../../../runs/plan.ts";
-import { parsePlan } from "../../../runs/plan-schema.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
+import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 
 const AS_WRITTEN = "shared-disk:as-written";

@@ -4,7 +4,7 @@ import { runPlan } from "../../../scenarios/run-plan.ts";
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { FindingKind, Scenario } from "../../../runs/scenario.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { told } from "../../explain/story/told.ts";

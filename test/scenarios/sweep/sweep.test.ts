@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { SECOND } from "../../../host/time.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
-import { conclusionOf } from "../../../runs/gaps.ts";
-import { parsePlan } from "../../../runs/plan-schema.ts";
-import type { Plan } from "../../../runs/plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
+import { conclusionOf } from "../../../runs/results/gaps.ts";
+import { parsePlan } from "../../../runs/plans/plan-schema.ts";
+import type { Plan } from "../../../runs/plans/plan.ts";
 import { runPlanOn, type RunReport } from "../../../runs/run.ts";
 import { Sweep } from "../../../scenarios/sweep/sweep.ts";
 import { tolerates } from "../../../topologies/fault-model.ts";

@@ -2,7 +2,7 @@ import { runPlan } from "../../../scenarios/run-plan.ts";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { traceScenario } from "../../../scenarios/trace-scenario.ts";
 import {
   OperationTraceError,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { drawPlan } from "../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { runPlan } from "../../../scenarios/run-plan.ts";
 import { restartedPrimary } from "../../../scenarios/wal-stream/restarted-primary.ts";
 import { lateRenewals } from "../../../scenarios/wal-stream/late-renewals.ts";

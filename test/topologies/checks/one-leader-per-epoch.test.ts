@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { testedText } from "../../../explain/describe-tested.ts";
 import { listUntested } from "../../../explain/summarize-tested.ts";
-import { addTested } from "../../../runs/tested.ts";
+import { addTested } from "../../../runs/results/tested.ts";
 import { oneLeaderPerEpoch } from "../../../topologies/index.ts";
 import { runOn } from "../../runs/support/scripted.ts";
 import { CALM, reportingDesign, type NodeScript } from "../support/reporting-design.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { InvariantWatch } from "../../../runs/invariant-watch.ts";
+import { InvariantWatch } from "../../../runs/watches/invariant-watch.ts";
 import { ObservedTrace } from "../../../sim/trace.ts";
 import { reportInvariant, type NodeReport, type NodeState } from "../../../topologies/index.ts";
 import { runOn } from "../../runs/support/scripted.ts";

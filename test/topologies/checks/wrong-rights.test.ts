@@ -4,7 +4,7 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { languages, render } from "../../../messages/render.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
-import type { ClientPlan, Plan } from "../../../runs/plan.ts";
+import type { ClientPlan, Plan } from "../../../runs/plans/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { planted as plantedInRaft } from "../../../scenarios/bugs/raft-plant.ts";
 import { planted as plantedInShards } from "../../../scenarios/bugs/shard-plant.ts";

@@ -5,7 +5,7 @@ import { checkedTopology } from "../../../../loading/load-topology.ts";
 import { serverDesign, type ServerOptions } from "../../../../programs/server/index.ts";
 import type { Fault, PlannedFault } from "../../../../runs/faults/fault.ts";
 import type { Step } from "../../../../runs/faults/trigger.ts";
-import { PLAN_SCHEMA, type Plan } from "../../../../runs/plan.ts";
+import { PLAN_SCHEMA, type Plan } from "../../../../runs/plans/plan.ts";
 import { runPlanOn } from "../../../../runs/run.ts";
 import { ALL_NODES, machines } from "../../../../scenarios/kit.ts";
 import { strike } from "../../../../scenarios/schedules/schedule.ts";

@@ -6,8 +6,8 @@ import { checkedTopology } from "../../../../loading/load-topology.ts";
 import type { Program, ProcessListener, ProgramArguments } from "../../../../programs/program.ts";
 import { designOfServer } from "../../../../programs/server/adapter/server-design.ts";
 import type { ServerOptions } from "../../../../programs/server/index.ts";
-import { drawPlan } from "../../../../runs/draw-plan.ts";
-import type { Plan } from "../../../../runs/plan.ts";
+import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
+import type { Plan } from "../../../../runs/plans/plan.ts";
 import { runPlanOn } from "../../../../runs/run.ts";
 import { scenarios } from "../../../../scenarios/catalogue.ts";
 

@@ -4,7 +4,7 @@ import { toldRunOf } from "../../../../explain/story/story-of-run.ts";
 import { tellFinding } from "../../../../explain/story/tell.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import type { ServerOptions } from "../../../../programs/server/index.ts";
-import { parseCase } from "../../../../runs/case.ts";
+import { parseCase } from "../../../../runs/plans/case.ts";
 import { textOf } from "../../../explain/story/told.ts";
 import { acknowledge, runServer, type Handler } from "./fake-server.ts";
 

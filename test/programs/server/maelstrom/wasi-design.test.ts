@@ -7,7 +7,7 @@ import { contentHash } from "../../../../files/content-hash.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { checkedTopology } from "../../../../loading/load-topology.ts";
 import { wasiDesign, type WasiOptions } from "../../../../programs/wasi/index.ts";
-import { drawPlan } from "../../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
 import { runPlanOn, type RunReport } from "../../../../runs/run.ts";
 import type { Scenario } from "../../../../runs/scenario.ts";
 import { scenarios } from "../../../../scenarios/catalogue.ts";

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import type { HistoryValue } from "../../../../checkers/history.ts";
-import { OperationLog, type RecordedOperation } from "../../../../runs/operation-log.ts";
-import type { PlannedOperation, WorkloadKind } from "../../../../runs/plan.ts";
+import { OperationLog, type RecordedOperation } from "../../../../runs/clients/operation-log.ts";
+import type { PlannedOperation, WorkloadKind } from "../../../../runs/plans/plan.ts";
 
 /** One operation of a client: when it begins, takes effect and ends, and what becomes of it. */
 interface Call {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../../../host/time.ts";
-import { drawPlan } from "../../../../runs/draw-plan.ts";
+import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
 import { isMinorityOf } from "../../../../runs/faults/electorates.ts";
 import { runPlanOn } from "../../../../runs/run.ts";
 import { suites } from "../../../../scenarios/suites.ts";

@@ -2,7 +2,7 @@ import type { Host } from "../../../../host/host.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../../host/time.ts";
 import { Cluster } from "../../../../runs/cluster.ts";
-import { InvariantWatch } from "../../../../runs/invariant-watch.ts";
+import { InvariantWatch } from "../../../../runs/watches/invariant-watch.ts";
 import type { VirtualDisk } from "../../../../sim/fs/virtual-disk.ts";
 import type { Machine } from "../../../../sim/machine.ts";
 import { SimulatedNetwork } from "../../../../sim/network/network.ts";

@@ -1,0 +1,209 @@
+import type { HistoryValue } from "../../checkers/history.ts";
+import type { Host } from "../../host/host.ts";
+import { MILLISECOND, type Duration } from "../../host/time.ts";
+import { keysOf, type DataValue } from "../../topologies/operation.ts";
+import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../../topologies/topology.ts";
+import type { HarnessEvent } from "../events.ts";
+import type { Caller, OperationLog } from "./operation-log.ts";
+import {
+  parsePaddedValue,
+  toClientOperation,
+  valueLabel,
+  type ClientPlan,
+  type ClientStep,
+  type PlannedOperation,
+  type StepAim,
+} from "../plans/plan.ts";
+
+export const READY_POLL = 10 * MILLISECOND;
+const PRIMARY: ReadTarget = { role: "primary", choice: 0 };
+
+/** Where a client's operations are recorded. */
+export interface OperationRecorder {
+  readonly log: OperationLog;
+  /** Called when a change begins, before its request is sent. */
+  readonly changeBegan: () => void;
+}
+
+/** What a client's program needs from its run. */
+export interface ClientSurroundings extends OperationRecorder {
+  readonly caller: Caller;
+  /** Whether the cluster is ready. Clients wait for this before their first step. */
+  readonly ready: () => boolean;
+  /** Waits for the `at` of a step. */
+  readonly until: (at: Duration) => Promise<void>;
+  /** Waits for the `aim` of a step, and returns the node to ask first; undefined if the step is left out. */
+  readonly findPrimary: (aim: StepAim) => Promise<string | undefined>;
+  /** Whether all faults are over. */
+  readonly isCalm: () => boolean;
+  /** See `HealingPlan.calmSteps`. */
+  readonly calmSteps: number;
+}
+
+/** Runs a client: it carries out its planned steps one after the other. */
+export async function runClient(
+  host: Host,
+  client: ClusterClient,
+  plan: ClientPlan,
+  surroundings: ClientSurroundings,
+): Promise<void> {
+  while (plan.steps[0]?.at === undefined && !surroundings.ready()) await host.clock.sleep(READY_POLL);
+  // Track the values that the client has seen only if a step needs them, because that costs time for every answer.
+  const known = plan.steps.some(({ operation }) => expectsKnown(operation)) ? new KnownValues() : undefined;
+  const observed = known?.observing(client) ?? client;
+  let calmSteps = 0;
+  for (const step of plan.steps) {
+    calmSteps = step.at === undefined && surroundings.isCalm() ? calmSteps + 1 : 0;
+    if (calmSteps > surroundings.calmSteps) continue;
+    if (step.at !== undefined) await surroundings.until(step.at);
+    if (step.at === undefined || step.wait > 0) await host.clock.sleep(step.wait);
+    const first = step.aim && (await surroundings.findPrimary(step.aim));
+    if (step.aim !== undefined && first === undefined) continue;
+    const aimed = first === undefined ? step : { ...step, target: { ...PRIMARY, ...step.target, first } };
+    const resolved = known === undefined ? aimed : { ...aimed, operation: known.resolve(step.operation) };
+    await carryOut(host, observed, resolved, surroundings.caller, surroundings);
+  }
+}
+
+function expectsKnown(operation: PlannedOperation): operation is Extract<PlannedOperation, { readonly op: "cas" }> {
+  return operation.op === "cas" && operation.expectsKnown === true;
+}
+
+/** Performs one step, and records when it begins and ends. @returns why it failed; undefined if it succeeded */
+export async function carryOut(
+  host: Host,
+  client: ClusterClient,
+  step: ClientStep,
+  caller: Caller,
+  { log, changeBegan }: OperationRecorder,
+): Promise<string | undefined> {
+  const { operation, target = PRIMARY, sync } = step;
+  const input = inputOf(operation);
+  const record = log.begin(caller, step, input);
+  if (!record.readOnly) changeBegan();
+  const { process } = caller;
+  const { op } = operation;
+  const key = "key" in operation ? operation.key : keysOf(operation).join(" ");
+  host.trace({ kind: "client-invoked", process, op, key, value: traceable(input) } satisfies HarnessEvent);
+  try {
+    const { value, node, position } = await client.execute(toClientOperation(operation), target, sync);
+    const found = outputOf(operation, value);
+    log.end(record, { outcome: "ok", value: found, node, position, lacks: lackOf(operation, value) });
+    host.trace({ kind: "client-answered", process, op, key, value: traceable(found), node } satisfies HarnessEvent);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof OperationError)) throw error;
+    const { outcome, code, node } = error;
+    log.end(record, { outcome: outcome === "failed" ? "fail" : "info", error: code, node });
+    host.trace({ kind: "client-refused", process, op, key, outcome, code, node } satisfies HarnessEvent);
+    return code;
+  }
+}
+
+/** Returns an operation's input, as shown in a history. */
+function inputOf(operation: PlannedOperation): HistoryValue | undefined {
+  switch (operation.op) {
+    case "write":
+      return operation.value;
+    case "cas":
+      return [operation.from, operation.to];
+    case "increment":
+      return operation.delta;
+    case "add":
+      return operation.element;
+    case "transfer":
+      return { from: operation.from, to: operation.to, amount: operation.amount };
+    case "deposit":
+      return { keys: operation.keys, amount: operation.amount };
+    case "txn":
+      return operation.steps.map((step) => (step[0] === "r" ? ["r", step[1], null] : step));
+    case "scan":
+      return { from: operation.from, limit: operation.limit };
+    default:
+      return undefined;
+  }
+}
+
+/** Returns an operation's output as shown in a history: what it read, or else its input. */
+function outputOf(operation: PlannedOperation, value: DataValue): HistoryValue | undefined {
+  switch (operation.op) {
+    case "read":
+      return typeof value === "string" ? valueLabel(value) : value;
+    case "scan":
+      return withLabels(value);
+    case "read-counter":
+    case "read-set":
+    case "read-accounts":
+    case "txn":
+      return value;
+    default:
+      return inputOf(operation);
+  }
+}
+
+/** Replaces the values that a scan found by their labels. */
+function withLabels(pairs: DataValue): HistoryValue {
+  if (!Array.isArray(pairs)) return pairs;
+  return (pairs as readonly DataValue[]).map((pair) => {
+    const [key, value] = pair as readonly [string, string];
+    return [key, valueLabel(value)];
+  });
+}
+
+/** Converts a value to text, because a trace field cannot hold lists or objects. */
+function traceable(value: HistoryValue | undefined): string | undefined {
+  if (value === undefined || value === null) return undefined;
+  return typeof value === "string" ? value : JSON.stringify(value);
+}
+
+/** Remembers what a client last read or wrote in each register; null if it found no value. */
+class KnownValues {
+  private readonly values = new Map<string, string | null>();
+
+  /** Fills in the expected value of a compare-and-set with `expectsKnown`, and its size. */
+  resolve(operation: PlannedOperation): PlannedOperation {
+    if (!expectsKnown(operation)) return operation;
+    const { op, key, from, to, bytes = 0 } = operation;
+    const known = this.values.get(key);
+    if (known === undefined || known === null) return { op, key, from: known === null ? null : from, to, bytes };
+    const parts = parsePaddedValue(known);
+    return { op, key, from: parts?.value ?? known, to, bytes: parts?.bytes ?? bytes };
+  }
+
+  /** Wraps a client so that its answers are remembered. */
+  observing(client: ClusterClient): ClusterClient {
+    return {
+      execute: async (operation, target, sync): Promise<Answer> => {
+        const answer = await client.execute(operation, target, sync);
+        if (operation.op === "read") this.values.set(operation.key, answer.value as string | null);
+        else if (operation.op === "write") this.values.set(operation.key, operation.value);
+        else if (operation.op === "cas") this.values.set(operation.key, operation.to);
+        else if (operation.op === "delete") this.values.set(operation.key, null);
+        return answer;
+      },
+    };
+  }
+}
+
+/**
+ * Returns an account or a step of a request that its answer lacks. Histories record what was answered, so to a checker,
+ * an account or a step that a design has dropped looks as if nobody had asked for it.
+ */
+function lackOf(operation: PlannedOperation, value: DataValue): string | undefined {
+  switch (operation.op) {
+    case "read-accounts": {
+      const balances = (value ?? {}) as Readonly<Record<string, DataValue>>;
+      return operation.keys.find((key) => typeof balances[key] !== "number");
+    }
+    case "txn": {
+      const answered = Array.isArray(value) ? (value as readonly (readonly DataValue[] | null)[]) : [];
+      const step = operation.steps.find(([f, key, element], at) => {
+        const [ownF, ownKey, ownElement] = answered[at] ?? [];
+        return ownF !== f || ownKey !== key || (f === "append" && ownElement !== element);
+      });
+      return step === undefined ? undefined : JSON.stringify(step);
+    }
+    default:
+      return undefined;
+  }
+}

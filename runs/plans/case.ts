@@ -1,0 +1,87 @@
+import * as v from "valibot";
+import type { Plan } from "./plan.ts";
+import { checkVersion, describeIssue, mismatchOf, parsePlan, PlanShapeError } from "./plan-schema.ts";
+import { FINDING_KINDS, type Expectation, type Finding, type FindingKind, type Scenario } from "../scenario.ts";
+import { natural } from "./basic-schemas.ts";
+import { identityOf, isSameFinding, MAX_DETAIL_LENGTH } from "../judge/finding-identity.ts";
+
+/** Format version of {@link Case}. */
+export const CASE_SCHEMA = 1;
+/** The version of the trial with which the run of a server begins if its plan names none. */
+export const LATEST_TRIAL = 2;
+
+/**
+ * A plan worth keeping, and what it shows. After a change of the code, a seed may draw another plan, but a case
+ * contains the plan itself.
+ */
+export interface Case {
+  readonly schema: typeof CASE_SCHEMA;
+  /** The build that wrote it. */
+  readonly build: string;
+  /** The hash of the compiled program that it ran, if any. */
+  readonly program?: string;
+  /** The hashes of the libraries of a Linux program, by their names. */
+  readonly libraries?: Readonly<Record<string, string>>;
+  /** What the plan shows; see finding-identity.ts. */
+  readonly shows: { readonly finding: FindingKind; readonly claim?: string; readonly detail?: string };
+  /** The file of the user's scenario that drew the plan, if it is known. */
+  readonly scenarioFile?: string;
+  /** The places in `plan.faults` of the faults that did not strike even in the failing run. Default none. */
+  readonly idleFaults?: readonly number[];
+  /** The fingerprint of its run in that build. */
+  readonly fingerprint: string;
+  readonly plan: Plan;
+}
+
+const contentHash = v.pipe(v.string(), v.hexadecimal(), v.maxLength(100));
+
+export const caseSchema = v.strictObject({
+  schema: v.literal(CASE_SCHEMA),
+  build: v.pipe(v.string(), v.maxLength(100)),
+  program: v.exactOptional(contentHash),
+  libraries: v.exactOptional(v.record(v.string(), contentHash)),
+  shows: v.strictObject({
+    finding: v.picklist(FINDING_KINDS),
+    claim: v.exactOptional(v.pipe(v.string(), v.maxLength(100))),
+    detail: v.exactOptional(v.pipe(v.string(), v.maxLength(MAX_DETAIL_LENGTH))),
+  }),
+  scenarioFile: v.exactOptional(v.string()),
+  idleFaults: v.exactOptional(v.array(natural)),
+  fingerprint: v.pipe(v.string(), v.maxLength(100)),
+  plan: v.unknown(),
+});
+
+/** Checks a case that comes from a file. @throws PlanShapeError with the path of the invalid field */
+export function parseCase(input: unknown): Case {
+  // Check the version only if the object contains a plan, because a bare plan also has a field `schema`.
+  if (typeof input === "object" && input !== null && "plan" in input) checkVersion("case", input, CASE_SCHEMA);
+  const result = v.safeParse(caseSchema, input);
+  if (!result.success) {
+    // A misspelt field is reported both as unknown and as missing. Prefer the first, which shows the misspelling.
+    const issue = result.issues.find(({ expected }) => expected === "never") ?? result.issues[0];
+    throw new PlanShapeError(`not a case: ${describeIssue(issue)}`, mismatchOf(issue));
+  }
+  const plan = parsePlan(result.output.plan);
+  // Releases up to 1.1.0 had the first version of the trial, and did not name it.
+  return { ...result.output, plan: result.output.program === undefined ? plan : withTrial(plan, 1) };
+}
+
+/** Returns a plan that names the version of a server's trial. It keeps the version that it has. */
+export function withTrial(plan: Plan, trial: NonNullable<Plan["cluster"]["trial"]>): Plan {
+  return { ...plan, cluster: { ...plan.cluster, trial: plan.cluster.trial ?? trial } };
+}
+
+/** Returns the finding of a run for which a case was saved; undefined if the run does not have it. */
+export function findShown(
+  findings: readonly Finding[],
+  { finding: kind, ...rest }: Case["shows"],
+): Finding | undefined {
+  return findings.find((found) => isSameFinding(identityOf(found), { kind, ...rest }));
+}
+
+/** Expects a case to show its finding again. Findings that the case's scenario foresees are allowed too. */
+export function expectationOf({ shows, plan }: Case, scenarios: ReadonlyMap<string, Scenario>): Expectation {
+  const foreseen = scenarios.get(plan.scenario)?.expectations.get(plan.topology);
+  const also = foreseen?.kind === "violates" ? [foreseen.finding, ...foreseen.also] : [];
+  return { kind: "violates", finding: shows.finding, claim: shows.claim, withinSeeds: 1, also };
+}

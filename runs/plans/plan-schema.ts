@@ -1,0 +1,412 @@
+import * as v from "valibot";
+import { fieldsOf } from "../../host/message-name.ts";
+import { DISK_CALLS } from "../../sim/fs/disk-fault.ts";
+import { MILLISECOND } from "../../host/time.ts";
+import { InvalidOptionError } from "../../engine/index.ts";
+import { resolveOptions, type EngineOptions } from "../../engine/base/options.ts";
+import { inEnglish, msg, type Translatable } from "../../host/text/translatable.ts";
+import { decodeOperation, OPERATION_LIMITS } from "../../topologies/decode-operation.ts";
+import { name, natural, whole } from "./basic-schemas.ts";
+import type { Fault } from "../faults/fault.ts";
+import type { FaultDefinition } from "../faults/fault-definition.ts";
+import { FAULTS } from "../faults/fault-table.ts";
+import { MOMENT_KINDS } from "../faults/moment.ts";
+import type { Step } from "../faults/trigger.ts";
+import { impossibleTail } from "./hardware.ts";
+import { diskSchema, networkSchema, objectStoreSchema, processorsSchema } from "./hardware-schema.ts";
+import { loadProblem, loadSchema } from "../load/load-schema.ts";
+import { VERIFIER } from "./machine-names.ts";
+import { impossibleObjectTail } from "../services/object-store.ts";
+import { SHARD_CHANGES } from "../shard-changes.ts";
+import {
+  toClientOperation,
+  clientsByMachine,
+  LARGEST_VALUE,
+  PLAN_SCHEMA,
+  WORKLOAD_KINDS,
+  type ClientPlan,
+  type Plan,
+  type PlannedOperation,
+  type WorkloadKind,
+} from "./plan.ts";
+
+/** No run needs more than these limits: a larger plan is a mistake, or meant to do harm. */
+const MAX_CLIENTS = 2_000;
+const MAX_STEPS = 1_000_000;
+const MAX_FAULTS = 10_000;
+const MAX_REPLICAS = 100;
+const LONGEST_TEXT = 1_000_000;
+
+/** In nanoseconds. */
+const duration = natural;
+const text = v.pipe(v.string(), v.maxLength(LONGEST_TEXT));
+const bytes = v.pipe(natural, v.maxValue(LARGEST_VALUE));
+
+const roles = ["primary", "leader", "replica", "coordinator", "disk"] as const;
+const target = v.strictObject({
+  role: v.picklist(["primary", "replica"]),
+  choice: natural,
+  node: v.exactOptional(text),
+  first: v.exactOptional(text),
+  fresh: v.exactOptional(v.union([v.literal("session"), duration])),
+});
+
+const operation = v.variant("op", [
+  v.strictObject({ op: v.literal("read"), key: text }),
+  v.strictObject({
+    op: v.literal("write"),
+    key: text,
+    value: text,
+    bytes,
+  }),
+  v.strictObject({ op: v.literal("delete"), key: text }),
+  v.strictObject({
+    op: v.literal("cas"),
+    key: text,
+    from: v.nullable(text),
+    to: text,
+    bytes: v.exactOptional(bytes),
+    expectsKnown: v.exactOptional(v.boolean()),
+  }),
+  v.strictObject({ op: v.literal("increment"), key: text, delta: whole }),
+  v.strictObject({ op: v.literal("read-counter"), key: text }),
+  v.strictObject({ op: v.literal("add"), key: text, element: whole }),
+  v.strictObject({ op: v.literal("read-set"), key: text }),
+  v.strictObject({ op: v.literal("transfer"), from: text, to: text, amount: natural }),
+  v.strictObject({ op: v.literal("deposit"), keys: v.array(text), amount: natural }),
+  v.strictObject({ op: v.literal("read-accounts"), keys: v.array(text) }),
+  v.strictObject({
+    op: v.literal("txn"),
+    steps: v.array(v.union([v.strictTuple([v.literal("r"), text]), v.strictTuple([v.literal("append"), text, whole])])),
+  }),
+  v.strictObject({ op: v.literal("scan"), from: text, limit: natural }),
+]);
+
+/** Reports whether an operation is well formed and so far from all limits that every node must take it. */
+export function isOrdinaryOperation(given: unknown): boolean {
+  if (!v.is(operation, given)) return false;
+  const count = "amount" in given ? given.amount : "limit" in given ? given.limit : 1;
+  const json = JSON.stringify(given);
+  const isPlain = json.length <= OPERATION_LIMITS.key && !/\\|__proto__/.test(json);
+  return isPlain && count >= 1 && count <= OPERATION_LIMITS.scan;
+}
+
+const step = v.strictObject({
+  wait: duration,
+  at: v.exactOptional(duration),
+  aim: v.exactOptional(
+    v.strictObject({
+      node: v.picklist(["primary", "next-primary"]),
+      choice: v.exactOptional(natural),
+      until: duration,
+    }),
+  ),
+  operation,
+  target: v.exactOptional(target),
+  sync: v.exactOptional(v.picklist(["async", "semi", "full"])),
+});
+
+const clientName = v.pipe(
+  name,
+  v.check(
+    (text) => text !== VERIFIER && !/^operator(-\d+)?$/.test(text),
+    `A client cannot be called '${VERIFIER}', 'operator' or 'operator-1': a run has other machines of that name`,
+  ),
+);
+
+const client = v.strictObject({
+  name: clientName,
+  workload: v.picklist(WORKLOAD_KINDS),
+  patience: v.exactOptional(duration),
+  machine: v.exactOptional(clientName),
+  keepAlive: v.exactOptional(v.boolean()),
+  healthChecks: v.exactOptional(v.boolean()),
+  steps: v.pipe(v.array(step), v.maxLength(MAX_STEPS)),
+});
+
+/** One schema for each kind of fault, made of the schemas of its settings. */
+const fault = v.variant(
+  "kind",
+  Object.entries<FaultDefinition>(FAULTS).map(([kind, { settings = {} }]) =>
+    v.strictObject({
+      kind: v.literal(kind),
+      ...Object.fromEntries(Object.entries(settings).map(([setting, { schema }]) => [setting, schema])),
+    }),
+  ),
+) as v.GenericSchema<Fault>;
+
+const subjectRole = v.picklist([...roles, "node", "client", "operator", "shared-disk"]);
+
+const positive = v.pipe(natural, v.minValue(1));
+
+const subject = v.strictObject({
+  role: subjectRole,
+  choice: natural,
+  count: v.exactOptional(positive),
+  zones: v.exactOptional(positive),
+  mount: v.exactOptional(v.picklist(["local", "shared"])),
+  and: v.exactOptional(v.strictObject({ role: subjectRole, choice: natural })),
+});
+
+const messageStep = v.strictObject({ message: name, edge: v.picklist(["sent", "delivered"]) });
+const callStep = v.strictObject({
+  call: v.picklist(DISK_CALLS),
+  edge: v.picklist(["begins", "ends"]),
+  file: v.exactOptional(name),
+  path: v.exactOptional(v.string()),
+});
+const eventStep = v.strictObject({
+  event: name,
+  with: v.exactOptional(v.record(name, v.union([v.string(), v.number(), v.boolean()]))),
+});
+
+/**
+ * Chooses the schema by the step's field, so that a mistake is reported at its own place, and not as one of three
+ * possibilities.
+ */
+const awaitedStep = v.lazy((input): v.GenericSchema<Step> => {
+  const fields = fieldsOf(input);
+  // The edge tells which kind of step is meant even if the name of the other field is misspelt.
+  if ("message" in fields || fields["edge"] === "sent" || fields["edge"] === "delivered") return messageStep;
+  return "call" in fields || "edge" in fields ? callStep : eventStep;
+});
+
+const plannedFault = v.strictObject({
+  at: duration,
+  lasts: duration,
+  until: v.exactOptional(duration),
+  fromStart: v.exactOptional(v.boolean()),
+  afterPrevious: v.exactOptional(v.boolean()),
+  duringWrite: v.boolean(),
+  duringChange: v.exactOptional(v.picklist(SHARD_CHANGES)),
+  moment: v.exactOptional(v.strictObject({ kind: v.picklist(MOMENT_KINDS), nth: positive })),
+  trigger: v.exactOptional(
+    v.strictObject({
+      step: awaitedStep,
+      nth: positive,
+      delay: v.exactOptional(duration),
+      by: v.exactOptional(subject),
+      there: v.exactOptional(v.boolean()),
+    }),
+  ),
+  on: subject,
+  fault,
+});
+
+/** The engine itself checks its options one by one; this only checks that they are plain data. */
+const engine = v.record(v.string(), v.union([v.number(), v.string(), v.boolean(), v.record(v.string(), v.number())]));
+
+/** The schema of {@link Plan}, for plans that come from files. */
+export const planSchema = v.strictObject({
+  schema: v.literal(PLAN_SCHEMA),
+  scenario: name,
+  topology: name,
+  seed: natural,
+  cluster: v.strictObject({
+    replicas: v.pipe(natural, v.maxValue(MAX_REPLICAS)),
+    engine,
+    settings: v.exactOptional(v.record(name, v.union([v.boolean(), v.number(), text]))),
+    trial: v.exactOptional(v.picklist([1, 2])),
+  }),
+  disks: v.strictObject({
+    local: diskSchema,
+    shared: diskSchema,
+    serverMemory: v.exactOptional(natural),
+    fileSystem: v.exactOptional(v.picklist(["posix", "ext4"])),
+  }),
+  processors: v.exactOptional(processorsSchema),
+  objectStore: v.exactOptional(objectStoreSchema),
+  mount: v.strictObject({
+    attributeCacheMin: duration,
+    attributeCacheMax: duration,
+    // Clients renew a lease three times within it, so a much shorter one would fill a run with renewals.
+    leaseTime: v.exactOptional(v.pipe(duration, v.minValue(100 * MILLISECOND))),
+  }),
+  network: networkSchema,
+  clients: v.pipe(v.array(client), v.maxLength(MAX_CLIENTS)),
+  load: v.exactOptional(loadSchema),
+  faults: v.pipe(v.array(plannedFault), v.maxLength(MAX_FAULTS)),
+  onCall: v.exactOptional(v.strictObject({ reaction: duration })),
+  unbounded: v.exactOptional(v.boolean()),
+  healing: v.exactOptional(
+    v.strictObject({
+      after: duration,
+      notBefore: v.exactOptional(duration),
+      core: natural,
+      rest: v.exactOptional(v.boolean()),
+      calmSteps: v.exactOptional(natural),
+    }),
+  ),
+  chanceSeed: v.exactOptional(natural),
+  salt: v.exactOptional(natural),
+  priorities: v.exactOptional(v.boolean()),
+  resentRequests: v.exactOptional(v.strictObject({ copies: v.pipe(natural, v.maxValue(100)), within: duration })),
+  branch: v.exactOptional(v.strictObject({ at: duration, salt: natural })),
+  limit: duration,
+});
+
+/** An invalid plan. The message says where and why. */
+export class PlanShapeError extends Error {
+  override readonly name = "PlanShapeError";
+  readonly said: string | Translatable;
+  /** The field that does not match the schema, if that is the problem. */
+  readonly mismatch: Mismatch | undefined;
+
+  constructor(problem: string | Translatable, mismatch?: Mismatch) {
+    super(inEnglish(problem));
+    this.said = problem;
+    this.mismatch = mismatch;
+  }
+}
+
+/** A field with another value than its schema allows. */
+export interface Mismatch {
+  readonly place: string;
+  readonly expected: string;
+  readonly received: string;
+}
+
+/** Checks a plan that comes from a file. @throws PlanShapeError */
+export function parsePlan(input: unknown): Plan {
+  const problems = planProblems(input);
+  // A misspelt field is reported both as unknown and as missing. Prefer the first, which shows the misspelling.
+  const problem = problems.find(({ mismatch }) => mismatch?.expected === "never") ?? problems[0];
+  if (problem !== undefined) throw problem;
+  return input as Plan;
+}
+
+/** Finds everything that is wrong with a plan. Only one that has the right shape is checked further. */
+export function planProblems(input: unknown): readonly PlanShapeError[] {
+  checkVersion("plan", input, PLAN_SCHEMA);
+  const result = v.safeParse(planSchema, input);
+  if (!result.success) return result.issues.map(errorOf);
+  return [...inconsistencies(result.output)].map((problem) => new PlanShapeError(problem));
+}
+
+/** Finds only the fields and values that a plan cannot have. */
+export function shapeProblems(input: unknown): readonly PlanShapeError[] {
+  return v.safeParse(planSchema, input).issues?.map(errorOf) ?? [];
+}
+
+function errorOf(issue: v.BaseIssue<unknown>): PlanShapeError {
+  return new PlanShapeError(describeIssue(issue), mismatchOf(issue));
+}
+
+/** Yields the problems that the schema cannot find, such as fields that contradict each other. */
+function* inconsistencies({ cluster, clients, disks, limit, load, objectStore }: Plan): Generator<Translatable> {
+  yield* engineProblems(cluster.engine);
+  for (const place of ["local", "shared"] as const) {
+    const tail = impossibleTail(disks[place]);
+    if (tail !== undefined) yield msg`disks.${place}.${tail}: is less than the median`;
+  }
+  const objectTail = impossibleObjectTail(objectStore);
+  if (objectTail !== undefined) yield msg`objectStore.${objectTail}: is less than the median`;
+  const names = new Set(clients.map((each) => each.name));
+  if (names.size < clients.length) yield msg`clients: two have the same name`;
+  for (const [machine, sharing] of clientsByMachine({ clients })) {
+    // Clients on one machine share a connection, and a connection has only one timeout.
+    const timeouts = new Set(sharing.map(([, each]) => each.patience));
+    if (timeouts.size > 1) yield msg`clients: those on machine '${machine}' differ in their patience`;
+  }
+  if (clients.length === 0 && load === undefined) yield msg`clients: there is none, and no load`;
+  if (clients.length > 0 && load !== undefined) {
+    yield msg`clients: a plan with a load lists no clients; put the load into a plan of its own`;
+  }
+  const overload = load === undefined ? undefined : loadProblem(load, limit);
+  if (overload !== undefined) yield overload;
+  const idle = clients.find(
+    ({ steps }) => steps.reduce((sum, { wait, at = 0 }) => Math.max(sum, at) + wait, 0) >= limit,
+  );
+  // Such a client cannot finish in time, and the design would be blamed for it.
+  if (idle !== undefined) yield msg`clients: the waits of '${idle.name}' alone exceed the limit`;
+  const problem = problemOf(clients);
+  if (problem !== undefined) yield problem;
+}
+
+/** @throws PlanShapeError when another build wrote it in another format */
+export function checkVersion(what: "plan" | "case", input: unknown, current: number): void {
+  const schema = typeof input === "object" && input !== null && "schema" in input ? input.schema : undefined;
+  if (typeof schema !== "number" || schema === current) return;
+  const which = schema > current ? msg`a newer build wrote it` : msg`draw or shrink it anew`;
+  throw new PlanShapeError(msg`${what} schema ${schema}; this build reads schema ${current}: ${which}`);
+}
+
+function* engineProblems(engine: Partial<EngineOptions>): Generator<Translatable> {
+  const known = Object.keys(resolveOptions());
+  const unknown = Object.keys(engine).filter((option) => !known.includes(option));
+  for (const option of unknown) yield msg`cluster.engine: there is no option '${option}'`;
+  if (unknown.length > 0) return;
+  try {
+    resolveOptions(engine);
+  } catch (error) {
+    if (!(error instanceof InvalidOptionError)) throw error;
+    yield msg`cluster.engine: ${error.message}`;
+  }
+}
+
+/**
+ * Describes where the input is invalid, and why: "clients[0].steps[3].wait: Invalid type: Expected number but received
+ * string".
+ */
+export function describeIssue(issue: v.BaseIssue<unknown>): string {
+  const path = placeOf(issue);
+  return `${path === "" ? "" : `${path}: `}${issue.message}`;
+}
+
+function placeOf({ path }: v.BaseIssue<unknown>): string {
+  const keys = (path ?? []).map(({ key }) => (typeof key === "number" ? `[${key}]` : `.${String(key)}`));
+  return keys.join("").replace(/^\./, "");
+}
+
+/** Returns the field that an issue is about. */
+export function mismatchOf(issue: v.BaseIssue<unknown>): Mismatch {
+  return { place: placeOf(issue), expected: issue.expected ?? "–", received: issue.received };
+}
+
+/** The operations that clients of each workload can do: its model cannot judge others. */
+const OPERATIONS: Readonly<Record<WorkloadKind, readonly PlannedOperation["op"][]>> = {
+  register: ["read", "write", "delete", "cas", "scan"],
+  counter: ["increment", "read-counter"],
+  set: ["add", "read-set"],
+  bank: ["deposit", "transfer", "read-accounts"],
+  "list-append": ["txn"],
+};
+
+/**
+ * Finds operations that do not fit: one of another workload, one that every node would refuse, an element that is
+ * appended twice. They would look like faults of the design, or of Faultline.
+ *
+ * @returns the place and what is wrong there; undefined when nothing is
+ */
+function problemOf(clients: readonly ClientPlan[]): Translatable | undefined {
+  const appended = new Set<string>();
+  for (const [index, { workload, steps }] of clients.entries()) {
+    for (const [place, { operation }] of steps.entries()) {
+      const problem =
+        (OPERATIONS[workload].includes(operation.op) ? undefined : strange(workload)) ??
+        (decodeOperation(toClientOperation(operation)) === undefined ? TOO_LARGE : undefined) ??
+        appendedTwice(operation, appended);
+      if (problem !== undefined) return msg`clients[${index}].steps[${place}].operation: ${problem}`;
+    }
+  }
+  return undefined;
+}
+
+const { key: KEY, value: TEXT, scan: SCAN, keys: KEYS } = OPERATION_LIMITS;
+const TOO_LARGE = msg`no node takes it: ${msg`a key has up to ${KEY} characters, a text up to ${TEXT}, and no half ones`}; ${msg`a scan has from 1 to ${SCAN} registers, others up to ${KEYS} keys or steps; amounts begin with 1`}`;
+
+function strange(workload: WorkloadKind): Translatable {
+  return msg`a client of workload '${workload}' does ${OPERATIONS[workload].join(", ")}`;
+}
+
+/** Finds a second append of an element: nobody could tell which of the two a read saw. */
+function appendedTwice(operation: PlannedOperation, before: Set<string>): Translatable | undefined {
+  if (operation.op !== "txn") return undefined;
+  for (const [step, key, element] of operation.steps) {
+    if (step !== "append") continue;
+    const identity = `${element} ${key}`;
+    if (before.has(identity)) return msg`${element} is appended to '${key}' a second time; each element goes in once`;
+    before.add(identity);
+  }
+  return undefined;
+}

@@ -1,0 +1,114 @@
+/**
+ * Decides when runs without a violation are undecided because they tested nothing. `agreement.ts` applies the rule to
+ * the totals of many runs, on which every report is based. {@link conclusionOf} applies it to a single run.
+ */
+
+import { activationsOf } from "../faults/fault-report.ts";
+import type { RunReport, Verdict } from "../run.ts";
+import type { Counts } from "./tally.ts";
+import { mostFrequent, total, type MissedFaults, type MissReason, type Tested } from "./tested.ts";
+
+/** A reason why runs without a violation show nothing. */
+export type Gap =
+  /** No operation of a client succeeded, or no read, or no change: any design is consistent then. */
+  | {
+      readonly kind: "nothing-succeeded";
+      readonly of: "operations" | "reads" | "changes";
+      readonly attempted: number;
+      /** Left out, because the design does not declare them. */
+      readonly skipped: number;
+    }
+  /** The design promises nothing, or nothing that these runs put to the test. */
+  | { readonly kind: "nothing-judged"; readonly promises: number }
+  /** The plans provide for judging a promise at the end, but no run came so far. */
+  | { readonly kind: "never-verified"; readonly property: string }
+  /**
+   * A promise of durability held, but no node wrote to a disk: the data must be in a variable that crashes do not
+   * erase.
+   */
+  | { readonly kind: "never-stored"; readonly property: string }
+  /** No fault of any class struck. There is one such gap for each class. Older reports give no reason. */
+  | {
+      readonly kind: "fault-never-fired";
+      readonly class: string;
+      readonly planned: number;
+      readonly reason?: MissReason;
+      readonly lacks?: string;
+    };
+
+const GAP_KINDS: ReadonlySet<string> = new Set<Gap["kind"]>([
+  "nothing-succeeded",
+  "nothing-judged",
+  "never-verified",
+  "never-stored",
+  "fault-never-fired",
+]);
+
+/** Picks the gaps from the problems of a report's entry. */
+export function isGap(problem: { readonly kind: string }): problem is Gap {
+  return GAP_KINDS.has(problem.kind);
+}
+
+/** Returns why runs tested nothing; an empty list if they did. Of older reports, only the faults are known. */
+export function gapsOf({ faults, tested }: Pick<Counts, "faults" | "tested">): Gap[] {
+  if (tested === undefined) return faultGaps(faults, []);
+  const operations = operationGaps(tested);
+  // In a sweep over message types, only held messages count as faults. Operator actions alone test nothing there.
+  const isOwn = (fault: { readonly class: string }): boolean =>
+    tested.messages === undefined || fault.class === "held-messages";
+  const unstruck = faultGaps(faults.filter(isOwn), tested.missedFaults.filter(isOwn));
+  // If no operation succeeded, that is also why no promise was judged.
+  return [...(operations.length > 0 ? operations : promiseGaps(tested)), ...unstruck];
+}
+
+/** The verdict to report for a single run, and the gaps that make it "unknown" although nothing was violated. */
+export function conclusionOf({ verdict, faults, tested }: Pick<RunReport, "verdict" | "faults" | "tested">): {
+  readonly verdict: Verdict;
+  readonly gaps: readonly Gap[];
+} {
+  const gaps = verdict === "holds" ? gapsOf({ faults: activationsOf(faults), tested }) : [];
+  return { verdict: gaps.length > 0 ? "unknown" : verdict, gaps };
+}
+
+function operationGaps({ operations }: Tested): Gap[] {
+  const groups = [
+    ["operations", operations],
+    ["reads", operations.filter(({ readOnly }) => readOnly)],
+    ["changes", operations.filter(({ readOnly }) => !readOnly)],
+  ] as const;
+  for (const [of, counts] of groups) {
+    // A plan may well consist of reads or of changes alone.
+    if (counts.some(({ succeeded }) => succeeded > 0) || (of !== "operations" && counts.length === 0)) continue;
+    const [attempted, skipped] = [total(counts, (each) => each.attempted), total(counts, (each) => each.skipped)];
+    return [{ kind: "nothing-succeeded", of, attempted, skipped }];
+  }
+  return [];
+}
+
+function promiseGaps({ promises }: Tested): Gap[] {
+  const judged = new Set(promises.flatMap(({ property, status }) => (status === "judged" ? [property] : [])));
+  const unstored = promises.filter(({ property, status }) => status === "not-stored" && !judged.has(property));
+  if (unstored.length > 0) return unstored.map(({ property }) => ({ kind: "never-stored", property }));
+  const unverified = promises.filter(({ property, status }) => status === "no-final-reads" && !judged.has(property));
+  if (unverified.length > 0) return unverified.map(({ property }) => ({ kind: "never-verified", property }));
+  if (judged.size > 0) return [];
+  return [{ kind: "nothing-judged", promises: new Set(promises.map(({ property }) => property)).size }];
+}
+
+function faultGaps(faults: Counts["faults"], missed: readonly MissedFaults[]): Gap[] {
+  if (faults.some(({ fired }) => fired > 0)) return [];
+  if (missed.length === 0) {
+    return faults.flatMap(({ class: name, planned }) =>
+      planned === 0 ? [] : [{ kind: "fault-never-fired", class: name, planned } as const],
+    );
+  }
+  return missesByClass(missed).map(({ count, ...miss }) => ({ kind: "fault-never-fired", ...miss, planned: count }));
+}
+
+/** Returns one row for each class of faults, with all its misses and their most frequent reason. */
+export function missesByClass(missed: readonly MissedFaults[]): MissedFaults[] {
+  return [...new Set(missed.map((miss) => miss.class))].map((name) => {
+    const own = missed.filter((miss) => miss.class === name);
+    return { ...(mostFrequent(own) as MissedFaults), count: total(own, ({ count }) => count) };
+  });
+}

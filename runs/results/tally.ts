@@ -1,0 +1,128 @@
+import type { FaultActivation } from "../faults/fault-report.ts";
+import type { Verdict } from "../run.ts";
+import { selectFinding, isForeseen, type Expectation, type FindingKind } from "../scenario.ts";
+import { addTested, NOTHING_TESTED, type Tested } from "./tested.ts";
+import { propertiesOf } from "../judge/finding-table.ts";
+
+/** The result of one seed, as far as it is counted. */
+export interface CountedRun {
+  readonly seed: number;
+  readonly verdict: Verdict;
+  readonly findings: readonly { readonly kind: FindingKind; readonly claim?: string | undefined }[];
+  readonly faults: readonly FaultActivation[];
+  /** Undefined if the run could not be judged. */
+  readonly tested?: Tested | undefined;
+  /** Empty if the run ended without one. */
+  readonly fingerprint: string;
+}
+
+/** How many seeds showed a finding. */
+export interface FindingCount {
+  readonly kind: FindingKind;
+  readonly claim?: string | undefined;
+  /** Number of seeds that showed it. */
+  readonly seeds: number;
+  readonly smallestSeed: number;
+  /** The fingerprint of the smallest seed's run. */
+  readonly fingerprint: string;
+}
+
+/** The sums of a tally. Plain data, independent of the order of the runs. */
+export interface Counts {
+  readonly seeds: number;
+  readonly verdicts: Readonly<Record<Verdict, number>>;
+  /** Crashes of nodes come first, then the other findings from the most frequent to the rarest. */
+  readonly findings: readonly FindingCount[];
+  /** In order of class. */
+  readonly faults: readonly FaultActivation[];
+  /** Missing if no run was judged, and in older reports. */
+  readonly tested?: Tested;
+}
+
+/** Counts the results of many seeds. Their order does not matter, and memory does not grow with their number. */
+export class Tally {
+  private seeds = 0;
+  private readonly verdicts = { holds: 0, violated: 0, excused: 0, unknown: 0, failed: 0 };
+  private readonly found = new Map<string, FindingCount>();
+  private readonly activations = new Map<string, FaultActivation>();
+  private tested: Tested | undefined;
+
+  add({ seed, verdict, findings, faults, tested, fingerprint }: CountedRun): void {
+    this.seeds++;
+    this.verdicts[verdict]++;
+    // Findings of an excused run are attributed to its faults, not to the design.
+    const certain = verdict === "violated" ? findings : [];
+    for (const { kind, claim } of certain) this.count({ kind, claim, seeds: 1, smallestSeed: seed, fingerprint });
+    for (const activation of faults) this.activate(activation);
+    this.include(tested);
+  }
+
+  /** Adds the counts of another tally, which must cover other seeds. */
+  merge(counts: Counts): void {
+    this.seeds += counts.seeds;
+    for (const verdict of Object.keys(this.verdicts) as Verdict[]) this.verdicts[verdict] += counts.verdicts[verdict];
+    for (const finding of counts.findings) this.count(finding);
+    for (const activation of counts.faults) this.activate(activation);
+    this.include(counts.tested);
+  }
+
+  get counts(): Counts {
+    // A crash comes first, because the other findings often only follow from it.
+    const rank = ({ kind }: FindingCount): number => (propertiesOf(kind).severity === "crash" ? 0 : 1);
+    return {
+      seeds: this.seeds,
+      verdicts: { ...this.verdicts },
+      findings: [...this.found.values()].sort(
+        (a, b) =>
+          rank(a) - rank(b) || b.seeds - a.seeds || a.smallestSeed - b.smallestSeed || compare(nameOf(a), nameOf(b)),
+      ),
+      faults: [...this.activations.values()].sort((a, b) => compare(a.class, b.class)),
+      ...(this.tested === undefined ? {} : { tested: this.tested }),
+    };
+  }
+
+  private include(tested: Tested | undefined): void {
+    if (tested !== undefined) this.tested = addTested(this.tested ?? NOTHING_TESTED, tested);
+  }
+
+  private count(finding: FindingCount): void {
+    const known = this.found.get(nameOf(finding));
+    if (known === undefined) {
+      this.found.set(nameOf(finding), finding);
+      return;
+    }
+    const smallest = known.smallestSeed <= finding.smallestSeed ? known : finding;
+    this.found.set(nameOf(finding), { ...smallest, seeds: known.seeds + finding.seeds });
+  }
+
+  private activate(activation: FaultActivation): void {
+    const known = this.activations.get(activation.class) ?? { planned: 0, fired: 0 };
+    this.activations.set(activation.class, {
+      class: activation.class,
+      planned: known.planned + activation.planned,
+      fired: known.fired + activation.fired,
+    });
+  }
+}
+
+/** Whether a run shows a finding that its expectation does not allow, or could not be judged. */
+export function isUnexpected(run: Pick<CountedRun, "verdict" | "findings">, expectation: Expectation): boolean {
+  if (run.verdict === "failed") return true;
+  return run.verdict === "violated" && run.findings.some(({ kind }) => !isForeseen(expectation, kind));
+}
+
+/** Chooses the finding to examine first: an unexpected one, else the expected one, else the first in the list. */
+export function worstFinding(
+  { findings }: Pick<Counts, "findings">,
+  expectation: Expectation,
+): FindingCount | undefined {
+  return selectFinding(findings, expectation);
+}
+
+function nameOf({ kind, claim }: Pick<FindingCount, "kind" | "claim">): string {
+  return `${kind} ${claim ?? ""}`;
+}
+
+function compare(a: string, b: string): number {
+  return a < b ? -1 : a > b ? 1 : 0;
+}

@@ -1,0 +1,322 @@
+/**
+ * What runs really tested: the evidence that goes with every verdict. One run and the sum of many have the same form,
+ * so `gaps.ts` can apply one rule to both.
+ */
+
+import type { Topology } from "../../topologies/topology.ts";
+import type { FaultReport } from "../faults/fault-report.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
+import type { Plan } from "../plans/plan.ts";
+import { unsupportedSteps } from "../plans/supported-operations.ts";
+
+/**
+ * - `judged`: a checker compared it with the run.
+ * - `no-occasion`: nothing happened that it covers, such as a scan for "reads-whole", or a healing for "progress".
+ * - `beyond-model`: faults went beyond the fault model, and lifted this promise.
+ * - `no-final-reads`: it is judged by reading all data after the healing, and the cluster did not answer.
+ * - `not-stored`: it says that data survives crashes, and the data did although no node wrote it to a disk.
+ */
+export const PROMISE_STATUSES = ["judged", "no-occasion", "beyond-model", "no-final-reads", "not-stored"] as const;
+
+export type PromiseStatus = (typeof PROMISE_STATUSES)[number];
+
+/** In how many runs a promise had a status. */
+export interface PromiseCount {
+  readonly property: string;
+  /** What narrows a promise of linearizability; see `ModePromise`. */
+  readonly of?: string;
+  readonly between?: string;
+  readonly status: PromiseStatus;
+  readonly runs: number;
+}
+
+/** The clients' operations of one kind. Those of the verifier do not count. */
+export interface OperationCount {
+  readonly op: string;
+  /** Tells transactions that only read from those that change something. */
+  readonly readOnly: boolean;
+  readonly attempted: number;
+  readonly succeeded: number;
+  /** Planned, but left out because the design does not declare the operation. */
+  readonly skipped: number;
+}
+
+/** How many operations of clients ended with an error code. */
+export interface ErrorCount {
+  readonly code: string;
+  readonly count: number;
+}
+
+/**
+ * Why a planned fault made no difference. The first three are its `FaultFate`. The others say why it is
+ * inapplicable: the design lacks the role, the operator's action or the device, or the fault cannot strike its kind of
+ * program.
+ */
+export const MISS_REASONS = [
+  "vain",
+  "not-due",
+  "withheld",
+  "no-role",
+  "no-action",
+  "no-target",
+  "unsupported",
+] as const;
+
+export type MissReason = (typeof MISS_REASONS)[number];
+
+/** How many faults of a class made no difference for one reason. */
+export interface MissedFaults {
+  readonly class: string;
+  readonly reason: MissReason;
+  /** The role or action that the design lacks; otherwise "". */
+  readonly lacks: string;
+  readonly count: number;
+}
+
+/** In how many runs a kind of message was sent, and in how many of those it was held. */
+export interface MessageCount {
+  readonly kind: string;
+  readonly sent: number;
+  readonly held: number;
+}
+
+/** In how many runs an operator carried out an action of the design. */
+export interface ActionCount {
+  readonly name: string;
+  readonly count: number;
+}
+
+/** In how many runs the nodes reported something that an invariant compares. */
+export interface InvariantCount {
+  readonly name: string;
+  readonly count: number;
+}
+
+/** In how many runs a node wrote to its own disk while it was ready to serve. */
+export interface StorageCount {
+  readonly name: string;
+  readonly count: number;
+}
+
+/** Plain data. The faults that did strike are counted in `FaultActivation`. */
+export interface Tested {
+  readonly promises: readonly PromiseCount[];
+  /** The number of the design's invariants that were checked. */
+  readonly invariants: number;
+  /** One row for each invariant that can tell whether it has observed anything, such as the ready-made ones. */
+  readonly observations?: readonly InvariantCount[];
+  readonly operations: readonly OperationCount[];
+  readonly errors: readonly ErrorCount[];
+  readonly missedFaults: readonly MissedFaults[];
+  /** Present only if the runs counted their messages, as the runs of a sweep do. */
+  readonly messages?: readonly MessageCount[];
+  /** One row for every action that the design declares. Present only together with `messages`. */
+  readonly actions?: readonly ActionCount[];
+  /**
+   * The nodes that acknowledged changes. Only of a user's design on several nodes, without `failover` or `leaderless`.
+   */
+  readonly writtenAt?: readonly string[];
+  /** One row for each node that has no other place for data than its own disk. Only of a user's design with several. */
+  readonly storage?: readonly StorageCount[];
+}
+
+/** The evidence of a run that was not judged. */
+export const NOTHING_TESTED: Tested = { promises: [], invariants: 0, operations: [], errors: [], missedFaults: [] };
+
+/** A design chooses its error codes, and may use a new one each time. Memory must not grow with the number of runs. */
+const MAX_ERROR_CODES = 30;
+
+/** What is known about a judged run. */
+export interface JudgedRun {
+  readonly topology: Topology;
+  readonly plan: Plan;
+  readonly promises: readonly PromiseCount[];
+  readonly operations: readonly RecordedOperation[];
+  readonly faults: readonly FaultReport[];
+  /** The kinds of messages that were sent before the healing, if they were counted. */
+  readonly sentKinds?: ReadonlySet<string> | undefined;
+  /** Whether the data had a way to survive a crash; see storage-watch.ts. Default true. */
+  readonly hasStored?: boolean;
+  readonly observations?: readonly InvariantCount[];
+  readonly storage?: readonly StorageCount[];
+}
+
+/** The promises that data survives crashes. */
+const OF_STORAGE: ReadonlySet<string> = new Set(["durable", "loss-bounded"]);
+
+/** Collects what one run tested. */
+export function testedBy({
+  topology,
+  plan,
+  promises,
+  operations,
+  faults,
+  sentKinds,
+  hasStored = true,
+  observations = [],
+  storage = [],
+}: JudgedRun): Tested {
+  const [reads, changes] = [new Map<string, Attempts>(), new Map<string, Attempts>()];
+  const errors = new Map<string, number>();
+  for (const { by, op, readOnly, outcome, error } of operations) {
+    if (by !== "client") continue;
+    const kinds = readOnly ? reads : changes;
+    let attempts = kinds.get(op);
+    if (attempts === undefined) kinds.set(op, (attempts = { attempted: 0, succeeded: 0 }));
+    attempts.attempted++;
+    if (outcome === "ok") attempts.succeeded++;
+    else if (error !== undefined) errors.set(error, (errors.get(error) ?? 0) + 1);
+  }
+  return addTested(NOTHING_TESTED, {
+    promises: promises.map((row) =>
+      !hasStored && row.status === "judged" && OF_STORAGE.has(row.property) ? { ...row, status: "not-stored" } : row,
+    ),
+    invariants: faults.some(({ beyond }) => beyond)
+      ? 0
+      : topology.invariants.length - findIdleInvariants({ observations }).length,
+    observations,
+    storage,
+    operations: [
+      ...[...reads].map(([op, attempts]) => ({ op, readOnly: true, ...attempts, skipped: 0 })),
+      ...[...changes].map(([op, attempts]) => ({ op, readOnly: false, ...attempts, skipped: 0 })),
+      ...unsupportedSteps(plan, topology).map((step) => ({ ...step, attempted: 0, succeeded: 0, skipped: 1 })),
+    ],
+    // A user's design is not type-checked, and reports must stay readable whatever it gave as a code.
+    errors: [...errors].map(([code, count]) => ({ code: String(code as unknown), count })),
+    missedFaults: faults.flatMap((fault) => missOf(fault, topology) ?? []),
+    ...(hasFixedPrimary(topology, plan) && {
+      writtenAt: operations.flatMap(({ readOnly, outcome, node }) =>
+        !readOnly && outcome === "ok" ? (node ?? []) : [],
+      ),
+    }),
+    ...(sentKinds && {
+      messages: [...sentKinds].map((kind) => messageCount(kind, faults)),
+      actions: topology.actions.map(({ name }) => actionCount(name, faults)),
+    }),
+  });
+}
+
+/** Names the invariants that tested nothing, because no node reported what they compare. */
+export function findIdleInvariants({ observations = [] }: Pick<Tested, "observations">): string[] {
+  return observations.filter(({ count }) => count === 0).map(({ name }) => name);
+}
+
+/** Names the nodes that stored nothing although another node did. Their faults have put no data at risk. */
+export function findEmptyNodes({ storage = [] }: Pick<Tested, "storage">): string[] {
+  const empty = storage.filter(({ count }) => count === 0).map(({ name }) => name);
+  return empty.length < storage.length ? empty : [];
+}
+
+/** Whether a user's design has several nodes and one fixed primary. Built-in designs leave `failover` undefined. */
+function hasFixedPrimary(topology: Topology, { cluster }: Plan): boolean {
+  return topology.failover === false && topology.leaderless !== true && topology.place(cluster).nodes.length > 1;
+}
+
+function messageCount(kind: string, faults: readonly FaultReport[]): MessageCount {
+  const isHeld = faults.some(
+    ({ planned: { fault }, fate }) => fate === "fired" && fault.kind === "held-messages" && fault.message === kind,
+  );
+  return { kind, sent: 1, held: Number(isHeld) };
+}
+
+function actionCount(name: string, faults: readonly FaultReport[]): ActionCount {
+  const isDone = faults.some(
+    ({ planned: { fault }, fate }) => fate === "fired" && fault.kind === "operator" && fault.action === name,
+  );
+  return { name, count: Number(isDone) };
+}
+
+interface Attempts {
+  attempted: number;
+  succeeded: number;
+}
+
+function missOf(
+  { planned: { fault, on }, fate }: FaultReport,
+  { roles, actions, wasiProgram }: Topology,
+): MissedFaults | undefined {
+  if (fate === "fired") return undefined;
+  const missed = (reason: MissReason, lacks = ""): MissedFaults => ({ class: fault.kind, reason, lacks, count: 1 });
+  if (fate !== "inapplicable") return missed(fate);
+  if (wasiProgram?.unsupportedFaults?.includes(fault.kind) === true) return missed("unsupported");
+  if (fault.kind === "operator" && !actions.some(({ name }) => name === fault.action)) {
+    return missed("no-action", fault.action);
+  }
+  const hasRole =
+    on.role === "node" ||
+    on.role === "shared-disk" ||
+    on.role === "client" ||
+    roles.some(({ role }) => role === on.role);
+  return hasRole ? missed("no-target") : missed("no-role", on.role);
+}
+
+/** Adds the evidence of other runs. The sum does not depend on the order of runs, or on how they were grouped. */
+export function addTested(one: Tested, other: Tested): Tested {
+  const messages = summed(
+    [...(one.messages ?? []), ...(other.messages ?? [])],
+    ({ kind }) => kind,
+    (a, b) => ({ kind: a.kind, sent: a.sent + b.sent, held: a.held + b.held }),
+  );
+  const actions = summed([...(one.actions ?? []), ...(other.actions ?? [])], ({ name }) => name, addCounts);
+  const observations = summed(
+    [...(one.observations ?? []), ...(other.observations ?? [])],
+    ({ name }) => name,
+    addCounts,
+  );
+  const storage = summed([...(one.storage ?? []), ...(other.storage ?? [])], ({ name }) => name, addCounts);
+  const writtenAt = [...new Set([...(one.writtenAt ?? []), ...(other.writtenAt ?? [])])].sort();
+  return {
+    promises: summed(
+      [...one.promises, ...other.promises],
+      ({ property, of = "", between = "", status }) => `${property} ${of} ${between} ${status}`,
+      (a, b) => ({ ...a, runs: a.runs + b.runs }),
+    ),
+    invariants: Math.max(one.invariants, other.invariants),
+    ...(observations.length === 0 ? {} : { observations }),
+    operations: summed(
+      [...one.operations, ...other.operations],
+      ({ op, readOnly }) => `${op} ${readOnly}`,
+      (a, b) => ({
+        ...a,
+        attempted: a.attempted + b.attempted,
+        succeeded: a.succeeded + b.succeeded,
+        skipped: a.skipped + b.skipped,
+      }),
+    ),
+    // Keep the first codes by name: which are the most frequent would depend on the order of runs.
+    errors: summed([...one.errors, ...other.errors], ({ code }) => code, addCounts).slice(0, MAX_ERROR_CODES),
+    missedFaults: summed(
+      [...one.missedFaults, ...other.missedFaults],
+      (missed) => `${missed.class} ${missed.reason} ${missed.lacks}`,
+      addCounts,
+    ),
+    ...((one.messages ?? other.messages) === undefined ? {} : { messages, actions }),
+    ...(writtenAt.length === 0 ? {} : { writtenAt }),
+    ...(storage.length === 0 ? {} : { storage }),
+  };
+}
+
+function addCounts<Row extends { readonly count: number }>(a: Row, b: Row): Row {
+  return { ...a, count: a.count + b.count };
+}
+
+/** Adds up rows with the same key, and sorts them by it. */
+function summed<Row>(rows: readonly Row[], keyOf: (row: Row) => string, add: (a: Row, b: Row) => Row): Row[] {
+  const sums = new Map<string, Row>();
+  for (const row of rows) {
+    const key = keyOf(row);
+    const known = sums.get(key);
+    sums.set(key, known === undefined ? row : add(known, row));
+  }
+  return [...sums].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, row]) => row);
+}
+
+/** Adds up a number of each row. */
+export function total<Row>(rows: readonly Row[], numberOf: (row: Row) => number): number {
+  return rows.reduce((sum, row) => sum + numberOf(row), 0);
+}
+
+/** Returns the row with the highest count; of equal ones, the first. */
+export function mostFrequent<Row extends { readonly count: number }>(rows: readonly Row[]): Row | undefined {
+  return [...rows].sort((a, b) => b.count - a.count)[0];
+}

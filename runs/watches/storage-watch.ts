@@ -1,0 +1,71 @@
+import type { SimulatedNetwork } from "../../sim/network/network.ts";
+import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import type { Cluster } from "../cluster.ts";
+import type { StorageCount } from "../results/tested.ts";
+
+/**
+ * Notices whether data had a way to survive a crash. All simulated nodes share one JavaScript heap, so a variable of a
+ * design's module survives every power loss, and a design that keeps its data there would seem durable.
+ */
+export class StorageWatch {
+  private readonly cluster: Cluster;
+  private calls = 0;
+  private hasWritten = false;
+  private readonly watchedNodes: readonly string[];
+  /** The watched nodes that have stored nothing yet, with the number of writes that their disks have had. */
+  private readonly emptyNodes: Map<string, number>;
+
+  constructor(cluster: Cluster) {
+    this.cluster = cluster;
+    this.watchedNodes = listWatchedNodes(cluster);
+    this.emptyNodes = new Map(this.watchedNodes.map((node) => [node, 0]));
+  }
+
+  /** Call after each step with the host that ran. Writes before a node is ready hold no client data, so are ignored. */
+  stepped(host: string | undefined): void {
+    if (this.emptyNodes.size > 0) this.noteWritesOfNodes();
+    if (this.hasWritten) return;
+    let calls = this.cluster.serviceWrites;
+    for (const { counters } of this.cluster.disks.values()) calls += counters.writes + counters.syncs;
+    if (calls === this.calls) return;
+    this.calls = calls;
+    this.hasWritten = host === undefined || this.cluster.sample().get(host)?.ready !== false;
+  }
+
+  /** Returns which nodes have stored something. */
+  countByNode(): StorageCount[] {
+    return this.watchedNodes.map((name) => ({ name, count: Number(!this.emptyNodes.has(name)) }));
+  }
+
+  /**
+   * Whether the data could have survived a crash: a node wrote to a disk or a service, or the fault model never crashes
+   * all nodes at once and the nodes exchanged messages.
+   */
+  hasStored(network: SimulatedNetwork): boolean {
+    if (this.hasWritten) return true;
+    const { topology, machines } = this.cluster;
+    if ((["kill", "power-loss"] as const).some((kind) => topology.faultModel.within.get(kind) === "any")) return false;
+    // Without a crash in the fault model, memory is as good as a disk.
+    if (!topology.faultModel.within.has("kill") && !topology.faultModel.within.has("power-loss")) return true;
+    const nodes = [...machines.keys()];
+    return nodes.some((from) => nodes.some((to) => from !== to && network.counters({ from, to }).sent > 0));
+  }
+
+  private noteWritesOfNodes(): void {
+    for (const [node, before] of this.emptyNodes) {
+      const writes = this.cluster.localDisks.get(node)?.counters.writes ?? 0;
+      if (writes === before) continue;
+      if (this.cluster.sample().get(node)?.ready === true) this.emptyNodes.delete(node);
+      else this.emptyNodes.set(node, writes);
+    }
+  }
+}
+
+/**
+ * Returns the nodes that a user may take for replicas with their own copies. A node beside a shared disk or an object store
+ * needs no copy. Only users' designs define `failover`.
+ */
+function listWatchedNodes({ topology, disks, localDisks }: Cluster): string[] {
+  const hasCommonStorage = disks.size > localDisks.size || usesObjectStore(topology);
+  return topology.failover === undefined || hasCommonStorage || localDisks.size < 2 ? [] : [...localDisks.keys()];
+}

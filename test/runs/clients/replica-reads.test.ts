@@ -1,0 +1,131 @@
+import { describe, expect, test } from "vitest";
+import { openDatabase } from "../../../engine/open.ts";
+import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
+import { render } from "../../../messages/render.ts";
+import type { PlannedFault } from "../../../runs/faults/fault.ts";
+import type { ClientPlan, Plan } from "../../../runs/plans/plan.ts";
+import type { RunReport } from "../../../runs/run.ts";
+import { NodeCaller } from "../../../topologies/cluster-client.ts";
+import { completeTopology, type Design } from "../../../topologies/design.ts";
+import { OperationExecutor } from "../../../topologies/operation-executor.ts";
+import { isReadOnly } from "../../../topologies/operation.ts";
+import { nodeNames } from "../../../topologies/replication/local-disks.ts";
+import { OperationError, type Topology } from "../../../topologies/topology.ts";
+import { told } from "../../explain/story/told.ts";
+import { clientDoing, planOf, runOn, write } from "../support/scripted.ts";
+
+/** The first node passes each change on after `lag`, and repeats it until it is confirmed, or else only sends it once. */
+function lazy({ lag = 0, repeats = true, ...more }: Partial<Design> & { lag?: Duration; repeats?: boolean }): Topology {
+  return completeTopology({
+    promises: ["durable", { property: "converges", within: 3 * SECOND }],
+    async serve(host, config) {
+      const database = await openDatabase({ host, fs: host.fs("local"), directory: "/db", options: config.engine });
+      const [executor, caller] = [
+        new OperationExecutor(host, database, "/db"),
+        new NodeCaller(host, 100 * MILLISECOND),
+      ];
+      const replicas = host.name === "node-1" ? nodeNames(config).slice(1) : [];
+      return async (operation) => {
+        const reply = await executor.execute(operation);
+        for (const replica of isReadOnly(operation) ? [] : replicas) {
+          host.spawn("pass on", async () => {
+            await host.clock.sleep(lag);
+            for (;;) {
+              const result = await caller.execute(replica, operation).catch((error: unknown) => error);
+              if (!(result instanceof OperationError) || !repeats) return;
+              await host.clock.sleep(50 * MILLISECOND);
+            }
+          });
+        }
+        return reply;
+      };
+    },
+    ...more,
+  });
+}
+
+/** The last node is down while a client makes its changes. */
+function outage(client: ClientPlan = clientDoing("client", [write("a", "1"), write("b", "2")])): Plan {
+  const on = { role: "replica", choice: 1 } as const;
+  const kill: PlannedFault = { fault: { kind: "kill" }, on, at: 0, lasts: 100 * SECOND, duringWrite: false };
+  const healing = { after: SECOND, core: 0 };
+  return planOf([client], { cluster: { replicas: 2, engine: {} }, faults: [kill], healing });
+}
+
+const outcomeOf = ({ verdict, tested }: RunReport) => [
+  verdict,
+  tested.promises.find(({ property }) => property === "converges")?.status,
+];
+
+describe("a design without a survey", () => {
+  test("converges if its replicas catch up in time, and their old values are no loss", async () => {
+    const report = await runOn(lazy({ lag: 2 * SECOND }), outage());
+    expect([...outcomeOf(report), report.data.state]).toEqual(["holds", "judged", "safe"]);
+  });
+
+  test("does not converge if they take too long", async () => {
+    const { findings } = await runOn(lazy({ lag: 4 * SECOND }), outage());
+    expect(findings.map(({ kind }) => kind)).toEqual(["no-convergence"]);
+  });
+
+  test("does not converge if one replica never gets a change, and the story follows that change", async () => {
+    const { report, story, text } = await told(outage(), "no-convergence", lazy({ repeats: false }));
+    expect(report.findings.map(({ message }) => render(message))).toEqual([
+      expect.stringMatching(/node-3 still answered nothing for a, and node-1 answered "?1"?$/),
+    ]);
+    expect(report.data.harms[0]).toMatchObject({ harm: "diverged-replicas", allowed: false });
+    expect(story?.explained).toBe(true);
+    expect(text).toMatch(/node-3/);
+  });
+
+  test("has not lost an increment that only one replica lacks", async () => {
+    const client = clientDoing("client", [{ op: "increment", key: "n", delta: 2 }], { workload: "counter" });
+    const { findings, data } = await runOn(lazy({ repeats: false }), outage(client));
+    expect(findings.map(({ kind }) => kind)).toEqual(["no-convergence"]);
+    expect(data.harms.map(({ harm }) => harm)).not.toContain("lost-writes");
+  });
+
+  test("need not reach a node outside the healed core", async () => {
+    const design = lazy({ repeats: false, cores: () => [["node-1", "node-2"]] });
+    expect(outcomeOf(await runOn(design, outage()))).toEqual(["holds", "judged"]);
+  });
+
+  test("is neither blamed nor praised if it has one node, or its client always asks the same", async () => {
+    const alone = { ...outage(), cluster: { replicas: 0, engine: {} }, faults: [] };
+    expect(outcomeOf(await runOn(lazy({}), alone))).toEqual(["holds", "no-occasion"]);
+    const blind = lazy({ repeats: false, route: () => "node-1" });
+    expect(outcomeOf(await runOn(blind, outage()))).toEqual(["holds", "no-occasion"]);
+  });
+
+  test("is not praised if a node of the core never answers", async () => {
+    const design = lazy({ repeats: false });
+    const deaf: Topology = {
+      ...design,
+      startNode(host, config) {
+        const node = design.startNode(host, config);
+        return host.incarnation > 1 ? { ...node, run: () => host.stop.whenRequested } : node;
+      },
+    };
+    expect(outcomeOf(await runOn(deaf, outage()))).toEqual(["holds", "no-occasion"]);
+  });
+
+  test("does not converge if its replicas differ behind a proxy", async () => {
+    const design = lazy({ repeats: false });
+    const proxied: Topology = {
+      ...design,
+      connect(...settings) {
+        const client = design.connect(...settings);
+        return { execute: async (...step) => ({ ...(await client.execute(...step)), node: "node-1" }) };
+      },
+    };
+    const { findings } = await runOn(proxied, outage());
+    expect(findings.map(({ message }) => render(message))).toEqual([
+      expect.stringMatching(/reads of a through node-1 still returned both nothing and "?1"?$/),
+    ]);
+  });
+
+  test("is undecided if the run ends while its nodes still have time", async () => {
+    const { verdict, findings } = await runOn(lazy({ repeats: false }), { ...outage(), limit: 2 * SECOND });
+    expect({ verdict, findings }).toEqual({ verdict: "unknown", findings: [] });
+  });
+});
