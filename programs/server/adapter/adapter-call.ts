@@ -62,16 +62,33 @@ export interface ServerError {
   readonly isBusy: boolean;
 }
 
+/** What a reply says by the rules of its protocol. */
+interface ClassifiedReply {
+  /** A reply of the kind "other" is neither a success nor an error, or its protocol is not known. */
+  readonly kind: "success" | "error" | "other" | "missing";
+  readonly serverError?: ServerError;
+}
+
+const MISSING_REPLY: ClassifiedReply = { kind: "missing", serverError: { name: "no reply", isBusy: true } };
+
+function classifyHttpReply({ status }: HttpReply): ClassifiedReply {
+  const isBusy = BUSY_STATUSES.includes(status);
+  if (isBusy || status >= 500) return { kind: "error", serverError: { name: String(status), isBusy } };
+  if (status >= 400) return { kind: "error" };
+  return { kind: status < 300 && status !== ACCEPTED ? "success" : "other" };
+}
+
+function classifyRedisReply({ error }: RedisReply): ClassifiedReply {
+  if (error === undefined) return { kind: "success" };
+  return { kind: "error", serverError: { name: error.replace(/ .*/s, ""), isBusy: BUSY_ERROR.test(error) } };
+}
+
 /** One call of an adapter's method, with the connections that it opens. */
 export class AdapterCall {
-  /** Whether the adapter has got replies in HTTP or in Redis's protocol, and all of them were errors. */
-  hasOnlyErrors: boolean | undefined;
-  /** Whether one of those replies was no {@link ServerError}, so that the adapter may have its result from that one. */
-  hasAnswer = false;
-  /** What the reply to the latest request says by the rules of its protocol. Undefined if none has come. */
-  lastReply: "success" | "other" | undefined;
-  /** Undefined unless that reply is such an error. */
-  serverError: ServerError | undefined;
+  /** The replies in HTTP and in Redis's protocol, without redirects and those that only prepare a connection. */
+  private readonly replies: ClassifiedReply[] = [];
+  /** The reply to the latest request, in any protocol. Undefined while it may still come. */
+  private latest: ClassifiedReply | undefined;
   private readonly access: ServerAccess;
   private readonly timeout: Duration;
   private readonly channels: ByteChannel[] = [];
@@ -93,6 +110,26 @@ export class AdapterCall {
 
   get hasSent(): boolean {
     return this.request !== undefined;
+  }
+
+  /** Whether the adapter has got replies in HTTP or in Redis's protocol, and all of them were errors. */
+  get hasOnlyErrors(): boolean {
+    return this.replies.length > 0 && this.replies.every(({ kind }) => kind === "error");
+  }
+
+  /** Whether one of those replies was no {@link ServerError}, so that the adapter may have its result from that one. */
+  get hasAnswer(): boolean {
+    return this.replies.some(({ serverError }) => serverError === undefined);
+  }
+
+  /** What the reply to the latest request says. */
+  get lastReply(): ClassifiedReply["kind"] {
+    return this.latest?.kind ?? "missing";
+  }
+
+  /** Undefined unless that reply is such an error. */
+  get serverError(): ServerError | undefined {
+    return this.latest?.serverError;
   }
 
   /** Returns what the method returns, or undefined if it got no reply in time. @throws ProgramStopped if it throws */
@@ -185,11 +222,7 @@ export class AdapterCall {
       const { value, error } = reply;
       this.note(url, "received", error === undefined ? JSON.stringify(value) : `-${error}`);
       this.code = error === undefined ? "unclassified" : BUSY_ERROR.test(error) ? "unavailable" : "redis-error";
-      if (error === undefined && PREPARING_COMMAND.test(String(words[0]))) return reply;
-      this.hasOnlyErrors = this.hasOnlyErrors !== false && error !== undefined;
-      this.hasAnswer ||= error === undefined;
-      if (error === undefined) this.lastReply = "success";
-      else this.serverError = { name: error.replace(/ .*/s, ""), isBusy: BUSY_ERROR.test(error) };
+      if (error !== undefined || !PREPARING_COMMAND.test(String(words[0]))) this.addReply(classifyRedisReply(reply));
       return reply;
     };
     // Commands take turns, because two that read at once would each get parts of the other's reply.
@@ -207,7 +240,7 @@ export class AdapterCall {
     const reply = exchange.finally(() => this.openRequests--);
     // If the adapter forgets to wait, `run` says so. An unhandled rejection would end the run before that.
     reply.catch((error: unknown) => {
-      if (error instanceof NoReplyError) this.serverError = { name: "no reply", isBusy: true };
+      if (error instanceof NoReplyError) this.latest = MISSING_REPLY;
     });
     return reply;
   }
@@ -224,12 +257,13 @@ export class AdapterCall {
     const next = redirects > 0 ? redirectRequest(request, reply) : undefined;
     if (next !== undefined) return this.exchange(next, redirects - 1);
     this.answering.add(this.findNode(url));
-    this.hasOnlyErrors = this.hasOnlyErrors !== false && reply.status >= 400;
-    if (reply.status < 300 && reply.status !== ACCEPTED) this.lastReply = "success";
-    const isBusy = BUSY_STATUSES.includes(reply.status);
-    if (isBusy || reply.status >= 500) this.serverError = { name: String(reply.status), isBusy };
-    else this.hasAnswer = true;
+    this.addReply(classifyHttpReply(reply));
     return reply;
+  }
+
+  private addReply(reply: ClassifiedReply): void {
+    this.replies.push(reply);
+    this.latest = reply;
   }
 
   private resolve(target: string): URL {
@@ -266,8 +300,7 @@ export class AdapterCall {
     const text = excerpt(`${head} ${firstBytes(bytes)}`.replaceAll(/\s+/g, " ").replaceAll(/\.{4,}/g, "…"), 160);
     if (direction === "sent") [this.request, this.received] = [text, []];
     else this.received.push(bytes);
-    this.lastReply = direction === "sent" ? undefined : "other";
-    this.serverError = undefined;
+    this.latest = direction === "sent" ? undefined : { kind: "other" };
     this.answer = direction === "sent" ? "" : text;
     // The network traces what goes to another node.
     if (this.findNode(url) !== this.access.host.name) return;

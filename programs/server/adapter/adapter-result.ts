@@ -32,7 +32,7 @@ export function decodeResult(op: ClientOperation["op"], result: unknown, call: A
   if ("mismatch" in result) return failed("mismatch", "");
   // Servers report a missing key with all kinds of errors, but no error acknowledges a write or carries a value.
   const claimsData = op === "write" || op === "cas" || (op === "read" && typeof result.value === "string");
-  if (claimsData && call.hasOnlyErrors === true) throw refuse("check the status of the reply first");
+  if (claimsData && call.hasOnlyErrors) throw refuse("check the status of the reply first");
   const [schema, expected] = VALUES[op] ?? [];
   if (schema === undefined) return { ok: true, value: null, position: null };
   const value = v.safeParse(schema, result.value ?? null);

@@ -100,7 +100,7 @@ export class TrialOfChanges {
     // The value has the form of a scenario's, so that `shortValues` leaves out its padding.
     const value = op === "delete" ? null : `trial${++this.values}|${bytes}|`.padEnd(bytes, ".");
     const { reply, call } = await node.execute(value === null ? { op: "delete", key } : { op: "write", key, value });
-    if (!reply.ok && (call.lastReply === undefined || call.hasOnlyErrors === true)) return undefined;
+    if (!reply.ok && (call.lastReply === "missing" || call.hasOnlyErrors)) return undefined;
     const { read, isShown } = await this.readBack(key, value, reply.ok);
     if (reply.ok === isShown) return undefined;
     const gave = `gave ${describeReply(reply)} for ${subject}, without any fault (${call.describe()})`;
@@ -108,7 +108,7 @@ export class TrialOfChanges {
       if (call.lastReply === "success") return blame(op, `${gave}, although the change was made; return { ok: true }`);
       return reply.outcome === "unknown" ? () => node.warn("unknown-outcomes", op, call.describe()) : undefined;
     }
-    if (read.reply.ok && (call.hasOnlyErrors === true || !call.hasSent))
+    if (read.reply.ok && (call.hasOnlyErrors || !call.hasSent))
       return blame(op, `${gave}, but the change was not made; check the request and the status of its reply`);
     if (value !== null && read.call.hasReceived(value))
       return blame(
