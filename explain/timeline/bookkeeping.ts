@@ -1,4 +1,5 @@
 import { eventField, isEvent, type Padded, type RunEvent, type TraceKind } from "../../runs/events.ts";
+import { listKinds } from "../../runs/faults/fault-table.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { ContentIndex } from "../contents/content-index.ts";
 import { isKeepAlive, isService } from "../wording/message-name.ts";
@@ -32,8 +33,7 @@ const IMPLIED: ReadonlySet<string> = new Set<TraceKind>([
 /** The calls with which a database or a log maintains its files. */
 const FILE_CALLS = /^(file-(created|linked|renamed|unlinked|truncated|synced)|directory-\w+|lock-(taken|released))$/;
 
-/** The faults whose beginning and end the machine traces too. */
-const OUTAGES: ReadonlySet<unknown> = new Set(["kill", "power-loss", "pause"]);
+const TRACED_BY_MACHINE: ReadonlySet<unknown> = new Set(listKinds(({ isTracedByMachine }) => isTracedByMachine));
 
 /**
  * Returns a test for the events that only say again, on a lower level, what other events say: the packets of a
@@ -73,7 +73,7 @@ export function bookkeepingOf(
         return isKeepAlive(data);
       case "fault-began":
       case "fault-ended":
-        return OUTAGES.has(data.fault) || (data.kind === "fault-ended" && data.fault === "operator");
+        return TRACED_BY_MACHINE.has(data.fault) || (data.kind === "fault-ended" && data.fault === "operator");
       case "host-started":
         return data.incarnation === 1;
       case "log-opened":

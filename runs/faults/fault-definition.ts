@@ -68,7 +68,7 @@ export interface StrikeContext {
   readonly operate: (action: string, nodes: readonly string[], isLocal: boolean) => Effect;
 }
 
-/** Everything about one kind of fault. */
+/** What one kind of fault does, and the properties by which judges and stories tell kinds apart. */
 export type FaultDefinition<
   Target extends keyof Targets = keyof Targets,
   Of extends SettingDefinitions = SettingDefinitions,
@@ -85,6 +85,27 @@ interface FaultTraits<Target extends keyof Targets, Of extends SettingDefinition
   readonly crash?: true;
   /** Whether the fault makes a primary unreachable. Metrics then measure the time until the next change succeeds. */
   readonly causesOutage?: true;
+  /**
+   * Whether it keeps a node from writing, while the other nodes and the network are as before. A design that promises a
+   * takeover is judged by such faults.
+   */
+  readonly disablesNode?: true;
+  /** Whether it halts a process without ending it. A client that it strikes cannot be expected to answer in time. */
+  readonly freezes?: true;
+  /**
+   * How it delays work, if that is all that it does. Other faults may send a node into recovery, where it refuses reads.
+   *
+   * - `slows`: work takes longer, but goes on.
+   * - `stalls`: work waits until the fault ends, which disturbs a node only if a timeout can expire meanwhile.
+   */
+  readonly delay?: "slows" | "stalls";
+  /**
+   * Whether it is a crash that takes data from a disk. A kill leaves even what was not synced, so it cannot stand in for
+   * such a crash that was due and did not strike.
+   */
+  readonly takesDiskData?: true;
+  /** Whether it may lose recent changes under the promise "loss-bounded", unless the promise names its own faults. */
+  readonly losesRecentChanges?: true;
   /**
    * Whether data may be lost for good. If so, a fault model limits how many hosts are struck in the whole run, not at a
    * time.
@@ -103,6 +124,8 @@ interface FaultTraits<Target extends keyof Targets, Of extends SettingDefinition
   readonly readsMessages?: true;
   /** Whether the trace shows each thing that it does, in place of its beginning and its end. */
   readonly tracesEffects?: true;
+  /** Whether the machine traces its beginning and its end too, so that a timeline would show both twice. */
+  readonly isTracedByMachine?: true;
   /** Whether it makes calls on a disk fail with an error. A node may stop on that error, and is then restarted. */
   readonly failsCalls?: true;
   /**

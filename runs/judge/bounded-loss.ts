@@ -2,8 +2,8 @@
 
 import type { Duration } from "../../host/time.ts";
 import type { FaultKind } from "../../topologies/fault-model.ts";
-import { LOSS_FAULTS, type ModePromise } from "../../topologies/promises.ts";
-import { definitionOf } from "../faults/fault-table.ts";
+import type { ModePromise } from "../../topologies/promises.ts";
+import { definitionOf, listKinds } from "../faults/fault-table.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
@@ -20,7 +20,14 @@ interface Rollback {
   readonly bound: Duration;
 }
 
-function rollbacksOf({ bound, faults = LOSS_FAULTS, unless }: LossBound, { strikes = [] }: Evidence): Rollback[] {
+/** Lists the kinds of faults that may lose changes under a promise. */
+function listLosingKinds({ faults }: LossBound): readonly FaultKind[] {
+  return faults ?? listKinds(({ losesRecentChanges }) => losesRecentChanges);
+}
+
+function rollbacksOf(promise: LossBound, { strikes = [] }: Evidence): Rollback[] {
+  const { bound, unless } = promise;
+  const faults = listLosingKinds(promise);
   return strikes
     .filter(({ kind }) => faults.includes(kind))
     .map(({ kind, from, to }) => {
@@ -67,7 +74,7 @@ export function lossesBeyondBound(promise: LossBound, evidence: Evidence): Findi
     const next = rollbacks.find(({ from }) => from > acknowledged);
     const message =
       next === undefined
-        ? { id: "finding-loss-unexcused", params: { ...own, faults: (promise.faults ?? LOSS_FAULTS).join(", ") } }
+        ? { id: "finding-loss-unexcused", params: { ...own, faults: listLosingKinds(promise).join(", ") } }
         : { id: "finding-loss-beyond-bound", params: { ...own, fault: next.kind, before: next.from - acknowledged } };
     return { ...finding, message };
   });

@@ -40,7 +40,7 @@ export function collectEvidence(run: EndedRun, budget: CheckBudget | undefined):
     broken,
     clientsPaused: faults.some(
       ({ planned, strike }) =>
-        ["pause", "suspend"].includes(planned.fault.kind) &&
+        definitionOf(planned.fault.kind).freezes === true &&
         strike?.hosts.some((host) => !cluster.machines.has(host)) === true,
     ),
     suspended: faults.some(

@@ -2,9 +2,9 @@
 
 import { MISSING_DATA } from "../../checkers/register-flaws.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import type { FaultKind } from "../../topologies/fault-model.ts";
 import { NOT_PRIMARY } from "../../topologies/routed-client.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
+import { definitionOf } from "../faults/fault-table.ts";
 import type { Evidence } from "./evidence.ts";
 import { IMPOSSIBLE } from "./service.ts";
 
@@ -21,8 +21,6 @@ const DECLINED: ReadonlySet<string | undefined> = new Set([
   "not-consistent",
 ]);
 
-const SLOWING: ReadonlySet<FaultKind> = new Set(["slow-link", "disk-slow"]);
-const STALLING: ReadonlySet<FaultKind> = new Set(["pause", "clog", "disk-stall"]);
 /** We assume that no timeout of a design is shorter, so that a shorter delay explains no error. */
 const SHORTEST_TIMEOUT: Duration = 100 * MILLISECOND;
 /** How long an election may go on before a new primary reports itself, or after the fault that caused it. */
@@ -96,9 +94,10 @@ function nameService({ node, readOnly, role }: RecordedOperation): string {
 /** Lists the periods after which any node may have to recover, or may have another role. */
 function listDisturbances({ topology, strikes = [], crashes, observed, damageFrom }: Evidence): Period[] {
   const aftermath = mayElect(topology) ? ELECTION : 0;
-  const faults = strikes.filter(
-    ({ kind, from, to }) => !SLOWING.has(kind) && !(STALLING.has(kind) && to - from < SHORTEST_TIMEOUT),
-  );
+  const faults = strikes.filter(({ kind, from, to }) => {
+    const { delay } = definitionOf(kind);
+    return delay === undefined || (delay === "stalls" && to - from >= SHORTEST_TIMEOUT);
+  });
   const failovers = observed.filter(({ data }) => data.kind === "epoch-began").slice(1);
   return [
     ...faults.map(({ from, to }) => ({ from, to: to + aftermath })),

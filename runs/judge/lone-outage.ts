@@ -1,7 +1,7 @@
 import { SECOND, type Duration } from "../../host/time.ts";
-import type { FaultKind } from "../../topologies/fault-model.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import type { FaultReport } from "../faults/fault-report.ts";
+import { definitionOf } from "../faults/fault-table.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { Plan } from "../plans/plan.ts";
 import type { Finding } from "../scenario.ts";
@@ -10,8 +10,6 @@ import { findingOf } from "./findings.ts";
 import { tracedKeys } from "./operation-trace.ts";
 import { IMPOSSIBLE } from "./service.ts";
 
-/** The faults after which a node cannot write, while the others and the network are as before. */
-const OUTAGES: ReadonlySet<FaultKind> = new Set(["kill", "power-loss", "pause", "suspend", "disk-stall", "disk-full"]);
 /** An outage before this time is not judged, because a new cluster may need all its nodes to form. */
 const FOUNDING: Duration = SECOND;
 
@@ -34,7 +32,7 @@ export function loneOutage(topology: Topology, plan: Plan, faults: readonly Faul
   const [first, next] = faults
     .flatMap(({ planned, strike }) => (strike === undefined ? [] : [{ ...strike, kind: planned.fault.kind }]))
     .sort((a, b) => a.from - b.from);
-  if (first === undefined || !OUTAGES.has(first.kind) || first.from < FOUNDING) return undefined;
+  if (first === undefined || definitionOf(first.kind).disablesNode !== true || first.from < FOUNDING) return undefined;
   const [host = "", other] = first.hosts;
   if (other !== undefined || !nodes.includes(host)) return undefined;
   return { host, from: first.from, to: Math.min(first.to, next?.from ?? Infinity), within };

@@ -1,5 +1,6 @@
 import type { Operation } from "../../checkers/history.ts";
 import type { FaultReport } from "../faults/fault-report.ts";
+import { listKinds } from "../faults/fault-table.ts";
 import type { Gap } from "../results/gaps.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { UntestedReason } from "./data-outcome.ts";
@@ -30,15 +31,12 @@ export const REASON_OF_GAP: Readonly<Record<Gap["kind"], UntestedReason>> = {
   "fault-never-fired": "no-fault",
 };
 
-/** The crashes that take data from a disk. A kill leaves even what was not synced, so it cannot stand in for them. */
-const DESTRUCTIVE_CRASHES = ["power-loss", "wipe", "restore"] as const;
-
 /**
- * Whether such a crash was due, but no crash of its kind struck. That happens if an earlier fault has taken the machine
- * down, or if no node has the role.
+ * Whether a crash that takes data from a disk was due, but no crash of its kind struck. That happens if an earlier fault
+ * has taken the machine down, or if no node has the role.
  */
 export function missesCrash(faults: readonly FaultReport[]): boolean {
-  return DESTRUCTIVE_CRASHES.some((kind) => {
+  return listKinds(({ takesDiskData }) => takesDiskData).some((kind) => {
     const fates = faults.filter(({ planned }) => planned.fault.kind === kind).map(({ fate }) => fate);
     return fates.includes("vain") && !fates.includes("fired");
   });

@@ -5,10 +5,11 @@ import { MILLISECOND } from "../../../host/time.ts";
 import type { Fault } from "../../../runs/faults/fault.ts";
 import type { FaultDefinition } from "../../../runs/faults/fault-definition.ts";
 import type { FaultFate } from "../../../runs/faults/fault-report.ts";
-import { FAULTS } from "../../../runs/faults/fault-table.ts";
+import { FAULTS, listKinds } from "../../../runs/faults/fault-table.ts";
 import { sharedDiskAsWritten } from "../../../topologies/shared-disk/as-written.ts";
 import { single } from "../../../topologies/single/single.ts";
 import { FAULT_KINDS, type FaultKind } from "../../../topologies/fault-model.ts";
+import { LOSS_FAULTS } from "../../../topologies/promises.ts";
 import type { Topology } from "../../../topologies/topology.ts";
 import { planned, StruckCluster } from "../support/struck-cluster.ts";
 
@@ -106,6 +107,10 @@ describe("every kind of fault", () => {
         }
       }
     }
+  });
+
+  test("is in the public list LOSS_FAULTS exactly if the table says that it loses recent changes", () => {
+    expect(LOSS_FAULTS).toEqual(listKinds(({ losesRecentChanges }) => losesRecentChanges));
   });
 
   test("has exactly one row in the documentation", () => {
