@@ -4,7 +4,7 @@ import { dirname, join, posix } from "node:path";
 import { describe, expect, test } from "vitest";
 import { LAYERS } from "../.dependency-cruiser.js";
 import { withoutVariableParts } from "../tooling/manual/follow.js";
-import { stepsOf } from "../tooling/manual/steps.js";
+import { projectsOf, stepsOf } from "../tooling/manual/steps.js";
 import { findMissingLine, HAND_WRITTEN, readPage as read } from "./support/manual.js";
 
 const ROOT = join(import.meta.dirname, "..");
@@ -93,6 +93,11 @@ describe.each(HAND_WRITTEN)("the examples of %s", (page) => {
     const lastRun = steps.findLastIndex(({ kind }) => kind === "run");
     expect(steps.filter(({ kind }, at) => kind === "compare" && (firstRun < 0 || at < firstRun))).toEqual([]);
     expect(steps.filter(({ kind }, at) => kind === "save" && at > lastRun)).toEqual([]);
+  });
+
+  test("belong to a job of the gate that follows pages", () => {
+    const jobs = projectsOf(read(page)).map(({ job }) => job);
+    expect(jobs.filter((job) => !["package", "wasi", "linux"].includes(job))).toEqual([]);
   });
 
   test("quote their files truly", () => {

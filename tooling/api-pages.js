@@ -210,7 +210,7 @@ export const PAGES = {
   },
   server: {
     purpose: "turns an ordinary server into a design",
-    guide: "[The guide to adapters](wasi/adapters.md)",
+    guide: "[The guide to servers](servers.md)",
     essentials: {
       serverDesign: "test a server",
       ServerOptions: "say how to start that server, and how to read and write",

@@ -7,7 +7,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { otherNodes } from "../../tooling/programs/other-nodes.js";
-import { copyProject, followSteps, NATIVE_GUIDE } from "../package/manual.js";
+import { copyProject, followGuide, listGuides } from "../package/manual.js";
 import { pack } from "../package/tools.js";
 import { runParts } from "../support/run-parts.js";
 import { compareCalls } from "./calls/compare.js";
@@ -27,6 +27,7 @@ import { checkLifetime, checkSeal } from "./sealing.js";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-linux-test-"));
 process.on("exit", () => rmSync(folder, { recursive: true }));
+const archive = await pack(folder);
 const project = new Project(join(folder, "project"));
 
 /**
@@ -43,8 +44,9 @@ function compareWithShimOf(compiler, linking) {
 }
 
 const FIRST_TIER = {
-  // It comes first, so that the project is as empty as a reader's.
-  guide: () => followSteps(NATIVE_GUIDE, project.folder),
+  async guide() {
+    for (const guide of listGuides("linux")) await followGuide(guide, join(folder, guide.page), archive);
+  },
   calls() {
     compareWithShimOf("gcc", "-pie");
     compareWithShimOf("clang", "-static");
@@ -82,4 +84,4 @@ const SECOND_TIER = {
   unprivileged: () => checkWithoutHome(project),
 };
 
-await runParts(FIRST_TIER, SECOND_TIER, async () => copyProject(project.folder, await pack(folder)));
+await runParts(FIRST_TIER, SECOND_TIER, () => copyProject(project.folder, archive));

@@ -2,21 +2,24 @@
 import { copyFileSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { takeSteps, withoutVariableParts } from "../../tooling/manual/follow.js";
-import { stepsOf } from "../../tooling/manual/steps.js";
+import { projectsOf, stepsOf } from "../../tooling/manual/steps.js";
 import { findMissingLine, HAND_WRITTEN, readPage } from "../support/manual.js";
 import { run } from "../support/run.js";
 import { check, QUIET } from "./tools.js";
 
-/** The pages that have commands. A unit test holds those of a Chinese page to its original. */
-export const GUIDES = HAND_WRITTEN.filter(
-  (page) => !page.endsWith(".zh-CN.md") && stepsOf(readPage(page)).some(({ kind }) => kind === "run"),
-);
+/** @typedef {import("../../tooling/manual/steps.js").Step} Step */
 
-/** test/linux/run.js follows this page. */
-export const NATIVE_GUIDE = "docs/native.md";
-
-/** test/wasi/run.js follows such pages. @param {string} page */
-export const needsCompilers = (page) => page.startsWith("docs/wasi");
+/**
+ * Returns the pages that have commands for a job of the gate, each with the steps of its projects for that job. A unit
+ * test holds the commands of a Chinese page to its original.
+ *
+ * @param {"package" | "wasi" | "linux"} job
+ */
+export function listGuides(job) {
+  return HAND_WRITTEN.filter((page) => !page.endsWith(".zh-CN.md"))
+    .map((page) => ({ page, projects: projectsOf(readPage(page)).filter((project) => project.job === job) }))
+    .filter(({ projects }) => projects.length > 0);
+}
 
 /** @type {Promise<string> | undefined} */
 let installed;
@@ -45,23 +48,27 @@ export async function copyProject(home, archive) {
 }
 
 /**
- * @param {string} page
- * @param {string} home a folder to create
+ * @param {ReturnType<typeof listGuides>[number]} guide
+ * @param {string} folder a folder to create
  * @param {string} archive
  */
-export async function followPage(page, home, archive) {
-  // The tutorial's reader begins with only the archive, and installs it as the first step.
-  if (page === "docs/tutorial.md") cpSync(archive, join(home, basename(archive)));
-  else await copyProject(home, archive);
-  await followSteps(page, home);
+export async function followGuide({ page, projects }, folder, archive) {
+  for (const [index, { steps }] of projects.entries()) {
+    const home = join(folder, String(index + 1));
+    // The tutorial's reader begins with only the archive, and installs it as the first step.
+    if (page === "docs/tutorial.md") cpSync(archive, join(home, basename(archive)));
+    else await copyProject(home, archive);
+    await followSteps(page, home, steps);
+  }
 }
 
 /**
  * @param {string} page
  * @param {string} home the reader's folder
+ * @param {readonly Step[]} [steps] by default, all steps of the page
  */
-export async function followSteps(page, home) {
-  for await (const { step, printed } of takeSteps(page, stepsOf(readPage(page)), home)) {
+export async function followSteps(page, home, steps = stepsOf(readPage(page))) {
+  for await (const { step, printed } of takeSteps(page, steps, home)) {
     if (step.kind === "compare") {
       const missing = findMissingLine(step.text, printed);
       check(`${page}: the output is as shown`, missing === undefined, `${printed}\nlacks: ${missing}`);

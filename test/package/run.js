@@ -17,7 +17,7 @@ import { checkCrashTest } from "./crash-test.js";
 import { checkFastCheck, checkWeight } from "./light-package.js";
 import { checkTestRunners } from "./test-runners.js";
 import { checkFirstSteps } from "./first-steps.js";
-import { followPage, GUIDES, NATIVE_GUIDE, needsCompilers } from "./manual.js";
+import { followGuide, listGuides } from "./manual.js";
 import { checkNodePrograms } from "./node-programs.js";
 import { checkNodeVersion } from "./node-version.js";
 import { checkGitInstall, checkGlobalInstall, checkOtherManagers } from "./other-installs.js";
@@ -47,8 +47,7 @@ try {
     parts.set(version, (home) => checkNodeVersion(node, version, home, archive));
     if (node !== process.execPath) secondTier.push(version);
   }
-  for (const page of GUIDES)
-    if (!needsCompilers(page) && page !== NATIVE_GUIDE) parts.set(page, (home) => followPage(page, home, archive));
+  for (const guide of listGuides("package")) parts.set(guide.page, (home) => followGuide(guide, home, archive));
   parts.set("global", (home) => checkGlobalInstall(home, archive));
 
   const tiers = new Map([

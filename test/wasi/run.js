@@ -6,7 +6,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { copyProject, followPage, followSteps, GUIDES, needsCompilers } from "../package/manual.js";
+import { copyProject, followGuide, followSteps, listGuides } from "../package/manual.js";
 import { check, pack } from "../package/tools.js";
 import { otherNodes } from "../../tooling/programs/other-nodes.js";
 import { runParts } from "../support/run-parts.js";
@@ -36,7 +36,7 @@ const project = join(folder, "project");
 const FIRST_TIER = {
   calls: () => compareCalls(project),
   async guides() {
-    for (const page of GUIDES.filter(needsCompilers)) await followPage(page, join(folder, page), archive);
+    for (const guide of listGuides("wasi")) await followGuide(guide, join(folder, guide.page), archive);
   },
   async workflow() {
     const workflow = readFileSync(join(project, ".github/workflows/faultline.yml"), "utf8");

@@ -39,5 +39,5 @@ export function describeRefusal({ parts }: NotSimulatedError): string {
   const { deed, reason, places } = parts;
   const [explanation, remedy = ""] = reason.split(/[:;] (.*)/s);
   const where = places.length === 0 ? "" : ` at ${places.join(" ← ")}`;
-  return `${deed}${where}, ${FOR_TESTS.test(remedy) ? explanation : reason} (docs/node-servers.md)`;
+  return `${deed}${where}, ${FOR_TESTS.test(remedy) ? explanation : reason} (docs/servers.md)`;
 }

@@ -38,7 +38,7 @@ const SYNONYMS = { get: "read", put: "write", set: "write", remove: "delete", in
 export function serverDesign(file: string | URL, adapter: ServerOptions): Design {
   checkOptions<ServerOptions>("serverDesign", adapter, RULES, SYNONYMS);
   const missing = REQUIRED.find((option) => (adapter as Partial<ServerOptions>)[option] === undefined);
-  if (missing !== undefined) throw new TypeError(`serverDesign needs '${missing}' (docs/wasi/adapters.md)`);
+  if (missing !== undefined) throw new TypeError(`serverDesign needs '${missing}' (docs/servers.md)`);
   return designOfServer(loadProgram(file), adapter);
 }
 

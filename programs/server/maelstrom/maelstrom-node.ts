@@ -32,7 +32,7 @@ const ROLES = new Map<unknown, Role>([
 
 const USUAL_ERRORS = ["mismatch", "unavailable", "timeout"];
 
-const WITHOUT_ADAPTER = "listens on a port and does not answer init; a server needs an adapter (docs/wasi/adapters.md)";
+const WITHOUT_ADAPTER = "listens on a port and does not answer init; a server needs an adapter (docs/servers.md)";
 const WITHOUT_CAS = ` (if it knows no cas, give wasiDesign the option operations: ["read", "write"])`;
 const WITHOUT_INTEGERS = " (if it expects strings as keys and values, give wasiDesign the option strings: true)";
 
