@@ -3,6 +3,7 @@ import { decodeUtf8 } from "../host/utf8.ts";
 import type { DescribeStored } from "../sim/kernel.ts";
 import { nameOfStored } from "../topologies/stored-values.ts";
 import { parsePaddedValue, type Plan } from "./plans/plan.ts";
+import { labelsWrittenBy } from "./plans/operation-table.ts";
 
 /** Stands for the value of a deleted key, as in the checkers' messages. */
 export const NOTHING = "nothing";
@@ -61,10 +62,6 @@ function valueInRecord(stored: Uint8Array): string | undefined {
 
 /** The labels that a plan writes, the longest first, because one may be the end of another. */
 function labelsOf({ clients }: Plan): string[] {
-  const labels = clients.flatMap(({ steps }) =>
-    steps.flatMap(({ operation }) =>
-      operation.op === "write" ? operation.value : operation.op === "cas" ? operation.to : [],
-    ),
-  );
+  const labels = clients.flatMap(({ steps }) => steps.flatMap(({ operation }) => labelsWrittenBy(operation)));
   return labels.sort((one, other) => other.length - one.length);
 }

@@ -18,7 +18,7 @@ import type { ClientPlan, Duration, Fault, FaultSubject, Plan, WorkloadKind } fr
 import { PRIMARY, strike } from "./schedules/schedule.ts";
 import { surveyStorage, type StorageSurvey } from "./storage-faults/survey.ts";
 import type { SurveyOptions } from "./sweep/survey.ts";
-import { keyedOperations } from "./workloads/keyed-operations.ts";
+import { keyedOperations } from "../runs/plans/workload-table.ts";
 
 /** What a scenario that adapts to a design reads of its declarations. */
 export type SurveyedDesign = Pick<Topology, "faultModel" | "operations" | "failover">;

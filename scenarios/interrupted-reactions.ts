@@ -12,7 +12,7 @@ import type { ClientPlan, ClientStep, Duration, Fault, FaultSubject } from "./ki
 import type { PlannedFault, RandomStream, Scenario, WorkloadKind } from "./kit.ts";
 import { drawPercent } from "./repeated-failovers/course.ts";
 import { anyOf, FROM_NODES, PRIMARY, strike } from "./schedules/schedule.ts";
-import { keyedOperations } from "./workloads/keyed-operations.ts";
+import { keyedOperations } from "../runs/plans/workload-table.ts";
 
 const CRASHES: readonly Fault[] = [{ kind: "kill" }, { kind: "power-loss" }];
 /** Crashes count twice: after a pause or a short partition, TCP delivers what a node has missed without any catch-up. */

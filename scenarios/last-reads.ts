@@ -10,7 +10,7 @@ import { ALL_NODES } from "./kit.ts";
 import type { ClientPlan, ClientStep, Duration, PlannedFault, PlannedOperation } from "./kit.ts";
 import type { RandomStream, WorkloadKind } from "./kit.ts";
 import { ALL, PRIMARY, strike } from "./schedules/schedule.ts";
-import { keyedOperations } from "./workloads/keyed-operations.ts";
+import { keyedOperations } from "../runs/plans/workload-table.ts";
 
 const LAST_WRITERS = 3;
 /** How many failover times a cluster gets for each round of reads. Most need one. */

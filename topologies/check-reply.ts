@@ -1,7 +1,7 @@
 /** No type checker protects a design in JavaScript, and a client would take a wrong reply for lost data. */
 import { withOrigin, type ErrorOrigin } from "../host/error-origin.ts";
 import { similarNames } from "../host/similar-names.ts";
-import type { ClientOperation, DataValue } from "./operation.ts";
+import { answerRuleOf, type ClientOperation, type DataValue, type ValueRule } from "./operation.ts";
 import { previewValue } from "./preview-value.ts";
 import type { ClientReply } from "./protocol.ts";
 
@@ -10,23 +10,6 @@ const SHAPES = "return { ok: true, value }, failed(code, message), uncertain(cod
 const SYNONYMS_OF_VALUE = ["v", "result", "data", "found", "body", "payload"];
 
 type ReplyFields = Readonly<Partial<Record<"ok" | "value" | "position" | "outcome" | "code" | "message", unknown>>>;
-
-interface ValueRule {
-  readonly expected: string;
-  readonly fits: (value: unknown) => boolean;
-}
-
-const isListOfLists = (value: unknown): boolean => Array.isArray(value) && value.every((each) => Array.isArray(each));
-
-/** The operations whose answers have a value. */
-const VALUES: Readonly<Partial<Record<ClientOperation["op"], ValueRule>>> = {
-  read: { expected: "the string that was written, or null", fits: (value) => typeof value === "string" },
-  "read-counter": { expected: "a number", fits: (value) => typeof value === "number" },
-  "read-set": { expected: "an array of numbers", fits: (value) => Array.isArray(value) },
-  "read-accounts": { expected: "an object of balances", fits: (value) => typeof value === "object" },
-  scan: { expected: "an array of [key, value]", fits: isListOfLists },
-  txn: { expected: "an array of the steps", fits: isListOfLists },
-};
 
 /** Whether a client can decode a reply as it is. */
 export function isCompleteReply(reply: unknown): boolean {
@@ -41,11 +24,11 @@ export function isCompleteReply(reply: unknown): boolean {
  *
  * @throws TypeError that names the operation, the reply, and what is allowed
  */
-export function completeReply({ op }: ClientOperation, reply: unknown, handler: ErrorOrigin): ClientReply {
-  const problem = findProblem(op, reply);
+export function completeReply(operation: ClientOperation, reply: unknown, handler: ErrorOrigin): ClientReply {
+  const problem = findProblem(answerRuleOf(operation), reply);
   if (problem !== undefined) {
     const shown = reply === undefined ? "missing" : previewValue(reply);
-    throw withOrigin(new TypeError(`the answer to '${op}' is ${shown}; ${problem}`), handler);
+    throw withOrigin(new TypeError(`the answer to '${operation.op}' is ${shown}; ${problem}`), handler);
   }
   const { ok, value = null, position = null } = reply as ReplyFields;
   return ok === false
@@ -53,7 +36,7 @@ export function completeReply({ op }: ClientOperation, reply: unknown, handler: 
     : { ok: true, value: value as DataValue, position: position as number | null };
 }
 
-function findProblem(op: ClientOperation["op"], reply: unknown): string | undefined {
+function findProblem(rule: ValueRule | undefined, reply: unknown): string | undefined {
   if (typeof reply !== "object" || reply === null || Array.isArray(reply)) return SHAPES;
   const { ok, value = null, position = null, outcome } = reply as ReplyFields;
   if (ok === false) {
@@ -63,7 +46,6 @@ function findProblem(op: ClientOperation["op"], reply: unknown): string | undefi
   }
   if (!ok || ok instanceof Promise) return `'ok' must be true or false: ${SHAPES}`;
   if (position !== null && typeof position !== "number") return "'position' must be a number";
-  const rule = VALUES[op];
   const misnamed = rule === undefined || "value" in reply ? undefined : findMisnamedValue(reply, rule);
   if (misnamed !== undefined) return `'${misnamed}' is unknown, and 'value' is missing`;
   if (value === null || (isPlain(value) && (rule?.fits(value) ?? true))) return undefined;

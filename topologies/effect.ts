@@ -1,5 +1,5 @@
 import type { WriteBatch } from "../engine/index.ts";
-import { keysOf, type ClientOperation, type DataValue } from "./operation.ts";
+import { isBlind, keysOf, type ClientOperation, type DataValue } from "./operation.ts";
 import {
   decodeNumber,
   decodeNumbers,
@@ -37,35 +37,6 @@ export type Effect =
 
 /** The values of an operation's keys. Undefined if a key has none. */
 export type Found = ReadonlyMap<string, Uint8Array | undefined>;
-
-/** Returns the kind of an operation's keys. An operation never touches two kinds. */
-export function kindOf(operation: KeyedOperation): StoredKind {
-  switch (operation.op) {
-    case "read":
-    case "write":
-    case "write-many":
-    case "delete":
-    case "cas":
-      return "register";
-    case "increment":
-    case "read-counter":
-      return "counter";
-    case "add":
-    case "read-set":
-      return "set";
-    case "transfer":
-    case "deposit":
-    case "read-accounts":
-      return "account";
-    case "txn":
-      return "list";
-  }
-}
-
-/** Reports whether an operation's effect is independent of the stored data. */
-export function isBlind(operation: ClientOperation): boolean {
-  return operation.op === "write" || operation.op === "write-many" || operation.op === "delete";
-}
 
 /** Returns the keys that {@link effectOf} must know, sorted and without duplicates. */
 export function keysToRead(operation: KeyedOperation): string[] {

@@ -1,8 +1,8 @@
 import { DatabaseFailedError, WriteBatch, type Database } from "../engine/index.ts";
 import type { Host } from "../host/host.ts";
-import { addChanges, effectOf, isBlind, type Change, type KeyedOperation } from "./effect.ts";
+import { addChanges, effectOf, type Change, type KeyedOperation } from "./effect.ts";
 import { KeyLocks } from "./key-locks.ts";
-import { isReadOnly, keysOf, keysText, type ClientOperation } from "./operation.ts";
+import { isBlind, isReadOnly, keysOf, keysText, type ClientOperation } from "./operation.ts";
 import type { ClientReply } from "./protocol.ts";
 import { findKeys, readOperation } from "./read-operation.ts";
 import { failed, refusalOf, refusedRead } from "./refusal.ts";

@@ -1,8 +1,8 @@
 import { Codec, CodecError } from "../host/codec.ts";
-import { decodeOperation, type OperationFields } from "./decode-operation.ts";
 import type { Duration } from "../host/time.ts";
 import type { ClientOperation, DataValue } from "./operation.ts";
 import type { SyncMode } from "./topology.ts";
+import { decodeOperation } from "./operation.ts";
 
 /** The port on which every node serves clients. */
 export const CLIENT_PORT = 7000;
@@ -156,7 +156,9 @@ function isData(value: unknown): value is DataValue {
   return Object.values(value).every(isData);
 }
 
-interface MessageFields extends OperationFields {
+interface MessageFields {
+  readonly op?: unknown;
+  readonly value?: unknown;
   readonly ok?: unknown;
   readonly position?: unknown;
   readonly outcome?: unknown;

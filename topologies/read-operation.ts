@@ -1,8 +1,9 @@
 import type { DatabaseIterator, IteratorOptions } from "../engine/index.ts";
-import { effectOf, keysToRead, kindOf, type Found, type KeyedOperation } from "./effect.ts";
+import { effectOf, keysToRead, type Found, type KeyedOperation } from "./effect.ts";
 import type { ClientOperation, DataValue } from "./operation.ts";
 import { registersFrom, storedKey, type StoredKind } from "./stored-values.ts";
 import { decodeUtf8 } from "../host/utf8.ts";
+import { kindOf } from "./operation.ts";
 
 /**
  * A database that can be read, whether it is open for writing or not. Reads that start without an await in between see

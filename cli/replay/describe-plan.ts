@@ -1,30 +1,16 @@
 import { SECOND } from "../../host/time.ts";
 import { describeFault } from "../../explain/describe-fault.ts";
 import { fullLoad, LOAD_CLIENTS, type Load } from "../../runs/load/load.ts";
-import type { Plan, PlannedOperation } from "../../runs/plans/plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
 import { counted } from "../../explain/describe-problem.ts";
 import type { Terminal } from "../../terminal/terminal.ts";
-
-/** The message under which each kind of operation is counted. */
-const OPERATIONS = {
-  read: "read",
-  "read-counter": "read",
-  "read-set": "read",
-  "read-accounts": "read",
-  scan: "scan",
-  write: "write",
-  delete: "delete",
-  cas: "compare-and-set",
-  increment: "increment",
-  add: "add",
-  transfer: "transfer",
-  deposit: "deposit",
-  txn: "transaction",
-} as const satisfies Readonly<Record<PlannedOperation["op"], string>>;
+import { shownOperation } from "../../explain/contents/shown-operations.ts";
 
 /** Describes a plan in one line: "plan: primary, replica-1, disk; 2 clients, 64 writes, 10 reads; no faults". */
 export function describePlan({ clients, faults, load }: Plan, machines: readonly string[], out: Terminal): string {
-  const operations = countEach(clients.flatMap(({ steps }) => steps.map(({ operation }) => OPERATIONS[operation.op])));
+  const operations = countEach(
+    clients.flatMap(({ steps }) => steps.map(({ operation }) => shownOperation(operation.op).noun)),
+  );
   const work = [
     counted("client", load === undefined ? clients.length : LOAD_CLIENTS.length, out.language),
     ...(load === undefined ? [] : [describeLoad(load, out)]),

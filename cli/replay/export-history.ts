@@ -2,10 +2,10 @@ import { SIMULATED_MODEL } from "../../checkers/catalogue.ts";
 import { isChange, leftBy } from "../../checkers/registers.ts";
 import { shellWord } from "../../explain/replay-command.ts";
 import { historyOf, type RecordedOperation } from "../../runs/clients/operation-log.ts";
-import { PROBE_KEY } from "../../runs/clients/verifier.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { writeOutput } from "../../files/output-file.ts";
 import type { Terminal } from "../../terminal/terminal.ts";
+import { PROBE_KEY } from "../../runs/plans/workload-table.ts";
 
 /** Returns the operations of a run as JSON Lines that `faultline check` reads. */
 export function historyText(operations: readonly RecordedOperation[]): string {

@@ -2,11 +2,8 @@ import { fieldsOf } from "../../host/message-name.ts";
 import type { EventOf } from "../../runs/events.ts";
 import { valueLabel } from "../../runs/plans/plan.ts";
 import type { NumberingExhibit } from "../../topologies/events.ts";
-import { attempt } from "./formats/attempt.ts";
 import type { Pair } from "./stored-pairs.ts";
-
-const REGISTER_OPERATIONS: ReadonlySet<string> = new Set(["read", "write", "cas", "delete"]);
-export const SEVERAL_KEYS: ReadonlySet<unknown> = new Set(["transfer", "deposit", "read-accounts", "txn", "scan"]);
+import { shownOperation } from "./shown-operations.ts";
 
 /** The keys and values that clients have used so far. They tell a client's data from a design's own. */
 export class ClientDataFinder {
@@ -21,7 +18,7 @@ export class ClientDataFinder {
   private longestLabel = 0;
 
   noteInvoked(event: EventOf<"client-invoked">): void {
-    for (const key of keysOfCall(event)) this.isRegister.set(key, REGISTER_OPERATIONS.has(event.op));
+    for (const key of keysOfCall(event)) this.isRegister.set(key, shownOperation(event.op).label !== undefined);
     for (const { key, value } of writesOfCall(event)) {
       if (value === null) this.deleted.add(key);
       else this.noteLabel(key, value);
@@ -56,14 +53,11 @@ type ClientCall = EventOf<"client-invoked" | "client-answered" | "client-refused
 
 export function keysOfCall({ op, key }: ClientCall): string[] {
   if (typeof key !== "string" || key === "") return [];
-  return SEVERAL_KEYS.has(op) ? key.split(" ") : [key];
+  return shownOperation(op).compact === undefined ? [key] : key.split(" ");
 }
 
 /** Returns the value of a register that a client writes or has read. */
 export function writesOfCall({ op, key, value }: ClientCall): Pair[] {
-  if (typeof key !== "string" || !REGISTER_OPERATIONS.has(op)) return [];
-  if (op === "delete") return [{ key, value: null }];
-  const swapped = op === "cas" ? attempt((): unknown => JSON.parse(String(value))) : undefined;
-  const label: unknown = Array.isArray(swapped) ? swapped[1] : value;
-  return typeof label === "string" ? [{ key, value: label }] : [];
+  const label = shownOperation(op).label?.(typeof value === "string" ? value : undefined);
+  return typeof key === "string" && label !== undefined ? [{ key, value: label }] : [];
 }

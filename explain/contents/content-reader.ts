@@ -1,8 +1,7 @@
 import { parseFileName } from "../../engine/base/file-names.ts";
 import { decodeUtf8 } from "../../host/utf8.ts";
 import { parsePaddedValue } from "../../runs/plans/plan.ts";
-import { decodeOperation } from "../../topologies/decode-operation.ts";
-import { isReadOnly } from "../../topologies/operation.ts";
+import { decodeOperation, isReadOnly } from "../../topologies/operation.ts";
 import { pairsOfOperation, shownValue, type Pair } from "./stored-pairs.ts";
 import type { ClientDataFinder } from "./client-data.ts";
 import type { ContentValue } from "./contents.ts";

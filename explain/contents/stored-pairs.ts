@@ -3,12 +3,13 @@ import { MalformedBytesError } from "../../engine/index.ts";
 import { Codec, CodecError } from "../../host/codec.ts";
 import { decodeLeniently } from "../../host/utf8.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
-import { valueLabel } from "../../runs/plans/plan.ts";
+import { type PlannedOperation, valueLabel } from "../../runs/plans/plan.ts";
 import type { DescribeStored } from "../../sim/kernel.ts";
-import { decodeOperation } from "../../topologies/decode-operation.ts";
-import { keysOf, type ClientOperation } from "../../topologies/operation.ts";
+import { registersWrittenBy, decodeOperation, keysOf, type ClientOperation } from "../../topologies/operation.ts";
 import { decodeChanges } from "../../topologies/replication/stored-changes.ts";
 import { nameOfStored } from "../../topologies/stored-values.ts";
+import { shownOperation } from "./shown-operations.ts";
+import { definitionOfOperation } from "../../runs/plans/operation-table.ts";
 
 /** A client's key and its value; null if it was deleted. */
 export interface Pair {
@@ -77,23 +78,15 @@ export function pairsOfCommand(stored: Uint8Array): Pair[] {
 }
 
 export function pairsOfOperation(operation: ClientOperation): Pair[] {
-  switch (operation.op) {
-    case "write":
-      return [{ key: operation.key, value: shownValue(operation.value) }];
-    case "cas":
-      return [{ key: operation.key, value: shownValue(operation.to) }];
-    case "write-many":
-      return operation.pairs.map(([key, value]) => ({ key, value: shownValue(value) }));
-    case "delete":
-      return [{ key: operation.key, value: null }];
-    case "increment":
-      return [{ key: operation.key, value: `+${operation.delta}` }];
-    case "add":
-      return [{ key: operation.key, value: `+${operation.element}` }];
-    default:
-      // The result is known only when the command is applied.
-      return keysOf(operation).map((key) => ({ key, value: "…" }));
-  }
+  const writes = registersWrittenBy(operation);
+  if (writes.length > 0) return writes.map(([key, text]) => ({ key, value: text === null ? null : shownValue(text) }));
+  // Other results are known only when the command is applied.
+  const value = shownOperation(operation.op).isAddition === true ? `+${addendOf(operation as PlannedOperation)}` : "…";
+  return keysOf(operation).map((key) => ({ key, value }));
+}
+
+function addendOf(operation: PlannedOperation): string {
+  return JSON.stringify(definitionOfOperation(operation.op).input(operation));
 }
 
 function pairOf(stored: Uint8Array, value: Uint8Array | undefined): Pair | undefined {

@@ -81,10 +81,3 @@ const PROBES: ReadonlySet<string> = new Set([
 export function isFailureEvent(kind: string): boolean {
   return FAILURES.has(kind) || (!PROBES.has(kind) && /-(failed|refused|lost|crashed|unusable)$/.test(kind));
 }
-
-/** Operations that do not modify data. */
-const READS: ReadonlySet<string> = new Set(["read", "scan", "read-counter", "read-set", "read-accounts"]);
-
-export function isRead(operation: unknown): boolean {
-  return typeof operation === "string" && READS.has(operation);
-}

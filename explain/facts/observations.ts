@@ -2,6 +2,7 @@ import type { HistoryValue } from "../../checkers/history.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { StoredKind } from "../../topologies/stored-values.ts";
+import { accessesOf, type KeyAccess } from "../../runs/plans/operation-table.ts";
 
 /** Translates operations into what they mean for single keys, with values as "key-stored" events show them. */
 
@@ -22,81 +23,27 @@ export interface Effect extends QualifiedKey {
   explains(before: string, after: string): boolean;
 }
 
-type Steps = readonly (readonly [string, string, HistoryValue])[];
-
 /** Returns what a successful operation has read. */
-export function observationsOf({ op, key = "", value, input, outcome }: RecordedOperation): Observation[] {
-  if (outcome !== "ok") return [];
-  const at = (space: StoredKind, name: string, found: unknown): Observation => ({
-    space,
-    key: name,
-    value: textOf(found),
-  });
-  switch (op) {
-    case "read":
-      return [at("register", key, value)];
-    case "cas":
-      return [at("register", key, (input as readonly HistoryValue[])[0])];
-    case "read-counter":
-      return [at("counter", key, value)];
-    case "read-set":
-      return [at("set", key, value)];
-    case "read-accounts":
-      return Object.entries(value ?? {}).map(([name, balance]) => at("account", name, balance));
-    case "scan":
-      return ((value ?? []) as Steps).map(([name, found]) => at("register", name, found));
-    case "txn": {
-      // Count a read only if it is the transaction's first step on its key. A later one may see an uncommitted append.
-      const steps = value as Steps;
-      return steps.flatMap(([step, name, found], index) =>
-        step === "r" && steps.findIndex(([, other]) => other === name) === index ? at("list", name, found) : [],
-      );
-    }
-    default:
-      return [];
-  }
+export function observationsOf(operation: RecordedOperation): Observation[] {
+  const accesses = accessesOf(operation);
+  // Count a read only if it is the operation's first access to its key. A later one may see an uncommitted change.
+  return accesses.flatMap(({ space, key, does, value }, index) =>
+    does === "reads" && accesses.findIndex((other) => other.key === key) === index
+      ? { space, key, value: textOf(value) }
+      : [],
+  );
 }
 
-export function effectsOf({ op, key = "", input }: RecordedOperation): Effect[] {
-  const sets = (value: unknown): Effect[] => [
-    { space: "register", key, explains: (_, after) => after === textOf(value) },
-  ];
-  const adds = (space: StoredKind, name: string, delta: number): Effect => ({
-    space,
-    key: name,
-    explains: (before, after) => numberOf(after) - numberOf(before) === delta,
-  });
-  const includes = (space: StoredKind, name: string, element: unknown): Effect => ({
-    space,
-    key: name,
-    explains: (before, after) => countOf(element, after) > countOf(element, before),
-  });
-  switch (op) {
-    case "write":
-      return sets(input);
-    case "delete":
-      return sets(null);
-    case "cas":
-      return sets((input as readonly HistoryValue[])[1]);
-    case "increment":
-      return [adds("counter", key, Number(input))];
-    case "add":
-      return [includes("set", key, input)];
-    case "transfer": {
-      const { from, to, amount } = input as { readonly from: string; readonly to: string; readonly amount: number };
-      return [adds("account", from, -amount), adds("account", to, amount)];
-    }
-    case "deposit": {
-      const { keys, amount } = input as { readonly keys: readonly string[]; readonly amount: number };
-      return keys.map((name) => adds("account", name, amount));
-    }
-    case "txn":
-      return (input as Steps).flatMap(([step, name, element]) =>
-        step === "append" ? includes("list", name, element) : [],
-      );
-    default:
-      return [];
-  }
+const EXPLAINS: Readonly<Record<Exclude<KeyAccess["does"], "reads">, (value: HistoryValue) => Effect["explains"]>> = {
+  sets: (value) => (_, after) => after === textOf(value),
+  adds: (delta) => (before, after) => numberOf(after) - numberOf(before) === delta,
+  inserts: (element) => (before, after) => countOf(element, after) > countOf(element, before),
+};
+
+export function effectsOf(operation: RecordedOperation): Effect[] {
+  return accessesOf(operation).flatMap(({ space, key, does, value }) =>
+    does === "reads" ? [] : { space, key, explains: EXPLAINS[does](value) },
+  );
 }
 
 export function isAt(one: QualifiedKey, other: QualifiedKey): boolean {
@@ -132,8 +79,6 @@ function countOf(element: unknown, value: string): number {
 }
 
 /** Returns the value that an operation gives a register; undefined for other operations. */
-export function writtenBy({ op, input }: RecordedOperation): string | null | undefined {
-  if (op === "delete") return null;
-  const value: unknown = op === "cas" && Array.isArray(input) ? input[1] : op === "write" ? input : undefined;
-  return typeof value === "string" ? value : undefined;
+export function writtenBy(operation: RecordedOperation): string | null | undefined {
+  return accessesOf(operation).find(({ does }) => does === "sets")?.value as string | null | undefined;
 }

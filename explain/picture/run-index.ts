@@ -2,13 +2,13 @@ import { isEvent, asDeclared, eventField, type EventField, type EventOf } from "
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { NodeState } from "../../topologies/topology.ts";
 import { FileHistory } from "./file-history.ts";
-import { isRead } from "../facts/event-kinds.ts";
 import { Histories, History, Unread } from "../facts/history.ts";
 import { linkName } from "../facts/insides.ts";
 import { isRunning, powerAfter, type Power } from "../facts/outages.ts";
 import type { RunFacts } from "../facts/run-facts.ts";
 import type { OperationScene, RefusalScene } from "./scene.ts";
 import { isWrite, WriteIndex } from "./write-index.ts";
+import { isRead } from "../contents/shown-operations.ts";
 
 /** What a picture needs of a recorded run. */
 export type PicturedRun = Pick<

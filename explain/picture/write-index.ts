@@ -1,16 +1,18 @@
 import type { Pair } from "../contents/stored-pairs.ts";
 import { Histories } from "../facts/history.ts";
 import type { OperationScene } from "./scene.ts";
+import { shownOperation } from "../contents/shown-operations.ts";
 
 /** Whether an operation replaces the value of its key. */
 export function isWrite({ op }: OperationScene): boolean {
-  return op === "write" || op === "delete" || op === "cas";
+  const { label, isRead } = shownOperation(op);
+  return label !== undefined && isRead === false;
 }
 
 /** Returns the value that a write leaves. */
 export function resultOf({ op, value }: OperationScene): string | null {
-  if (op !== "cas") return value ?? null;
-  return (JSON.parse(value ?? "[]") as (string | null)[])[1] ?? null;
+  const { label } = shownOperation(op);
+  return (label === undefined ? value : label(value)) ?? null;
 }
 
 /** What clients have written, and what they were told about it. */

@@ -1,10 +1,10 @@
 import type { Finding } from "../../runs/scenario.ts";
-import { isRead } from "../facts/event-kinds.ts";
 import { AS_TRACED, messageOf } from "../wording/record-message.ts";
 import { Weight, type Clue, type Trail } from "./clues.ts";
 import { chainBehind } from "../facts/cause-chain.ts";
 import { is, recordsIn, type StoryRecord } from "../facts/events.ts";
 import type { ToldRun } from "./told-run.ts";
+import { isRead } from "../contents/shown-operations.ts";
 
 /** Decisions that only wait, or report what an earlier one has settled. */
 const PASSIVE = /^(proposal applied|read-index reached|file obsolete)$| (held|open|unknown)$/;

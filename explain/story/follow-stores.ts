@@ -4,6 +4,7 @@ import { chainBehind } from "../facts/cause-chain.ts";
 import { endOf, Weight, type Clue } from "./clues.ts";
 import { is, recordsIn, type RecordOf, type StoryRecord } from "../facts/events.ts";
 import type { ToldRun } from "./told-run.ts";
+import { writtenBy } from "../facts/observations.ts";
 
 const MAX_STORES = 4;
 
@@ -12,7 +13,7 @@ const MAX_STORES = 4;
  * before, and what replaced the value. The keys that clients use are left to lineage.ts.
  */
 export function storeClues(run: ToldRun, write: RecordedOperation | undefined, at: StoryRecord | undefined): Clue[] {
-  const value: unknown = write?.op === "cas" && Array.isArray(write.input) ? write.input[1] : write?.input;
+  const value: unknown = write && (writtenBy(write) ?? write.input);
   const keys = new Set(run.operations.map(({ key }) => key));
   const stores = recordsIn(run, 0, at?.time ?? 0).filter((record) => is(record, "key-stored"));
   // A deletion has no value to look for, so the last store on the way to its acknowledgement stands for it.

@@ -1,7 +1,6 @@
 /** Finds the messages that a node got before it acted. It follows the chain of events, and knows no message by its name. */
 import { VERIFIER } from "../../runs/plans/machine-names.ts";
 import { arrivalBehind, chainBehind, type Moment } from "../facts/cause-chain.ts";
-import { isRead } from "../facts/event-kinds.ts";
 import { is, isHeard, recordsIn, type StoryRecord } from "../facts/events.ts";
 import { exchangeBehind, requestOf, sendingOf, type Exchange } from "../facts/exchanges.ts";
 import { isTakeover } from "../facts/leaders.ts";
@@ -10,6 +9,7 @@ import { Weight, type Clue } from "./clues.ts";
 import { describeArrival, describeState } from "./describe-arrival.ts";
 import type { StepCause, StoryStep } from "./story.ts";
 import type { ToldRun } from "./told-run.ts";
+import { isRead } from "../contents/shown-operations.ts";
 
 type Run = Pick<ToldRun, "trace" | "machines" | "contentOf">;
 

@@ -1,13 +1,13 @@
 import { eventField, isEvent, type TraceKind } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { EventSelection } from "./event-selection.ts";
-import { isRead } from "../facts/event-kinds.ts";
 import type { Lifetime } from "../facts/lifetimes.ts";
 import { writesIn } from "./mentions.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { findNeighbours } from "./neighbours.ts";
 import type { Followable } from "./sequence.ts";
 import { listCausesOfSteps, MAX_CONSOLE_LINES } from "./story-events.ts";
+import { isRead } from "../contents/shown-operations.ts";
 
 /** Pairs of events that tell of one change, of which one row is enough. */
 const SAME_CHANGES: ReadonlyMap<string, TraceKind> = new Map<TraceKind, TraceKind>([

@@ -4,9 +4,8 @@ import { NOTHING } from "../../runs/describe-stored.ts";
 import { formatTime, shortened } from "../../messages/format.ts";
 import { english, isMessageId } from "../../messages/english.ts";
 import { printable } from "../../messages/printable.ts";
-import { SEVERAL_KEYS } from "../contents/client-data.ts";
-import { isRead } from "../facts/event-kinds.ts";
 import { nameMessageOf, withoutAbout } from "./message-name.ts";
+import { shownOperation, isRead } from "../contents/shown-operations.ts";
 
 /** The id of the message for an event that has no template, such as one of a user's design. */
 export const AS_TRACED = "trace-as-traced";
@@ -99,46 +98,29 @@ function candidatesFor(event: TraceEvent, params: Message["params"]): Message[] 
 /** Describes what a client asked for or was told, with the value and the node where the event has them. */
 function operationMessages(kind: string, fields: Message["params"]): Message[] {
   const { op, value, outcome } = fields;
+  const { compact, hasResult = false } = shownOperation(op);
   // Transactions and scans can be very long.
-  const shown = value === undefined ? {} : { value: shortened(compact(op, String(value))) };
+  const shown = value === undefined ? {} : { value: shortened(compactText(String(value), compact)) };
   const params = { ...fields, ...shown };
   const among = (...ids: string[]): Message[] => ids.map((id) => ({ id: `event-client-${id}`, params }));
   // The value of such an operation already contains its keys.
-  if (value !== undefined && SEVERAL_KEYS.has(op))
-    return among(kind === "client-invoked" ? "asks" : op === "txn" || isRead(op) ? "told" : "did");
+  if (value !== undefined && compact !== undefined)
+    return among(kind === "client-invoked" ? "asks" : hasResult ? "told" : "did");
   if (kind === "client-invoked") return among(op === "write" ? "writes" : "invoked-with");
   if (kind === "client-refused") return outcome === "unknown" && !isRead(op) ? among("unsure") : among("refused-by");
   if (kind !== "client-answered") return [];
-  if (!isRead(op) && op !== "txn") return among(op === "write" ? "wrote" : "changed-with", "changed");
+  if (!hasResult) return among(op === "write" ? "wrote" : "changed-with", "changed");
   return ["found", "got"].map((id) => ({ id: `event-client-${id}`, params: { value: "nothing", ...params } }));
 }
 
 /** Converts the JSON of an operation on several keys to a short text: "3: a0 → a1", "a0=7 a1=13", "l0=[1 2], l1+5". */
-function compact(op: unknown, text: string): string {
-  if (!SEVERAL_KEYS.has(op)) return text;
-  let value: unknown;
+function compactText(text: string, compact: ((value: never) => string) | undefined): string {
   try {
-    value = JSON.parse(text);
+    return compact?.(JSON.parse(text) as never) ?? text;
   } catch {
     // A user's design may trace an event of the same kind.
     return text;
   }
-  if (op === "scan" && Array.isArray(value))
-    return (value as readonly string[][]).map((pair) => pair.join("=")).join(" ") || "–";
-  if (Array.isArray(value)) {
-    const steps = value as readonly (readonly [string, string, number | readonly number[] | null])[];
-    return steps
-      .map(([step, key, found]) =>
-        step === "append" ? `${key}+${String(found)}` : Array.isArray(found) ? `${key}=[${found.join(" ")}]` : key,
-      )
-      .join(", ");
-  }
-  const fields = (value ?? {}) as Readonly<Record<string, string | number>>;
-  if (op === "transfer") return `${fields["amount"]}: ${fields["from"]} → ${fields["to"]}`;
-  if (op === "deposit") return `${fields["amount"]}: ${String(fields["keys"]).replaceAll(",", " ")}`;
-  return Object.entries(fields)
-    .map(([key, balance]) => `${key}=${balance}`)
-    .join(" ");
 }
 
 /** The fields whose text a user's program chooses, and which could therefore contain commands for a terminal. */

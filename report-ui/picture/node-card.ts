@@ -1,6 +1,5 @@
 import { sum } from "d3";
 import type { CopyScene, NodeScene, StoreScene, TableScene, ValueScene } from "../../explain/picture/scene.ts";
-import { PROBE_KEY } from "../../runs/clients/verifier.ts";
 import type { Drawing } from "./drawing.ts";
 import { logRow } from "./log-row.ts";
 import {
@@ -17,6 +16,7 @@ import {
   type Unplaced,
 } from "./shapes.ts";
 import { valuesOf, type Words } from "./words.ts";
+import { PROBE_KEY } from "../../runs/plans/workload-table.ts";
 
 export const HEAD = 28;
 const LABELS = 62;

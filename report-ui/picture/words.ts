@@ -17,10 +17,11 @@ import type {
   TimerScene,
   ValueScene,
 } from "../../explain/picture/scene.ts";
-import { resultOf } from "../../explain/picture/write-index.ts";
+import { isWrite, resultOf } from "../../explain/picture/write-index.ts";
 import type { PlainName } from "../../explain/story/story.ts";
 import { isService, messageName } from "../../explain/wording/message-name.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
+import { shownOperation } from "../../explain/contents/shown-operations.ts";
 
 const EPOCH_ROLES: ReadonlySet<string> = new Set(["primary", "replica", "none"]);
 
@@ -209,9 +210,9 @@ export class Words {
   operation(operation: OperationScene): string {
     const { op, key, value, reads, outcome, code } = operation;
     const input =
-      op === "write" || op === "cas"
+      isWrite(operation) && resultOf(operation) !== null
         ? ` = ${this.value(resultOf(operation))}`
-        : op === "increment" || op === "add"
+        : shownOperation(op).isAddition === true
           ? ` +${value}`
           : "";
     const asked = `${this.word("op", op)} ${this.keysIn(key)}${input}`;

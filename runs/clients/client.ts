@@ -1,19 +1,18 @@
 import type { HistoryValue } from "../../checkers/history.ts";
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
-import { keysOf, type DataValue } from "../../topologies/operation.ts";
+import { registersWrittenBy, keysOf } from "../../topologies/operation.ts";
 import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../../topologies/topology.ts";
 import type { HarnessEvent } from "../events.ts";
 import type { Caller, OperationLog } from "./operation-log.ts";
 import {
   parsePaddedValue,
-  toClientOperation,
-  valueLabel,
   type ClientPlan,
   type ClientStep,
   type PlannedOperation,
   type StepAim,
 } from "../plans/plan.ts";
+import { definitionOfOperation, toClientOperation } from "../plans/operation-table.ts";
 
 export const READY_POLL = 10 * MILLISECOND;
 const PRIMARY: ReadTarget = { role: "primary", choice: 0 };
@@ -78,7 +77,8 @@ export async function carryOut(
   { log, changeBegan }: OperationRecorder,
 ): Promise<string | undefined> {
   const { operation, target = PRIMARY, sync } = step;
-  const input = inputOf(operation);
+  const definition = definitionOfOperation(operation.op);
+  const input = definition.input(operation);
   const record = log.begin(caller, step, input);
   if (!record.readOnly) changeBegan();
   const { process } = caller;
@@ -87,8 +87,8 @@ export async function carryOut(
   host.trace({ kind: "client-invoked", process, op, key, value: traceable(input) } satisfies HarnessEvent);
   try {
     const { value, node, position } = await client.execute(toClientOperation(operation), target, sync);
-    const found = outputOf(operation, value);
-    log.end(record, { outcome: "ok", value: found, node, position, lacks: lackOf(operation, value) });
+    const found = definition.output === undefined ? input : definition.output(value);
+    log.end(record, { outcome: "ok", value: found, node, position, lacks: definition.lacks?.(operation, value) });
     host.trace({ kind: "client-answered", process, op, key, value: traceable(found), node } satisfies HarnessEvent);
     return undefined;
   } catch (error) {
@@ -98,56 +98,6 @@ export async function carryOut(
     host.trace({ kind: "client-refused", process, op, key, outcome, code, node } satisfies HarnessEvent);
     return code;
   }
-}
-
-/** Returns an operation's input, as shown in a history. */
-function inputOf(operation: PlannedOperation): HistoryValue | undefined {
-  switch (operation.op) {
-    case "write":
-      return operation.value;
-    case "cas":
-      return [operation.from, operation.to];
-    case "increment":
-      return operation.delta;
-    case "add":
-      return operation.element;
-    case "transfer":
-      return { from: operation.from, to: operation.to, amount: operation.amount };
-    case "deposit":
-      return { keys: operation.keys, amount: operation.amount };
-    case "txn":
-      return operation.steps.map((step) => (step[0] === "r" ? ["r", step[1], null] : step));
-    case "scan":
-      return { from: operation.from, limit: operation.limit };
-    default:
-      return undefined;
-  }
-}
-
-/** Returns an operation's output as shown in a history: what it read, or else its input. */
-function outputOf(operation: PlannedOperation, value: DataValue): HistoryValue | undefined {
-  switch (operation.op) {
-    case "read":
-      return typeof value === "string" ? valueLabel(value) : value;
-    case "scan":
-      return withLabels(value);
-    case "read-counter":
-    case "read-set":
-    case "read-accounts":
-    case "txn":
-      return value;
-    default:
-      return inputOf(operation);
-  }
-}
-
-/** Replaces the values that a scan found by their labels. */
-function withLabels(pairs: DataValue): HistoryValue {
-  if (!Array.isArray(pairs)) return pairs;
-  return (pairs as readonly DataValue[]).map((pair) => {
-    const [key, value] = pair as readonly [string, string];
-    return [key, valueLabel(value)];
-  });
 }
 
 /** Converts a value to text, because a trace field cannot hold lists or objects. */
@@ -176,34 +126,9 @@ class KnownValues {
       execute: async (operation, target, sync): Promise<Answer> => {
         const answer = await client.execute(operation, target, sync);
         if (operation.op === "read") this.values.set(operation.key, answer.value as string | null);
-        else if (operation.op === "write") this.values.set(operation.key, operation.value);
-        else if (operation.op === "cas") this.values.set(operation.key, operation.to);
-        else if (operation.op === "delete") this.values.set(operation.key, null);
+        for (const [key, text] of registersWrittenBy(operation)) this.values.set(key, text);
         return answer;
       },
     };
-  }
-}
-
-/**
- * Returns an account or a step of a request that its answer lacks. Histories record what was answered, so to a checker,
- * an account or a step that a design has dropped looks as if nobody had asked for it.
- */
-function lackOf(operation: PlannedOperation, value: DataValue): string | undefined {
-  switch (operation.op) {
-    case "read-accounts": {
-      const balances = (value ?? {}) as Readonly<Record<string, DataValue>>;
-      return operation.keys.find((key) => typeof balances[key] !== "number");
-    }
-    case "txn": {
-      const answered = Array.isArray(value) ? (value as readonly (readonly DataValue[] | null)[]) : [];
-      const step = operation.steps.find(([f, key, element], at) => {
-        const [ownF, ownKey, ownElement] = answered[at] ?? [];
-        return ownF !== f || ownKey !== key || (f === "append" && ownElement !== element);
-      });
-      return step === undefined ? undefined : JSON.stringify(step);
-    }
-    default:
-      return undefined;
   }
 }

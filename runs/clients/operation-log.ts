@@ -2,6 +2,7 @@ import type { HistoryEntry, HistoryValue, Operation } from "../../checkers/histo
 import { isReadOnly } from "../../topologies/operation.ts";
 import type { ReadTarget, SyncMode } from "../../topologies/topology.ts";
 import type { ClientStep, PlannedOperation, WorkloadKind } from "../plans/plan.ts";
+import { definitionOfOperation } from "../plans/operation-table.ts";
 
 /**
  * Everything known about one operation of a run: the judge, the metrics, the explanations and the page all read this
@@ -81,7 +82,7 @@ export class OperationLog {
       workload: caller.workload,
       request: caller.request,
       op: operation.op,
-      f: jepsenFunction(operation.op),
+      f: definitionOfOperation(operation.op).f,
       readOnly: isReadOnly(operation),
       key: "key" in operation ? operation.key : undefined,
       input,
@@ -134,12 +135,6 @@ export class OperationLog {
     record.completed = time;
     record.end = entry;
   }
-}
-
-/** Returns Jepsen's name for an operation. */
-export function jepsenFunction(op: RecordedOperation["op"]): string {
-  if (op.startsWith("read-")) return "read";
-  return op === "increment" ? "add" : op;
 }
 
 /**

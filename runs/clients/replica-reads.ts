@@ -5,7 +5,8 @@ import type { Duration } from "../../host/time.ts";
 import type { DataValue } from "../../topologies/operation.ts";
 import { OperationError, type ClusterClient, type ReadTarget } from "../../topologies/topology.ts";
 import type { RecordedOperation } from "./operation-log.ts";
-import { toClientOperation, type PlannedOperation } from "../plans/plan.ts";
+import type { PlannedOperation } from "../plans/plan.ts";
+import { toClientOperation } from "../plans/operation-table.ts";
 
 /** What the reads from all nodes have shown. */
 export interface ReplicaReads {

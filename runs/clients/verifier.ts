@@ -1,7 +1,6 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
-import { OPERATION_LIMITS } from "../../topologies/decode-operation.ts";
 import { keysOf } from "../../topologies/operation.ts";
 import type { ClusterClient, ReadTarget, ReplicaReport } from "../../topologies/topology.ts";
 import { carryOut, type OperationRecorder } from "./client.ts";
@@ -9,9 +8,8 @@ import type { RepeatedAnswer } from "../judge/repeated-answers.ts";
 import { OperationLog, type Caller, type RecordedOperation } from "./operation-log.ts";
 import type { ClientPlan, ClientStep, PlannedOperation, WorkloadKind } from "../plans/plan.ts";
 import { compareByReads, type ReplicaReads } from "./replica-reads.ts";
-
-/** The key that only the verifier's probes change. */
-export const PROBE_KEY = "~probe";
+import { WORKLOADS } from "../plans/workload-table.ts";
+import { accessesOf } from "../plans/operation-table.ts";
 
 const RETRY = 200 * MILLISECOND;
 /** How long nodes get to converge after the loss of a vital disk, when no promise says that they ever will. */
@@ -244,9 +242,8 @@ export function repeatReads(
 }
 
 /** Returns the keys of a successful final read. */
-function keysRead({ key, op, value }: RecordedOperation): string[] {
-  if (key !== undefined) return [key];
-  return op === "txn" ? (value as readonly [string, string][]).map((step) => step[1]) : Object.keys(value ?? {});
+function keysRead(read: RecordedOperation): string[] {
+  return accessesOf(read).map(({ key }) => key);
 }
 
 function callerOf(workload: WorkloadKind, { processOf }: VerifierSurroundings): Caller {
@@ -255,21 +252,7 @@ function callerOf(workload: WorkloadKind, { processOf }: VerifierSurroundings): 
 
 /** Returns a change that disturbs no checker. @param number tells the probes apart */
 function probeOf({ probed, used }: VerifierSurroundings, number: number): PlannedOperation {
-  switch (probed) {
-    case "register":
-      return { op: "write", key: PROBE_KEY, value: `probe-${number}`, bytes: 0 };
-    case "counter":
-      return { op: "increment", key: PROBE_KEY, delta: 1 };
-    case "set":
-      return { op: "add", key: PROBE_KEY, element: number };
-    case "bank": {
-      // Use a client's account. No read would include a new account, so the total could no longer be checked.
-      const [account = PROBE_KEY] = used().get("bank") ?? [];
-      return { op: "deposit", keys: [account], amount: 1 };
-    }
-    case "list-append":
-      return { op: "txn", steps: [["append", PROBE_KEY, number]] };
-  }
+  return WORKLOADS[probed].probe(number, () => used().get(probed) ?? []);
 }
 
 /** Whether the design has carried out an operation of a workload. If not, it has no such data that could be missing. */
@@ -379,24 +362,6 @@ function finalReads(keys: UsedKeys): FinalRead[] {
   return [...keys].flatMap(([workload, known]) => readsOf(workload, [...known].sort()));
 }
 
-/** Plans reads of some keys: one for each, or one for all where the workload allows it. */
 function readsOf(workload: WorkloadKind, keys: readonly string[]): FinalRead[] {
-  if (keys.length === 0) return [];
-  const planned = (operation: PlannedOperation): FinalRead => ({ workload, operation });
-  switch (workload) {
-    case "register":
-      return keys.map((key) => planned({ op: "read", key }));
-    case "counter":
-      return keys.map((key) => planned({ op: "read-counter", key }));
-    case "set":
-      return keys.map((key) => planned({ op: "read-set", key }));
-    case "bank":
-      return [planned({ op: "read-accounts", keys })];
-    case "list-append": {
-      // Nodes are right to refuse a transaction with more steps.
-      const { keys: max } = OPERATION_LIMITS;
-      const steps = keys.slice(0, max).map((key) => ["r", key] as const);
-      return [planned({ op: "txn", steps }), ...readsOf(workload, keys.slice(max))];
-    }
-  }
+  return WORKLOADS[workload].reads(keys).map((operation) => ({ workload, operation }));
 }

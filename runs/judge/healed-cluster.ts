@@ -16,6 +16,7 @@ import { lostAppends, lostIncrements, lostTransfers } from "./lost-changes.ts";
 import { registerHistory } from "./registers.ts";
 import { findStillMissing, hasLaterValues } from "./still-missing.ts";
 import { asksForLess, withReads } from "./views.ts";
+import type { WorkloadKind } from "../plans/plan.ts";
 
 /**
  * These checks judge the end of a run: a core of hosts has been healed, and the verifier has read everything once more.
@@ -38,18 +39,30 @@ export function lostChanges(covered: readonly RecordedOperation[], { operations,
   return violations.map((violation) => findingFrom(violation.kind as FindingKind, violation, operations));
 }
 
+/** Compares the final reads of one workload with its changes. */
+type FinalCheck = (
+  operations: readonly RecordedOperation[],
+  options: { readonly since: number; readonly keep: number | undefined },
+) => readonly Violation[];
+
+const FINAL_CHECKS: Readonly<Record<WorkloadKind, FinalCheck>> = {
+  register: (operations, options) => checkDurability(registerHistory(operations), options).violations,
+  bank: lostTransfers,
+  counter: lostIncrements,
+  "list-append": lostAppends,
+  set: (operations, { keep }) =>
+    checkSet(operations, { keep }).violations.filter(({ kind }) => kind === "lost-element"),
+};
+
 function checkFinalReads(settled: readonly RecordedOperation[], since: number): Violation[] {
-  const of = (workload: RecordedOperation["workload"]) =>
-    settled.filter((operation) => operation.workload === workload);
   // The violations of two answers can be compared only if neither list is cut off.
   const keep = hasLaterValues(settled) ? Infinity : undefined;
-  return [
-    ...checkDurability(registerHistory(settled), { since, keep }).violations,
-    ...lostTransfers(of("bank")),
-    ...lostIncrements(of("counter")),
-    ...lostAppends(of("list-append")),
-    ...checkSet(of("set"), { keep }).violations.filter(({ kind }) => kind === "lost-element"),
-  ];
+  return Object.entries(FINAL_CHECKS).flatMap(([workload, check]) =>
+    check(
+      settled.filter((operation) => operation.workload === workload),
+      { since, keep },
+    ),
+  );
 }
 
 /** Returns all lost changes of registers, whereas {@link lostChanges} has one finding for each register. */

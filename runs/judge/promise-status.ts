@@ -5,6 +5,7 @@ import type { PromiseCount, PromiseStatus } from "../results/tested.ts";
 import { testsLossBound } from "./bounded-loss.ts";
 import type { Evidence } from "./evidence.ts";
 import { attemptsAfterTakeover } from "./lone-outage.ts";
+import { definitionOfOperation } from "../plans/operation-table.ts";
 
 /** The promises that a node can break just by stopping. */
 const OF_PROGRESS: ReadonlySet<ModePromise["property"]> = new Set([
@@ -107,5 +108,5 @@ function showsOrder(
 ): boolean {
   // An answer without a position belongs to no epoch, and no checker sees it.
   if (between !== undefined && position === undefined) return false;
-  return readOnly ? of !== "primary" || role === "primary" : op === "cas" || op === "txn";
+  return readOnly ? of !== "primary" || role === "primary" : definitionOfOperation(op).observes === true;
 }

@@ -8,6 +8,7 @@ import { identityOf, isList, type Identity } from "../../checkers/support/identi
 import { registerFlaws, type ReadFlaw } from "../../checkers/register-flaws.ts";
 import { registersOf } from "../../checkers/registers.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
+import { accessesOf } from "../plans/operation-table.ts";
 
 /**
  * Finds the flaws of all reads. A read of several keys may have one for each.
@@ -20,11 +21,11 @@ export function readFlaws(operations: readonly RecordedOperation[], registers: r
   for (const operation of operations) {
     const { workload, outcome, readOnly } = operation;
     if (workload === "register" || outcome === "fail" || (readOnly && outcome !== "ok")) continue;
-    const byKey = workload === "set" || workload === "list-append" ? collections : sums;
-    for (const [key, isRead, value] of splitByKey(operation)) {
+    for (const { space, key, does, value } of accessesOf(operation)) {
+      const byKey = space === "set" || space === "list" ? collections : sums;
       const accesses = byKey.get(key) ?? [];
       byKey.set(key, accesses);
-      accesses.push({ operation, isRead, value });
+      accesses.push({ operation, isRead: does === "reads", value });
     }
   }
   return [
@@ -39,40 +40,6 @@ interface Access {
   readonly operation: Operation;
   readonly isRead: boolean;
   readonly value: HistoryValue;
-}
-
-type Part = readonly [key: string, isRead: boolean, value: HistoryValue];
-
-/** Splits an operation that is not about registers by its keys. A user's design may have answered with anything. */
-export function splitByKey({ op, key = "", input = null, value = null, outcome }: RecordedOperation): Part[] {
-  const { keys, from, to, amount } = (input ?? {}) as { keys: string[]; from: string; to: string; amount: number };
-  switch (op) {
-    case "add":
-    case "increment":
-      return [[key, false, input]];
-    case "read-set":
-    case "read-counter":
-      return [[key, true, value]];
-    case "deposit":
-      return [...new Set(keys)].map((account) => [account, false, amount]);
-    case "transfer":
-      return [
-        [from, false, -amount],
-        [to, false, amount],
-      ];
-    case "read-accounts":
-      return Object.entries(value ?? {}).map(([account, balance]) => [account, true, balance as HistoryValue]);
-    case "txn":
-      return (input as readonly (readonly [string, string, HistoryValue])[]).flatMap(
-        ([f, list, element], at): Part[] => {
-          if (f !== "r") return [[list, false, element]];
-          const step = outcome === "ok" && isList(value) ? value[at] : undefined;
-          return isList(step) ? [[list, true, step[2] ?? null]] : [];
-        },
-      );
-    default:
-      return [];
-  }
 }
 
 /** A set or a list must have every element that was known before the read began, and only such as were added. */

@@ -1,11 +1,12 @@
 import type { TraceEvent } from "../../host/trace.ts";
-import { decodeOperation } from "../../topologies/decode-operation.ts";
 import { isEvent, type EventOf } from "../events.ts";
 import { isOrdinaryOperation } from "../plans/plan-schema.ts";
-import { toClientOperation, type Plan } from "../plans/plan.ts";
+import type { Plan } from "../plans/plan.ts";
 import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingAt } from "./findings.ts";
+import { decodeOperation } from "../../topologies/operation.ts";
+import { toClientOperation } from "../plans/operation-table.ts";
 
 /** What a node traces when it cannot decode a request, a frame or a message. */
 export const UNREADABLE = ["control-refused", "frame-dropped", "frame-refused", "message-dropped"] as const;

@@ -5,7 +5,7 @@ import type { Gap } from "../results/gaps.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { UntestedReason } from "./data-outcome.ts";
 import type { Evidence } from "./evidence.ts";
-import { splitByKey } from "./read-flaws.ts";
+import { accessesOf } from "../plans/operation-table.ts";
 
 /**
  * Returns why the history of a run could not have shown harm; undefined if it could.
@@ -53,6 +53,8 @@ function readsAfterChange(operations: readonly RecordedOperation[], registers: r
   };
   return (
     registers.some((each) => follows(each, each.key ?? "", each.f === "read")) ||
-    operations.some((each) => splitByKey(each).some(([key, isRead]) => follows(each, key, isRead)))
+    operations
+      .filter(({ workload }) => workload !== "register")
+      .some((each) => accessesOf(each).some(({ key, does }) => follows(each, key, does === "reads")))
   );
 }

@@ -5,8 +5,7 @@ import { MILLISECOND } from "../../host/time.ts";
 import { InvalidOptionError } from "../../engine/index.ts";
 import { resolveOptions, type EngineOptions } from "../../engine/base/options.ts";
 import { inEnglish, msg, type Translatable } from "../../host/text/translatable.ts";
-import { decodeOperation, OPERATION_LIMITS } from "../../topologies/decode-operation.ts";
-import { name, natural, whole } from "./basic-schemas.ts";
+import { text, name, natural } from "./basic-schemas.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { FaultDefinition } from "../faults/fault-definition.ts";
 import { FAULTS } from "../faults/fault-table.ts";
@@ -19,9 +18,7 @@ import { VERIFIER } from "./machine-names.ts";
 import { impossibleObjectTail } from "../services/object-store.ts";
 import { SHARD_CHANGES } from "../shard-changes.ts";
 import {
-  toClientOperation,
   clientsByMachine,
-  LARGEST_VALUE,
   PLAN_SCHEMA,
   WORKLOAD_KINDS,
   type ClientPlan,
@@ -29,18 +26,18 @@ import {
   type PlannedOperation,
   type WorkloadKind,
 } from "./plan.ts";
+import { OPERATION_LIMITS } from "../../topologies/operation-fields.ts";
+import { decodeOperation } from "../../topologies/operation.ts";
+import { definitionOfOperation, PLANNED_NAMES, toClientOperation } from "./operation-table.ts";
 
 /** No run needs more than these limits: a larger plan is a mistake, or meant to do harm. */
 const MAX_CLIENTS = 2_000;
 const MAX_STEPS = 1_000_000;
 const MAX_FAULTS = 10_000;
 const MAX_REPLICAS = 100;
-const LONGEST_TEXT = 1_000_000;
 
 /** In nanoseconds. */
 const duration = natural;
-const text = v.pipe(v.string(), v.maxLength(LONGEST_TEXT));
-const bytes = v.pipe(natural, v.maxValue(LARGEST_VALUE));
 
 const roles = ["primary", "leader", "replica", "coordinator", "disk"] as const;
 const target = v.strictObject({
@@ -51,36 +48,11 @@ const target = v.strictObject({
   fresh: v.exactOptional(v.union([v.literal("session"), duration])),
 });
 
-const operation = v.variant("op", [
-  v.strictObject({ op: v.literal("read"), key: text }),
-  v.strictObject({
-    op: v.literal("write"),
-    key: text,
-    value: text,
-    bytes,
-  }),
-  v.strictObject({ op: v.literal("delete"), key: text }),
-  v.strictObject({
-    op: v.literal("cas"),
-    key: text,
-    from: v.nullable(text),
-    to: text,
-    bytes: v.exactOptional(bytes),
-    expectsKnown: v.exactOptional(v.boolean()),
-  }),
-  v.strictObject({ op: v.literal("increment"), key: text, delta: whole }),
-  v.strictObject({ op: v.literal("read-counter"), key: text }),
-  v.strictObject({ op: v.literal("add"), key: text, element: whole }),
-  v.strictObject({ op: v.literal("read-set"), key: text }),
-  v.strictObject({ op: v.literal("transfer"), from: text, to: text, amount: natural }),
-  v.strictObject({ op: v.literal("deposit"), keys: v.array(text), amount: natural }),
-  v.strictObject({ op: v.literal("read-accounts"), keys: v.array(text) }),
-  v.strictObject({
-    op: v.literal("txn"),
-    steps: v.array(v.union([v.strictTuple([v.literal("r"), text]), v.strictTuple([v.literal("append"), text, whole])])),
-  }),
-  v.strictObject({ op: v.literal("scan"), from: text, limit: natural }),
-]);
+/** One schema for each kind of operation, made of the schemas of its fields. */
+const operation = v.variant(
+  "op",
+  PLANNED_NAMES.map((op) => v.strictObject({ op: v.literal(op), ...definitionOfOperation(op).fields })),
+) as v.GenericSchema as v.GenericSchema<PlannedOperation>;
 
 /** Reports whether an operation is well formed and so far from all limits that every node must take it. */
 export function isOrdinaryOperation(given: unknown): boolean {
@@ -363,15 +335,6 @@ export function mismatchOf(issue: v.BaseIssue<unknown>): Mismatch {
   return { place: placeOf(issue), expected: issue.expected ?? "–", received: issue.received };
 }
 
-/** The operations that clients of each workload can do: its model cannot judge others. */
-const OPERATIONS: Readonly<Record<WorkloadKind, readonly PlannedOperation["op"][]>> = {
-  register: ["read", "write", "delete", "cas", "scan"],
-  counter: ["increment", "read-counter"],
-  set: ["add", "read-set"],
-  bank: ["deposit", "transfer", "read-accounts"],
-  "list-append": ["txn"],
-};
-
 /**
  * Finds operations that do not fit: one of another workload, one that every node would refuse, an element that is
  * appended twice. They would look like faults of the design, or of Faultline.
@@ -383,7 +346,7 @@ function problemOf(clients: readonly ClientPlan[]): Translatable | undefined {
   for (const [index, { workload, steps }] of clients.entries()) {
     for (const [place, { operation }] of steps.entries()) {
       const problem =
-        (OPERATIONS[workload].includes(operation.op) ? undefined : strange(workload)) ??
+        (definitionOfOperation(operation.op).workload === workload ? undefined : strange(workload)) ??
         (decodeOperation(toClientOperation(operation)) === undefined ? TOO_LARGE : undefined) ??
         appendedTwice(operation, appended);
       if (problem !== undefined) return msg`clients[${index}].steps[${place}].operation: ${problem}`;
@@ -396,7 +359,8 @@ const { key: KEY, value: TEXT, scan: SCAN, keys: KEYS } = OPERATION_LIMITS;
 const TOO_LARGE = msg`no node takes it: ${msg`a key has up to ${KEY} characters, a text up to ${TEXT}, and no half ones`}; ${msg`a scan has from 1 to ${SCAN} registers, others up to ${KEYS} keys or steps; amounts begin with 1`}`;
 
 function strange(workload: WorkloadKind): Translatable {
-  return msg`a client of workload '${workload}' does ${OPERATIONS[workload].join(", ")}`;
+  const names = PLANNED_NAMES.filter((op) => definitionOfOperation(op).workload === workload);
+  return msg`a client of workload '${workload}' does ${names.join(", ")}`;
 }
 
 /** Finds a second append of an element: nobody could tell which of the two a read saw. */

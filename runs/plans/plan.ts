@@ -1,12 +1,12 @@
 import type { Duration } from "../../host/time.ts";
 import type { NetworkProfileName } from "../../sim/network/profile.ts";
-import { decodeOperation, OPERATION_LIMITS } from "../../topologies/decode-operation.ts";
 import type { ClientOperation } from "../../topologies/operation.ts";
 import type { ClusterConfig, OnCall, ReadTarget, SyncMode } from "../../topologies/topology.ts";
 import type { ClusterMachines } from "../cluster.ts";
 import type { NetworkNumbers } from "./hardware.ts";
 import type { PlannedFault } from "../faults/fault.ts";
 import type { Load } from "../load/load.ts";
+import { OPERATION_LIMITS } from "../../topologies/operation-fields.ts";
 
 /** Format version of {@link Plan}; raised whenever an old plan would be read differently. */
 export const PLAN_SCHEMA = 2;
@@ -180,23 +180,6 @@ const FILLER = ".";
  */
 export function paddedValue(step: { readonly value: string; readonly bytes: number }): string {
   return `${step.value}|${step.bytes}|`.padEnd(step.bytes, FILLER);
-}
-
-/** Replaces the labels of an operation by the values that are stored. */
-export function toClientOperation(operation: PlannedOperation): ClientOperation {
-  switch (operation.op) {
-    case "write":
-      return { op: "write", key: operation.key, value: paddedValue(operation) };
-    case "cas": {
-      const { key, from, to, bytes = 0 } = operation;
-      const padded = (value: string): string => paddedValue({ value, bytes });
-      return { op: "cas", key, from: from === null ? null : padded(from), to: padded(to) };
-    }
-    default:
-      // Requests are encoded field by field, so the order of keys in a plan's JSON would change their bytes. Decoding
-      // gives the fields one order. What cannot be decoded is for the node to refuse.
-      return decodeOperation(operation) ?? operation;
-  }
 }
 
 /** Returns the label of a value that was read; the whole value if it is not one that clients write. */

@@ -3,32 +3,22 @@
 import { isReadOnly, type ClientOperation } from "../../topologies/operation.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { WORKLOAD_KINDS, type ClientPlan, type ClientStep, type Plan, type WorkloadKind } from "./plan.ts";
+import { WORKLOADS } from "./workload-table.ts";
 
 type OperationName = ClientOperation["op"];
 type Declared = Pick<Topology, "operations">;
 
-/**
- * A change and the read that shows it. Without them a workload cannot be judged, and the verifier could not end a run.
- */
-export const NEEDED_OPERATIONS: Readonly<Record<WorkloadKind, readonly OperationName[]>> = {
-  register: ["read", "write"],
-  counter: ["increment", "read-counter"],
-  set: ["add", "read-set"],
-  bank: ["deposit", "read-accounts"],
-  "list-append": ["txn"],
-};
-
 /** Returns the workloads that a design can run, at least in part. */
 export function supportedWorkloads(design: Declared): WorkloadKind[] {
-  return WORKLOAD_KINDS.filter((workload) => undeclared(NEEDED_OPERATIONS[workload], design).length === 0);
+  return WORKLOAD_KINDS.filter((workload) => undeclared(WORKLOADS[workload].needs, design).length === 0);
 }
 
 /** Returns the operations for lack of which nothing of a plan can run on a design; none if something can. */
 export function missingOperations({ clients, load }: Plan, design: Declared): OperationName[] {
-  if (load !== undefined) return undeclared(NEEDED_OPERATIONS.register, design);
+  if (load !== undefined) return undeclared(WORKLOADS.register.needs, design);
   if (clients.some((client) => client.steps.some(supportOf(client, design)))) return [];
   const needed = clients.flatMap(({ workload, steps }) => [
-    ...NEEDED_OPERATIONS[workload],
+    ...WORKLOADS[workload].needs,
     ...steps.map(({ operation }) => operation.op),
   ]);
   return undeclared([...new Set(needed)], design);
@@ -69,7 +59,7 @@ export function unsupportedSteps(
 }
 
 function supportOf({ workload }: ClientPlan, design: Declared): (step: ClientStep) => boolean {
-  if (!supportedWorkloads(design).includes(workload)) return () => false;
+  if (undeclared(WORKLOADS[workload].needs, design).length > 0) return () => false;
   return ({ operation }) => design.operations?.includes(operation.op) ?? true;
 }
 

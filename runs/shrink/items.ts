@@ -3,6 +3,7 @@ import type { PlannedFault } from "../faults/fault.ts";
 import { expectedOperations } from "../load/load.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import { LARGEST_VALUE, type ClientStep, type Plan } from "../plans/plan.ts";
+import { isResizable } from "../plans/operation-table.ts";
 
 /** How long an operation takes on average, by client. */
 export type Pace = ReadonlyMap<string, Duration>;
@@ -73,18 +74,19 @@ function remaining(steps: readonly ClientStep[], kept: ReadonlySet<unknown>, eac
     const { operation } = step;
     if (!kept.has(step)) {
       wait += step.wait + each;
-      if (operation.op === "write") bytes += ENTRY_BYTES + operation.bytes;
+      if (isResizable(operation)) bytes += ENTRY_BYTES + operation.bytes;
       continue;
     }
     // A step with an aim takes its time from the cluster, and not from the steps before it.
     if (step.aim !== undefined) wait = 0;
-    if (wait === 0 && (bytes === 0 || operation.op !== "write")) {
+    if (wait === 0 && (bytes === 0 || !isResizable(operation))) {
       left.push(step);
       continue;
     }
-    const grown =
-      operation.op === "write" ? { ...operation, bytes: Math.min(LARGEST_VALUE, operation.bytes + bytes) } : operation;
-    if (operation.op === "write") bytes = 0;
+    const grown = isResizable(operation)
+      ? { ...operation, bytes: Math.min(LARGEST_VALUE, operation.bytes + bytes) }
+      : operation;
+    if (isResizable(operation)) bytes = 0;
     left.push({ ...step, wait: step.wait + wait, operation: grown });
     wait = 0;
   }

@@ -4,6 +4,7 @@ import type { Fault, PlannedFault } from "../faults/fault.ts";
 import { definitionOf } from "../faults/fault-table.ts";
 import { fullLoad, type Load } from "../load/load.ts";
 import type { ClientStep, Plan } from "../plans/plan.ts";
+import { isResizable } from "../plans/operation-table.ts";
 
 /**
  * Simplifies a plan as a whole: tiny engine limits, which less work reaches, fewer replicas, no waiting, no caches, no
@@ -95,10 +96,10 @@ function waits(plan: Plan): boolean {
 }
 
 function* sizes(plan: Plan): Generator<Plan> {
-  const sized = (step: ClientStep): boolean => step.operation.op === "write" && step.operation.bytes > 0;
+  const sized = (step: ClientStep): boolean => isResizable(step.operation) && step.operation.bytes > 0;
   if (!plan.clients.some((client) => client.steps.some(sized))) return;
   yield withSteps(plan, ({ operation, ...step }) =>
-    operation.op === "write" ? { ...step, operation: { ...operation, bytes: 0 } } : { ...step, operation },
+    isResizable(operation) ? { ...step, operation: { ...operation, bytes: 0 } } : { ...step, operation },
   );
 }
 

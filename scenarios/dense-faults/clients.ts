@@ -4,8 +4,8 @@ import type { StepAim } from "../../runs/plans/plan.ts";
 import { keysOf } from "../../topologies/operation.ts";
 import type { ClientStep, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";
-import { keyedOperations, type KeyedOperations } from "../workloads/keyed-operations.ts";
 import type { DenseCourse } from "./course.ts";
+import { type KeyedOperations, keyedOperations } from "../../runs/plans/workload-table.ts";
 
 /** Enough clients that a burst finds some who do not wait for an earlier answer. */
 const STEADY_CLIENTS = 10;

@@ -4,7 +4,7 @@ import { SMALL_ENGINE, SURVEYED, type DesignSurvey, type SurveyedDesign } from "
 import { ALL_NODES, defineScenario, hold, machines, SECOND } from "../kit.ts";
 import type { ClientPlan, ClientStep, RandomStream, Scenario } from "../kit.ts";
 import { strike } from "../schedules/schedule.ts";
-import { keyedOperations } from "../workloads/keyed-operations.ts";
+import { keyedOperations } from "../../runs/plans/workload-table.ts";
 
 /** A merge of tables usually follows several flushes, and the survey has seen only the first of those. */
 const CLEANUPS = 12;

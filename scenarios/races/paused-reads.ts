@@ -6,7 +6,7 @@ import { defineScenario, hold, machines, MILLISECOND } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, RandomStream, ReadTarget, Scenario, WorkloadKind } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";
 import { anyOf, PRIMARY, strike } from "../schedules/schedule.ts";
-import { keyedOperations } from "../workloads/keyed-operations.ts";
+import { keyedOperations } from "../../runs/plans/workload-table.ts";
 
 /** On this network, a read spends most of its time between nodes, so a pause finds its messages under way. */
 const NETWORK = "region";

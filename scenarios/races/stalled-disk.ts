@@ -5,7 +5,7 @@ import { ALL_NODES, defineScenario, hold, machines, MILLISECOND } from "../kit.t
 import type { ClientPlan, Duration, FaultSubject, PlannedFault, RandomStream, Scenario, WorkloadKind } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";
 import { ALL, PRIMARY, strike } from "../schedules/schedule.ts";
-import { keyedOperations } from "../workloads/keyed-operations.ts";
+import { keyedOperations } from "../../runs/plans/workload-table.ts";
 
 const ALL_REPLICAS: FaultSubject = { role: "replica", choice: 0, count: ALL };
 /** The first write of a client may have to find the primary and open a session. */

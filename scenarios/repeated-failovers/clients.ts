@@ -5,8 +5,8 @@
 
 import { MILLISECOND, SECOND } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
-import { keyedOperations } from "../workloads/keyed-operations.ts";
 import { drawPercent, type Course, type Round } from "./course.ts";
+import { keyedOperations } from "../../runs/plans/workload-table.ts";
 
 /**
  * The key that is overwritten repeatedly, to reveal stale reads. All other keys are written once, to reveal lost

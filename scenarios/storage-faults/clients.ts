@@ -6,8 +6,8 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
 import type { ClientPlan, ClientStep, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
-import { keyedOperations } from "../workloads/keyed-operations.ts";
-import { READS_PER_ROUND, type StorageCourse } from "./rounds.ts";
+import { keyedOperations } from "../../runs/plans/workload-table.ts";
+import { type StorageCourse, READS_PER_ROUND } from "./rounds.ts";
 
 /** Sizes at which engines begin a new page or block, or at which a length no longer fits into 16 bits. */
 const BOUNDARIES = [4096, 8192, 32_768, 65_536];

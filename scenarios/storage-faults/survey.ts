@@ -7,7 +7,7 @@ import type { Topology } from "../../topologies/topology.ts";
 import { ALL_NODES, MILLISECOND, SECOND } from "../kit.ts";
 import type { ClientStep, Duration, Plan, WorkloadKind } from "../kit.ts";
 import { strike } from "../schedules/schedule.ts";
-import { keyedOperations } from "../workloads/keyed-operations.ts";
+import { keyedOperations } from "../../runs/plans/workload-table.ts";
 
 /** A kind of disk call on a kind of file, and how often all nodes together made it. */
 export interface CountedCall extends Omit<CallStep, "edge"> {

@@ -2,7 +2,6 @@ import { describe, expect, test } from "vitest";
 import { SECOND } from "../../host/time.ts";
 import type { Fault } from "../../runs/faults/fault.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
-import { PROBE_KEY } from "../../runs/clients/verifier.ts";
 import type { ClientReply } from "../../topologies/protocol.ts";
 import { single } from "../../topologies/single/single.ts";
 import { tolerates } from "../../topologies/fault-model.ts";
@@ -18,6 +17,7 @@ import {
   type Script,
 } from "./support/scripted.ts";
 import { planned } from "./support/struck-cluster.ts";
+import { PROBE_KEY } from "../../runs/plans/workload-table.ts";
 
 const NONSENSE = answered("nonsense");
 const refused: ClientReply = { ok: false, outcome: "failed", code: "no", message: "" };

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Codec } from "../../host/codec.ts";
-import { OPERATION_LIMITS } from "../../topologies/decode-operation.ts";
 import type { ClientOperation } from "../../topologies/operation.ts";
 import { ClientProtocol, ProtocolError } from "../../topologies/protocol.ts";
+import { OPERATION_LIMITS } from "../../topologies/operation-fields.ts";
 
 const text = fc.string({ unit: "grapheme", maxLength: 30 });
 const account = text.filter((name) => name !== "__proto__");

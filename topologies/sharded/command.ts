@@ -1,7 +1,6 @@
 import { fieldsOf } from "../../host/message-name.ts";
-import { decodeOperation } from "../decode-operation.ts";
 import type { KeyedOperation } from "../effect.ts";
-import { keysOf } from "../operation.ts";
+import { decodeOperation, keysOf } from "../operation.ts";
 import { isNatural } from "../protocol.ts";
 import type { StoredKind } from "../stored-values.ts";
 import { decodeProcedureCommand, type ProcedureCommand } from "./procedure-command.ts";

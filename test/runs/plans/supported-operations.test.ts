@@ -3,7 +3,7 @@ import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { conclusionOf } from "../../../runs/results/gaps.ts";
 import type { WorkloadKind } from "../../../runs/plans/plan.ts";
-import { missingOperations, NEEDED_OPERATIONS, supportedPlan } from "../../../runs/plans/supported-operations.ts";
+import { missingOperations, supportedPlan } from "../../../runs/plans/supported-operations.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { failed } from "../../../topologies/refusal.ts";
@@ -19,6 +19,7 @@ import {
   write,
   type Script,
 } from "../support/scripted.ts";
+import { WORKLOADS } from "../../../runs/plans/workload-table.ts";
 
 const REGISTER = { operations: ["read", "write"] } as const;
 const counter = clientDoing("counter", [{ op: "increment", key: "c", delta: 1 }], { workload: "counter" });
@@ -63,7 +64,7 @@ describe("a design that declares its operations", () => {
   test.each<WorkloadKind>(["counter", "set", "bank", "list-append"])(
     "is healed and verified without registers if it has only the workload %s",
     async (workload) => {
-      const operations = [...NEEDED_OPERATIONS[workload], "transfer" as const];
+      const operations = [...WORKLOADS[workload].needs, "transfer" as const];
       const plan = drawPlan(scenarios.get(workload) as Scenario, "single", 1);
       const report = await runOn({ ...single, operations }, plan);
       expect(report).toMatchObject({ verdict: "holds", undecided: [] });

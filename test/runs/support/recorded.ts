@@ -1,5 +1,6 @@
 import { operationsOf, type HistoryEntry, type Operation } from "../../../checkers/history.ts";
-import { jepsenFunction, type RecordedOperation } from "../../../runs/clients/operation-log.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
+import { definitionOfOperation } from "../../../runs/plans/operation-table.ts";
 
 const READS: ReadonlySet<string> = new Set(["read", "scan", "read-counter", "read-set", "read-accounts"]);
 
@@ -23,7 +24,7 @@ export function recorded(
       process,
       start,
       op,
-      f: jepsenFunction(op),
+      f: definitionOfOperation(op).f,
       readOnly: READS.has(f),
       by: "client",
       workload: "register",

@@ -1,7 +1,7 @@
 import type { Codec } from "../../../host/codec.ts";
 import type { Recorder } from "../../../host/host.ts";
-import { type Change, effectOf, keysToRead, kindOf, type Found, type KeyedOperation } from "../../effect.ts";
-import { keysText } from "../../operation.ts";
+import { type Change, effectOf, keysToRead, type Found, type KeyedOperation } from "../../effect.ts";
+import { kindOf, keysText } from "../../operation.ts";
 import type { LogEntry } from "../../replication/position.ts";
 import type { ReplicatedStore, StoreContent } from "../../replication/replicated-store.ts";
 import { encodeStoredChanges, storedChange, type StoredChange } from "../../replication/stored-changes.ts";

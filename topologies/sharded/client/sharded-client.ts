@@ -9,9 +9,9 @@
 import type { Host } from "../../../host/host.ts";
 import type { Duration, MonotonicTime } from "../../../host/time.ts";
 import { REQUEST_TIMEOUT } from "../../cluster-client.ts";
-import { kindOf, type KeyedOperation } from "../../effect.ts";
+import type { KeyedOperation } from "../../effect.ts";
 import { compareKeys } from "../../key-order.ts";
-import { isReadOnly, keysOf, type ClientOperation } from "../../operation.ts";
+import { kindOf, isReadOnly, keysOf, type ClientOperation } from "../../operation.ts";
 import type { StoredKind } from "../../stored-values.ts";
 import {
   OperationError,

@@ -7,8 +7,8 @@
  */
 import { fieldsOf } from "../../../host/message-name.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../host/utf8.ts";
-import { effectOf, isBlind, kindOf } from "../../effect.ts";
-import { isReadOnly, keysOf } from "../../operation.ts";
+import { effectOf } from "../../effect.ts";
+import { isBlind, kindOf, isReadOnly, keysOf } from "../../operation.ts";
 import { MalformedCommandError } from "../../raft/group/command.ts";
 import type { Entry } from "../../raft/core/entry.ts";
 import type { AppliedOutcome } from "../../raft/group/sessions.ts";

@@ -1,8 +1,8 @@
 import { compareBytes } from "../../../engine/index.ts";
 import { Codec } from "../../../host/codec.ts";
 import { decodeUtf8 } from "../../../host/utf8.ts";
-import { effectOf, kindOf, type KeyedOperation } from "../../effect.ts";
-import { keysOf, type DataValue } from "../../operation.ts";
+import { effectOf, type KeyedOperation } from "../../effect.ts";
+import { kindOf, keysOf, type DataValue } from "../../operation.ts";
 import type { ClientReply } from "../../protocol.ts";
 import type { RaftDriver } from "../../raft/group/driver.ts";
 import { Reads } from "../../raft/group/reads.ts";
