@@ -11,14 +11,13 @@ import { App } from "./shell/app.tsx";
 import { EmbeddedDataError, embeddedText } from "./shell/embedded.ts";
 import { isAboutRuns } from "./shell/header.tsx";
 import { Page } from "./shell/page.ts";
-import { loadPreferences } from "./shell/preferences.ts";
+import { loadPreferences, type Preferences } from "./shell/preferences.ts";
 
 const build = __FAULTLINE_BUILD__.slice(0, 7);
-const preferences = loadPreferences(document.documentElement);
 
-/** Starts the worker. Its program is decompressed on first use. */
+/** Starts the worker, which runs the same script as the page; see program.ts. */
 async function startWorker(): Promise<Worker> {
-  const program = await embeddedText("engine-room");
+  const program = await embeddedText("program");
   if (program === undefined) throw new EmbeddedDataError("this page has no engine room");
   const url = URL.createObjectURL(new Blob([program], { type: "text/javascript" }));
   const worker = new Worker(url);
@@ -32,7 +31,7 @@ async function readJson<T>(name: Parameters<typeof embeddedText>[0]): Promise<T 
   return text === undefined ? undefined : (JSON.parse(text) as T);
 }
 
-async function show(): Promise<void> {
+async function show(preferences: Preferences): Promise<void> {
   // A page that `simulate` of "faultline/node" has written contains a recorded run instead of a report.
   const run = await readJson<ProgramTrace>("recorded-run");
   if (run !== undefined) {
@@ -58,12 +57,16 @@ async function show(): Promise<void> {
   if (page.route.value.at === "comparison") requestAnimationFrame(() => setTimeout(() => page.engine.warmUp?.()));
 }
 
-show().catch((error: unknown) => {
-  const known = [EmbeddedDataError, ReportFormatError, PlanShapeError, SyntaxError];
-  if (!(error instanceof Error) || !known.some((kind) => error instanceof kind)) throw error;
-  const language = preferences.language.value;
-  const reason = error instanceof ReportFormatError ? renderMessage(error.said, language) : error.message;
-  const text = document.createElement("p");
-  text.textContent = renderMessage(checkedMessage("no-report-readable", { reason }), language);
-  document.getElementById("page")?.replaceChildren(text);
-});
+/** Draws the page, or says why its report cannot be read. */
+export function showPage(): void {
+  const preferences = loadPreferences(document.documentElement);
+  show(preferences).catch((error: unknown) => {
+    const known = [EmbeddedDataError, ReportFormatError, PlanShapeError, SyntaxError];
+    if (!(error instanceof Error) || !known.some((kind) => error instanceof kind)) throw error;
+    const language = preferences.language.value;
+    const reason = error instanceof ReportFormatError ? renderMessage(error.said, language) : error.message;
+    const text = document.createElement("p");
+    text.textContent = renderMessage(checkedMessage("no-report-readable", { reason }), language);
+    document.getElementById("page")?.replaceChildren(text);
+  });
+}

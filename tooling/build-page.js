@@ -17,21 +17,19 @@ const LICENSES = "licenses.md";
 export const JSX = /** @type {const} */ ({ runtime: "automatic", importSource: "preact" });
 
 /**
- * Bundles the report page into dist/page/report.html: a single file that contains its styles, program and worker, and a
+ * Bundles the report page into dist/page/report.html: a single file that contains its styles and program, and a
  * placeholder for a report's data.
  */
 export async function buildPage() {
   const start = new Date();
   const hash = computeBuildHash(root);
-  const worker = await bundle("report-ui/engine-room/worker.ts", hash);
-  const page = await bundle("report-ui/main.tsx", hash);
+  const page = await bundle("report-ui/program.ts", hash);
   const loader = await bundle("report-ui/loader.ts", hash);
-  const licenses = joinLicenses([page, worker, loader].map((part) => part.licenses));
+  const licenses = joinLicenses([page, loader].map((part) => part.licenses));
   const html = assemble(readFileSync(join(root, "report-ui/page.html"), "utf8"), hash, {
     ...page,
     licenses: `# Faultline\n\n${readFileSync(join(root, "LICENSE"), "utf8")}\n${licenses}`,
     loader: loader.script,
-    worker: worker.script,
   });
   await replaceFolder(join(root, "dist/page"), async (folder) => {
     mkdirSync(folder, { recursive: true });
@@ -91,9 +89,9 @@ export async function bundle(entry, hash) {
 /**
  * @param {string} html
  * @param {string} hash the build's hash
- * @param {Bundle & { readonly loader: string, readonly worker: string }} programs
+ * @param {Bundle & { readonly loader: string }} programs
  */
-function assemble(html, hash, { script, style, licenses, loader, worker }) {
+function assemble(html, hash, { script, style, licenses, loader }) {
   // Escape these, because an HTML parser recognises them even inside a JavaScript string.
   const starter = loader.replaceAll(/<(?=\/script|!--)/gi, "\\x3C");
   const sheet = style.trim();
@@ -108,7 +106,6 @@ function assemble(html, hash, { script, style, licenses, loader, worker }) {
     // Users publish the page alone, so it carries the notices, as text that can be read without running it.
     "{{licenses}}": licenses.replaceAll("&", "&amp;").replaceAll("<", "&lt;"),
     "{{lessons}}": packForPage(readLessons()),
-    "{{engine-room}}": packForPage(worker),
   };
   // Replace all placeholders in one pass, so that text which looks like one in an inserted part stays as it is.
   return html.replaceAll(/\{\{[a-z-]+\}\}/g, (name) => parts[/** @type {keyof typeof parts} */ (name)] ?? name);

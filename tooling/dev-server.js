@@ -15,12 +15,13 @@ let worker;
 /** Fills in page.html as a build does, except that Vite serves the program and its styles. */
 async function devPage() {
   const hash = computeBuildHash(root);
-  worker ??= bundle("report-ui/engine-room/worker.ts", hash).then(({ script }) => packForPage(script));
+  worker ??= bundle("report-ui/program.ts", hash).then(({ script }) => packForPage(script));
   /** @type {Readonly<Record<string, string>>} */
   const parts = {
     "{{build}}": hash.slice(0, 7),
     "{{lessons}}": packForPage(readLessons()),
-    "{{engine-room}}": await worker,
+    // Only the worker reads this element here.
+    "{{program}}": await worker,
   };
   const report = existsSync(REPORT) ? packForPage(readFileSync(REPORT, "utf8")) : "";
   return (
@@ -30,7 +31,7 @@ async function devPage() {
       .replace('<template id="report">', (start) => start + report)
       .replace(
         "<script>{{loader}}</script>",
-        `<script>globalThis.__FAULTLINE_BUILD__ = "${hash}";</script><script type="module" src="/report-ui/main.tsx"></script>`,
+        `<script>globalThis.__FAULTLINE_BUILD__ = "${hash}";</script><script type="module" src="/report-ui/program.ts"></script>`,
       )
       .replaceAll(/\{\{[a-z-]+\}\}/g, (name) => parts[name] ?? "")
   );
@@ -43,11 +44,11 @@ const server = await createServer({
   // As in a build, this rewrites `light-dark()` for the browsers that lack it.
   css: { transformer: "lightningcss" },
   oxc: { jsx: JSX },
-  optimizeDeps: { entries: ["report-ui/main.tsx"] },
+  optimizeDeps: { entries: ["report-ui/program.ts"] },
   server: { host: "localhost", watch: { ignored: ["**/dist/**", "**/test/**"] } },
 });
 
-// Vite knows only what the page imports, which leaves out the worker, the lessons, the report and page.html.
+// Vite knows only what the page imports, which leaves out the worker's copy, the lessons, the report and page.html.
 server.watcher.on("all", (_, path) => {
   const isSource = /\.(tsx?|json|html)$/.test(path) && !relative(root, path).startsWith("out");
   if (!isSource && path !== REPORT) return;

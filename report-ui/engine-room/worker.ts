@@ -1,5 +1,6 @@
 /** The page's web worker. It contains the simulator, designs and scenarios, and executes one request at a time. */
 import { MessagePortDrain } from "../../host/browser/message-port-drain.ts";
+import type { Drain } from "../../host/drain.ts";
 import { judgeAttempt } from "../challenges/judge-attempt.ts";
 import { carryOut, carryOutInStages, planOf } from "./carry-out.ts";
 import { LiveSession } from "./live-session.ts";
@@ -8,8 +9,6 @@ import { WARM_UP, type FromEngineRoom, type ShrinkProgress, type WorkerRequest }
 import { shrinkRun } from "./shrink-run.ts";
 import { warmUp } from "./warm-up.ts";
 
-const drain = new MessagePortDrain();
-const live = new LiveSession(drain);
 const build = __FAULTLINE_BUILD__.slice(0, 7);
 const now = (): number => performance.now();
 
@@ -17,7 +16,7 @@ function answer(message: FromEngineRoom): void {
   globalThis.postMessage(message);
 }
 
-async function serve(request: WorkerRequest): Promise<FromEngineRoom> {
+async function serve(request: WorkerRequest, drain: Drain, live: LiveSession): Promise<FromEngineRoom> {
   if (request.wanted === "stretch") return { type: "stretch", ...(await live.stretch(request)) };
   if (request.wanted === "ruling") return { type: "ruled", ruling: await judgeAttempt(request, drain) };
   if (request.wanted === "shrunk") {
@@ -30,18 +29,23 @@ async function serve(request: WorkerRequest): Promise<FromEngineRoom> {
   return { type: "done", outcome: await carryOut(request, around) };
 }
 
-let warming = Promise.resolve();
-let isAsked = false;
+/** Answers the requests of the page, for as long as the worker lives. */
+export function serveRequests(): void {
+  const drain = new MessagePortDrain();
+  const live = new LiveSession(drain);
+  let warming = Promise.resolve();
+  let isAsked = false;
 
-globalThis.addEventListener("message", ({ data }: MessageEvent<WorkerRequest | typeof WARM_UP>) => {
-  if (data === WARM_UP) {
-    warming = warmUp(drain, () => isAsked);
-    return;
-  }
-  isAsked = true;
-  warming
-    .then(() => serve(data))
-    .then(answer, (error: unknown) =>
-      answer({ type: "refused", reason: error instanceof Error ? error.message : String(error) }),
-    );
-});
+  globalThis.addEventListener("message", ({ data }: MessageEvent<WorkerRequest | typeof WARM_UP>) => {
+    if (data === WARM_UP) {
+      warming = warmUp(drain, () => isAsked);
+      return;
+    }
+    isAsked = true;
+    warming
+      .then(() => serve(data, drain, live))
+      .then(answer, (error: unknown) =>
+        answer({ type: "refused", reason: error instanceof Error ? error.message : String(error) }),
+      );
+  });
+}
