@@ -58,7 +58,7 @@ async function refreshBundle() {
   process.stderr.write("faultline: bundling the sources\n");
   try {
     const { buildCommandLine } = await import("../tooling/build-cli.js");
-    await buildCommandLine();
+    await buildCommandLine({ lines: false });
   } catch (error) {
     refuse(bundlingFailure(error));
   }

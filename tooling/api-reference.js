@@ -4,7 +4,7 @@ import { posix } from "node:path";
 import { format } from "oxfmt";
 import { exportsOf, firstSentenceOf, kindOf, publicText, usedBy } from "./api-declarations.js";
 import { PAGES, RARE_MEMBERS } from "./api-pages.js";
-import { MODULE_SOURCES } from "./build-library.js";
+import { MODULE_SOURCES } from "./library-modules.js";
 
 const WIDTH = 120;
 const KINDS = ["Functions", "Classes", "Constants", "Types"];

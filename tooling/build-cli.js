@@ -38,18 +38,21 @@ function summarize(cause) {
 }
 
 /**
- * Bundles the command line into dist/cli.
+ * Bundles the command line into dist/cli, together with the ES modules of the library.
  *
+ * @param {{ readonly lines: boolean }} options whether each statement gets a line, which takes a third of the time. Only the
+ *   package needs that, because a checkout has source maps.
  * @throws {BundleError} if the bundler fails
  * @throws {import("./build-hash.js").PackageMismatchError} if the installed packages differ from package-lock.json
  */
-export async function buildCommandLine() {
+export async function buildCommandLine({ lines }) {
   const { build } = await import("vite");
+  const { BREAK_LINES } = await import("./readable-minify.js");
   // Vite's configuration computes the hash too, but Vite would wrap the error. Throw it here first.
   computeBuildHash(root);
   const start = new Date();
   await replaceFolder(join(root, "dist/cli"), async (folder) => {
-    await bundle(build, folder);
+    await bundle(build, folder, lines ? [BREAK_LINES] : []);
     const licenses = join(folder, "licenses.md");
     writeFileSync(licenses, joinLicenses([readFileSync(licenses, "utf8")]));
     // Date the bundle back to when it was begun, so that sources changed in the meantime count as newer.
@@ -60,16 +63,17 @@ export async function buildCommandLine() {
 /**
  * @param {typeof import("vite").build} build
  * @param {string} outDir
+ * @param {import("vite").PluginOption[]} plugins they follow those of vite.config.ts
  */
-async function bundle(build, outDir) {
-  // Annotations of pure calls only serve a further bundler, and would make the package larger.
-  const rolldownOptions = { output: { comments: { legal: true, annotation: false, jsdoc: false } } };
+async function bundle(build, outDir, plugins) {
   try {
     // Silent, because Vite also throws every error that it would print.
-    await build({ configFile: join(root, "vite.config.ts"), logLevel: "silent", build: { outDir, rolldownOptions } });
+    await build({ configFile: join(root, "vite.config.ts"), logLevel: "silent", plugins, build: { outDir } });
   } catch (error) {
     throw new BundleError(error);
   }
 }
 
-if (process.argv[1] !== undefined && pathToFileURL(process.argv[1]).href === import.meta.url) await buildCommandLine();
+if (process.argv[1] !== undefined && pathToFileURL(process.argv[1]).href === import.meta.url) {
+  await buildCommandLine({ lines: process.argv.includes("--lines") });
+}

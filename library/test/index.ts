@@ -23,27 +23,17 @@ import type { Design } from "../../topologies/design.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { planProblemText } from "../../loading/plan-problem.ts";
 import { problemText } from "../../explain/describe-problem.ts";
-import type { FailureOptions } from "./failure.ts";
-import type { CaseResult } from "./cases.ts";
+import { describeBriefly, describeFailure, type FailureOptions } from "./failure.ts";
+import { testCases, type CaseResult } from "./cases.ts";
 import { DEFAULT_VARIANTS } from "../../runs/plans/variants.ts";
 import { KnownPlans, originOf, type PlanOrigin } from "./known-plans.ts";
-import {
-  checkOperations,
-  checkPlans,
-  describeBriefly,
-  describeFailure,
-  fitScenario,
-  designNamed,
-  huntOnThisThread,
-  isScenarioModule,
-  registered,
-  runQuickly,
-  scenarioAtOnce,
-  scenarioOf,
-  testCases,
-  UsageError,
-  wordsOf,
-} from "./runner.ts";
+import { runQuickly } from "../../cases/plan-runner.ts";
+import { checkOperations, checkPlans } from "../../loading/check-fit.ts";
+import { isScenarioModule } from "../../loading/scenario-word.ts";
+import { designNamed, registered, scenarioAtOnce, scenarioOf } from "../../loading/subjects.ts";
+import { fitScenario } from "../../scenarios/fitted.ts";
+import { UsageError, wordsOf } from "../../terminal/usage-error.ts";
+import { huntOnThisThread } from "./hunt.ts";
 
 export type { DataResult, HarmResult } from "../../explain/data-result.ts";
 export type { FaultActivation } from "../../runs/faults/fault-report.ts";

@@ -1,11 +1,11 @@
-import { lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { lstatSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
 import { otherNodes } from "../../tooling/programs/other-nodes.js";
 import { documentedExportsOf } from "../support/manual.js";
 import { run } from "../support/run.js";
 import { exampleIn } from "./node-version.js";
-import { QUIET, check } from "./tools.js";
+import { check, install } from "./tools.js";
 
 const MAX_BYTES = 13_000_000;
 const MAX_DEPENDENCIES = 10;
@@ -39,17 +39,6 @@ await fc.assert(fc.asyncProperty(faultline.planArbitrary(scenario, "single"), ho
 const failing = fc.asyncProperty(faultline.planArbitrary(scenario, "single"), async (plan) => operations(plan) === 0);
 await fc.assert(failing, { seed: 1 }).catch((error) => console.log(/Shrunk [1-9]/.test(String(error))));
 `;
-
-/**
- * @param {string} home a folder to create
- * @param {readonly string[]} packages
- */
-async function install(home, packages) {
-  mkdirSync(home, { recursive: true });
-  writeFileSync(join(home, "package.json"), JSON.stringify({ private: true, type: "module" }));
-  const { status, stdout } = await run(["npm", "install", ...QUIET, ...packages], home);
-  if (status !== 0) throw new Error(`npm install ${packages.join(" ")} failed\n${stdout}`);
-}
 
 /**
  * Installs the package alone, and weighs everything that arrives.

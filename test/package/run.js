@@ -5,7 +5,7 @@
  * supported version of fast-check.
  *
  * `node test/package/run.js [PART...]` runs only some parts: versions of Node, "global", "git", "managers", "init", "crash-test",
- * "node-programs", "fast-check", "weight", or a page of the manual such as "docs/running.md". "first-tier" and
+ * "node-programs", "fast-check", "stack-traces", "weight", or a page of the manual such as "docs/running.md". "first-tier" and
  * "second-tier" stand for the parts that each tier of the gate runs.
  */
 import { mkdtempSync, rmSync } from "node:fs";
@@ -21,6 +21,7 @@ import { followGuide, listGuides } from "./manual.js";
 import { checkNodePrograms } from "./node-programs.js";
 import { checkNodeVersion } from "./node-version.js";
 import { checkGitInstall, checkGlobalInstall, checkOtherManagers } from "./other-installs.js";
+import { checkStackTraces } from "./stack-traces.js";
 import { pack } from "./tools.js";
 
 const root = join(import.meta.dirname, "../..");
@@ -39,6 +40,7 @@ try {
     ["crash-test", (home) => checkCrashTest(home, archive)],
     ["fast-check", (home) => checkFastCheck(home, archive)],
     ["managers", (home) => checkOtherManagers(home, archive)],
+    ["stack-traces", (home) => checkStackTraces(home, archive)],
     ["weight", (home) => checkWeight(home, archive)],
   ]);
   const secondTier = ["node-programs", "git", "init", "test-runners", "crash-test", "fast-check", "managers"];

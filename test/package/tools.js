@@ -1,3 +1,4 @@
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../support/run.js";
 
@@ -11,6 +12,19 @@ export async function pack(folder) {
 
 /** For npm install. */
 export const QUIET = ["--no-audit", "--no-fund", "--silent"];
+
+/**
+ * Installs packages into a new project.
+ *
+ * @param {string} home a folder to create
+ * @param {readonly string[]} packages
+ */
+export async function install(home, packages) {
+  mkdirSync(home, { recursive: true });
+  writeFileSync(join(home, "package.json"), JSON.stringify({ private: true, type: "module" }));
+  const { status, stdout } = await run(["npm", "install", ...QUIET, ...packages], home);
+  if (status !== 0) throw new Error(`npm install ${packages.join(" ")} failed\n${stdout}`);
+}
 
 /**
  * @param {string} what

@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import ts from "typescript";
 import { expect, test } from "vitest";
 import { apiReference, markdownOf } from "../../tooling/api-reference.js";
-import { MODULE_SOURCES } from "../../tooling/build-library.js";
+import { MODULE_SOURCES } from "../../tooling/library-modules.js";
 import { documentedExportsOf } from "../support/manual.js";
 
 const ROOT = join(import.meta.dirname, "../..");

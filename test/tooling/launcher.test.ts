@@ -13,14 +13,14 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { SHARED_MODULES } from "../../tooling/shared-modules.js";
+import { ES_MODULES } from "../../tooling/library-modules.js";
 
 const repository = join(import.meta.dirname, "../..");
 const BUNDLING = "faultline: bundling the sources\n";
 
 /** Further entry points of the bundle. */
 const ENTRIES = [
-  ...Object.values(SHARED_MODULES),
+  ...Object.values(ES_MODULES),
   "loading/typescript.ts",
   "programs/wasi/thread/main.ts",
   "programs/linux/thread-main.ts",
@@ -43,29 +43,10 @@ function touch(path: string): void {
 
 /** Sets the time of all sources to before that of any bundle. */
 function settle(): void {
-  const past = new Date(Date.now() - 60_000);
-  for (const path of [
-    "cli",
-    "cli/main.ts",
-    "engine",
-    "engine/engine.ts",
-    "engine/part.ts",
-    "library",
-    "files",
-    "library/test",
-    "programs/linux",
-    "programs/node",
-    "programs/node/loader",
-    "programs/wasi",
-    "programs/wasi/thread",
-    "programs/server",
-    "programs/server/adapter",
-    "programs/server/maelstrom",
-    "loading",
-    "programs",
-    "messages",
-    ...ENTRIES,
-  ]) {
+  const past = new Date(Date.now() - 3_600_000);
+  const sources = ["cli/main.ts", "engine/engine.ts", "engine/part.ts", "files", ...ENTRIES];
+  const withFolders = (path: string): string[] => (path === "." ? [] : [path, ...withFolders(dirname(path))]);
+  for (const path of sources.flatMap(withFolders)) {
     utimesSync(join(root, path), past, past);
   }
 }

@@ -13,8 +13,11 @@ beforeAll(() => {
   const built = statSync(join(ROOT, "dist/lib/checkers.d.ts"), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const sources = ["tooling", ...Object.keys(LAYERS)].filter((folder) => !["cli", "report-ui"].includes(folder));
   // The build loads faultline/crash, which would replace functions of Node for all later tests of this process.
-  if (sources.some((folder) => changedSince(join(ROOT, folder), built)))
+  if (sources.some((folder) => changedSince(join(ROOT, folder), built))) {
+    // The library's code is in the bundle of the command line, which the launcher renews.
+    execFileSync(process.execPath, [join(ROOT, "cli/faultline.js"), "--version"], { stdio: "ignore" });
     execFileSync(process.execPath, [join(ROOT, "tooling/build-library.js"), "--declarations"]);
+  }
 });
 
 /** Writes a program inside the package, which can import the package by name like any user. */

@@ -3,7 +3,7 @@
  * loop that catches everything and tries again would never end. So each `catch` first asks whether the process is
  * alive.
  */
-import { parseJavaScript } from "./parsers.ts";
+import { parse as parseJavaScript } from "acorn";
 import { Edits, forEachChild, type Syntax } from "./syntax.ts";
 
 /** The function that throws if the process has ended. */

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { isAbsolute } from "node:path";
-import { initLexer, lexCommonJs, type Exports } from "./parsers.ts";
+import { initSync as initLexer, parse as lexCommonJs, type Exports } from "cjs-module-lexer";
 
 export function exportsOfCommonJs(first: string): ReadonlySet<string> {
   const names = new Set<string>();

@@ -1,4 +1,4 @@
-import { parseJavaScript } from "./parsers.ts";
+import { parse as parseJavaScript } from "acorn";
 import { MissingToolkitError, toolkit } from "./toolkit.ts";
 
 /** The statements of a module, as ESTree describes them. */
