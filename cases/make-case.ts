@@ -90,11 +90,13 @@ async function locateCrash(plan: Plan, finding: Finding, run: PlanRunner): Promi
 /** Returns what the file of a failing run contains. */
 export function toCase({ design, designWord, scenarioWord = "", plan, report, finding }: FailingRun): Case {
   const idleFaults = listIdleFaults(plan, report);
+  const others = design.wasiProgram?.others ?? [];
   return {
     schema: CASE_SCHEMA,
     build,
     ...(design.wasiProgram && { program: design.wasiProgram.hash }),
     ...(design.wasiProgram?.libraries && { libraries: design.wasiProgram.libraries }),
+    ...(others.length > 0 && { otherPrograms: Object.fromEntries(others.map(({ option, hash }) => [option, hash])) }),
     shows: showsOf(finding),
     ...(isScenarioModule(scenarioWord) && { scenarioFile: scenarioWord }),
     ...(idleFaults.length > 0 && { idleFaults }),

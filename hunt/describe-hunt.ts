@@ -9,6 +9,7 @@ import { fileReplay, seedReplay, shellWord } from "../explain/replay-command.ts"
 import { listUntested } from "../explain/summarize-tested.ts";
 import { DataTally } from "../runs/results/data-tally.ts";
 import type { FindingIdentity } from "../runs/judge/finding-identity.ts";
+import { toleratesKind } from "../topologies/fault-model.ts";
 import { isGap } from "../runs/results/gaps.ts";
 import { planSize } from "../runs/shrink/items.ts";
 import { printDataOfRun, printDataOfRuns } from "../terminal/print-data.ts";
@@ -165,7 +166,10 @@ function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): v
   printKnown(out, outcome);
   if (verdict === "nothing-found" || verdict === "nothing-new") {
     const unused = [...untried.map(({ scenario }) => scenario), ...findEmptyScenarios(outcome)];
-    printShortList(out, "summary-untested", listUntested(counts, out.language, unused));
+    printShortList(out, "summary-untested", [
+      ...nameUntestedUpgrade(out, outcome),
+      ...listUntested(counts, out.language, unused),
+    ]);
     if (verdict === "nothing-new") return printNothingNew(out, outcome);
     // Only a design whose data came to no harm at all gets the tick.
     const state = outcome.allowedHarms.length === 0 ? "safe" : "allowed";
@@ -180,6 +184,13 @@ function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): v
   for (const problem of verbose ? problems : problems.slice(0, 1)) {
     printWrapped(out, `  ${problemText(problem, out.language)}`, "    ");
   }
+}
+
+/** Whoever names an old build takes its upgrade for tested, so this comes before all else that was not. */
+function nameUntestedUpgrade(out: Terminal, { request: { design }, counts }: HuntOutcome): string[] {
+  const hasUpgraded = counts.faults.some((fault) => fault.class === "upgrade" && fault.fired > 0);
+  if (design.wasiProgram?.upgrade === undefined || hasUpgraded) return [];
+  return [out.say(toleratesKind(design.faultModel, "upgrade") ? "untested-upgrade" : "untested-upgrade-kills")];
 }
 
 /** Lists the scenarios, promises and faults that the hunt tested, and those that it did not. */

@@ -91,6 +91,17 @@ const RACE_TURNS: TurnTable = {
   "paused-reads": { failover: 2, fixedRoles: 1, oneNode: 0 },
 };
 
+/** No other scenario runs the old build of a server, so that of upgrades gets one run in this many. */
+const UPGRADE_EVERY = 3;
+const UPGRADE_TURNS: TurnTable = {
+  "rolling-upgrade": {
+    failover: 1,
+    fixedRoles: 1,
+    oneNode: 1,
+    isFor: ({ wasiProgram }) => wasiProgram?.upgrade !== undefined,
+  },
+};
+
 interface ScenarioTurns {
   readonly scenario: Scenario;
   readonly turns: number;
@@ -134,17 +145,23 @@ function spreadTurns(all: readonly ScenarioTurns[]): Scenario[] {
 export function huntSchedule(design: Topology, survey: DesignSurvey): HuntSchedule {
   const usual = fitTurns(TURNS, design, survey);
   const races = fitTurns(RACE_TURNS, design, survey);
-  const all = [...usual, ...races];
+  const upgrades = fitTurns(UPGRADE_TURNS, design, survey);
+  const all = [...usual, ...races, ...upgrades];
   const parts = [spreadTurns(usual), spreadTurns(races)].filter((part) => part.length > 0);
   const cycles = design.wasiProgram?.interleaves === true ? parts : [parts.flat()];
+  const [upgrade] = spreadTurns(upgrades);
   return {
     tried: all.flatMap(({ scenario, reason }) => (reason === undefined ? [scenario] : [])),
     untried: all.flatMap(({ scenario, reason }) => (reason === undefined ? [] : [{ scenario: scenario.name, reason }])),
     runAt(index, firstSeed) {
-      const cycle = cycles[index % cycles.length] ?? [];
-      const scenario = cycle[Math.floor(index / cycles.length) % cycle.length];
+      const seed = firstSeed + index;
+      if (upgrade !== undefined && index % UPGRADE_EVERY === 1) return { scenario: upgrade, seed };
+      const upgradesSoFar = upgrade === undefined ? 0 : Math.ceil((index - 1) / UPGRADE_EVERY);
+      const turn = index - upgradesSoFar;
+      const cycle = cycles[turn % cycles.length] ?? [];
+      const scenario = cycle[Math.floor(turn / cycles.length) % cycle.length];
       if (scenario === undefined) throw new RangeError(`no scenario can test ${design.id}`);
-      return { scenario, seed: firstSeed + index };
+      return { scenario, seed };
     },
   };
 }

@@ -14,7 +14,11 @@ import { splitTraceOptions } from "./trace-options.ts";
 export function sourcesOf(scenarios: readonly string[], topologies: readonly string[]): Sources {
   const modules = [...scenarios.filter(isScenarioModule), ...topologies.filter(isOwnDesign)];
   const programs = topologies.filter(isOwnDesign).flatMap((word) => findTopology(word).wasiProgram ?? []);
-  const programFiles = programs.flatMap((program) => [program.path, ...(program.modules ?? [])]);
+  const programFiles = programs.flatMap(({ path, modules = [], others = [] }) => [
+    path,
+    ...modules,
+    ...others.flatMap(({ files }) => files),
+  ]);
   return [...new Set([...modules.flatMap(filesOfModule), ...programFiles])].sort().flatMap((file) => {
     const hash = hashOf(file);
     return hash === undefined ? [] : [{ path: relative(process.cwd(), file).replaceAll(sep, "/"), hash }];

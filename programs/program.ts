@@ -29,11 +29,16 @@ export interface Program {
   readonly isScript?: boolean;
   /** Names the messages of protocols that only this runtime knows. */
   readonly nameMessage?: MessageNamer;
-  /** Called before each run, outside the simulation, because a runtime may need threads of the real machine. */
-  open(placement: Placement): Promise<Launcher>;
+  /**
+   * Called before each run, outside the simulation, because a runtime may need threads of the real machine.
+   *
+   * @param placement the same object for all programs of a run, by which a runtime finds what they must share
+   * @param ownNodes the nodes on which this program may be started
+   */
+  open(placement: Placement, ownNodes: readonly string[]): Promise<Launcher>;
 }
 
-/** The machines on which a program runs. */
+/** The machines of a run. */
 export interface Placement {
   /** The names of the nodes, which are also the host names that the program can resolve. */
   readonly nodes: readonly string[];

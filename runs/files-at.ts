@@ -54,6 +54,7 @@ async function runUntil(
   const world = buildWorld(topology, plan, {
     trace: new ObservedTrace([]),
     prepared: await databases.disksFor(topology, plan, drain),
+    program,
   });
   showFaults(program, world);
   const { simulation, cluster } = world;

@@ -127,7 +127,7 @@ async function simulateOnce(
   const trace =
     options.trace ??
     new ObservedTrace([...OBSERVED_KINDS, ...MEASURED_KINDS, ...MARKED_KINDS, ...completions.values()]);
-  const { world, invariants, sentKinds } = await buildWatchedWorld(topology, plan, options, trace);
+  const { world, invariants, sentKinds } = await buildWatchedWorld(topology, plan, options, trace, program);
   const { simulation, cluster } = world;
   const { kernel } = simulation;
   showFaults(program, world);
@@ -173,6 +173,7 @@ async function buildWatchedWorld(
   plan: Plan,
   options: SimulatePlanOptions,
   trace: TraceSink,
+  program: ProgramRun | undefined,
 ): Promise<Pick<SimulatedRun, "world" | "sentKinds"> & { readonly invariants: InvariantWatch }> {
   const { nodes, mount } = topology.place(plan.cluster);
   const effects = new EffectWatch();
@@ -207,6 +208,7 @@ async function buildWatchedWorld(
     prepared,
     effects,
     onStepTaken,
+    program,
   });
   return { world, invariants, sentKinds };
 }

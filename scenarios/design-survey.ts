@@ -11,7 +11,7 @@ import { progressBound, type StepListener } from "../runs/world.ts";
 import type { NetworkTraceEvent } from "../sim/network/network-events.ts";
 import { UNNAMED } from "../sim/network/packet.ts";
 import { RetainedTrace } from "../sim/trace.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { ClusterConfig, Topology } from "../topologies/topology.ts";
 import { trialsFor } from "./invariant-trial.ts";
 import { machines, MILLISECOND, SECOND } from "./kit.ts";
 import type { ClientPlan, Duration, Fault, FaultSubject, Plan, WorkloadKind } from "./kit.ts";
@@ -21,13 +21,15 @@ import type { SurveyOptions } from "./sweep/survey.ts";
 import { keyedOperations } from "../runs/plans/workload-table.ts";
 
 /** What a scenario that adapts to a design reads of its declarations. */
-export type SurveyedDesign = Pick<Topology, "faultModel" | "operations" | "failover">;
+export type SurveyedDesign = Pick<Topology, "faultModel" | "operations" | "failover" | "wasiProgram">;
 
 /** What the runs showed. It is plain data, and the same on every machine. */
 export interface DesignSurvey extends FailoverSurvey {
   /** The number of nodes in a plan that asks for three. */
   readonly nodes: number;
   readonly storage: StorageSurvey;
+  /** The same for the old build, if the design has one. */
+  readonly oldStorage?: StorageSurvey;
   /** The exported names of the ready-made invariants that the design lacks, and that were tested and held. */
   readonly fittingInvariants: readonly string[];
 }
@@ -90,6 +92,12 @@ export function calmPlan(design: Topology): Plan {
 }
 
 export async function surveyDesign(design: Topology, options: DesignSurveyOptions): Promise<DesignSurvey> {
+  const survey = await surveyNewBuild(design, options);
+  if (design.wasiProgram?.upgrade === undefined) return survey;
+  return { ...survey, oldStorage: await observeStorage(design, { ...options, build: "old" }) };
+}
+
+async function surveyNewBuild(design: Topology, options: DesignSurveyOptions): Promise<DesignSurvey> {
   const nodes = design.place(storagePlan(design).cluster).nodes.length;
   if (nodes === 1 && isSlowProgram(design)) return surveyLoneProgram(design, options);
   const trials = trialsFor(design);
@@ -106,7 +114,7 @@ function storagePlan(design: Topology): Plan {
 
 function observeStorage(
   design: Topology,
-  { beforeRun, afterRun, ...options }: DesignSurveyOptions,
+  { beforeRun, afterRun, build, ...options }: DesignSurveyOptions & Pick<ClusterConfig, "build">,
   onStep?: StepListener,
 ): Promise<StorageSurvey> {
   const calm = storagePlan(design);
@@ -116,7 +124,7 @@ function observeStorage(
     design.place(calm.cluster),
     isSlowProgram(design),
     async (parts, onStepTaken, isOver) => {
-      const plan = { ...calm, ...parts };
+      const plan = { ...calm, ...parts, ...(build && { cluster: { ...calm.cluster, build } }) };
       await beforeRun?.(plan);
       const report = await runPlanOn(design, plan, {
         ...options,

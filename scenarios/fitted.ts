@@ -10,6 +10,7 @@ import { busyClientsOf } from "./races/busy-clients.ts";
 import { pausedReadsOf } from "./races/paused-reads.ts";
 import { stalledDiskOf } from "./races/stalled-disk.ts";
 import { repeatedFailoversOf } from "./repeated-failovers/scenario.ts";
+import { rollingUpgradeOf } from "./rolling-upgrade.ts";
 import { storageFaultsOf } from "./storage-faults/scenario.ts";
 import type { SurveyOptions } from "./sweep/survey.ts";
 import { toleratedFaultsOf } from "./tolerated-faults.ts";
@@ -25,6 +26,7 @@ const FITS: readonly FitScenario[] = [
   stalledDiskOf,
   pausedReadsOf,
   denseFaultsOf,
+  rollingUpgradeOf,
 ];
 
 const TYPICAL_DESIGN: SurveyedDesign = { faultModel: tolerates(...COMMON_FAULTS) };

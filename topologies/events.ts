@@ -23,6 +23,10 @@ export type CommonEvent = Events<{
   "message-dropped": { from: string; reason: string; detail: string | undefined };
   /** A line that a program printed, on standard error unless `stream` is given, or a design on its console. Only recorded runs have it. */
   "program-logged": { line: string; level?: "warn" | "error" | undefined; stream?: "stdout" };
+  /** In a run with several programs, each start of a node names the file that it runs by one of these three. */
+  "program-started": { program: string };
+  "old-build-started": { program: string };
+  "new-build-started": { program: string };
   /** A user's handler has read a field that no operation has, at this FILE:LINE. Only recorded runs have it. */
   "unknown-field-read": { field: string; known: string; place: string };
   /** A WASI program has answered with an error that has a text. Only recorded runs have it. */

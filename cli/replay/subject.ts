@@ -93,15 +93,19 @@ export function violationOf(subject: Subject, report: RunReport, kind: string | 
 }
 
 function noteOtherProgram(
-  { plan, program: saved, libraries: before = {} }: FileSubject,
+  { plan, program: saved, libraries: before = {}, otherPrograms = {} }: FileSubject,
   { err }: CommandContext,
 ): void {
-  const { hash, libraries = {} } = topologyOf(plan).wasiProgram ?? {};
+  const { hash, libraries = {}, others = [] } = topologyOf(plan).wasiProgram ?? {};
   if (saved === undefined || hash === undefined) return;
   const note = (words: string): void => void err.write(`${labelled(err.say("replay-note"), err.yellow, words)}\n`);
   if (saved !== hash) note(err.say("wasi-other-program", { saved, hash }));
   const changed = Object.keys({ ...before, ...libraries }).filter((name) => before[name] !== libraries[name]);
   if (changed.length > 0) note(err.say("linux-other-libraries", { names: changed.join(", ") }));
+  for (const [option, savedHash] of Object.entries(otherPrograms)) {
+    const isSame = others.some((other) => other.option === option && other.hash === savedHash);
+    if (!isSame) note(err.say("wasi-other-program-of", { option }));
+  }
 }
 
 export function noteOtherBuild(

@@ -99,7 +99,9 @@ function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[]): Clue
   if (messages !== undefined) return messageClue(run, struck, messages);
   const own = recordsIn(run, from, to).filter(({ host }) => hosts.includes(host));
   // Show a crash by the record in which the machine goes down. It says more, and may be later than the fault's start.
-  const downs = definitionOf(fault.kind).crash === true ? own.filter(isDown) : [];
+  // That of an upgrade would say only that the node was killed.
+  const { crash, startsBuild } = definitionOf(fault.kind);
+  const downs = crash === true && startsBuild === undefined ? own.filter(isDown) : [];
   const first = downs.filter(({ time }) => time === downs[0]?.time);
   const down = hosts.every((host) => first.some((each) => each.host === host)) ? first.at(-1) : undefined;
   const record = down ?? own.find((each) => is(each, "fault-began") && each.data.fault === fault.kind);

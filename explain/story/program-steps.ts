@@ -71,11 +71,32 @@ export function programClues(
   return [
     ...clueAt(findAdapterResult(run, at), Weight.ESSENTIAL),
     ...clueAt(write && findAdapterResult(run, endOf(run, write)), Weight.ESSENTIAL),
+    ...startClues(run, at, node, write),
     ...errorClues(run, at, node),
     ...lastWordClues(run, at),
     ...(write === undefined ? fileClues(run, lost) : unsyncedAnswerClues(run, at, write, lost)),
     ...lines.reverse().map((record, age) => ({ record, weight: age === 0 ? Weight.IMPORTANT : Weight.HELPFUL })),
   ];
+}
+
+/**
+ * Returns which build the marked node ran, and which one took the write. Of a program that has no other build, only a
+ * story about its end says the name.
+ */
+function startClues(
+  run: ToldRun,
+  at: StoryRecord,
+  node: string | undefined,
+  write: RecordedOperation | undefined,
+): Clue[] {
+  const starts = recordsIn(run, 0, at.time).filter(
+    (record) =>
+      is(record, "old-build-started", "new-build-started") ||
+      (is(record, "program-started") && is(at, "program-ended")),
+  );
+  const ofMarked = starts.findLast(({ host }) => host === node);
+  const ofWrite = write && starts.findLast(({ host, time }) => host === write.node && time <= write.completed);
+  return [ofMarked, ofWrite].flatMap((record) => clueAt(record, Weight.ESSENTIAL));
 }
 
 /** Returns the last line on each output stream of a program that has ended, if it logs to standard output. */

@@ -70,6 +70,8 @@ function candidatesFor(event: TraceEvent, params: Message["params"]): Message[] 
   if (kind.startsWith("fault-") && params["fault"] === "operator")
     return [{ id: `trace-operator-${kind}`, params }, ...plain];
   if (kind === "fault-began") {
+    const { fault } = params;
+    if (fault === "upgrade" || fault === "rollback") return [{ id: `event-${fault}-begins`, params }];
     const step = params["clockStepNs"];
     if (typeof step !== "number") return [{ id: "event-clock-drifts", params }, ...plain];
     const id = step < 0 ? "event-clock-set-back" : "event-clock-set-forward";
@@ -124,7 +126,7 @@ function compactText(text: string, compact: ((value: never) => string) | undefin
 }
 
 /** The fields whose text a user's program chooses, and which could therefore contain commands for a terminal. */
-const PROGRAM_TEXTS: ReadonlySet<string> = new Set(["line", "panic", "path", "former"]);
+const PROGRAM_TEXTS: ReadonlySet<string> = new Set(["line", "panic", "path", "former", "program"]);
 
 /** Converts the fields of a trace event to parameters of a template. Booleans become words. */
 function paramsOf(event: TraceEvent): Message["params"] {

@@ -29,7 +29,7 @@ export function loadLinuxProgram(path: string): Program {
     libraries: Object.fromEntries([...linked.libraries].map(([name, image]) => [name, hashOf(image)])),
     hasSockets: true,
     interleaves: true,
-    open: (placement) => open(hooked, supervisor, placement),
+    open: (placement, ownNodes) => open(hooked, supervisor, placement, ownNodes),
   };
 }
 
@@ -37,7 +37,12 @@ function hashOf({ path }: Image): string {
   return contentHash(readFileSync(path));
 }
 
-async function open(program: LinkedProgram, supervisorPath: string, placement: Placement): Promise<Launcher> {
+async function open(
+  program: LinkedProgram,
+  supervisorPath: string,
+  placement: Placement,
+  ownNodes: readonly string[],
+): Promise<Launcher> {
   const images = [program.executable, program.interpreter ?? [], ...program.libraries.values()].flat();
   const heldPaths = [...new Set(images.map(({ path }) => path))];
   const supervisor = await startSupervisor(supervisorPath, heldPaths);
@@ -49,6 +54,7 @@ async function open(program: LinkedProgram, supervisorPath: string, placement: P
     const threads = await openThreads(
       { entry: linuxThreadProgram, module, isDiskAlsoRoot: false, hasOwnTimeout: true },
       placement,
+      ownNodes,
     );
     return {
       ...threads,

@@ -8,18 +8,23 @@ interface FrontEnd extends Pick<Setting, "module" | "isDiskAlsoRoot" | "hasOwnTi
   readonly entry: URL;
 }
 
-/** Takes one thread of the real machine for each node. All incarnations of a node use the same thread. */
+/** The permissions of the files on each disk of a run. A new build must find those that the old one has set. */
+const permissionsOfRuns = new WeakMap<Placement, readonly Map<string, number>[]>();
+
+/** Takes one thread of the real machine for each of the program's nodes. All its starts on a node use that thread. */
 export async function openThreads(
   { entry, ...frontEnd }: FrontEnd,
-  { nodes, mount, mountPoint }: Placement,
+  placement: Placement,
+  ownNodes: readonly string[],
 ): Promise<Launcher> {
-  const threads = await Promise.all(nodes.map(() => ProgramThread.acquire(entry)));
-  const permissionsOfDisks = nodes.map(() => new Map<string, number>());
+  const { nodes, mount, mountPoint } = placement;
+  const threads = await Promise.all(ownNodes.map(() => ProgramThread.acquire(entry)));
+  const permissionsOfDisks = permissionsOfRuns.get(placement) ?? nodes.map(() => new Map<string, number>());
+  permissionsOfRuns.set(placement, permissionsOfDisks);
   return {
     createProcess(host, listener) {
-      const index = nodes.indexOf(host.name);
-      const thread = threads[index] as ProgramThread;
-      const permissions = permissionsOfDisks[mount === "shared" ? 0 : index] as Map<string, number>;
+      const thread = threads[ownNodes.indexOf(host.name)] as ProgramThread;
+      const permissions = permissionsOfDisks[mount === "shared" ? 0 : nodes.indexOf(host.name)] as Map<string, number>;
       const setting = { ...frontEnd, thread, mount, mountPoint, hosts: nodes, permissions };
       return new GuestProcess(host, host.fs(mount), listener, setting);
     },

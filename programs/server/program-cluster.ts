@@ -1,11 +1,13 @@
 import type { Host } from "../../host/host.ts";
 import type { ProgramRun, TopologyNode } from "../../topologies/topology.ts";
-import type { Launcher, Placement } from "../program.ts";
+import type { Placement } from "../program.ts";
 import { LeaderGuess } from "./leader-guess.ts";
+import type { RunPrograms } from "./run-programs.ts";
 
 export interface ClusterSettings extends Placement {
+  /** The name of the main program. */
   readonly name: string;
-  readonly launcher: Launcher;
+  readonly programs: RunPrograms;
   /** The fixed primary, with `clients: "first"` or a single node. The program need not report this role. */
   readonly primary: string | undefined;
   /** The nodes that clients ask. */
@@ -38,7 +40,11 @@ export abstract class ProgramCluster implements ProgramRun {
   }
 
   get drain(): ProgramRun["drain"] {
-    return this.settings.launcher.drain;
+    return this.settings.programs.drain;
+  }
+
+  get builds(): RunPrograms["builds"] {
+    return this.settings.programs.builds;
   }
 
   startNode(host: Host): TopologyNode {
@@ -51,12 +57,12 @@ export abstract class ProgramCluster implements ProgramRun {
   }
 
   stop(host: string, words: string): void {
-    this.stopped ??= { host, reason: `${this.settings.name} ${words}` };
+    this.stopped ??= { host, reason: `${this.settings.programs.choose(host).name} ${words}` };
   }
 
   async close(): Promise<void> {
     if (this.hasRestarted && this.answered.has("write") && !this.hasWrittenFile) this.settings.onMemoryLost();
-    await this.settings.launcher.close();
+    await this.settings.programs.close();
   }
 
   protected abstract createNode(host: Host): TopologyNode;

@@ -1,16 +1,18 @@
 /** What `wasiDesign` and `serverDesign` have in common: the nodes, their disks, and the default promises and faults. */
 import { basename, relative } from "node:path";
 import * as v from "valibot";
+import { contentHash } from "../../files/content-hash.ts";
 import { checkKeys } from "../../host/check-keys.ts";
-import type { MessageNamer } from "../../host/message-name.ts";
+import type { MessageName, MessageNamer, SentMessage } from "../../host/message-name.ts";
 import { warnings } from "../../host/warnings.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
 import { DEFAULT_PROMISES, LEADERLESS_ROLES, ROLES, type Design } from "../../topologies/design.ts";
 import { COMMON_FAULTS, tolerates, type FaultKind } from "../../topologies/fault-model.ts";
-import type { ClusterConfig, ProgramRun, RoleRule, SharedMount } from "../../topologies/topology.ts";
+import type { ClusterConfig, OtherProgram, ProgramRun, RoleRule, SharedMount } from "../../topologies/topology.ts";
 import type { Program } from "../program.ts";
 import { CLIENT_ID } from "./maelstrom/protocol.ts";
 import type { ClusterSettings } from "./program-cluster.ts";
+import { RunPrograms, type OtherPrograms } from "./run-programs.ts";
 
 /** The options of every compiled program. The fields taken from `Design` have the same meaning as in any design. */
 export interface CompiledOptions extends Pick<
@@ -95,13 +97,18 @@ export function createProgramDesign(
   program: Program,
   options: CompiledOptions,
   { operations, nameMessage, createRun }: ProgramDriver,
+  others: OtherPrograms = {},
 ): Design {
   const { nodes, disk = "local", mount = {}, mountPoint = "/data", clients = "any", oldBuild, ...fields } = options;
-  const { path, hash, libraries, modules = [], interleaves, isScript = false, unsupportedFaults = [] } = program;
+  const { path, hash, libraries, modules = [], isScript = false } = program;
   const name = basename(path);
-  const source = oldBuild === true ? undefined : program.findChangedSource?.();
-  if (source !== undefined)
-    throw new MessageError(text("wasi-outdated", { source: relative(".", source), path: relative(".", path) }));
+  const current = [program, ...(others.ofNodes?.values() ?? [])];
+  // The sources have rightly changed since the old build of an upgrade.
+  if (oldBuild !== true) current.forEach(refuseOutdated);
+  const all = [...new Set([...current, others.oldBuild ?? program])];
+  const canRollBack = others.canRollBack === true;
+  const unsupportedFaults = all.flatMap((each) => each.unsupportedFaults ?? []);
+  if (!canRollBack) unsupportedFaults.push("rollback");
   const mounted = disk === "shared" ? "shared" : "local";
   const sharedDisk = disk === "shared" && mount.posix !== true ? "disk" : undefined;
   const listNodes = ({ replicas }: ClusterConfig): readonly string[] => nameNodes(nodes ?? replicas + 1);
@@ -120,14 +127,15 @@ export function createProgramDesign(
     const ids = listNodes(config);
     const primary = clients === "first" || ids.length === 1 ? ids[0] : undefined;
     const placement = { nodes: ids, mount: mounted, mountPoint } as const;
-    const launcher = await program.open(placement);
+    const programs = new RunPrograms(program, others);
     try {
+      await programs.open(placement, config.build ?? "new");
       return createRun(
-        { ...placement, name, launcher, primary, clientNodes: clientNodes ?? ids, onMemoryLost },
+        { ...placement, name, programs, primary, clientNodes: clientNodes ?? ids, onMemoryLost },
         config,
       );
     } catch (error) {
-      await launcher.close();
+      await programs.close();
       throw error;
     }
   }
@@ -147,10 +155,12 @@ export function createProgramDesign(
       libraries,
       modules,
       mountPoint,
-      interleaves,
+      interleaves: all.some(({ interleaves }) => interleaves),
       isScript,
       clientNodes,
       unsupportedFaults,
+      others: describeOthers(others),
+      upgrade: others.oldBuild && { canRollBack },
       open,
     },
     place: (config) => ({
@@ -158,14 +168,38 @@ export function createProgramDesign(
       sharedDisk,
       mount,
     }),
-    nameMessage: (message) => program.nameMessage?.(message) ?? nameMessage(message),
+    nameMessage: (message) => nameByRuntimes(all, message) ?? nameMessage(message),
     startNode() {
       throw new Error(`${name} runs only in the simulator`);
     },
   };
 }
 
-function nameNodes(nodes: number | readonly string[]): readonly string[] {
+function refuseOutdated({ path, findChangedSource }: Program): void {
+  const source = findChangedSource?.();
+  if (source !== undefined)
+    throw new MessageError(text("wasi-outdated", { source: relative(".", source), path: relative(".", path) }));
+}
+
+function describeOthers({ ofNodes = new Map<string, Program>(), oldBuild }: OtherPrograms): OtherProgram[] {
+  const describe = (option: string, { path, hash, libraries, modules = [] }: Program): OtherProgram => ({
+    option,
+    hash: libraries === undefined ? hash : contentHash(Buffer.from(JSON.stringify([hash, libraries]))),
+    files: [path, ...modules],
+  });
+  const ofOwnNodes = [...ofNodes].map(([node, program]) => describe(`programs.${node}`, program));
+  return oldBuild === undefined ? ofOwnNodes : [...ofOwnNodes, describe("upgradeFrom", oldBuild)];
+}
+
+function nameByRuntimes(programs: readonly Program[], message: SentMessage): MessageName | undefined {
+  for (const program of programs) {
+    const name = program.nameMessage?.(message);
+    if (name !== undefined) return name;
+  }
+  return undefined;
+}
+
+export function nameNodes(nodes: number | readonly string[]): readonly string[] {
   return typeof nodes === "object" ? nodes : Array.from({ length: nodes }, (_, index) => `n${index}`);
 }
 

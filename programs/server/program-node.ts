@@ -9,12 +9,14 @@ import { ProgramStopped, type Ending, type ProgramArguments, type ProgramProcess
 import { MalformedOutput } from "./malformed-output.ts";
 import type { ProgramCluster } from "./program-cluster.ts";
 import { ProgramLog, type Stream } from "./program-log.ts";
+import type { ChosenProgram } from "./run-programs.ts";
 
 /** One incarnation of a node that runs a program. A subclass passes it the operations of clients, in its protocol. */
 export abstract class ProgramNode<Cluster extends ProgramCluster> implements TopologyNode {
   readonly isTimeless = true;
   protected readonly host: Host;
   protected readonly shared: Cluster;
+  protected readonly program: ChosenProgram;
   protected readonly process: ProgramProcess;
   protected readonly log: ProgramLog;
   private isReady = false;
@@ -26,7 +28,8 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     this.shared = shared;
     this.role = host.name === shared.settings.primary ? "primary" : "replica";
     this.log = new ProgramLog(host);
-    this.process = shared.settings.launcher.createProcess(host, {
+    this.program = shared.settings.programs.choose(host.name);
+    this.process = this.program.launcher.createProcess(host, {
       stdout: (line) => this.takeOutput(line),
       stderr: (line) => this.takeLog(line),
       recovered: (panic) => {
@@ -62,11 +65,16 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
   }
 
   protected startProgram(given: ProgramArguments): void {
+    const { build, fileName: program } = this.program;
+    if (this.shared.settings.programs.hasSeveral)
+      trace(this.host, { kind: build === undefined ? "program-started" : `${build}-build-started`, program });
     this.host.spawn("program", () => this.stopOnMisuse(this.runProgram(given)));
   }
 
   protected serve(execute: (operation: ClientOperation) => Promise<ClientReply>): Promise<void> {
     this.isReady = true;
+    const builds = this.shared.builds.get(this.host.name);
+    if (builds !== undefined) builds.lastServed[builds.next] = this.host.incarnation;
     trace(this.host, { kind: "node-ready" });
     return serveClients(this.host, (operation) => this.stopOnMisuse(execute(operation)));
   }
@@ -89,7 +97,9 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
 
   /** The failure of a program that was not tested ends the run without a verdict. A later failure is a crash. */
   protected createFailure(words: string): Error {
-    return this.isUntested() ? new ProgramStopped(words) : new Error(`the program ${words}`);
+    if (this.isUntested()) return new ProgramStopped(words);
+    // Saved cases know a crash by these words, so those for the main program do not depend on the other programs.
+    return new Error(`${this.program.isMain ? "the program" : this.program.name} ${words}`);
   }
 
   /** Call this before the program gets an operation. Call the returned function with the reply. */

@@ -48,8 +48,12 @@ export function loadWasiProgram(path: string): Program {
     hasSockets,
     interleaves: hasSockets,
     findChangedSource: () => record && findChangedSource(realpathSync(path), record),
-    open: (placement) =>
-      openThreads({ entry: wasiThreadProgram, module, isDiskAlsoRoot: true, hasOwnTimeout: false }, placement),
+    open: (placement, ownNodes) =>
+      openThreads(
+        { entry: wasiThreadProgram, module, isDiskAlsoRoot: true, hasOwnTimeout: false },
+        placement,
+        ownNodes,
+      ),
   };
 }
 

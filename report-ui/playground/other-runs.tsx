@@ -5,7 +5,7 @@ import { designName, modeName } from "../../messages/design-names.ts";
 import { scenarioSummary, topologySummary } from "../../messages/catalogue.ts";
 import { isMessageId } from "../../messages/english.ts";
 import { grouped, scenarioGroupOf } from "../../report/scenario-groups.ts";
-import { scenarios, topologies } from "../../scenarios/catalogue.ts";
+import { scenarios, scenariosOfDesigns, topologies } from "../../scenarios/catalogue.ts";
 import { keptCases } from "../../scenarios/kept-cases.ts";
 import type { Expectation } from "../../runs/scenario.ts";
 import { replayLine } from "../run/replay-line.ts";
@@ -66,7 +66,10 @@ function SeedForm() {
       <label>
         {page.say("playground-scenario")}
         <select value={scenario.value} onChange={({ currentTarget }) => (scenario.value = currentTarget.value)}>
-          {grouped([...scenarios.keys()], scenarioGroupOf).map(({ group, members }) => (
+          {grouped(
+            scenariosOfDesigns.map(({ name }) => name),
+            scenarioGroupOf,
+          ).map(({ group, members }) => (
             <optgroup key={group} label={page.say(`scenario-group-${group}`)}>
               {members.map((name) => (
                 <option key={name} value={name}>

@@ -5,6 +5,7 @@ import type { Machine } from "../../sim/machine.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { FaultKind } from "../../topologies/fault-model.ts";
+import type { Build, NodeBuilds } from "../../topologies/topology.ts";
 import type { Conditions } from "./conditions.ts";
 import type { StruckDisk } from "./disk-faults.ts";
 import type { Effect } from "./effect.ts";
@@ -62,6 +63,8 @@ export interface StrikeContext {
   readonly tolerates: (kind: FaultKind) => boolean;
   /** Returns a new name for the machine of a program that does not belong to the cluster. */
   readonly newForeignHost: () => string;
+  /** Returns the builds of a node that a fault with `startsBuild` strikes. */
+  readonly buildsOf: (host: string) => NodeBuilds;
   /** Replaces the content of a host's disk by the snapshot that was taken for this fault; see `snapshotAge`. */
   readonly restoreDisk: (host: string) => void;
   /** Has an operator carry out an action on some nodes. A local one is on the first node's side of every partition. */
@@ -83,6 +86,11 @@ interface FaultTraits<Target extends keyof Targets, Of extends SettingDefinition
    * They never strike clients: a restarted client would do all its steps again.
    */
   readonly crash?: true;
+  /**
+   * The build with which it restarts a node. It strikes only nodes that run the other build, and waits for its turn in
+   * rollout.ts. Judges take it for a kill.
+   */
+  readonly startsBuild?: Build;
   /** Whether the fault makes a primary unreachable. Metrics then measure the time until the next change succeeds. */
   readonly causesOutage?: true;
   /**

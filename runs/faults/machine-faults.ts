@@ -1,6 +1,7 @@
 import type { SuspendedWallClock } from "../../sim/machine-clock.ts";
 import type { Machine } from "../../sim/machine.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
+import type { Build, NodeBuilds } from "../../topologies/topology.ts";
 import type { Conditions } from "./conditions.ts";
 import type { Effect } from "./effect.ts";
 
@@ -20,6 +21,20 @@ export function bringDown(machine: Machine, how: "kill" | "power-loss" | "wipe",
     end() {
       if (!machine.running) machine.restart();
     },
+  };
+}
+
+/**
+ * Kills a node's process, and starts its other build when the fault ends. That has made a difference only once the build
+ * has served or crashed: a start that hangs, or that the end of the run cuts short, has tested nothing.
+ */
+export function changeBuild(machine: Machine, builds: NodeBuilds, build: Build): Effect {
+  if (!machine.running) return NOTHING;
+  const before = machine.incarnation;
+  builds.next = build;
+  return {
+    ...bringDown(machine, "kill"),
+    fired: () => builds.lastServed[build] > before || machine.crashes.some(({ incarnation }) => incarnation > before),
   };
 }
 

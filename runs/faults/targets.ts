@@ -5,7 +5,7 @@ import type { Machine } from "../../sim/machine.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { FaultKind } from "../../topologies/fault-model.ts";
-import type { MemberChange, NodeState, RoleRule } from "../../topologies/topology.ts";
+import type { MemberChange, NodeBuilds, NodeState, RoleRule } from "../../topologies/topology.ts";
 import type { AnyDisk } from "./conditions.ts";
 import type { FaultSubject, PlannedFault } from "./fault.ts";
 import type { FaultDefinition, Targets } from "./fault-definition.ts";
@@ -28,6 +28,8 @@ export interface TargetCluster {
   readonly reportsRecovery?: boolean;
   /** The kinds of faults that cannot strike the program which the nodes run. Default none. */
   readonly unsupportedFaults?: readonly FaultKind[] | undefined;
+  /** The nodes that can be upgraded, by host. Default none. */
+  readonly builds?: ReadonlyMap<string, NodeBuilds> | undefined;
   /** What an operator can do to the cluster, by name. */
   readonly actions: ReadonlyMap<string, RunnableAction>;
 }
@@ -139,6 +141,7 @@ export function targetOn(
 }
 
 function canBeStruck(host: string, definition: FaultDefinition, world: TargetCluster): boolean {
+  if (definition.startsBuild !== undefined) return world.builds?.has(host) === true;
   if ("strikeDiskServer" in definition && host === world.sharedDisk?.server.host) return true;
   return targetOn(host, definition, world) !== undefined;
 }

@@ -1,5 +1,6 @@
 import type { RunResult } from "../../sim/simulation.ts";
 import { excuseOf } from "../faults/excuse.ts";
+import type { Fault } from "../faults/fault.ts";
 import type { FaultReport } from "../faults/fault-report.ts";
 import { definitionOf } from "../faults/fault-table.ts";
 import { clientsOf } from "../plans/machine-names.ts";
@@ -78,6 +79,11 @@ function strikesOnCluster(faults: readonly FaultReport[], plan: Plan): NonNullab
   return faults.flatMap(({ planned, strike }) =>
     strike === undefined || (strike.hosts.length > 0 && strike.hosts.every((host) => clients.includes(host)))
       ? []
-      : { kind: planned.fault.kind, hosts: strike.hosts, from: strike.from, to: strike.to },
+      : { kind: judgedKindOf(planned.fault), hosts: strike.hosts, from: strike.from, to: strike.to },
   );
+}
+
+/** A change of the build kills the process, so a promise that lets a kill lose changes lets it lose them too. */
+function judgedKindOf({ kind }: Fault): Fault["kind"] {
+  return definitionOf(kind).startsBuild === undefined ? kind : "kill";
 }

@@ -22,6 +22,8 @@ export interface Case {
   readonly program?: string;
   /** The hashes of the libraries of a Linux program, by their names. */
   readonly libraries?: Readonly<Record<string, string>>;
+  /** The hashes of the further programs of a server, by the options that name them, such as "upgradeFrom". */
+  readonly otherPrograms?: Readonly<Record<string, string>>;
   /** What the plan shows; see finding-identity.ts. */
   readonly shows: { readonly finding: FindingKind; readonly claim?: string; readonly detail?: string };
   /** The file of the user's scenario that drew the plan, if it is known. */
@@ -40,6 +42,7 @@ export const caseSchema = v.strictObject({
   build: v.pipe(v.string(), v.maxLength(100)),
   program: v.exactOptional(contentHash),
   libraries: v.exactOptional(v.record(v.string(), contentHash)),
+  otherPrograms: v.exactOptional(v.record(v.string(), contentHash)),
   shows: v.strictObject({
     finding: v.picklist(FINDING_KINDS),
     claim: v.exactOptional(v.pipe(v.string(), v.maxLength(100))),

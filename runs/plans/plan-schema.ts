@@ -179,6 +179,7 @@ export const planSchema = v.strictObject({
     engine,
     settings: v.exactOptional(v.record(name, v.union([v.boolean(), v.number(), text]))),
     trial: v.exactOptional(v.picklist([1, 2])),
+    build: v.exactOptional(v.picklist(["old", "new"])),
   }),
   disks: v.strictObject({
     local: diskSchema,

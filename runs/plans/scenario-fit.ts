@@ -36,6 +36,7 @@ export function canRun(scenario: Scenario, design: Topology): boolean {
   for (const plan of firstPlans(scenario, design.id)) {
     // A load needs a prepared database, and a design does not declare whether it can prepare one.
     if (plan.load !== undefined) return false;
+    if (plan.cluster.build === "old" && design.wasiProgram?.upgrade === undefined) return false;
     if (plan.resentRequests !== undefined && design.isIdempotent === undefined) return false;
     hasOperations ||= missingOperations(plan, design).length === 0;
     hasFaults ||= plan.faults.length > 0;
@@ -47,7 +48,8 @@ export function canRun(scenario: Scenario, design: Topology): boolean {
 
 /**
  * Whether every plan of a scenario goes beyond a design's fault model: either the plan is `unbounded` and has a fault
- * outside the model, or all its faults are outside and would be withheld. Plans without faults are ignored.
+ * outside the model, or its upgrades or all its faults are outside and would be withheld. Plans without faults are
+ * ignored.
  */
 export function isBeyondModel(scenario: Scenario, { id, faultModel }: Topology): boolean {
   const isBeyond = ({ fault: { kind } }: Plan["faults"][number]): boolean =>
@@ -55,7 +57,8 @@ export function isBeyondModel(scenario: Scenario, { id, faultModel }: Topology):
   let hasFaults = false;
   for (const { faults, unbounded } of firstPlans(scenario, id)) {
     if (faults.length === 0) continue;
-    if (!(unbounded === true ? faults.some(isBeyond) : faults.every(isBeyond))) return false;
+    const lacksUpgrades = faults.some((planned) => planned.fault.kind === "upgrade" && isBeyond(planned));
+    if (!lacksUpgrades && !(unbounded === true ? faults.some(isBeyond) : faults.every(isBeyond))) return false;
     hasFaults = true;
   }
   return hasFaults;

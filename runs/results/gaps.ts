@@ -27,7 +27,7 @@ export type Gap =
    * erase.
    */
   | { readonly kind: "never-stored"; readonly property: string }
-  /** No fault of any class struck. There is one such gap for each class. Older reports give no reason. */
+  /** No fault of any class struck, or no upgrade. There is one such gap for each class. Older reports give no reason. */
   | {
       readonly kind: "fault-never-fired";
       readonly class: string;
@@ -56,7 +56,11 @@ export function gapsOf({ faults, tested }: Pick<Counts, "faults" | "tested">): G
   // In a sweep over message types, only held messages count as faults. Operator actions alone test nothing there.
   const isOwn = (fault: { readonly class: string }): boolean =>
     tested.messages === undefined || fault.class === "held-messages";
-  const unstruck = faultGaps(faults.filter(isOwn), tested.missedFaults.filter(isOwn));
+  const isUpgrade = (fault: { readonly class: string }): boolean => fault.class === "upgrade";
+  // Runs without their upgrades have tested only the old build, whatever other faults struck.
+  const withoutUpgrade = faultGaps(faults.filter(isUpgrade), tested.missedFaults.filter(isUpgrade));
+  const unstruck =
+    withoutUpgrade.length > 0 ? withoutUpgrade : faultGaps(faults.filter(isOwn), tested.missedFaults.filter(isOwn));
   // If no operation succeeded, that is also why no promise was judged.
   return [...(operations.length > 0 ? operations : promiseGaps(tested)), ...unstruck];
 }

@@ -11,6 +11,7 @@ import { isResizable } from "../plans/operation-table.ts";
  * healing, values without padding. The most helpful ones come first.
  */
 export function* coarseSimplifications(plan: Plan): Generator<Plan> {
+  yield* simplerUpgrades(plan);
   const { engine } = plan.cluster;
   for (const tiny of TINIEST) {
     if (!isTighter(tiny, engine)) continue;
@@ -38,6 +39,19 @@ export function* coarseSimplifications(plan: Plan): Generator<Plan> {
   if (waits(plan)) yield withSteps(plan, (step) => ({ ...step, wait: 0 }));
   yield* sizes(plan);
   yield* smallerLoads(plan);
+}
+
+/**
+ * Yields the plan without its upgrade, because a bug that the new build has by itself must not look like one of the
+ * upgrade. Then yields the upgrade without the other faults, which removing a range of faults would seldom leave.
+ */
+function* simplerUpgrades(plan: Plan): Generator<Plan> {
+  const { build, ...withNewBuild } = plan.cluster;
+  if (build !== "old") return;
+  const steps = plan.faults.filter(({ fault }) => definitionOf(fault.kind).startsBuild !== undefined);
+  const others = plan.faults.filter((fault) => !steps.includes(fault));
+  yield { ...plan, cluster: withNewBuild, faults: others };
+  if (steps.length > 0 && others.length > 0) yield { ...plan, faults: steps };
 }
 
 /**

@@ -26,13 +26,19 @@ export const READS_PER_ROUND = 6;
 const USUAL_WRITES = 40;
 const MAX_WRITES = 700;
 
-export function drawStorageCourse(random: RandomStream, survey: DesignSurvey): StorageCourse {
+/** Returns the times of a {@link StorageCourse} that follow from the design, and the pause that a crash needs. */
+export function paceOfRounds(survey: DesignSurvey): Pick<StorageCourse, "period" | "patience"> & { pause: Duration } {
   const { nodes, storage } = survey;
   const period = Math.max(MILLISECOND, 3 * storage.writeTime);
   // The crash of one node may cost a cluster more time than the crash of all, because the others must notice it first.
   const outage = Math.max(storage.restartTime, survey.movesPrimary && nodes > 1 ? paceOfFailover(survey) : 0);
   const patience = Math.max(50 * MILLISECOND, 5 * period, Math.floor(outage / 4));
-  const pause = patience + 2 * outage;
+  return { period, patience, pause: patience + 2 * outage };
+}
+
+export function drawStorageCourse(random: RandomStream, survey: DesignSurvey): StorageCourse {
+  const { nodes, storage } = survey;
+  const { period, patience, pause } = paceOfRounds(survey);
   const { writesUntilCleanup = 0 } = storage;
   // Long runs are costly, and the bugs of a log show in short ones too.
   const reachesCleanup = writesUntilCleanup > 0 && (writesUntilCleanup <= USUAL_WRITES || random.chance(1, 3));

@@ -6,7 +6,7 @@ import { drawFaults, type SwarmOptions } from "../../runs/faults/draw-faults.ts"
 import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
-import { scenarios } from "../../scenarios/catalogue.ts";
+import { scenariosOfDesigns } from "../../scenarios/catalogue.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
 import { NamedStream } from "../../sim/random.ts";
 
@@ -22,7 +22,7 @@ const ADDED_FAULTS: SwarmOptions = {
 
 /** Yields a plan of every scenario, each on the topology that has had the fewest plans so far. */
 export function* samplePlans(): Generator<Plan> {
-  const all = [...scenarios.values()];
+  const all = scenariosOfDesigns;
   const uses = new Map<string, number>();
   const usesOf = (topology: string): number => uses.get(topology) ?? 0;
   for (const [index, scenario] of [...all, ...all].slice(0, Math.max(MIN_RUNS, all.length)).entries()) {

@@ -1,7 +1,7 @@
 import { runPlan } from "../../scenarios/run-plan.ts";
 import { beforeAll, expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { scenarios, topologies } from "../../scenarios/catalogue.ts";
+import { scenarios, scenariosOfDesigns, topologies } from "../../scenarios/catalogue.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { firstDivergence } from "../../sim/divergence.ts";
@@ -17,7 +17,7 @@ beforeAll(bundled);
 const sample = [...samplePlans()];
 
 test("the sample that platforms compare has every scenario and every topology", () => {
-  expect(new Set(sample.map(({ scenario }) => scenario))).toEqual(new Set(scenarios.keys()));
+  expect(new Set(sample.map(({ scenario }) => scenario))).toEqual(new Set(scenariosOfDesigns.map(({ name }) => name)));
   expect(sample.map(({ topology }) => topology)).toEqual(expect.arrayContaining([...topologies.keys()]));
 });
 
@@ -48,7 +48,7 @@ test("keeping the trace and a log of steps does not change a run", { tags: ["slo
 });
 
 test("a seed creates the same situation for every topology", { tags: ["slow"] }, () => {
-  for (const scenario of scenarios.values()) {
+  for (const scenario of scenariosOfDesigns) {
     const plans = [...scenario.expectations.keys()].map((topology) => drawPlan(scenario, topology, 5));
     const situations = new Set(plans.map((plan) => JSON.stringify({ ...plan, topology: "" })));
     expect(situations.size, scenario.name).toBe(1);

@@ -11,6 +11,7 @@ import {
 import type { NotSimulatedError } from "../process/refusal.ts";
 import { describeRefusal } from "./describe-end.ts";
 import type { HostedWorld } from "./hosted-world.ts";
+import type { ProgramCode } from "./program-code.ts";
 import { StartedProgram } from "./started-program.ts";
 
 const WITHOUT_NFS =
@@ -20,13 +21,15 @@ const WITHOUT_NFS =
 export class HostedNode implements ProgramProcess {
   readonly listener: ProcessListener;
   private readonly world: HostedWorld;
+  private readonly code: ProgramCode;
   private readonly host: Host;
   private started: StartedProgram | undefined;
   /** What was written to the standard input before the program started. */
   private earlyInput = "";
 
-  constructor(world: HostedWorld, host: Host, listener: ProcessListener) {
+  constructor(world: HostedWorld, code: ProgramCode, host: Host, listener: ProcessListener) {
     this.world = world;
+    this.code = code;
     this.host = host;
     this.listener = listener;
   }
@@ -44,10 +47,10 @@ export class HostedNode implements ProgramProcess {
   }
 
   run(given: ProgramArguments): Promise<Ending> {
-    const { world, host, listener } = this;
+    const { world, code, host, listener } = this;
     const mount = host.fs(world.placement.mount);
     if (!(mount instanceof LocalFileSystem)) return Promise.reject(new ProgramStopped(WITHOUT_NFS));
-    this.started = new StartedProgram({ world, host, listener, mount, given });
+    this.started = new StartedProgram({ world, code, host, listener, mount, given });
     this.started.addInput(this.earlyInput);
     return this.started.ending;
   }

@@ -21,7 +21,20 @@ import { GuardedDrain } from "./guarded-drain.ts";
 import { HostedNode } from "./hosted-node.ts";
 import type { ProgramCode } from "./program-code.ts";
 
-export async function openWorld(code: ProgramCode, placement: Placement): Promise<Launcher> {
+/** Only one world at a time can replace Node's functions, so a second program of a run joins that of the first. */
+const worldsOfRuns = new WeakMap<Placement, HostedWorld>();
+
+export async function openLauncher(code: ProgramCode, placement: Placement): Promise<Launcher> {
+  const world = worldsOfRuns.get(placement) ?? (await openWorld(placement));
+  worldsOfRuns.set(placement, world);
+  return {
+    drain: world.drain,
+    createProcess: (host, listener) => world.createProcess(code, host, listener),
+    close: () => Promise.resolve(world.close()),
+  };
+}
+
+async function openWorld(placement: Placement): Promise<HostedWorld> {
   const endTurn = await new Promise<() => void>((began) => void afterOtherPatches(() => new Promise<void>(began)));
   // The patches must lie on top of the functions that strict mode guards, or they would hide some from it.
   const strictMode = new StrictMode({ active: false });
@@ -32,7 +45,7 @@ export async function openWorld(code: ProgramCode, placement: Placement): Promis
   };
   try {
     const patches = installPatches();
-    return new HostedWorld(code, placement, () => {
+    return new HostedWorld(placement, () => {
       patches.undo();
       release();
     });
@@ -43,8 +56,7 @@ export async function openWorld(code: ProgramCode, placement: Placement): Promis
 }
 
 /** What the Node programs of one run share. */
-export class HostedWorld implements Launcher, ProcessWorld {
-  readonly code: ProgramCode;
+export class HostedWorld implements ProcessWorld {
   readonly placement: Placement;
   readonly hosts: readonly string[];
   readonly drain: GuardedDrain = new GuardedDrain();
@@ -74,21 +86,21 @@ export class HostedWorld implements Launcher, ProcessWorld {
   };
 
   /** @param release gives the thread back to Node's own functions */
-  constructor(code: ProgramCode, placement: Placement, release: () => void) {
-    this.code = code;
+  constructor(placement: Placement, release: () => void) {
     this.placement = placement;
     this.hosts = placement.nodes;
     this.release = release;
   }
 
-  createProcess(host: Host, listener: ProcessListener): HostedNode {
+  createProcess(code: ProgramCode, host: Host, listener: ProcessListener): HostedNode {
     this.isWatched = host.recorder !== undefined;
-    const node = new HostedNode(this, host, listener);
+    const node = new HostedNode(this, code, host, listener);
     this.nodes.set(host.name, node);
     return node;
   }
 
-  close(): Promise<void> {
+  close(): void {
+    if (this.isOver) return;
     this.isOver = true;
     setYielding(false);
     try {
@@ -97,7 +109,6 @@ export class HostedWorld implements Launcher, ProcessWorld {
     } finally {
       this.release();
     }
-    return Promise.resolve();
   }
 
   addressOf(host: string): string {

@@ -56,7 +56,7 @@ export function loadNodeProgram(script: string): Program {
     isScript: true,
     nameMessage: nameWebSocketMessage,
     // Designs of compiled programs need not load the emulation of Node.
-    open: async (placement) => (await import("./hosted-world.ts")).openWorld(code, placement),
+    open: async (placement) => (await import("./hosted-world.ts")).openLauncher(code, placement),
   };
 }
 

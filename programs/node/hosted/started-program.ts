@@ -14,9 +14,11 @@ import { DeviceCalls, type DeviceCaller } from "./device-calls.ts";
 import { HostedDisk } from "./hosted-disk.ts";
 import type { HostedWorld } from "./hosted-world.ts";
 import { MemoryTree, TEMPORARY_FOLDER } from "./memory-tree.ts";
+import type { ProgramCode } from "./program-code.ts";
 
 interface ProgramStart {
   readonly world: HostedWorld;
+  readonly code: ProgramCode;
   readonly host: Host;
   readonly listener: ProcessListener;
   readonly mount: LocalFileSystem;
@@ -43,13 +45,13 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
   private reject: (error: unknown) => void = () => undefined;
 
   constructor(start: ProgramStart) {
-    const { world, host, listener, mount, given } = start;
+    const { world, code, host, listener, mount, given } = start;
     const { mountPoint } = world.placement;
     this.start = start;
     this.name = host.name;
     this.world = world;
     this.program = {
-      file: world.code.entry,
+      file: code.entry,
       args: given.args,
       env: { HOME: mountPoint, ...given.env },
       folders: [mountPoint],
@@ -58,7 +60,7 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
     };
     this.ending = new Promise((resolve, reject) => ([this.resolve, this.reject] = [resolve, reject]));
     this.device = new DeviceCalls(mount, this, listener.wroteFile);
-    const memory = new MemoryTree(mount.disk.kernel, world.code, given.files, (...printed) => this.print(...printed));
+    const memory = new MemoryTree(mount.disk.kernel, code, given.files, (...printed) => this.print(...printed));
     this.disk = new HostedDisk(memory, this.device, mountPoint);
     mount.onEnd = () => {
       this.process = undefined;
@@ -134,7 +136,7 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
   }
 
   isRealModule(path: string, isBeside: boolean): boolean {
-    return !this.start.given.files.has(path) && (isBeside || this.world.code.includes(path));
+    return !this.start.given.files.has(path) && (isBeside || this.start.code.includes(path));
   }
 
   addJob(process: NodeProcess, run: () => void): void {
@@ -180,7 +182,7 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
 
   crashed(process: NodeProcess, error: unknown, status = 1): void {
     if (!this.isAlive) return;
-    const { lines, frames } = outside(() => describeCrash(process, error, this.world.code));
+    const { lines, frames } = outside(() => describeCrash(process, error, this.start.code));
     this.print("stderr", `\n${lines.join("\n")}`);
     this.end({ status, frames });
   }

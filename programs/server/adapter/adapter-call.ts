@@ -32,7 +32,8 @@ const PREPARING_COMMAND = /^(AUTH|SELECT|HELLO)$/i;
 export interface ServerAccess {
   readonly host: Host;
   readonly nodes: readonly string[];
-  readonly port: number;
+  /** Undefined if the adapter gives the node no port. */
+  readonly port: number | undefined;
   readonly callId: number;
   /** Connects within the machine. Returns undefined if nothing listens. */
   readonly connect: (port: number) => ByteChannel | undefined;
@@ -267,7 +268,10 @@ export class AdapterCall {
   }
 
   private resolve(target: string): URL {
-    const url = new URL(target, `http://${this.access.host.name}:${this.access.port}`);
+    const { host, port } = this.access;
+    if (port === undefined && !/^(\w+:)?\/\//.test(target))
+      throw new TypeError(`'port' gives ${host.name} no port, so it needs a whole address`);
+    const url = new URL(target, `http://${host.name}:${port ?? HTTP_PORT}`);
     if (url.protocol !== "http:") throw new TypeError(`${previewValue(target)} must begin with "/" or "http://"`);
     return url;
   }

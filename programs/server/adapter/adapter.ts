@@ -1,5 +1,6 @@
 /** The types of an adapter, which tells Faultline how to start a server and how to talk to it. */
 import type { ClientOperation, DataValue } from "../../../topologies/operation.ts";
+import type { Build } from "../../../topologies/topology.ts";
 import type { CompiledOptions } from "../program-design.ts";
 
 export const ADAPTED_OPERATIONS = ["read", "write", "cas", "delete", "scan", "txn"] as const;
@@ -14,6 +15,8 @@ export interface StartingNode {
   readonly ids: readonly string[];
   /** Whether the node has served clients before. A first start that a fault cuts short is repeated with false. */
   readonly restarted: boolean;
+  /** "old" if the node is about to run the program of `upgradeFrom`, and otherwise "new". */
+  readonly build: Build;
 }
 
 /** The content of files, by their paths. A relative path begins at the mount point, which is the working directory. */
@@ -92,8 +95,14 @@ export type AdapterMethod<Name> = (
 
 /** The options of {@link serverDesign}. Clients ask only for the operations that have a method here. */
 export interface ServerOptions extends CompiledOptions {
-  /** The port on which each node's server listens for clients. */
-  readonly port: number;
+  /** The port on which each node's server listens for clients. A node that clients skip needs none. */
+  readonly port: number | ((node: StartingNode) => number | undefined);
+  /** The nodes that run another program, such as a proxy or a database, with the path or URL of each. It needs `nodes`. */
+  readonly programs?: Readonly<Record<string, string | URL>>;
+  /** The path or URL of the server's previous build. A hunt then also tests rolling upgrades from that build. */
+  readonly upgradeFrom?: string | URL;
+  /** Whether an upgraded node may return to the build of `upgradeFrom`. Default false. */
+  readonly rollback?: boolean;
   readonly args?: readonly string[] | ((node: StartingNode) => readonly string[]);
   readonly env?: Readonly<Record<string, string>> | ((node: StartingNode) => Readonly<Record<string, string>>);
   /** Files for each node, such as its configuration. No fault strikes them, and the server's changes outlast restarts. */

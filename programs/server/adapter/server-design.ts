@@ -4,15 +4,17 @@ import type { Design } from "../../../topologies/design.ts";
 import type { Program } from "../../program.ts";
 import { loadProgram } from "../load-program.ts";
 import { checkOptions, COMMON_RULES, createProgramDesign, type OptionRules } from "../program-design.ts";
+import type { OtherPrograms } from "../run-programs.ts";
 import { ADAPTED_OPERATIONS, type ServerOptions } from "./adapter.ts";
 import { nameServerMessage } from "./name-message.ts";
+import { loadOtherPrograms, PROGRAM_RULES } from "./other-programs.ts";
 import { ServerCluster } from "./server-cluster.ts";
 import { START_RULES } from "./server-node.ts";
 
 const METHOD = [v.function(), "a function"] as const;
 const ADAPTER_RULES = {
-  port: [v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535)), "a number from 1 to 65535"],
   ...START_RULES,
+  ...PROGRAM_RULES,
   joins: [v.boolean(), "true or false"],
   shortValues: [v.boolean(), "true or false"],
   setup: METHOD,
@@ -26,7 +28,16 @@ const ADAPTER_RULES = {
 } as const;
 const RULES: OptionRules<ServerOptions> = { ...ADAPTER_RULES, ...COMMON_RULES };
 const REQUIRED = ["port", "read", "write"] as const;
-const SYNONYMS = { get: "read", put: "write", set: "write", remove: "delete", init: "setup", config: "files" };
+const SYNONYMS = {
+  get: "read",
+  put: "write",
+  set: "write",
+  remove: "delete",
+  init: "setup",
+  config: "files",
+  upgrade: "upgradeFrom",
+  downgrade: "rollback",
+};
 
 /**
  * Makes a design of an ordinary server. One for Node is a file of JavaScript or TypeScript, or a package with a `bin`.
@@ -39,17 +50,23 @@ export function serverDesign(file: string | URL, adapter: ServerOptions): Design
   checkOptions<ServerOptions>("serverDesign", adapter, RULES, SYNONYMS);
   const missing = REQUIRED.find((option) => (adapter as Partial<ServerOptions>)[option] === undefined);
   if (missing !== undefined) throw new TypeError(`serverDesign needs '${missing}' (docs/servers.md)`);
-  return designOfServer(loadProgram(file), adapter);
+  return designOfServer(loadProgram(file), adapter, loadOtherPrograms(adapter));
 }
 
 /** @param adapter its options have been checked */
-export function designOfServer(program: Program, adapter: ServerOptions): Design {
-  if (!program.hasSockets) throw new MessageError(text("wasi-no-sockets", { path: program.path }));
+export function designOfServer(program: Program, adapter: ServerOptions, others: OtherPrograms = {}): Design {
+  for (const { hasSockets, path } of [program, others.oldBuild ?? [], ...(others.ofNodes?.values() ?? [])].flat())
+    if (!hasSockets) throw new MessageError(text("wasi-no-sockets", { path }));
   const operations = ADAPTED_OPERATIONS.filter((op) => adapter[op] !== undefined);
   const common = Object.fromEntries(Object.entries(adapter).filter(([option]) => !(option in ADAPTER_RULES)));
-  return createProgramDesign(program, common, {
-    operations,
-    nameMessage: nameServerMessage,
-    createRun: (settings, { trial }) => new ServerCluster(settings, adapter, operations, trial),
-  });
+  return createProgramDesign(
+    program,
+    common,
+    {
+      operations,
+      nameMessage: nameServerMessage,
+      createRun: (settings, { trial }) => new ServerCluster(settings, adapter, operations, trial),
+    },
+    others,
+  );
 }

@@ -27,11 +27,19 @@ const OPERATION_TIMEOUT = MINUTE;
 const FIRST_RETRY = MILLISECOND;
 const LONGEST_RETRY = 200 * MILLISECOND;
 
+const PORT_RULE = [
+  v.union([v.function(), v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535))]),
+  "a number from 1 to 65535",
+] as const;
+
 /** The options that may be functions of the starting node. */
-export const START_RULES = { args: COMMON_RULES.args, env: COMMON_RULES.env, files: FILES_RULE };
+export const START_RULES = { port: PORT_RULE, args: COMMON_RULES.args, env: COMMON_RULES.env, files: FILES_RULE };
 
 /** One incarnation of a node that runs an ordinary server, and the adapter that passes it the operations of clients. */
 export class ServerNode extends ProgramNode<ServerCluster> {
+  /** Undefined before the start, and for a node without a port. */
+  private port: number | undefined;
+
   async run(): Promise<void> {
     await this.stopOnMisuse(this.start());
     this.shared.started.add(this.host.name);
@@ -66,7 +74,16 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     const { adapter, settings, started } = this.shared;
     const { args = [], env = {}, files = {}, joins = false } = adapter;
     const id = this.host.name;
-    const node = { id, index: settings.nodes.indexOf(id), ids: [...settings.nodes], restarted: started.has(id) };
+    const node: StartingNode = {
+      id,
+      index: settings.nodes.indexOf(id),
+      ids: [...settings.nodes],
+      restarted: started.has(id),
+      build: this.program.build ?? "new",
+    };
+    const isAsked = settings.clientNodes.includes(id);
+    const port = evaluateOption("port", adapter.port, node, isAsked);
+    this.port = port;
     const previous = joins ? node.ids[node.index - 1] : undefined;
     if (previous !== undefined) await this.retry(() => started.has(previous));
     const given = this.shared.files.get(id) as GivenFiles;
@@ -75,8 +92,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
       env: evaluateOption("env", env, node),
       files: given.update(evaluateOption("files", files, node), settings.mountPoint),
     });
-    const isAsked = settings.clientNodes.includes(id);
-    await (isAsked ? this.awaitListener() : this.retry(() => this.process.ports.length > 0, GRACE));
+    await (isAsked ? this.awaitListener(port as number) : this.retry(() => this.process.ports.length > 0, GRACE));
     if (!node.restarted) await this.setUp(node);
     if (!node.restarted && isAsked) {
       await this.passTrial();
@@ -87,9 +103,8 @@ export class ServerNode extends ProgramNode<ServerCluster> {
       throw new ProgramStopped(`listens on port ${CLIENT_PORT}, which Faultline's clients use; give it another port`);
   }
 
-  private async awaitListener(): Promise<void> {
+  private async awaitListener(port: number): Promise<void> {
     const { process, shared } = this;
-    const { port } = shared.adapter;
     if (await this.retry(() => process.ports.includes(port), GRACE)) return;
     // On a shared disk, a standby may wait for a lock before it listens.
     const mayStandBy = (): boolean => shared.settings.mount === "shared" && shared.answered.has("write");
@@ -136,7 +151,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
 
   private async tryChanges(): Promise<void> {
     const { shared } = this;
-    const { trial, operations, settings } = shared;
+    const { trial, operations } = shared;
     if (trial.changes !== "not-begun") return;
     const isDisturbed = (): boolean => shared.hasPanicked || shared.hasFaultStruck() || this.host.incarnation > 1;
     trial.changes = "begun";
@@ -149,7 +164,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
       },
       retry: (attempt) => this.retry(attempt, GRACE),
       learnError: (call) => trial.learnError(call),
-      warn: (kind, key, exchange) => warnings.add({ kind, where: settings.name, key, known: [exchange] }),
+      warn: (kind, key, exchange) => warnings.add({ kind, where: this.program.name, key, known: [exchange] }),
     }).run();
     if (!isDisturbed()) trial.changes = "done";
   }
@@ -222,10 +237,10 @@ export class ServerNode extends ProgramNode<ServerCluster> {
 
   private createCall(timeout: Duration): AdapterCall {
     const { host, process } = this;
-    const { adapter, settings } = this.shared;
+    const { settings } = this.shared;
     const callId = ++this.shared.calls;
     return new AdapterCall(
-      { host, nodes: settings.nodes, port: adapter.port, callId, connect: (port) => process.connect(port) },
+      { host, nodes: settings.nodes, port: this.port, callId, connect: (port) => process.connect(port) },
       timeout,
     );
   }
@@ -239,13 +254,15 @@ function callOption<Result>(name: string, call: () => Result): Result {
   }
 }
 
-function evaluateOption<Value extends object>(
+function evaluateOption<Value extends object | number | undefined>(
   name: keyof typeof START_RULES,
   option: Value | ((node: StartingNode) => Value),
   node: StartingNode,
+  isRequired = true,
 ): Value {
   const value = typeof option === "function" ? callOption(name, () => option(node)) : option;
   const [schema = v.unknown(), expected] = START_RULES[name] ?? [];
-  if (!v.is(schema, value)) throw blameAdapter(name, `returned ${previewValue(value)}; it must be ${expected}`);
+  if (!v.safeParse(isRequired ? schema : v.optional(schema), value).success)
+    throw blameAdapter(name, `returned ${previewValue(value)}; it must be ${expected}`);
   return value;
 }

@@ -58,6 +58,9 @@ const ON_SINGLE: Readonly<Record<Exclude<FaultKind, "operator">, Expected>> = {
   "bit-rot": { fault: { kind: "bit-rot", bits: 1 }, busy: "fired", idle: "fired" },
   "device-lost": { fault: { kind: "device-lost", ...calls }, busy: "fired", idle: "vain" },
   "disk-server-crash": { fault: { kind: "disk-server-crash" }, busy: "inapplicable", idle: "inapplicable" },
+  // Only a server has two builds; see test/programs/server/upgrade.test.ts.
+  upgrade: { fault: { kind: "upgrade" }, busy: "inapplicable", idle: "inapplicable" },
+  rollback: { fault: { kind: "rollback" }, busy: "inapplicable", idle: "inapplicable" },
   "lost-locks": { fault: { kind: "lost-locks" }, busy: "inapplicable", idle: "inapplicable" },
 };
 

@@ -62,7 +62,13 @@ export function fault(at: number, lasts: number, what: Fault, step?: Step): Plan
 }
 
 /** Runs three writes under some faults, and then lets the verifier read them. */
-export async function run(design: Design, faults: readonly PlannedFault[] = [], seed = 1, trace = new RetainedTrace()) {
+export async function run(
+  design: Design,
+  faults: readonly PlannedFault[] = [],
+  seed = 1,
+  trace = new RetainedTrace(),
+  changes: Partial<Plan> = {},
+) {
   const steps = [1, 2, 3].map((number) => ({
     wait: 0,
     at: number * 10 * MILLISECOND,
@@ -82,6 +88,7 @@ export async function run(design: Design, faults: readonly PlannedFault[] = [], 
     healing: { after: 2 * SECOND, core: 0 },
     unbounded: true,
     limit: 120 * SECOND,
+    ...changes,
   };
   const report = await runPlanOn(checkedTopology("store", design), plan, {
     drain: new NodeDrain(),

@@ -1,0 +1,63 @@
+/** The options of an adapter that name further programs. */
+import * as v from "valibot";
+import { MessageError, text } from "../../../terminal/usage-error.ts";
+import type { Program } from "../../program.ts";
+import { loadProgram } from "../load-program.ts";
+import { nameNodes } from "../program-design.ts";
+import type { OtherPrograms } from "../run-programs.ts";
+import type { ServerOptions } from "./adapter.ts";
+
+const programFile = v.union([v.pipe(v.string(), v.nonEmpty()), v.instance(URL)]);
+
+export const PROGRAM_RULES = {
+  programs: [
+    v.pipe(
+      v.custom((given) => !Array.isArray(given) && !(given instanceof URL)),
+      v.record(v.string(), programFile),
+    ),
+    'an object with a path or URL for some nodes, such as { db: "/usr/bin/redis-server" }',
+  ],
+  upgradeFrom: [programFile, "the path or URL of the old build"],
+  rollback: [v.boolean(), "true or false"],
+} as const;
+
+/** @throws TypeError if the options contradict each other, and MessageError for a file that is no program */
+export function loadOtherPrograms(adapter: ServerOptions): OtherPrograms {
+  checkCombination(adapter);
+  const { programs = {}, upgradeFrom, rollback = false } = adapter;
+  const loaded = new Map<string, Program>();
+  const ofNodes = new Map<string, Program>();
+  for (const [node, file] of Object.entries(programs)) {
+    const program = loaded.get(String(file)) ?? loadFor(`programs.${node}`, file);
+    loaded.set(String(file), program);
+    ofNodes.set(node, program);
+  }
+  const oldBuild = upgradeFrom === undefined ? undefined : loadFor("upgradeFrom", upgradeFrom);
+  return { ofNodes, oldBuild, canRollBack: rollback };
+}
+
+function checkCombination({ nodes, programs = {}, upgradeFrom, rollback }: ServerOptions): void {
+  if (rollback === true && upgradeFrom === undefined)
+    throw new TypeError("serverDesign: 'rollback' needs 'upgradeFrom'");
+  const named = Object.keys(programs);
+  if (named.length === 0) return;
+  if (nodes === undefined) throw new TypeError("serverDesign: 'programs' needs 'nodes'");
+  const ids = nameNodes(nodes);
+  const stranger = named.find((id) => !ids.includes(id));
+  if (stranger !== undefined)
+    throw new TypeError(
+      `serverDesign: 'programs' names ${JSON.stringify(stranger)}, but the nodes are ${ids.join(", ")}`,
+    );
+  if (named.length === ids.length)
+    throw new TypeError("serverDesign: 'programs' names every node; leave out those that run the first argument");
+}
+
+/** Most errors of a runtime do not name the file, so this names the option. */
+function loadFor(option: string, file: string | URL): Program {
+  try {
+    return loadProgram(file);
+  } catch (error) {
+    if (!(error instanceof MessageError)) throw error;
+    throw new MessageError(text("wasi-of-option", { option }, { reason: error.said }));
+  }
+}

@@ -1,0 +1,41 @@
+import { MILLISECOND, type Duration } from "../../host/time.ts";
+import type { PlannedFault } from "./fault.ts";
+import type { TargetCluster } from "./targets.ts";
+
+const POLL: Duration = 10 * MILLISECOND;
+
+/**
+ * Holds upgrades and rollbacks back as an operator would: they happen in the order in which they were due, and each
+ * waits until every node runs and serves. So a step never takes a node down while another one is away.
+ */
+export class Rollout {
+  private readonly world: TargetCluster;
+  private readonly begin: (planned: PlannedFault) => void;
+  private waiting: PlannedFault[] = [];
+
+  constructor(world: TargetCluster, begin: (planned: PlannedFault) => void) {
+    this.world = world;
+    this.begin = begin;
+  }
+
+  add(planned: PlannedFault): void {
+    this.waiting.push(planned);
+    if (this.waiting.length === 1) this.proceed();
+  }
+
+  /** Forgets all steps that still wait. */
+  clear(): void {
+    this.waiting = [];
+  }
+
+  private proceed(): void {
+    while (this.waiting.length > 0 && this.isEveryNodeReady()) this.begin(this.waiting.shift() as PlannedFault);
+    if (this.waiting.length > 0) this.world.simulation.at(POLL, () => this.proceed());
+  }
+
+  private isEveryNodeReady(): boolean {
+    const { population, machines } = this.world;
+    const states = population.states();
+    return population.nodes.every((node) => states.get(node)?.ready === true && machines.get(node)?.paused === false);
+  }
+}
