@@ -2,16 +2,16 @@ import { useEffect, useMemo } from "preact/hooks";
 import { comparedBy } from "../../evaluation/saved/shipped.ts";
 import { documentAnswers } from "../../report/document/answers.ts";
 import { documentClaims, type DocumentClaim } from "../../report/document/document-claims.ts";
-import { MAIN_FINDINGS } from "../../report/document/main-findings.ts";
+import { CONCLUSIONS } from "../../report/document/conclusions.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { STANDINGS } from "../../scenarios/claims/judge-claim.ts";
 import { usePage } from "../shell/page.ts";
 import { formatRoute } from "../shell/route.ts";
 import { ClaimItem } from "./claim-item.tsx";
-import { FindingItem } from "./finding-item.tsx";
+import { ConclusionItem } from "./conclusion-item.tsx";
 import "./document-screen.css";
 
-/** Answers the questions of the evaluated document, and shows the findings and the claims that the address names. */
+/** Answers the questions of the evaluated document, and shows the conclusions and the claims that the address names. */
 export function DocumentScreen({ report }: { readonly report: SuiteReport | undefined }) {
   const page = usePage();
   const sections = useMemo(() => documentClaims(report ?? { claims: [] }), [report]);
@@ -26,9 +26,9 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport | unde
   const count = (wanted: string): number => all.filter((item) => item.verdict === wanted).length;
   const measurable = all.length - count("assumptions") - count("judgement");
   const judged = all.filter((item) => item.judged).length;
-  const isOfFinding = MAIN_FINDINGS.some(({ claims }) => claims.includes(claim ?? ""));
+  const isOfConclusion = CONCLUSIONS.some(({ claims }) => claims.includes(claim ?? ""));
   const isListed = (item: DocumentClaim, within: string): boolean =>
-    (item.claim.id === claim && !isOfFinding) ||
+    (item.claim.id === claim && !isOfConclusion) ||
     (verdict === undefined ? within === section : item.verdict === verdict);
   const listed = sections
     .map(({ id, items }) => ({ id, items: items.filter((item) => isListed(item, id)) }))
@@ -45,8 +45,8 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport | unde
       ))}
       <h2>{page.say("review-heading")}</h2>
       <p class="hint">{page.say(judged === 0 ? "document-not-judged" : "document-judged", { judged })}</p>
-      {MAIN_FINDINGS.map((finding, place) => (
-        <FindingItem key={finding.id} finding={finding} number={place + 1} all={all} asked={claim} />
+      {CONCLUSIONS.map((conclusion, place) => (
+        <ConclusionItem key={conclusion.id} conclusion={conclusion} number={place + 1} all={all} asked={claim} />
       ))}
       <section class="all-claims">
         <h2>{page.say("review-all-claims", { all: all.length })}</h2>

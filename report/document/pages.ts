@@ -7,7 +7,7 @@ import { bugTitle } from "../../messages/bugs.ts";
 import { isMessageId } from "../../messages/english.ts";
 import { languages, say, type Language } from "../../messages/render.ts";
 import { claimList } from "./claim-list.ts";
-import { writeFindings } from "./main-findings.ts";
+import { writeConclusions } from "./conclusions.ts";
 import { quoting } from "./quoted-figures.ts";
 
 /** A page of the documentation that is generated, as a whole or in parts. */
@@ -27,7 +27,7 @@ export const GENERATED_PAGES: readonly GeneratedPage[] = languages.flatMap((lang
       path: pathOf("claim-list"),
       write: (_, records) => claimList([...ledger.values()], (claim) => savedJudgement(claim, records), language),
     },
-    ...["findings", "implementing"].map((name) => ({
+    ...["conclusions", "implementing"].map((name) => ({
       path: pathOf(name),
       write: (read: () => string) => withParts(read(), language),
     })),
@@ -48,10 +48,10 @@ function withParts(page: string, language: Language): string {
   );
 }
 
-/** @param name "main-findings", "checklist DESIGN", "library", or a message that quotes figures */
+/** @param name "conclusions", "checklist DESIGN", "library", or a message that quotes figures */
 function partNamed(name: string, language: Language): string {
   const [kind, design] = name.split(" ");
-  if (name === "main-findings") return writeFindings(language, fileOf("claim-list", language));
+  if (name === "conclusions") return writeConclusions(language, fileOf("claim-list", language));
   if (isMessageId(name)) return quoting(name, language);
   if (kind !== "checklist" && kind !== "library") throw new Error(`The generated part "${name}" has no text.`);
   const mechanisms: readonly Mechanism[] = MECHANISMS[design as DesignFamily];

@@ -7,7 +7,7 @@ import { SHIPPED } from "../../evaluation/saved/shipped.ts";
 import { documentAnswers } from "../../report/document/answers.ts";
 import { claimsShownBy } from "../../report/document/claim-lead.ts";
 import { documentClaims } from "../../report/document/document-claims.ts";
-import { MAIN_FINDINGS } from "../../report/document/main-findings.ts";
+import { CONCLUSIONS } from "../../report/document/conclusions.ts";
 import { english } from "../../messages/english.ts";
 import { parseMomentCode } from "../../explain/timeline/moment-code.ts";
 import { draw } from "./support/drawn.ts";
@@ -18,18 +18,21 @@ const claims = ["confirmed", "qualified", "refuted"].flatMap((verdict) =>
   open(`#document?verdict=${verdict}`).all(".all-claims")[0].all(".claim"),
 );
 
-test("the page says that its verdicts were recorded, and then gives each finding its correction and its run", () => {
+test("the page says that its verdicts were recorded, and then gives each conclusion its correction and its run", () => {
   const first = open("#document");
-  const findings = first.all(".main-finding");
-  expect(findings).toHaveLength(5);
-  expect(first.text.split(findings[0].text)[0]).toContain(english["document-not-judged"]);
-  for (const [place, { id, run, shows }] of MAIN_FINDINGS.entries()) {
-    const finding = findings[place];
-    expect(finding.all("q")[0].text).not.toBe("");
-    expect(finding.all(".is-correction")[0].text).toContain(
+  const conclusions = first.all(".conclusion");
+  expect(conclusions).toHaveLength(5);
+  expect(first.text.split(conclusions[0].text)[0]).toContain(english["document-not-judged"]);
+  for (const [place, { id, run, shows }] of CONCLUSIONS.entries()) {
+    const conclusion = conclusions[place];
+    expect(conclusion.all("q")[0].text).not.toBe("");
+    expect(conclusion.all(".is-correction")[0].text).toContain(
       english[`review-correction-${id}`].split("`").at(-1)?.trim(),
     );
-    expect(parseMomentCode(finding.all("a")[0].attributes.get("href") ?? "")).toMatchObject({ ...run, finding: shows });
+    expect(parseMomentCode(conclusion.all("a")[0].attributes.get("href") ?? "")).toMatchObject({
+      ...run,
+      finding: shows,
+    });
   }
 });
 

@@ -1,6 +1,6 @@
 // @module-tag slow
 /**
- * No quantity has two values. This reads the figures back from what people see, in the terminal, the page and the findings,
+ * No quantity has two values. This reads the figures back from what people see, in the terminal, the page and the conclusions,
  * and so does not depend on where each of them takes its figures from.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -41,7 +41,7 @@ interface Reading {
 
 type Found = readonly [design: string, figure: string, value: string];
 
-const FINDINGS = ["findings.md", "findings.zh-CN.md"];
+const CONCLUSIONS = ["conclusions.md", "conclusions.zh-CN.md"];
 
 const say = (id: string): string => render({ id, params: {} });
 const GROUPS = new Map(
@@ -223,8 +223,8 @@ function readPage(): Reading[] {
   return [...first, ...screens, ...readings("lessons", "one-rack", lessons)];
 }
 
-/** The rows and columns of the tables in the findings, as the text around them explains them. */
-const FINDINGS_ROWS: readonly (readonly [name: RegExp, design: string])[] = [
+/** The rows and columns of the tables in the conclusions, as the text around them explains them. */
+const CONCLUSIONS_ROWS: readonly (readonly [name: RegExp, design: string])[] = [
   [/backup|备份/, "object-store:backup"],
   [/object store|对象存储/, "object-store:writer"],
   [/shared disk|共享磁盘/, "shared-disk:careful"],
@@ -234,7 +234,7 @@ const FINDINGS_ROWS: readonly (readonly [name: RegExp, design: string])[] = [
   [/asynchronous|异步/, "wal-stream:async"],
   [/ReadIndex/, "raft:read-index"],
 ];
-const FINDINGS_COLUMNS: readonly (readonly [head: RegExp, system: string, figure: string])[] = [
+const CONCLUSIONS_COLUMNS: readonly (readonly [head: RegExp, system: string, figure: string])[] = [
   [/reads of the primary|主节点读一致性/, "three-zones", "primary-reads"],
   [/one rack|单机架/, "one-rack", "write-under-load"],
   [/three zones|三可用区/, "three-zones", "write-under-load"],
@@ -262,8 +262,8 @@ function readTable(page: string, table: string): Reading[] {
   };
   return rows.flatMap(([name = "", ...cells]) =>
     cells.flatMap((cell, column) => {
-      const [, design] = FINDINGS_ROWS.find(([words]) => words.test(name)) ?? [];
-      const [, system, figure = ""] = FINDINGS_COLUMNS.find(([words]) => words.test(heads[column + 1] ?? "")) ?? [];
+      const [, design] = CONCLUSIONS_ROWS.find(([words]) => words.test(name)) ?? [];
+      const [, system, figure = ""] = CONCLUSIONS_COLUMNS.find(([words]) => words.test(heads[column + 1] ?? "")) ?? [];
       if (design === undefined || system === undefined) throw new Error(`${page}: what is ${cell} of ${name}?`);
       const value = translated(cell.trim())
         // The setting that causes a figure stands behind it.
@@ -277,7 +277,7 @@ function readTable(page: string, table: string): Reading[] {
   );
 }
 
-function readFindings(page: string): Reading[] {
+function readConclusions(page: string): Reading[] {
   const [, recommended = "none"] =
     /`(\w+:[\w:-]+)`/.exec(linesOf(page).find((line) => line.startsWith("**")) ?? "") ?? [];
   const tables =
@@ -304,24 +304,24 @@ beforeAll(async () => {
   const [home, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), "faultline-one-value-"))];
   process.chdir(folder);
   try {
-    all = [...(await readTerminal()), ...readPage(), ...FINDINGS.flatMap(readFindings)];
+    all = [...(await readTerminal()), ...readPage(), ...CONCLUSIONS.flatMap(readConclusions)];
   } finally {
     process.chdir(home);
     rmSync(folder, { recursive: true });
   }
 });
 
-test("no quantity has two values in the terminal, the page and the findings", () => {
+test("no quantity has two values in the terminal, the page and the conclusions", () => {
   expect(conflictsIn(all)).toEqual([]);
 });
 
-test("the headline of start, the terminal, the page and the findings recommend the same mode", () => {
+test("the headline of start, the terminal, the page and the conclusions recommend the same mode", () => {
   const read = all.filter(({ quantity }) => quantity === "one-rack all recommendation");
-  expect(read.map(({ place }) => place).sort()).toEqual(["compare --system", ...FINDINGS, "page's choice", "start"]);
+  expect(read.map(({ place }) => place).sort()).toEqual(["compare --system", ...CONCLUSIONS, "page's choice", "start"]);
   expect(read.map(({ value }) => topologies.get(value)?.id)).toEqual(read.map(() => read[0]?.value));
 });
 
-test.each(FINDINGS)("%s has no times or rates outside its table, where nothing would compare them", (page) => {
+test.each(CONCLUSIONS)("%s has no times or rates outside its table, where nothing would compare them", (page) => {
   const typed = /\d ?(?:µs|ms|s|min|h|\/s|minutes|seconds|hours)\b|\d ?(?:毫秒|秒|分钟|小时)/;
   expect(linesOf(page).filter((line) => !line.startsWith("|") && typed.test(line))).toEqual([]);
 });
@@ -335,8 +335,8 @@ test.each([
   ["page", 600],
   ["page's choice", 80],
   ["lessons", 15],
-  ["findings.md", 30],
-  ["findings.zh-CN.md", 30],
+  ["conclusions.md", 30],
+  ["conclusions.zh-CN.md", 30],
 ])("other values in %s would be noticed, in at least %i quantities", (place, count) => {
   const changed = all.map((each) => (each.place === place ? { ...each, value: `${each.value}1` } : each));
   expect(conflictsIn(changed).length).toBeGreaterThanOrEqual(count);

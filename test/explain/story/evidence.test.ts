@@ -7,7 +7,7 @@ import type { Sources } from "../../../explain/story/evidence/evidence.ts";
 import { PROOFS, prove } from "../../../explain/story/evidence/prove.ts";
 import { decisiveStep } from "../../../explain/story/story.ts";
 import { storyOfRun } from "../../../explain/story/story-of-run.ts";
-import { MAIN_FINDINGS } from "../../../report/document/main-findings.ts";
+import { CONCLUSIONS } from "../../../report/document/conclusions.ts";
 import { clientsOf, disksOf, lanesOf } from "../../../runs/plans/machine-names.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { plantedDesignBugs } from "../../../scenarios/bugs/catalogue.ts";
@@ -63,7 +63,7 @@ test.each<[string, Plan, Message["params"][]]>([
 });
 
 test("a change that was shown early is confirmed by the operations, and no longer with another node", async () => {
-  const { run } = MAIN_FINDINGS.find(({ id }) => id === "full-sync") as (typeof MAIN_FINDINGS)[number];
+  const { run } = CONCLUSIONS.find(({ id }) => id === "full-sync") as (typeof CONCLUSIONS)[number];
   const { story, ...traced } = await told(planOf(run.scenario, run.topology, run.seed));
   expect(story.why.id).toBe("story-why-shown-early");
   const why = { ...story.why, params: { ...story.why.params, host: "node-9" } };

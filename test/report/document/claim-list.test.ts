@@ -55,7 +55,7 @@ test("no time, rate or ratio is typed into a sentence about a claim", () => {
   const typed =
     /\d\s*(µs|ms|s|min|h|\/s|times|秒|分钟|小时|倍)(?![a-z])|\b(twice|doubles|(half|two|three|ten) (times|as))\b/;
   for (const [id, text] of [...Object.entries(english), ...Object.entries(chinese)]) {
-    if (/^(correction|remedy|facts)-(SD|RA|WS|SH|T|Q3)-|^findings-figures$/.test(id))
+    if (/^(correction|remedy|facts)-(SD|RA|WS|SH|T|Q3)-|^conclusions-figures$/.test(id))
       expect(text, id).not.toMatch(typed);
   }
 });

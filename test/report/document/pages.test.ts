@@ -26,7 +26,7 @@ test.each(GENERATED_PAGES)("$path is what `faultline claims --pages` writes", ({
   expect(read(path)).toBe(write(() => read(path)));
 });
 
-test.each(["findings", "implementing"])(
+test.each(["conclusions", "implementing"])(
   "%s has the same commands in both languages, and links to existing claims",
   (name) => {
     expect(commandsOf(`${name}.zh-CN`)).toEqual(commandsOf(name));
@@ -36,11 +36,11 @@ test.each(["findings", "implementing"])(
   },
 );
 
-describe("the findings", () => {
-  const replays = commandsOf("findings").filter((command) => command.includes(" replay "));
+describe("the conclusions", () => {
+  const replays = commandsOf("conclusions").filter((command) => command.includes(" replay "));
 
   test("are five, each with a command", () => {
-    expect(read("docs/findings.md").match(/^### \d\./gm)).toHaveLength(5);
+    expect(read("docs/conclusions.md").match(/^### \d\./gm)).toHaveLength(5);
     expect(replays).toHaveLength(5);
   });
 

@@ -1,20 +1,20 @@
-/** What the author of the evaluated document needs most. The report page and docs/findings.md both show this list. */
+/** What the author of the evaluated document needs most. The report page and docs/conclusions.md both show this list. */
 
 import { seedReplay } from "../../explain/replay-command.ts";
 import type { IdAfter } from "../../messages/english.ts";
 import { say, type Language } from "../../messages/render.ts";
 import type { FindingKind } from "../../runs/scenario.ts";
 
-export interface DocumentFinding {
+export interface Conclusion {
   readonly id: IdAfter<"review-title-">;
-  /** The claims that the finding sums up. The document's own words are quoted from the first. */
+  /** The claims that the conclusion sums up. The document's own words are quoted from the first. */
   readonly claims: readonly [string, ...string[]];
   /** A test requires that this run shows what the text `review-run-ID` says. */
   readonly run: { readonly scenario: string; readonly topology: string; readonly seed: number };
   readonly shows: FindingKind;
 }
 
-export const MAIN_FINDINGS: readonly DocumentFinding[] = [
+export const CONCLUSIONS: readonly Conclusion[] = [
   {
     id: "local-reads",
     claims: ["RA-2", "SH-10", "SH-11", "T-raft-consistency", "T-sharded-consistency"],
@@ -47,13 +47,13 @@ export const MAIN_FINDINGS: readonly DocumentFinding[] = [
   },
 ];
 
-/** The paragraphs of a finding, in order. Their texts put names from the document's code between backticks. */
-export const FINDING_PARTS = ["statement", "result", "correction", "run"] as const;
+/** The paragraphs of a conclusion, in order. Their texts put names from the document's code between backticks. */
+export const CONCLUSION_PARTS = ["statement", "result", "correction", "run"] as const;
 
-/** Writes the findings in Markdown. @param claimList the relative path of the page that lists all claims */
-export function writeFindings(language: Language, claimList: string): string {
-  return MAIN_FINDINGS.flatMap(({ id, claims, run, shows }, place) => {
-    const parts = FINDING_PARTS.map((part) =>
+/** Writes the conclusions in Markdown. @param claimList the relative path of the page that lists all claims */
+export function writeConclusions(language: Language, claimList: string): string {
+  return CONCLUSIONS.flatMap(({ id, claims, run, shows }, place) => {
+    const parts = CONCLUSION_PARTS.map((part) =>
       say(language, "overview-labelled", {
         label: `- **${say(language, `review-label-${part}`)}**`,
         text: say(language, `review-${part}-${id}`),

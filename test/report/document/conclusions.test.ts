@@ -2,15 +2,15 @@ import { expect, test } from "vitest";
 import { storyOfRun } from "../../../explain/story/story-of-run.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { documentClaims } from "../../../report/document/document-claims.ts";
-import { MAIN_FINDINGS, type DocumentFinding } from "../../../report/document/main-findings.ts";
+import { CONCLUSIONS, type Conclusion } from "../../../report/document/conclusions.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { runPlan, topologyOf } from "../../../scenarios/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 
-/** What each finding says of its run: the cause that the story proves, and what else the text mentions. */
-const SAID: Readonly<Record<DocumentFinding["id"], object>> = {
+/** What each conclusion says of its run: the cause that the story proves, and what else the text mentions. */
+const SAID: Readonly<Record<Conclusion["id"], object>> = {
   "local-reads": { cause: "story-why-read-without", isCutOff: true },
   promotion: { cause: "story-why-led-without" },
   "full-sync": { cause: "story-why-shown-early", faults: 0 },
@@ -18,8 +18,8 @@ const SAID: Readonly<Record<DocumentFinding["id"], object>> = {
   "shared-disk": { cause: "explain-table-vanished", faults: 0 },
 };
 
-test.each(MAIN_FINDINGS)(
-  "the run of the finding $id shows what is said of it",
+test.each(CONCLUSIONS)(
+  "the run of the conclusion $id shows what is said of it",
   { tags: ["slow"] },
   async ({ id, run, shows }) => {
     const plan = drawPlan(scenarios.get(run.scenario) as Scenario, run.topology, run.seed);
@@ -28,7 +28,7 @@ test.each(MAIN_FINDINGS)(
     const report = await runPlan(plan, { drain, trace });
     // A replay tells the story of the first finding.
     const [finding] = report.findings;
-    expect(finding?.kind, "choose another seed in main-findings.ts").toBe(shows);
+    expect(finding?.kind, "choose another seed in conclusions.ts").toBe(shows);
     const story = await storyOfRun({ topology: topologyOf(plan), plan, report, trace }, finding, {
       drain,
       searchEvents: 0,
@@ -44,10 +44,10 @@ test.each(MAIN_FINDINGS)(
   },
 );
 
-test("the recorded verdicts are those on which the findings rely", () => {
+test("the recorded verdicts are those on which the conclusions rely", () => {
   const all = documentClaims({ claims: [] }).flatMap(({ items }) => items);
   const verdictOf = (id: string) => all.find(({ claim }) => claim.id === id)?.verdict;
-  expect(Object.fromEntries(MAIN_FINDINGS.map(({ id, claims }) => [id, claims.map(verdictOf)]))).toEqual({
+  expect(Object.fromEntries(CONCLUSIONS.map(({ id, claims }) => [id, claims.map(verdictOf)]))).toEqual({
     "local-reads": ["refuted", "refuted", "refuted", "refuted", "refuted"],
     promotion: ["qualified"],
     "full-sync": ["qualified", "confirmed"],

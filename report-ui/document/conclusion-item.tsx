@@ -1,31 +1,31 @@
 import type { DocumentClaim } from "../../report/document/document-claims.ts";
-import { FINDING_PARTS, type DocumentFinding } from "../../report/document/main-findings.ts";
+import { CONCLUSION_PARTS, type Conclusion } from "../../report/document/conclusions.ts";
 import { Fold } from "../shell/fold.tsx";
 import { usePage } from "../shell/page.ts";
 import { SeedLink } from "../shell/seed-link.tsx";
 import { ClaimItem } from "./claim-item.tsx";
 
 interface Props {
-  readonly finding: DocumentFinding;
+  readonly conclusion: Conclusion;
   readonly number: number;
   /** All claims of the document. */
   readonly all: readonly DocumentClaim[];
-  /** The claim to unfold, if it belongs to this finding. */
+  /** The claim to unfold, if it belongs to this conclusion. */
   readonly asked: string | undefined;
 }
 
-/** Shows a finding: the document's statement, its correction, a run to watch, and on request the claims behind it. */
-export function FindingItem({ finding: { id, claims, run, shows }, number, all, asked }: Props) {
+/** Shows a conclusion: the document's statement, its correction, a run to watch, and on request the claims behind it. */
+export function ConclusionItem({ conclusion: { id, claims, run, shows }, number, all, asked }: Props) {
   const page = usePage();
   const items = claims.flatMap((name) => all.filter(({ claim }) => claim.id === name));
   const sourced = all.some(({ judged }) => judged);
   return (
-    <section class="main-finding">
+    <section class="conclusion">
       <h3>
         {number}. <WithCode text={page.say(`review-title-${id}`)} />
       </h3>
       <dl>
-        {FINDING_PARTS.map((part) => (
+        {CONCLUSION_PARTS.map((part) => (
           <div key={part} class={`is-${part}`}>
             <dt>{page.say(`review-label-${part}`)}</dt>
             <dd>
