@@ -38,7 +38,7 @@ export async function printHelp(out: Terminal, name: string | undefined, command
     printLines(out, helpLines(command));
     return;
   }
-  printWrapped(out, out.say("help-lead"), "  ");
+  printWrapped(out, out.say("about-faultline"));
   out.write("\n");
   printRows(
     out,

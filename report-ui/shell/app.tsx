@@ -97,11 +97,12 @@ function NoReport() {
   );
 }
 
-function Footer() {
+export function Footer() {
   const page = usePage();
   const { report, build } = page;
   return (
     <footer class="page-foot">
+      <span class="page-about">{page.say("about-faultline")}</span>
       <span>{page.say("page-build", { build })}</span>
       {report !== undefined && report.build !== build && (
         <span class="bad">{page.say("page-report-build", { build: report.build })}</span>
