@@ -51,7 +51,7 @@ interface Series {
   readonly runs: number;
   /** The run that ended the series. */
   readonly failing: Attempt | undefined;
-  /** The first run that passed, and has tested something. */
+  /** The first run that passed and has tested the data, or else the first that passed and has tested something. */
   readonly passing: Attempt | undefined;
   /** Says how many runs are missing, if the time was up or the user has interrupted the series. */
   readonly unfinished: readonly ExpectationProblem[];
@@ -135,19 +135,34 @@ async function addOriginal(context: RetestContext, outcome: RetestOutcome): Prom
   if (word === undefined || scenario === undefined) return outcome;
   const drawn = drawPlan(scenario, plan.topology, plan.seed);
   const planAt = (index: number): Plan => (index === 0 ? drawn : drawVariant(drawn, index));
-  const { runs, failing, unfinished } = await runSeries(context, Math.ceil(variants / VARIANTS_PER_ORIGINAL), planAt);
+  const series = await runSeries(context, Math.ceil(variants / VARIANTS_PER_ORIGINAL), planAt);
+  const { runs, failing, passing, unfinished } = series;
   const named = { scenario: word, seed: plan.seed };
   const retest = { ...outcome.retest, original: { ...named, runs }, problems: unfinished };
-  if (failing === undefined) return { ...outcome, retest };
-  const run = failing.number === 1 ? named : { ...named, variant: failing.number - 1 };
-  return { attempt: failing, retest: { ...retest, run } };
+  const counted = outcome.attempt?.run ?? context.exact;
+  // This plan is not the case, so it can add what happened to the data, but cannot make an undecided case pass.
+  const addsData = isPass(context, counted) && testsMoreData(passing, counted);
+  const attempt = failing ?? (addsData ? passing : undefined);
+  if (attempt === undefined) return { ...outcome, retest };
+  const run = attempt.number === 1 ? named : { ...named, variant: attempt.number - 1 };
+  return { attempt, retest: { ...retest, run } };
 }
 
-/** A failure always counts. A passing run replaces the case's own only if that has tested nothing. */
+/** A failure always counts. A passing run replaces the case's own only if that has tested nothing, or not the data. */
 function chooseAttempt(request: RetestRequest, { failing, passing }: Series): Attempt | undefined {
   // A run that a checker could not decide may still have the bug.
   if (request.exact.verdict === "unknown") return failing;
-  return failing ?? (problemsOfCase(request, request.exact).length === 0 ? undefined : passing);
+  const isReplaced = !isPass(request, request.exact) || testsMoreData(passing, request.exact);
+  return failing ?? (isReplaced ? passing : undefined);
+}
+
+function isPass(request: RetestRequest, run: SearchedRun): boolean {
+  return problemsOfCase(request, run).length === 0;
+}
+
+/** A correct repair often makes the only write or read of a shrunk plan fail, which leaves its data untested. */
+function testsMoreData(attempt: Attempt | undefined, other: SearchedRun): boolean {
+  return attempt !== undefined && attempt.run.data?.state !== "untested" && other.data?.state === "untested";
 }
 
 /** Returns why a run does not count as a pass of a case; an empty list if it does. */
@@ -170,7 +185,8 @@ async function runSeries(
   const search = new Search({ endsAtStall: true });
   let passing: Attempt | undefined;
   const onCounted = (attempt: Attempt): void => {
-    if (passing === undefined && problemsOfCase(request, attempt.run).length === 0) passing = attempt;
+    const isBetter = passing === undefined || testsMoreData(attempt, passing.run);
+    if (isBetter && isPass(request, attempt.run)) passing = attempt;
     onRun?.(attempt);
   };
   await search.run({ planAt, run, runs, workers, isTimeUp, onCounted });

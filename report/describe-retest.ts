@@ -30,6 +30,7 @@ export function describeRetest(retest: CaseRetest, hasFailed: boolean, language:
     const params = { ...original, runs: counted("run", original.runs, language) };
     texts.push(say(language, failed === undefined ? "case-original-passed" : "case-original-failed", params));
   }
+  if (!hasFailed && retest.run !== undefined) texts.push(say(language, "case-replaced"));
   return [...new Set(texts)];
 }
 

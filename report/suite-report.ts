@@ -212,7 +212,7 @@ const retest = v.strictObject({
   ),
   /** The runs of the case's seed without shrinking, if its scenario was found. All but the first are variants. */
   original: v.exactOptional(v.strictObject({ scenario: v.string(), seed: count, runs: count })),
-  /** The run that the entry counts instead of the case's own: it has failed, or the case's own has tested nothing. */
+  /** The run that the entry counts instead of the case's own: it has failed, or has tested more than the case's own. */
   run: v.exactOptional(
     v.union([
       v.strictObject({ variant: count }),

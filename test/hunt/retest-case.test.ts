@@ -5,11 +5,12 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { changeSource } from "../../bench/flaws/designs.ts";
 import { runOnThisThread } from "../../cases/plan-runner.ts";
+import { MILLISECOND } from "../../host/time.ts";
 import { problemsOfCase, retestCase } from "../../hunt/retest-case.ts";
 import { assertCases } from "../../library/test/index.ts";
 import { readSuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { parseCase, type Case } from "../../runs/plans/case.ts";
-import type { Plan } from "../../runs/plans/plan.ts";
+import type { ClientStep, Plan } from "../../runs/plans/plan.ts";
 import { topologyOf } from "../../scenarios/run-plan.ts";
 import { answer, bundled, faultline } from "../cli/support/faultline.ts";
 import { planOf } from "../explain/story/told.ts";
@@ -66,6 +67,26 @@ test("a case that is too small to show its bug fails by the seed from which it w
   const { code, entry, replay } = await report(`run ${file} --workers 1 --variants 2`);
   expect([code, entry.retest]).toMatchObject([1, { variants: 2, original: { scenario: "primary-crash" } }]);
   expect(replay).toContain(`replay primary-crash --design ${VOLATILE} --seed ${released.plan.seed}`);
+});
+
+describe("a passing case whose only read times out", () => {
+  const crash = planOf("primary-crash", "single", 1);
+  const [client] = crash.clients;
+  const faults = crash.faults.slice(-1);
+  const read: ClientStep = { wait: 0, at: faults[0].at + MILLISECOND, operation: { op: "read", key: "a" } };
+  const plan = { ...crash, faults, clients: [{ ...client, steps: [client.steps[0], read] }] };
+
+  test("takes its data from the seed from which it was shrunk, and says so", async () => {
+    const { code, entry, text } = await report(`run ${writeCase("unread", plan)} --workers 1 --variants 1`);
+    expect([code, entry.retest?.run]).toEqual([0, { scenario: "primary-crash", seed: plan.seed }]);
+    expect(entry.data?.state).not.toBe("untested");
+    expect(text).toContain("The case's own run tests too little");
+  });
+
+  test("stays untested if no other run is made", async () => {
+    const { code, entry } = await report(`run ${writeCase("unread", plan)} --workers 1 --variants 0`);
+    expect([code, entry.data?.state]).toEqual([0, "untested"]);
+  });
 });
 
 describe("a case whose faults wait for a message that is gone", () => {
