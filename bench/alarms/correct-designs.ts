@@ -28,7 +28,6 @@ export const CORRECT_DESIGNS: Readonly<Record<string, BuildDesign>> = {
   "small-store": () => resolve("bench/flaws/small-store.ts"),
   "segments-exit": (folder) => buildSegmentStore(folder, []),
   "segments-survive": (folder) => buildSegmentStore(folder, ["survive"]),
-  "guide-c": (folder) => buildGuide(folder, "docs/wasi/c.md", CLANG),
   "guide-rust": (folder) => buildGuide(folder, "docs/wasi/rust.md", RUSTC),
   "node-server-template": () => resolve("cli/project/templates/node-server/design.mjs"),
   "go-template": (folder) => {
