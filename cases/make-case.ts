@@ -31,7 +31,7 @@ export interface FailingRun {
   readonly finding: Finding;
 }
 
-export interface Shrinking extends Pick<ShrinkOptions, "stopped" | "onTry" | "guess"> {
+export interface Shrinking extends Pick<ShrinkOptions, "stopped" | "onTry" | "guess" | "workload"> {
   readonly run: PlanRunner;
   /** The most plans to try. With 0, the plan stays as it is. */
   readonly budget: number;
@@ -52,7 +52,8 @@ export async function shrinkFailure(failing: FailingRun, shrinking: Shrinking): 
   // begins in the same way, because many of them never strike, and because it seldom fails with another salt.
   const isDense = plan === failing.plan && plan.faults.some(({ until }) => until !== undefined);
   const guess = isSlow || isDense ? cutPlanAfter(plan, failing.report, failing.finding.time) : undefined;
-  const shrunk = await shrinkKeeping(plan, failing.report, failing.finding, { ...shrinking, guess });
+  const { workload } = failing.design;
+  const shrunk = await shrinkKeeping(plan, failing.report, failing.finding, { ...shrinking, guess, workload });
   if (isSlow && shrunk.plan === plan) return { ...failing, ...shrunk };
   const report = await runQuickly(failing.design, shrunk.plan);
   const finding = findShown(report.findings, showsOf(failing.finding));

@@ -23,6 +23,7 @@ import { redirectConsole } from "./shell/user-console.ts";
 import { databases } from "./workers/prepared-databases.ts";
 import { serveSeeds, type Watched } from "./workers/serve-seeds.ts";
 import type { SeedJob, SeedResult, WorkerNote } from "./workers/worker-messages.ts";
+import { fitToWorkload } from "../runs/workloads/fit-plan.ts";
 
 warnings.printWith((warning) => {
   // The main thread has loaded the same files, and has warned of their keys.
@@ -87,7 +88,8 @@ async function drawerOf(
 ): Promise<() => Plan> {
   if (plan !== undefined) return () => plan;
   if (trace !== undefined) setEnvironmentData(name, trace);
-  const key = name === SWEEP || fittedScenarios.some((each) => each.name === name) ? `${name} ${topology}` : name;
+  const isFitted = name === SWEEP || fittedScenarios.some((each) => each.name === name);
+  const key = isFitted || findTopology(topology).workload !== undefined ? `${name} ${topology}` : name;
   const scenario = loaded.get(key) ?? (await prepareScenario(name, topology, onPrepare));
   loaded.set(key, scenario);
   return () => drawPlan(scenario, topology, seed);
@@ -97,7 +99,7 @@ async function prepareScenario(name: string, topology: string, onEvent: Watched[
   if (name === SWEEP) return new Sweep(findTopology(topology)).survey({ drain: new NodeDrain(), onEvent });
   const scenario = await loadScenario(name);
   const design = findTopology(topology);
-  if (!fittedScenarios.includes(scenario)) return scenario;
+  if (!fittedScenarios.includes(scenario)) return fitToWorkload(scenario, design);
   return fitToSurvey(scenario, design, (await surveyOnce(topology, onEvent)).survey);
 }
 

@@ -22,6 +22,7 @@ import type { Topology } from "../topologies/topology.ts";
 import { huntSchedule } from "./schedule.ts";
 import { beginEntry, Search, type Attempt } from "./search.ts";
 import { canRun, isBeyondModel } from "../runs/plans/scenario-fit.ts";
+import { fitToWorkload } from "../runs/workloads/fit-plan.ts";
 
 /** A search knows less about the bug than the variants do, so it gets this many times their number of runs. */
 const SEARCH_FACTOR = 2;
@@ -247,7 +248,9 @@ async function findScenario(word: string, { design, survey }: RetestContext): Pr
   if (word === SWEEP) return new Sweep(design).survey({ drain: new NodeDrain() });
   try {
     const loaded = await loadScenario(word);
-    const scenario = fittedScenarios.includes(loaded) ? fitToSurvey(loaded, design, await survey()) : loaded;
+    const scenario = fittedScenarios.includes(loaded)
+      ? fitToSurvey(loaded, design, await survey())
+      : fitToWorkload(loaded, design);
     return canRun(scenario, design) && !isBeyondModel(scenario, design) ? scenario : undefined;
   } catch (error) {
     if (error instanceof UsageError) return undefined;

@@ -12,6 +12,7 @@ import { didYouMean } from "../terminal/arguments.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 import { misspeltFields } from "./misspelt-fields.ts";
 import { planProblemText } from "./plan-problem.ts";
+import { fitToWorkload } from "../runs/workloads/fit-plan.ts";
 
 /**
  * Checks the first plans of a user's scenario.
@@ -75,7 +76,7 @@ export function checkOperations(word: string, scenario: Scenario, design: Topolo
   const { id, operations } = design;
   if (operations === undefined) return;
   const missing = new Set<string>();
-  for (const plan of firstPlans(scenario, id)) {
+  for (const plan of firstPlans(fitToWorkload(scenario, design), id)) {
     const lacked = missingOperations(plan, design);
     if (lacked.length === 0) return;
     for (const op of lacked) missing.add(op);
@@ -83,6 +84,8 @@ export function checkOperations(word: string, scenario: Scenario, design: Topolo
   if (missing.size === 0) return;
   throw new UsageError(
     text("error-cannot-run", { scenario: word, topology: id, missing: [...missing].join(", ") }),
-    text("error-declared-operations", { names: operations.join(", ") }),
+    design.workload === undefined
+      ? text("error-declared-operations", { names: operations.join(", ") })
+      : text("error-own-workload"),
   );
 }

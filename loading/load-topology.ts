@@ -22,6 +22,7 @@ import { loadProblem } from "./load-problem.ts";
 import { misspeltFields } from "./misspelt-fields.ts";
 import { MessageError, text, UsageError, type Sentence, type Text } from "../terminal/usage-error.ts";
 import { wasiDesign } from "../programs/server/maelstrom/wasi-design.ts";
+import { fieldsOf } from "../host/message-name.ts";
 
 /** The modules that this thread has loaded, by their path as typed. */
 const loaded = new Map<string, Promise<void>>();
@@ -68,7 +69,8 @@ async function load(word: string): Promise<void> {
 export function checkedTopology(word: string, exported: unknown): Topology {
   const parsed = v.safeParse(topologySchema, exported);
   if (!parsed.success) {
-    throw refused(word, parsed.issues.map(problemOf).reduce(both), HINT);
+    const isOfWorkload = parsed.issues.some(({ message }) => /^topology-(operation|workload)$/.test(message));
+    throw refused(word, parsed.issues.map(problemOf).reduce(both), isOfWorkload ? WORKLOAD_HINT : HINT);
   }
   const mistyped = mistypedFields(word, parsed.output, exported as object);
   if (mistyped.length > 0) throw refused(word, mistyped.reduce(both), HINT);
@@ -80,6 +82,8 @@ export function checkedTopology(word: string, exported: unknown): Topology {
     throw refused(word, text("topology-function", { place: "route" }), HINT);
   }
   if (design.leaderless === true && design.failover === true) throw refused(word, text("topology-leaderless"), HINT);
+  if (design.workload !== undefined && design.operations !== undefined)
+    throw refused(word, text("topology-two-workloads"), WORKLOAD_HINT);
   const topology = completeTopology(design);
   warnOfShortDurations(word, topology);
   return Object.defineProperties(topology, {
@@ -111,6 +115,7 @@ function withHostCheck(word: string, topology: Topology): Topology["cores"] {
 }
 
 const HINT = text("topology-hint");
+const WORKLOAD_HINT = text("topology-workload-hint");
 
 function refused(path: string, reason: Text, ...hints: Sentence[]): UsageError {
   return new UsageError(text("topology-file", { path }, { reason }), ...hints);
@@ -126,6 +131,7 @@ const DESIGN_FIELDS: Readonly<Record<keyof Design, 0>> = {
   summary: 0,
   promises: 0,
   operations: 0,
+  workload: 0,
   ordersAllWrites: 0,
   faultModel: 0,
   roles: 0,
@@ -246,6 +252,7 @@ const FIELDS: Readonly<Record<ModePromise["property"], v.ObjectEntries>> = {
   "version-current": { bound: duration },
   "acknowledged-readable": { bound: duration },
   "reads-whole": {},
+  workload: { of: oneOf("all", "primary") },
 };
 const PROPERTIES = Object.keys(FIELDS) as ModePromise["property"][];
 
@@ -285,6 +292,7 @@ const topologySchema = v.partial(
       summary: v.string(required("topology-text")),
       promises: v.array(promise, required("topology-list")),
       operations: operations,
+      workload: v.custom((given) => typeof fieldsOf(given)["judge"] === "function", required("topology-workload")),
       tracesChanges: v.boolean(),
       leaderless: v.boolean(),
       orderedDelivery: v.boolean(),

@@ -12,6 +12,7 @@ import { checkedScenario, loadScenario } from "./load-scenario.ts";
 import { checkedTopology, loadTopology } from "./load-topology.ts";
 import { oneOf } from "../terminal/arguments.ts";
 import { expandDesignName } from "../scenarios/short-names.ts";
+import { ownTopologies } from "../scenarios/own-topologies.ts";
 
 /** The designs that tests have given as objects. A plan is plain data, so it names its design by an id. */
 const designs = new Map<string, Topology>();
@@ -41,6 +42,11 @@ export async function designNamed(id: string): Promise<Topology> {
   if (given !== undefined) return given;
   await loadTopology(id);
   return findTopology(expandDesignName(id));
+}
+
+/** Like {@link designNamed}, but cannot load a file. Returns undefined for a built-in design too. */
+export function ownDesignNamed(id: string): Topology | undefined {
+  return designs.get(id) ?? ownTopologies.named(id);
 }
 
 /** Returns what the command line knows a design by: its name or its file; undefined if the file is not known. */

@@ -10,6 +10,8 @@ export type SimulateWith = (options: SimulatePlanOptions) => Promise<SimulatedRu
 export interface DesignGuard {
   /** Replaces the real machine's console, files and network for a simulation. @returns the function that undoes this */
   intercept(kernel: Kernel): () => void;
+  /** Returns the line of the user's code that has thrown or caused an error, as FILE:LINE. */
+  locate(error: unknown): string | undefined;
   /** Adds checks to the host of a node that is about to start. */
   watchHost(host: Host, kernel: Kernel): void;
   /**

@@ -14,7 +14,8 @@ import type { StoredKind } from "../topologies/stored-values.ts";
 import type { UpgradeEvent } from "../topologies/upgrade/events.ts";
 import type { WalStreamEvent } from "../topologies/wal-stream/events.ts";
 
-type Call = Readonly<{ process: number; op: string; key: string | undefined }>;
+/** If `op` is "custom", `call` has the name, the key and the arguments of an operation of a user's workload. */
+type Call = Readonly<{ process: number; op: string; key: string | undefined; call?: string | undefined }>;
 type Stored = Readonly<{ space: StoredKind; key: string; value: string; sequence: number; synced?: boolean }>;
 
 /** The events of what a run puts around a design: clients, faults, operators, services and the recorder. */

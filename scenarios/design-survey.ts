@@ -19,6 +19,8 @@ import { PRIMARY, strike } from "./schedules/schedule.ts";
 import { surveyStorage, type StorageSurvey } from "./storage-faults/survey.ts";
 import type { SurveyOptions } from "./sweep/survey.ts";
 import { keyedOperations } from "../runs/plans/workload-table.ts";
+import { fitClients } from "../runs/workloads/fit-plan.ts";
+import { NamedStream } from "../sim/random.ts";
 
 /** What a scenario that adapts to a design reads of its declarations. */
 export type SurveyedDesign = Pick<Topology, "faultModel" | "operations" | "failover" | "wasiProgram">;
@@ -124,7 +126,7 @@ function observeStorage(
     design.place(calm.cluster),
     isSlowProgram(design),
     async (parts, onStepTaken, isOver) => {
-      const plan = { ...calm, ...parts, ...(build && { cluster: { ...calm.cluster, build } }) };
+      const plan = withWorkload({ ...calm, ...parts, ...(build && { cluster: { ...calm.cluster, build } }) }, design);
       await beforeRun?.(plan);
       const report = await runPlanOn(design, plan, {
         ...options,
@@ -287,7 +289,7 @@ function surveyPlan(design: Topology, victims: readonly FaultSubject[], outage: 
   // A node that was cut off takes other steps than one that restarts, so the survey has both.
   const candidates: Fault[] = [{ kind: "partition", shape: "isolate" }, { kind: "power-loss" }, { kind: "kill" }];
   const tolerated = candidates.filter(({ kind }) => design.faultModel.within.has(kind));
-  return {
+  const plan: Plan = {
     schema: PLAN_SCHEMA,
     scenario: "survey",
     topology: design.id,
@@ -301,6 +303,11 @@ function surveyPlan(design: Topology, victims: readonly FaultSubject[], outage: 
     onCall: SURVEYED.onCall,
     limit: end + 60 * SECOND,
   };
+  return withWorkload(plan, design);
+}
+
+function withWorkload(plan: Plan, design: Topology): Plan {
+  return { ...plan, clients: fitClients(plan.clients, design, new NamedStream("survey/workload")) };
 }
 
 function surveyClient(workload: WorkloadKind, end: Duration, period: Duration): ClientPlan {

@@ -14,6 +14,7 @@ import { rollingUpgradeOf } from "./rolling-upgrade.ts";
 import { storageFaultsOf } from "./storage-faults/scenario.ts";
 import type { SurveyOptions } from "./sweep/survey.ts";
 import { toleratedFaultsOf } from "./tolerated-faults.ts";
+import { fitToWorkload } from "../runs/workloads/fit-plan.ts";
 
 type FitScenario = (design: SurveyedDesign, survey: DesignSurvey) => Scenario;
 
@@ -61,12 +62,13 @@ const FIT_OF_ENTRY: ReadonlyMap<Scenario, FitScenario> = new Map(
 /** The entries of the catalogue, for a typical design. Pass one to {@link fitScenario} before drawing a plan. */
 export const fittedScenarios: readonly Scenario[] = [...FIT_OF_ENTRY.keys()];
 
-/** Adapts a scenario to a design that has been surveyed. Only those of {@link fittedScenarios} change. */
+/** Adapts a scenario to a design that has been surveyed. Only those of {@link fittedScenarios} use the survey. */
 export function fitToSurvey(scenario: Scenario, design: Topology, survey: DesignSurvey): Scenario {
-  return FIT_OF_ENTRY.get(scenario)?.(design, survey) ?? scenario;
+  return fitToWorkload(FIT_OF_ENTRY.get(scenario)?.(design, survey) ?? scenario, design);
 }
 
 /** Adapts a scenario to a design, and surveys the design if the scenario needs that. */
 export async function fitScenario(scenario: Scenario, design: Topology, options: SurveyOptions): Promise<Scenario> {
-  return FIT_OF_ENTRY.has(scenario) ? fitToSurvey(scenario, design, await surveyDesign(design, options)) : scenario;
+  if (!FIT_OF_ENTRY.has(scenario)) return fitToWorkload(scenario, design);
+  return fitToSurvey(scenario, design, await surveyDesign(design, options));
 }

@@ -13,6 +13,7 @@ export const ES_MODULES = {
   server: "programs/server/index.ts",
   test: "library/test/index.ts",
   wasi: "programs/wasi/index.ts",
+  workloads: "library/workloads/index.ts",
 };
 
 /**

@@ -21,10 +21,11 @@ import { RoutedClient } from "./routed-client.ts";
 import { serveClients } from "./serve.ts";
 import type { ClusterClient, ClusterConfig, ReadTarget, Role, RoleRule, Topology, TopologyNode } from "./topology.ts";
 import { createOperationWatch } from "./watch-operation.ts";
+import type { WorkloadOf } from "./workload.ts";
 
 /** Answers one operation of a client. `value` and `position` are null by default. A thrown error crashes the node. */
-export type OperationHandler = (
-  operation: ClientOperation,
+export type OperationHandler<Operation = ClientOperation> = (
+  operation: Operation,
   terms: RequestTerms,
 ) => Promise<ClientReply | { readonly ok: true; readonly value?: DataValue; readonly position?: number }>;
 
@@ -35,10 +36,13 @@ export type OperationHandler = (
 export type ReportState = (changes: { readonly role?: Role; readonly [field: string]: TraceValue }) => void;
 
 /** A design as users write it: any fields of a {@link Topology}, and either `serve` or `startNode`. */
-export interface Design extends Partial<Omit<Topology, "promises">> {
+export interface Design<Operation = ClientOperation> extends Partial<Omit<Topology, "promises">> {
+  /** Operations of its own from "faultline/workloads". Its handler gets them as `{ op, key, ...arguments }`. */
+  readonly workload?: WorkloadOf<Operation>;
+
   /**
    * What the design promises. A promise without settings may be given by its name. Default: "values-written",
-   * "linearizable", "durable", and "progress" within 30 s.
+   * "linearizable", "durable", and "progress" within 30 s. With a workload, "workload" replaces the first three.
    */
   readonly promises?: readonly (ModePromise | ModePromise["property"])[];
 
@@ -46,26 +50,25 @@ export interface Design extends Partial<Omit<Topology, "promises">> {
    * Starts the node on `host`, again after each crash, and returns how it answers clients. From then on, the node is
    * ready. Until it reports a role, it is a "replica". Without `failover` or `leaderless`, the first is the "primary".
    */
-  serve?(host: Host, config: ClusterConfig, report: ReportState): Promise<OperationHandler>;
+  serve?(host: Host, config: ClusterConfig, report: ReportState): Promise<OperationHandler<NoInfer<Operation>>>;
 
   /**
    * Returns the node to which a client sends an operation. By default, that is the first node, except for reads that
    * the scenario aims at a replica. Use `connect` instead for a client that retries or follows redirects.
    */
-  route?(operation: ClientOperation, nodes: readonly string[], target: ReadTarget): string;
+  route?(operation: NoInfer<Operation>, nodes: readonly string[], target: ReadTarget): string;
 }
 
 /** Returns its argument. It lets an editor check a design and complete its fields, also in JavaScript. */
-export function defineDesign(design: Design): Design {
-  return design;
+export function defineDesign<Operation = ClientOperation>(design: Design<Operation>): Design {
+  return design as object;
 }
 
-export const DEFAULT_PROMISES: readonly ModePromise[] = [
-  { property: "values-written" },
-  { property: "linearizable" },
-  { property: "durable" },
-  { property: "progress", within: 30 * SECOND },
-];
+/** Returns what a design promises if it does not say. */
+export function defaultPromises({ workload }: Pick<Topology, "workload">): ModePromise[] {
+  const ofData = workload === undefined ? (["values-written", "linearizable", "durable"] as const) : [];
+  return [...ofData.map((property) => ({ property })), { property: "progress", within: 30 * SECOND }];
+}
 
 /** Returns the nodes that accept changes. Scenarios and designs may call this role either "primary" or "leader". */
 const inCharge: RoleRule["holders"] = (nodes) => [...holding(nodes, "primary"), ...holding(nodes, "leader")].sort();
@@ -115,6 +118,7 @@ export function completeTopology(design: Design): Topology {
     invariants: [],
     actions: [],
     failover: false,
+    ...(design.workload && { operations: [] }),
     place: (config) => onLocalDisks(nodeNames(config)),
     cores(config) {
       const { sharedDisk } = topology.place(config);
@@ -125,8 +129,10 @@ export function completeTopology(design: Design): Topology {
       createClient(design, host, design.wasiProgram?.clientNodes ?? nodesOf(config), timeout),
   };
   const missing = Object.entries(defaults).filter(([field]) => design[field as keyof Design] === undefined);
-  const promises =
-    design.promises?.map((each) => (typeof each === "string" ? { property: each } : each)) ?? DEFAULT_PROMISES;
+  const declared = design.promises?.map((each) => (typeof each === "string" ? { property: each } : each));
+  const promises = [...(declared ?? defaultPromises(design))];
+  if (design.workload !== undefined && !promises.some(({ property }) => property === "workload"))
+    promises.unshift({ property: "workload" });
   // Make the design the prototype of the topology. The design may be an instance of a class, and spreading it does not
   // copy the methods of the class.
   const topology = Object.setPrototypeOf({ ...design, ...Object.fromEntries(missing), promises }, design) as Topology;

@@ -116,3 +116,5 @@ export { resolveSettings, SettingError } from "./settings.ts";
 export { StoredValueError, type StoredKind } from "./stored-values.ts";
 export * from "./topology.ts";
 export type { CommonFields, Reported } from "./fields.ts";
+export type { Arguments, CustomOperation } from "./custom-operation.ts";
+export type { Workload, WorkloadOf } from "./workload.ts";

@@ -15,6 +15,15 @@ export const OPERATION_LIMITS = {
 /** The fields of a message before they are validated. */
 export type OperationFields = Readonly<Record<string, unknown>>;
 
+/** The answer to an operation, as JSON-compatible data. */
+export type DataValue =
+  | null
+  | boolean
+  | number
+  | string
+  | readonly DataValue[]
+  | { readonly [name: string]: DataValue };
+
 /** A step of a transaction: read a list, or append an element to it. */
 export type TransactionStep = readonly ["r", string] | readonly ["append", string, number];
 

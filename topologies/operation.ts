@@ -12,21 +12,14 @@ import {
   isString,
   isWhole,
   OPERATION_LIMITS,
+  type DataValue,
   type OperationFields,
   type TransactionStep,
 } from "./operation-fields.ts";
 import type { StoredKind } from "./stored-values.ts";
+import { customOperationOf, decodeCustomOperation, isFlattened, type CustomOperation } from "./custom-operation.ts";
 
-export type { TransactionStep };
-
-/** The answer to an operation, as JSON-compatible data. */
-export type DataValue =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly DataValue[]
-  | { readonly [name: string]: DataValue };
+export type { DataValue, TransactionStep };
 
 /** The operations that a client can request. Each is atomic, however many keys it touches. */
 export type ClientOperation =
@@ -213,14 +206,17 @@ const OPERATIONS: { readonly [Operation in ClientOperation as Operation["op"]]: 
   },
 };
 
-/** A design in JavaScript may pass its own commands to {@link isReadOnly} and {@link keysOf}. */
-const UNKNOWN: OperationDefinition<{ readonly key: string }> = {
+/**
+ * The entry for all operations of users' workloads. It also serves for a design's own commands, which one in JavaScript
+ * may pass to {@link isReadOnly} and {@link keysOf}.
+ */
+const CUSTOM: OperationDefinition<CustomOperation> = {
   kind: "register",
-  access: updates,
+  access: (operation) => ((customOperationOf(operation) ?? operation).readOnly === true ? "reads" : "updates"),
   keys: oneKey,
   writes: noRegister,
-  decode: () => undefined,
-  answer: undefined,
+  decode: decodeCustomOperation,
+  answer: { expected: "JSON data", fits: () => true },
 };
 
 const BY_NAME: ReadonlyMap<unknown, OperationDefinition<ClientOperation>> = new Map(Object.entries(OPERATIONS));
@@ -228,8 +224,8 @@ const BY_NAME: ReadonlyMap<unknown, OperationDefinition<ClientOperation>> = new 
 /** The names of all operations. */
 export const OPERATION_NAMES = Object.keys(OPERATIONS) as readonly ClientOperation["op"][];
 
-function definitionOf({ op }: ClientOperation): OperationDefinition<ClientOperation> {
-  return BY_NAME.get(op) ?? (UNKNOWN as OperationDefinition<ClientOperation>);
+function definitionOf(operation: ClientOperation | CustomOperation): OperationDefinition<typeof operation> {
+  return (isFlattened(operation) ? undefined : BY_NAME.get(operation.op)) ?? CUSTOM;
 }
 
 /**
@@ -242,7 +238,7 @@ export function decodeOperation(fields: object): ClientOperation | undefined {
 }
 
 /** Reports whether an operation changes nothing, so that a replica may answer it. */
-export function isReadOnly(operation: ClientOperation): boolean {
+export function isReadOnly(operation: ClientOperation | CustomOperation): boolean {
   return definitionOf(operation).access(operation) === "reads";
 }
 
@@ -260,13 +256,13 @@ export function kindOf(operation: ClientOperation): StoredKind {
  * Returns the keys that an operation reads or changes, sorted and without duplicates. The keys of a scan are not known
  * in advance.
  */
-export function keysOf(operation: ClientOperation): string[] {
+export function keysOf(operation: ClientOperation | CustomOperation): string[] {
   return definitionOf(operation).keys(operation);
 }
 
 /** Returns the keys of an operation as one text for a trace; for a scan, its start. */
 export function keysText(operation: ClientOperation): string {
-  return operation.op === "scan" ? operation.from : keysOf(operation).join(" ");
+  return operation.op === "scan" && !isFlattened(operation) ? operation.from : keysOf(operation).join(" ");
 }
 
 /** Returns what an operation leaves in registers if it succeeds. */

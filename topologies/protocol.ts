@@ -3,6 +3,7 @@ import type { Duration } from "../host/time.ts";
 import type { ClientOperation, DataValue } from "./operation.ts";
 import type { SyncMode } from "./topology.ts";
 import { decodeOperation } from "./operation.ts";
+import { customOperationOf, decodeCustomOperation, flattenOperation } from "./custom-operation.ts";
 
 /** The port on which every node serves clients. */
 export const CLIENT_PORT = 7000;
@@ -70,7 +71,7 @@ export class ClientProtocol {
   }
 
   encodeRequest(operation: ClientOperation, terms: RequestTerms): Uint8Array {
-    return this.codec.encode({ ...operation, ...terms });
+    return this.codec.encode({ ...(customOperationOf(operation) ?? operation), ...terms });
   }
 
   /** @throws ProtocolError if the bytes are not a request */
@@ -78,6 +79,8 @@ export class ClientProtocol {
     const fields = this.fields(bytes, "request");
     const operation = decodeOperation(fields);
     if (operation !== undefined) return { operation, terms: termsOf(fields) };
+    const custom = decodeCustomOperation(fields);
+    if (custom !== undefined) return { operation: flattenOperation(custom) as ClientOperation, terms: termsOf(fields) };
     const { op } = fields;
     const what = typeof op === "string" ? `'${op.slice(0, 20)}'` : typeof op;
     throw new ProtocolError(`not an operation that clients can request, or incomplete or too large: op ${what}`);

@@ -2,6 +2,7 @@ import type { Host } from "../host/host.ts";
 import { similarNames } from "../host/similar-names.ts";
 import type { CommonEvent } from "./events.ts";
 import type { ClientOperation } from "./operation.ts";
+import { isFlattened } from "./custom-operation.ts";
 
 type OperationField<Operation = ClientOperation> = Operation extends unknown ? keyof Operation : never;
 
@@ -40,7 +41,8 @@ export function createOperationWatch({ recorder }: Host): (operation: ClientOper
     }
     return Reflect.get(operation, field);
   };
-  return (operation) => new Proxy(operation, { get });
+  // The arguments of a user's other operations are not known here, and would look misspelt.
+  return (operation) => (isFlattened(operation) ? operation : new Proxy(operation, { get }));
 }
 
 /** A design may treat an operation as a record of its own with optional fields, so most unknown names are no mistake. */

@@ -19,6 +19,11 @@ import {
 } from "./kafka-history.ts";
 import { judgeOrder } from "./message-order.ts";
 
+interface KafkaOptions extends ReportOptions {
+  /** Whether the logs are known to be empty when the history begins. Default false. */
+  readonly startsEmpty?: boolean;
+}
+
 /**
  * Checks a log such as Kafka's, as Jepsen does. Clients "send" messages to keys, each of which stands for a partition,
  * and "poll" them with their offsets; a "txn" does both. Each message may be sent to a key only once. "subscribe" and
@@ -38,14 +43,14 @@ import { judgeOrder } from "./message-order.ts";
  *
  * @throws HistoryError if an operation has another format
  */
-export function checkKafka(history: readonly Operation[], options: ReportOptions = {}): CountedResult {
+export function checkKafka(history: readonly Operation[], options: KafkaOptions = {}): CountedResult {
   const log = new ViolationLog(options);
   const operations = logOperations(history);
   const logs = keyLogs(operations);
   for (const [key, { offsets, places }] of logs) judgeOffsets(log, key, offsets, places);
   let doubt: CountedResult["unknown"];
   for (const operation of operations) {
-    const unsent = judgePoll(log, operation, logs);
+    const unsent = judgePoll(log, operation, logs, options);
     doubt ??= unsent;
   }
   judgeOrder(log, history, operations, logs);
@@ -97,6 +102,7 @@ function judgePoll(
   log: ViolationLog,
   { operation, polled }: LogOperation,
   logs: ReadonlyMap<string, KeyLog>,
+  { startsEmpty = false }: KafkaOptions,
 ): CountedResult["unknown"] {
   let doubt: CountedResult["unknown"];
   for (const { key, value, offset } of polled) {
@@ -105,7 +111,7 @@ function judgePoll(
     if (sender === undefined) {
       refuseOtherType(operation, identityOf(value), senders);
       // A message with a lower offset than all sent messages may be older than the history.
-      if ((offset ?? -1) < (logs.get(key)?.firstSent ?? Infinity)) {
+      if (!startsEmpty && (offset ?? -1) < (logs.get(key)?.firstSent ?? Infinity)) {
         doubt ??= { id: "unknown-log-unsent", params: about(operation, key, value) };
         continue;
       }

@@ -70,7 +70,8 @@ export interface ValueFlow {
 
 /** A sequential object, with functions that select the relevant operations. */
 export interface Model {
-  readonly name: LinearizabilityModel;
+  /** Undefined for the model of a user's workload. */
+  readonly name?: LinearizabilityModel;
   /**
    * Returns the parts of the data that an operation touches, for models in which an operation can touch several.
    * Operations that share no part, directly or through other operations, are checked separately.

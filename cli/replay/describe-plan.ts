@@ -5,18 +5,20 @@ import type { Plan } from "../../runs/plans/plan.ts";
 import { counted } from "../../explain/describe-problem.ts";
 import type { Terminal } from "../../terminal/terminal.ts";
 import { shownOperation } from "../../explain/contents/shown-operations.ts";
+import { printable } from "../../messages/printable.ts";
 
 /** Describes a plan in one line: "plan: primary, replica-1, disk; 2 clients, 64 writes, 10 reads; no faults". */
 export function describePlan({ clients, faults, load }: Plan, machines: readonly string[], out: Terminal): string {
-  const operations = countEach(
-    clients.flatMap(({ steps }) => steps.map(({ operation }) => shownOperation(operation.op).noun)),
-  );
+  const planned = clients.flatMap(({ steps }) => steps.map(({ operation }) => operation));
+  const operations = countEach(planned.flatMap(({ op }) => shownOperation(op).noun ?? []));
+  const custom = countEach(planned.flatMap((operation) => (operation.op === "custom" ? operation.name : [])));
   const work = [
     counted("client", load === undefined ? clients.length : LOAD_CLIENTS.length, out.language),
     ...(load === undefined ? [] : [describeLoad(load, out)]),
     ...[...operations]
       .sort(([a], [b]) => (a < b ? 1 : -1))
       .map(([noun, count]) => out.say(`operation-${noun}${count === 1 ? "-one" : ""}`, { count })),
+    ...[...custom].map(([name, count]) => `${count}\u00a0×\u00a0${printable(name)}`),
   ];
   const kinds = [...countEach(faults.map((fault) => describeFault(fault, out.language)))].map(([name, count]) => {
     // Keep the number on the same line as the name.

@@ -6,15 +6,24 @@ import type { Topology } from "../../topologies/topology.ts";
 import { writeOutput } from "../../files/output-file.ts";
 import type { Terminal } from "../../terminal/terminal.ts";
 import { PROBE_KEY } from "../../runs/plans/workload-table.ts";
+import { CUSTOM_PROBE_KEY } from "../../runs/workloads/workload-run.ts";
 
 /** Returns the operations of a run as JSON Lines that `faultline check` reads. */
 export function historyText(operations: readonly RecordedOperation[]): string {
+  if (operations.some(({ op }) => op === "custom")) {
+    const own = operations.filter(({ key }) => key !== CUSTOM_PROBE_KEY);
+    return toLines(own.map((each) => (each.by === "verifier" ? { ...each, final: true } : each)));
+  }
   // Omit the verifier's probe writes, which a workload's model may not support, unless a scan may have read them.
   const scans = operations.some(({ op }) => op === "scan");
   const shown = scans ? operations : operations.filter(({ key }) => key !== PROBE_KEY);
   // Mark the verifier's reads as final. Otherwise `check` could not tell a lost write from a stale read.
   const marked = shown.map((each) => (each.by === "verifier" && each.readOnly ? { ...each, final: true } : each));
-  return historyOf(withSizeMismatches(withOwnKeys(marked)))
+  return toLines(withSizeMismatches(withOwnKeys(marked)));
+}
+
+function toLines(operations: readonly RecordedOperation[]): string {
+  return historyOf(operations)
     .map((entry) => `${JSON.stringify(entry)}\n`)
     .join("");
 }
@@ -53,6 +62,7 @@ export function exportHistory(
   operations: readonly RecordedOperation[],
 ): void {
   writeOutput(path, historyText(operations));
+  if (topology.workload !== undefined) return out.write(`${out.say("replay-history-custom", { path })}\n`);
   const file = shellWord(path.startsWith("-") ? `./${path}` : path);
   out.write(`${out.say("replay-history", { command: `npx faultline check ${file} --model ${SIMULATED_MODEL}` })}\n`);
   const covered = topology.promises.some(

@@ -15,9 +15,12 @@ export class ClientDataFinder {
   /** What the numbers stand for that a WASI program gets. */
   readonly numberedKeys = new Map<unknown, string>();
   readonly numberedLabels = new Map<unknown, string>();
+  /** Whether the operations are those of a user's workload, so that an "add" in a message is not the built-in one. */
+  hasCustomOperations = false;
   private longestLabel = 0;
 
   noteInvoked(event: EventOf<"client-invoked">): void {
+    this.hasCustomOperations ||= event.op === "custom";
     for (const key of keysOfCall(event)) this.isRegister.set(key, shownOperation(event.op).label !== undefined);
     for (const { key, value } of writesOfCall(event)) {
       if (value === null) this.deleted.add(key);

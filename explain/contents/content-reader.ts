@@ -6,6 +6,7 @@ import { pairsOfOperation, shownValue, type Pair } from "./stored-pairs.ts";
 import type { ClientDataFinder } from "./client-data.ts";
 import type { ContentValue } from "./contents.ts";
 import { readBytes, readText } from "./formats/embedded.ts";
+import { decodeCustomOperation, flattenOperation } from "../../topologies/custom-operation.ts";
 
 const MAX_DEPTH = 32;
 const HEX_BYTES = 32;
@@ -56,7 +57,10 @@ export class ContentReader {
   private readObject(data: object, key: string | undefined): ContentValue {
     if (data instanceof Uint8Array) return this.readBinary(data, key);
     if (Array.isArray(data) || data instanceof Map || data instanceof Set) return this.readList([...data], key);
-    const operation = "op" in data ? decodeOperation(data) : undefined;
+    // A request for an operation of a user's workload is shown as its handler gets it.
+    const custom = decodeCustomOperation(data);
+    if (custom !== undefined) return this.readFields(Object.entries(flattenOperation(custom)), key);
+    const operation = "op" in data && !this.clients.hasCustomOperations ? decodeOperation(data) : undefined;
     if (operation !== undefined && !isReadOnly(operation))
       for (const pair of pairsOfOperation(operation)) if (this.isKey(pair.key)) this.addWrite(pair.key, pair.value);
     // The value that a compare-and-set expects is not being written.

@@ -6,8 +6,8 @@ import { attempt } from "./formats/attempt.ts";
 type Noun<Id = MessageId> = Id extends `operation-${infer Name}-one` ? Name : never;
 
 interface ShownOperation {
-  /** The word under which a plan's description counts it. */
-  readonly noun: Noun;
+  /** The word under which a plan's description counts it; undefined for the operation's own name. */
+  readonly noun: Noun | undefined;
   /** Whether it never modifies data. */
   readonly isRead: boolean;
   /** Whether its answer has something to show besides its success. */
@@ -70,6 +70,8 @@ const SHOWN: Readonly<Record<OperationName, ShownOperation>> = {
         )
         .join(", "),
   },
+  // The events of a user's operation have a field `call`, which is shown as it is.
+  custom: { noun: undefined, isRead: false, hasResult: true },
 };
 
 /** Returns how an operation is shown. A user's design may trace an event of a client's kind with any `op`. */

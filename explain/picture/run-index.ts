@@ -139,7 +139,7 @@ export class RunIndex {
     if (isEvent(data, "client-invoked")) {
       const [op = "", key = "", value] = [text("op"), text("key"), text("value")];
       const open = { outcome: "waiting", code: undefined, node: undefined, answered: undefined } as const;
-      const operation = { host, op, key, value, reads: isRead(op), invoked: index, ...open };
+      const operation = { host, op, call: text("call"), key, value, reads: isRead(op), invoked: index, ...open };
       this.waiting.set(caller, operation);
       this.operations.push(operation);
       this.writes.begin(operation);

@@ -169,6 +169,8 @@ export interface FileScene {
 export interface OperationScene {
   readonly host: string;
   readonly op: string;
+  /** For an operation of a user's workload: its name, key and arguments. */
+  readonly call?: string | undefined;
   readonly key: string;
   /** What is written, or what a read has found. */
   readonly value: string | undefined;

@@ -43,8 +43,9 @@ export function focusOf(run: PicturedRun, story: Story): StoryFocus {
 export function focusIn(other: PicturedRun, run: PicturedRun, focus: StoryFocus): StoryFocus {
   const find = (operation: OperationScene | undefined): OperationScene | undefined => {
     if (operation === undefined) return undefined;
-    const isAlike = ({ host, op, key, value }: OperationScene): boolean =>
+    const isAlike = ({ host, op, call, key, value }: OperationScene): boolean =>
       host === operation.host &&
+      call === operation.call &&
       op === operation.op &&
       key === operation.key &&
       (!isWrite(operation) || value === operation.value);

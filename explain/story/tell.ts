@@ -31,6 +31,7 @@ import { findRowOfStep } from "./step-row.ts";
 import { decisiveStep, MAX_LIFELINE_STEPS, MAX_STEPS, type Story, type StoryStep } from "./story.ts";
 import type { ToldRun } from "./told-run.ts";
 import { propertiesOf } from "../../runs/judge/finding-table.ts";
+import { followCalls } from "./follow-calls.ts";
 
 /** The most steps that come from the finding's own trail. The rest are kept for faults, roles and decisions. */
 const MAX_FOLLOWED = 7;
@@ -197,7 +198,10 @@ export async function tellProtection(base: ToldRun): Promise<Story | undefined> 
 async function follow(run: ToldRun, finding: Finding): Promise<Trail> {
   const { kind, operation } = finding;
   const special =
-    followContradiction(run, finding) ?? followFiles(run, finding) ?? (await followContents(run, finding));
+    followCalls(run, finding) ??
+    followContradiction(run, finding) ??
+    followFiles(run, finding) ??
+    (await followContents(run, finding));
   if (special !== undefined) return special;
   if (kind === "node-crashed") return followProgramEnd(run, finding) ?? followCrash(run, finding);
   if (kind === "handler-panicked") return followHandlerPanic(run, finding) ?? followState(run, finding);

@@ -149,6 +149,7 @@ function findSyncedWrite(run: IndexedRun, record: number): Pair | undefined {
 /** Returns the endings of the ids that may have a whole sentence for an event, best first. */
 function formsOf(data: TraceRecord["data"]): string[] {
   const { kind } = data;
+  if (isEvent(data, "client-refused") && data.op === "custom") return [];
   if (isEvent(data, "client-invoked", "client-answered")) return [`${kind}-${data.op}`, `${kind}-${data.op}-bare`];
   if (isEvent(data, "client-refused"))
     return data.code === "mismatch" ? [] : [`${kind}-${data.op === "read" ? "failed" : data.outcome}`];

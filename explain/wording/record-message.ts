@@ -100,6 +100,7 @@ function candidatesFor(event: TraceEvent, params: Message["params"]): Message[] 
 /** Describes what a client asked for or was told, with the value and the node where the event has them. */
 function operationMessages(kind: string, fields: Message["params"]): Message[] {
   const { op, value, outcome } = fields;
+  if (op === "custom") return customMessages(kind, fields);
   const { compact, hasResult = false } = shownOperation(op);
   // Transactions and scans can be very long.
   const shown = value === undefined ? {} : { value: shortened(compactText(String(value), compact)) };
@@ -113,6 +114,20 @@ function operationMessages(kind: string, fields: Message["params"]): Message[] {
   if (kind !== "client-answered") return [];
   if (!hasResult) return among(op === "write" ? "wrote" : "changed-with", "changed");
   return ["found", "got"].map((id) => ({ id: `event-client-${id}`, params: { value: "nothing", ...params } }));
+}
+
+/** Describes a call of a user's workload. Its name is never translated, because its meaning is not known. */
+function customMessages(kind: string, fields: Message["params"]): Message[] {
+  const { call, value, outcome } = fields;
+  if (call === undefined) return [];
+  const params = {
+    ...fields,
+    call: printable(String(call)),
+    ...(value !== undefined && { value: printable(String(value)) }),
+  };
+  const refusals = outcome === "unknown" ? ["unsure"] : ["refused-by", "refused"];
+  const forms = kind === "client-invoked" ? ["invoked"] : kind === "client-answered" ? ["returned", "done"] : refusals;
+  return forms.map((form) => ({ id: `event-call-${form}`, params }));
 }
 
 /** Converts the JSON of an operation on several keys to a short text: "3: a0 → a1", "a0=7 a1=13", "l0=[1 2], l1+5". */

@@ -30,10 +30,11 @@ import { KnownPlans, originOf, type PlanOrigin } from "./known-plans.ts";
 import { runQuickly } from "../../cases/plan-runner.ts";
 import { checkOperations, checkPlans } from "../../loading/check-fit.ts";
 import { isScenarioModule } from "../../loading/scenario-word.ts";
-import { designNamed, registered, scenarioAtOnce, scenarioOf } from "../../loading/subjects.ts";
+import { ownDesignNamed, designNamed, registered, scenarioAtOnce, scenarioOf } from "../../loading/subjects.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import { UsageError, wordsOf } from "../../terminal/usage-error.ts";
 import { huntOnThisThread } from "./hunt.ts";
+import { fitToWorkload } from "../../runs/workloads/fit-plan.ts";
 
 export type { DataResult, HarmResult } from "../../explain/data-result.ts";
 export type { FaultActivation } from "../../runs/faults/fault-report.ts";
@@ -346,7 +347,9 @@ export function planArbitrary(
   try {
     const scenario = scenarioAtOnce(given);
     if (typeof given !== "string") checkPlans(scenario.name, scenario, []);
-    return new KnownPlans(plansOf(scenario, registered(topology)), options);
+    const id = registered(topology);
+    const design = ownDesignNamed(id);
+    return new KnownPlans(plansOf(design === undefined ? scenario : fitToWorkload(scenario, design), id), options);
   } catch (error) {
     return withHints(error);
   }

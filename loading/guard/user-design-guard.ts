@@ -45,6 +45,10 @@ export class UserDesignGuard implements DesignGuard {
     };
   }
 
+  locate(error: unknown): string | undefined {
+    return lineOfError(error);
+  }
+
   watchHost(host: Host, kernel: Kernel): void {
     warnOfShortSleeps(host, kernel);
     if (host.recorder !== undefined) locateUnknownFields(host.recorder, kernel);

@@ -10,5 +10,7 @@ export type {
   ServerConnection,
   ServerOptions,
   StartingNode,
+  StartOptions,
+  WorkloadServerOptions,
 } from "./adapter/adapter.ts";
 export type { CompiledOptions } from "./program-design.ts";

@@ -23,6 +23,8 @@ export abstract class ProgramCluster implements ProgramRun {
   stopped: ProgramRun["stopped"];
   /** The kinds of operations that have succeeded. */
   readonly answered = new Set<string>();
+  /** Whether one of them was a change. */
+  hasTakenChange = false;
   /** Undefined if the roles are known. */
   guess: LeaderGuess | undefined;
   hasWrittenFile = false;
@@ -61,7 +63,7 @@ export abstract class ProgramCluster implements ProgramRun {
   }
 
   async close(): Promise<void> {
-    if (this.hasRestarted && this.answered.has("write") && !this.hasWrittenFile) this.settings.onMemoryLost();
+    if (this.hasRestarted && this.hasTakenChange && !this.hasWrittenFile) this.settings.onMemoryLost();
     await this.settings.programs.close();
   }
 

@@ -6,7 +6,7 @@ import { checkKeys } from "../../host/check-keys.ts";
 import type { MessageName, MessageNamer, SentMessage } from "../../host/message-name.ts";
 import { warnings } from "../../host/warnings.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
-import { DEFAULT_PROMISES, LEADERLESS_ROLES, ROLES, type Design } from "../../topologies/design.ts";
+import { defaultPromises, LEADERLESS_ROLES, ROLES, type Design } from "../../topologies/design.ts";
 import { COMMON_FAULTS, tolerates, type FaultKind } from "../../topologies/fault-model.ts";
 import type { ClusterConfig, OtherProgram, ProgramRun, RoleRule, SharedMount } from "../../topologies/topology.ts";
 import type { Program } from "../program.ts";
@@ -41,7 +41,8 @@ export interface CompiledOptions extends Pick<
 
 /** How a design talks to its program. */
 interface ProgramDriver {
-  readonly operations: NonNullable<Design["operations"]>;
+  /** The built-in operations that the program knows, or its own workload. */
+  readonly work: Pick<Design, "operations" | "workload">;
   readonly nameMessage: MessageNamer;
   readonly createRun: (settings: ClusterSettings, config: ClusterConfig) => ProgramRun;
 }
@@ -96,7 +97,7 @@ const OPTIONAL_ROLES = ROLES.map((rule, index): RoleRule => ({
 export function createProgramDesign(
   program: Program,
   options: CompiledOptions,
-  { operations, nameMessage, createRun }: ProgramDriver,
+  { work, nameMessage, createRun }: ProgramDriver,
   others: OtherPrograms = {},
 ): Design {
   const { nodes, disk = "local", mount = {}, mountPoint = "/data", clients = "any", oldBuild, ...fields } = options;
@@ -142,9 +143,9 @@ export function createProgramDesign(
 
   return {
     ...fields,
-    promises: fields.promises ?? [...DEFAULT_PROMISES, { property: "reads-answered", unless: "faults" }],
+    promises: fields.promises ?? [...defaultPromises(work), { property: "reads-answered", unless: "faults" }],
     faultModel: fields.faultModel ?? tolerates(...COMMON_FAULTS.filter((kind) => !spared.includes(kind))),
-    operations,
+    ...work,
     leaderless: clients !== "first",
     roles: (clients === "first" ? ROLES : OPTIONAL_ROLES).map((rule) =>
       rule.role === "disk" && sharedDisk !== undefined ? { ...rule, holders: () => [sharedDisk] } : rule,

@@ -109,6 +109,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     return (reply) => {
       // A follower may answer reads locally, so use reads to guess the leader only while there is no guess yet.
       if (reply.ok && (!isReadOnly(operation) || shared.likelyLeader === undefined)) guessLeader?.();
+      shared.hasTakenChange ||= reply.ok && !isReadOnly(operation);
       if (reply.ok) shared.answered.add(operation.op);
       else if (reply.code !== "mismatch" && reply.message !== "") {
         const event: CommonEvent = {

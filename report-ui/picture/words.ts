@@ -208,16 +208,17 @@ export class Words {
 
   /** "write x = 3 ✔", "read x → 1", "read x ✘ timeout". */
   operation(operation: OperationScene): string {
-    const { op, key, value, reads, outcome, code } = operation;
+    const { op, call, key, value, reads, outcome, code } = operation;
     const input =
       isWrite(operation) && resultOf(operation) !== null
         ? ` = ${this.value(resultOf(operation))}`
         : shownOperation(op).isAddition === true
           ? ` +${value}`
           : "";
-    const asked = `${this.word("op", op)} ${this.keysIn(key)}${input}`;
+    const asked = call ?? `${this.word("op", op)} ${this.keysIn(key)}${input}`;
     if (outcome === "waiting") return `${asked} …`;
-    if (outcome === "ok") return reads ? `${asked} → ${this.value(value)}` : `${asked} ✔`;
+    const hasResult = reads || (call !== undefined && value !== undefined);
+    if (outcome === "ok") return hasResult ? `${asked} → ${this.value(value)}` : `${asked} ✔`;
     return `${asked} ${outcome === "failed" ? "✘" : "?"} ${this.word("code", code ?? "")}`;
   }
 

@@ -4,7 +4,8 @@ import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { registersWrittenBy, keysOf } from "../../topologies/operation.ts";
 import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../../topologies/topology.ts";
 import type { HarnessEvent } from "../events.ts";
-import type { Caller, OperationLog } from "./operation-log.ts";
+import type { Perform, WorkloadRun } from "../workloads/workload-run.ts";
+import type { Caller, OperationLog, RecordedOperation } from "./operation-log.ts";
 import {
   parsePaddedValue,
   type ClientPlan,
@@ -13,6 +14,7 @@ import {
   type StepAim,
 } from "../plans/plan.ts";
 import { definitionOfOperation, toClientOperation } from "../plans/operation-table.ts";
+import { describeCall, describeData } from "../workloads/calls.ts";
 
 export const READY_POLL = 10 * MILLISECOND;
 const PRIMARY: ReadTarget = { role: "primary", choice: 0 };
@@ -37,6 +39,8 @@ export interface ClientSurroundings extends OperationRecorder {
   readonly isCalm: () => boolean;
   /** See `HealingPlan.calmSteps`. */
   readonly calmSteps: number;
+  /** The workload of the design, if it has one. */
+  readonly custom: WorkloadRun | undefined;
 }
 
 /** Runs a client: it carries out its planned steps one after the other. */
@@ -60,8 +64,30 @@ export async function runClient(
     if (step.aim !== undefined && first === undefined) continue;
     const aimed = first === undefined ? step : { ...step, target: { ...PRIMARY, ...step.target, first } };
     const resolved = known === undefined ? aimed : { ...aimed, operation: known.resolve(step.operation) };
-    await carryOut(host, observed, resolved, surroundings.caller, surroundings);
+    const { caller, custom } = surroundings;
+    if (custom === undefined || step.operation.op !== "custom")
+      await carryOut(host, observed, resolved, caller, surroundings);
+    else await custom.runStep(host, step.operation, performerOf(host, client, resolved, caller, surroundings));
   }
+}
+
+/** Returns the function through which a workload makes the calls of one step. */
+export function performerOf(
+  host: Host,
+  client: ClusterClient,
+  step: Omit<ClientStep, "operation">,
+  caller: Caller,
+  recorder: OperationRecorder,
+): (...given: Parameters<Perform>) => Promise<RecordedOperation> {
+  let calls = 0;
+  return async (operation) => {
+    const { operations } = recorder.log;
+    const index = operations.length;
+    // The step's target is for its first call. After that, the client knows best where the primary is.
+    const target = calls++ === 0 && (operation.readOnly === true || step.target?.role !== "replica") && step.target;
+    await carryOut(host, client, { ...step, operation, target: target || PRIMARY }, caller, recorder);
+    return operations[index] as RecordedOperation;
+  };
 }
 
 function expectsKnown(operation: PlannedOperation): operation is Extract<PlannedOperation, { readonly op: "cas" }> {
@@ -84,18 +110,21 @@ export async function carryOut(
   const { process } = caller;
   const { op } = operation;
   const key = "key" in operation ? operation.key : keysOf(operation).join(" ");
-  host.trace({ kind: "client-invoked", process, op, key, value: traceable(input) } satisfies HarnessEvent);
+  const call = op === "custom" ? describeCall({ ...operation, op: operation.name }) : undefined;
+  const textOf = op === "custom" ? customText : traceable;
+  const given = op === "custom" ? undefined : traceable(input);
+  host.trace({ kind: "client-invoked", process, op, key, call, value: given } satisfies HarnessEvent);
   try {
     const { value, node, position } = await client.execute(toClientOperation(operation), target, sync);
     const found = definition.output === undefined ? input : definition.output(value);
     log.end(record, { outcome: "ok", value: found, node, position, lacks: definition.lacks?.(operation, value) });
-    host.trace({ kind: "client-answered", process, op, key, value: traceable(found), node } satisfies HarnessEvent);
+    host.trace({ kind: "client-answered", process, op, key, call, value: textOf(found), node } satisfies HarnessEvent);
     return undefined;
   } catch (error) {
     if (!(error instanceof OperationError)) throw error;
     const { outcome, code, node } = error;
     log.end(record, { outcome: outcome === "failed" ? "fail" : "info", error: code, node });
-    host.trace({ kind: "client-refused", process, op, key, outcome, code, node } satisfies HarnessEvent);
+    host.trace({ kind: "client-refused", process, op, key, call, outcome, code, node } satisfies HarnessEvent);
     return code;
   }
 }
@@ -104,6 +133,10 @@ export async function carryOut(
 function traceable(value: HistoryValue | undefined): string | undefined {
   if (value === undefined || value === null) return undefined;
   return typeof value === "string" ? value : JSON.stringify(value);
+}
+
+function customText(value: HistoryValue | undefined): string | undefined {
+  return value === undefined || value === null ? undefined : describeData(value);
 }
 
 /** Remembers what a client last read or wrote in each register; null if it found no value. */

@@ -1,15 +1,18 @@
 import type { HistoryEntry, HistoryValue, Operation } from "../../checkers/history.ts";
 import { isReadOnly } from "../../topologies/operation.ts";
 import type { ReadTarget, SyncMode } from "../../topologies/topology.ts";
-import type { ClientStep, PlannedOperation, WorkloadKind } from "../plans/plan.ts";
-import { definitionOfOperation } from "../plans/operation-table.ts";
+import type { ClientStep, ClientWorkload, PlannedOperation } from "../plans/plan.ts";
+import { functionOf } from "../plans/operation-table.ts";
 
 /**
  * Everything known about one operation of a run: the judge, the metrics, the explanations and the page all read this
  * record. It includes the fields of an operation of "faultline/checkers".
  */
 export interface RecordedOperation extends Operation {
-  /** Its name in plans, such as "increment". Histories and checkers use `f`, the name that Jepsen gives it. */
+  /**
+   * Its name in plans, such as "increment". Histories and checkers use `f`, the name that Jepsen gives it.
+   * An operation of a user's workload is "custom", and has its own name in `f`.
+   */
   readonly op: PlannedOperation["op"];
   /** Whether it changes nothing; true of a transaction that only reads. */
   readonly readOnly: boolean;
@@ -17,7 +20,7 @@ export interface RecordedOperation extends Operation {
   readonly by: "client" | "verifier" | "preparation";
   /** What a client of a load tried to carry out with this operation. Repeated attempts have the same request. */
   readonly request?: LoadRequest | undefined;
-  readonly workload: WorkloadKind;
+  readonly workload: ClientWorkload;
   /** Which kind of node a read asks. */
   readonly role: ReadTarget["role"];
   /** How new the answer of a read must be. */
@@ -82,7 +85,7 @@ export class OperationLog {
       workload: caller.workload,
       request: caller.request,
       op: operation.op,
-      f: definitionOfOperation(operation.op).f,
+      f: functionOf(operation),
       readOnly: isReadOnly(operation),
       key: "key" in operation ? operation.key : undefined,
       input,

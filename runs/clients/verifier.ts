@@ -3,13 +3,14 @@ import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
 import { keysOf } from "../../topologies/operation.ts";
 import type { ClusterClient, ReadTarget, ReplicaReport } from "../../topologies/topology.ts";
-import { carryOut, type OperationRecorder } from "./client.ts";
+import { performerOf, carryOut, type OperationRecorder } from "./client.ts";
 import type { RepeatedAnswer } from "../judge/repeated-answers.ts";
 import { OperationLog, type Caller, type RecordedOperation } from "./operation-log.ts";
-import type { ClientPlan, ClientStep, PlannedOperation, WorkloadKind } from "../plans/plan.ts";
+import type { ClientPlan, ClientStep, PlannedOperation, ClientWorkload } from "../plans/plan.ts";
 import { compareByReads, type ReplicaReads } from "./replica-reads.ts";
-import { WORKLOADS } from "../plans/workload-table.ts";
+import { type WorkloadDefinition, WORKLOADS } from "../plans/workload-table.ts";
 import { accessesOf } from "../plans/operation-table.ts";
+import type { WorkloadRun } from "../workloads/workload-run.ts";
 
 const RETRY = 200 * MILLISECOND;
 /** How long nodes get to converge after the loss of a vital disk, when no promise says that they ever will. */
@@ -23,9 +24,12 @@ const UNSUPPORTED = "unsupported";
 
 export interface VerifierSurroundings extends OperationRecorder {
   /** Returns the process number under which operations of a workload are recorded. */
-  readonly processOf: (workload: WorkloadKind) => number;
+  readonly processOf: (workload: ClientWorkload) => number;
   /** The workload whose change shows that the cluster works again. */
-  readonly probed: WorkloadKind;
+  readonly probed: ClientWorkload;
+  /** The workload of the design, if it has one. */
+  readonly custom: WorkloadRun | undefined;
+  readonly clientsFinished: () => boolean;
   /** The healed core; undefined before the healing. */
   readonly healed: () => readonly string[] | undefined;
   readonly untilHealed: () => Promise<void>;
@@ -80,6 +84,8 @@ export interface Verification {
   isUnreadable?: boolean;
   /** Whether the final reads were made in a cluster that has not recovered from the loss of a disk. Default false. */
   hasReadRemains?: boolean;
+  /** The keys for which the `finish` of a user's workload has come to its end. Default none. */
+  finishedKeys?: readonly string[];
   /** Whether the cluster has been left alone to clean up. Default false. */
   rested?: boolean;
   /** What had not been cleaned up when the verifier last looked. */
@@ -127,10 +133,11 @@ async function readEverything(
   surroundings: VerifierSurroundings,
   result: Verification,
 ): Promise<void> {
+  if (surroundings.custom !== undefined) return finishKeys(host, client, surroundings.custom, surroundings, result);
   const { clock } = host;
-  const carry = (workload: WorkloadKind, operation: PlannedOperation): Promise<string | undefined> =>
+  const carry = (workload: ClientWorkload, operation: PlannedOperation): Promise<string | undefined> =>
     carryOut(host, client, { wait: 0, operation }, callerOf(workload, surroundings), surroundings);
-  const waiting = finalReads(surroundings.used());
+  const waiting = finalReads(surroundings);
   for (let read = waiting.shift(); read !== undefined; read = waiting.shift()) {
     const { workload, operation } = read;
     const asked = clock.monotonic();
@@ -147,7 +154,40 @@ async function readEverything(
       await clock.sleep(RETRY);
     }
     result.unread = undefined;
-    if (refusal === CROSS_SHARD) waiting.unshift(...keysOf(operation).flatMap((key) => readsOf(workload, [key])));
+    if (refusal === CROSS_SHARD)
+      waiting.unshift(...keysOf(operation).flatMap((key) => readsOf(workload, [key], surroundings)));
+  }
+}
+
+/** Lets a user's workload make the final reads of each key, and gives up if its calls fail for too long. */
+async function finishKeys(
+  host: Host,
+  client: ClusterClient,
+  custom: WorkloadRun,
+  surroundings: VerifierSurroundings,
+  result: Verification,
+): Promise<void> {
+  const { clock } = host;
+  // Clients may outlast the faults, and would take messages or locks from under the final reads.
+  while (!surroundings.clientsFinished()) await clock.sleep(RETRY);
+  const since = custom.now();
+  const perform = performerOf(host, client, { wait: 0 }, callerOf("custom", surroundings), surroundings);
+  for (const key of [...(surroundings.used().get("custom") ?? [])].sort()) {
+    let failingSince: number | undefined;
+    const isFinished = await custom.finish(host, key, since, async (operation) => {
+      const asked = clock.monotonic();
+      const recorded = await perform(operation);
+      failingSince = recorded.error === undefined ? undefined : (failingSince ?? asked);
+      const tried = clock.monotonic() - (failingSince ?? asked);
+      result.unread = recorded.error === undefined ? undefined : { keys: key, tried, code: recorded.error };
+      if (recorded.error === undefined) return recorded;
+      if (tried > surroundings.within()) return undefined;
+      await clock.sleep(RETRY);
+      return recorded;
+    });
+    if (isFinished === undefined) return;
+    result.unread = undefined;
+    if (isFinished) result.finishedKeys = [...(result.finishedKeys ?? []), key];
   }
 }
 
@@ -163,7 +203,7 @@ async function readRemains(
 ): Promise<void> {
   if (!surroundings.hasLostVitalDisk()) return;
   result.hasReadRemains = true;
-  for (const { workload, operation } of finalReads(surroundings.used())) {
+  for (const { workload, operation } of finalReads(surroundings)) {
     const asked = host.clock.monotonic();
     const readFrom = (role: ReadTarget["role"]): Promise<string | undefined> =>
       carryOut(
@@ -203,7 +243,7 @@ export function repeatReads(
   const result: RepeatedReads = { isDone: false, answers: new Map() };
   const log = new OperationLog(() => clock.monotonic());
   const deadline = clock.monotonic() + CATCH_UP + within();
-  const insist = async (workload: WorkloadKind, step: ClientStep): Promise<RecordedOperation | undefined> => {
+  const insist = async (workload: ClientWorkload, step: ClientStep): Promise<RecordedOperation | undefined> => {
     while (clock.monotonic() < deadline) {
       const refusal = await carryOut(host, client, step, callerOf(workload, surroundings), { ...surroundings, log });
       if (refusal === undefined) return log.operations.at(-1);
@@ -223,7 +263,7 @@ export function repeatReads(
     if (probed !== "bank") await insist(probed, { wait: 0, operation: probeOf(surroundings, 0) });
     for (const target of targets) {
       for (const read of reads) {
-        for (const { workload, operation } of readsOf(read.workload, keysRead(read))) {
+        for (const { workload, operation } of readsOf(read.workload, keysRead(read), surroundings)) {
           const { value, lacks, node } = (await insist(workload, { wait: 0, operation, target })) ?? {};
           if (value === undefined || lacks !== undefined) continue;
           // A peer without a value may never have had the key, so its answer does not show that a deletion was kept.
@@ -246,17 +286,25 @@ function keysRead(read: RecordedOperation): string[] {
   return accessesOf(read).map(({ key }) => key);
 }
 
-function callerOf(workload: WorkloadKind, { processOf }: VerifierSurroundings): Caller {
+function callerOf(workload: ClientWorkload, { processOf }: VerifierSurroundings): Caller {
   return { process: processOf(workload), by: "verifier", workload };
 }
 
 /** Returns a change that disturbs no checker. @param number tells the probes apart */
-function probeOf({ probed, used }: VerifierSurroundings, number: number): PlannedOperation {
-  return WORKLOADS[probed].probe(number, () => used().get(probed) ?? []);
+function probeOf(surroundings: VerifierSurroundings, number: number): PlannedOperation {
+  const { probed, used } = surroundings;
+  return definitionOf(probed, surroundings).probe(number, () => used().get(probed) ?? []);
+}
+
+function definitionOf(
+  workload: ClientWorkload,
+  { custom }: VerifierSurroundings,
+): Pick<WorkloadDefinition, "reads" | "probe"> {
+  return workload === "custom" ? (custom as WorkloadRun) : WORKLOADS[workload];
 }
 
 /** Whether the design has carried out an operation of a workload. If not, it has no such data that could be missing. */
-function hasSucceeded(workload: WorkloadKind, { log }: OperationRecorder): boolean {
+function hasSucceeded(workload: ClientWorkload, { log }: OperationRecorder): boolean {
   return log.operations.some((operation) => operation.workload === workload && operation.outcome === "ok");
 }
 
@@ -297,7 +345,7 @@ async function converge(
   const since = clock.monotonic();
   if (survey === undefined) {
     const reads = [...surroundings.used()].flatMap(([workload, keys]) =>
-      [...keys].sort().flatMap((key) => readsOf(workload, [key])),
+      [...keys].sort().flatMap((key) => readsOf(workload, [key], surroundings)),
     );
     const record = async ({ workload, operation }: FinalRead, target: ReadTarget): Promise<RecordedOperation> => {
       const index = log.operations.length;
@@ -340,16 +388,16 @@ function haveSameData(replicas: readonly ReplicaReport[], count: number): boolea
 }
 
 interface FinalRead {
-  readonly workload: WorkloadKind;
+  readonly workload: ClientWorkload;
   readonly operation: PlannedOperation;
 }
 
 /** The keys of each workload. */
-export type UsedKeys = ReadonlyMap<WorkloadKind, ReadonlySet<string>>;
+export type UsedKeys = ReadonlyMap<ClientWorkload, ReadonlySet<string>>;
 
 /** Returns every key that the listed steps of clients use. */
 export function keysOfSteps(clients: readonly ClientPlan[]): UsedKeys {
-  const keys = new Map<WorkloadKind, Set<string>>();
+  const keys = new Map<ClientWorkload, Set<string>>();
   for (const { workload, steps } of clients) {
     const known = keys.get(workload) ?? new Set<string>();
     keys.set(workload, known);
@@ -358,10 +406,12 @@ export function keysOfSteps(clients: readonly ClientPlan[]): UsedKeys {
   return keys;
 }
 
-function finalReads(keys: UsedKeys): FinalRead[] {
-  return [...keys].flatMap(([workload, known]) => readsOf(workload, [...known].sort()));
+function finalReads(surroundings: VerifierSurroundings): FinalRead[] {
+  return [...surroundings.used()].flatMap(([workload, known]) => readsOf(workload, [...known].sort(), surroundings));
 }
 
-function readsOf(workload: WorkloadKind, keys: readonly string[]): FinalRead[] {
-  return WORKLOADS[workload].reads(keys).map((operation) => ({ workload, operation }));
+function readsOf(workload: ClientWorkload, keys: readonly string[], surroundings: VerifierSurroundings): FinalRead[] {
+  // A plan may have clients of a workload that the design lacks, and they have no steps left.
+  const reads = keys.length === 0 ? [] : definitionOf(workload, surroundings).reads(keys);
+  return reads.map((operation) => ({ workload, operation }));
 }

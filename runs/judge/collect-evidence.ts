@@ -48,6 +48,10 @@ export function collectEvidence(run: EndedRun, budget: CheckBudget | undefined):
       ({ planned, strike }) =>
         planned.fault.kind === "suspend" && strike?.hosts.some((host) => cluster.machines.has(host)) === true,
     ),
+    drift: Math.max(
+      0,
+      ...faults.map(({ planned: { fault }, strike }) => (strike && "ppm" in fault ? fault.ppm / 1e6 : 0)),
+    ),
     patience: plan.clients.map(({ patience }) => patience),
     calmUntil: firstStrike(faults),
     strikes: [...strikesOnCluster(faults, plan), ...stops],

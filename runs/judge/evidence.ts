@@ -53,6 +53,8 @@ export interface Evidence {
   readonly clientsPaused: boolean;
   /** Whether the machine of a node was suspended, so that its clock stopped. Default false. */
   readonly suspended?: boolean;
+  /** The largest share by which a fault made a clock run fast. Default 0. */
+  readonly drift?: number;
   /** The step invariants that did not hold, in order of time. */
   readonly broken: readonly BrokenInvariant[];
   /** What the verifier found after the healing; undefined when there was no healing. */

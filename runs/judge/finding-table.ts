@@ -22,7 +22,7 @@ interface FindingProperties {
   /** Whether it can mean just that a read returned too old a value. */
   readonly mayBeOldValue?: true;
   /** The parameter of its message that tells two findings of this kind apart; see finding-identity.ts. */
-  readonly distinguishedBy?: "invariant" | "error";
+  readonly distinguishedBy?: "anomaly" | "invariant" | "error";
 }
 
 /** The harms that leave a history without a valid order. */
@@ -36,6 +36,8 @@ const FINDINGS: Readonly<Record<FindingKind, FindingProperties>> = {
   "lost-write": { severity: "loss", harms: LOST },
   "lost-element": { severity: "loss", harms: LOST },
   "lost-transfer": { severity: "loss", harms: LOST },
+  "workload-loss": { severity: "loss", harms: ["lost-writes"], distinguishedBy: "anomaly" },
+  "workload-violated": { severity: "safety", harms: ["wrong-answers"], distinguishedBy: "anomaly" },
   "resurrected-value": { severity: "safety", harms: LOST },
   divergence: { severity: "safety", harms: ["diverged-replicas"] },
   "foreign-value": { severity: "safety", harms: ["wrong-answers"] },

@@ -224,7 +224,7 @@ function placerOf(
     }
     const harm = provenBy(finding, registers);
     if (harm === undefined) return undefined;
-    const instance = instanceOf(finding, operations);
+    const instance = instanceOf(finding, operations, harm === "lost-writes" ? related[0] : undefined);
     instances[harm].push(instance);
     return { harm, instance };
   };
@@ -232,7 +232,8 @@ function placerOf(
 
 /** Returns the harm that a finding proves although the reads that it concerns have no flaw by themselves. */
 function provenBy({ kind, operation, message }: Finding, registers: readonly Operation[]): Harm | undefined {
-  if (kind === "partial-read" || kind === "mixed-read") return "wrong-answers";
+  if (kind === "workload-loss") return "lost-writes";
+  if (kind === "workload-violated" || kind === "partial-read" || kind === "mixed-read") return "wrong-answers";
   if (kind === "wrong-total" || kind === "transaction-anomaly") return "wrong-answers";
   // An answer whose position lags may still have the right value.
   if (kind !== "nonlinearizable" || message.id === "anomaly-position-lags") return undefined;

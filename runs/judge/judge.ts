@@ -40,6 +40,7 @@ import { classifyScans, describeChange, doubtful, registerHistory } from "./regi
 import { UNREADABLE, unreadMessages } from "./unread-messages.ts";
 import { blindSpotOf } from "./untested-data.ts";
 import { boundsAsked, epochsBegun, epochsOf, keptPromises, withReads } from "./views.ts";
+import { WorkloadJudgement } from "../workloads/workload-judgement.ts";
 
 /** What a node traces when it replaces its data by a copy from the others. */
 const GIVING_UP = ["data-damaged", "damaged-data-kept", "disk-was-lost", "copy-unusable", "digest-mismatch"] as const;
@@ -92,15 +93,22 @@ export function judge(evidence: Evidence): RunJudgement {
   const undecided: Message[] = [];
   const registers = registerHistory(evidence.operations);
   const orders = new OrderSearch(evidence);
+  const custom = new WorkloadJudgement(evidence);
   const parts = betweenRollbacks(evidence);
   const findings = promises.flatMap((promise) =>
     parts.length > 1 && BROKEN_BY_LOSS.has(promise.property)
       ? distinct(
           parts.flatMap((part) =>
-            brokenPromise(promise, part, registerHistory(part.operations), new OrderSearch(part), undecided),
+            brokenPromise(
+              promise,
+              part,
+              registerHistory(part.operations),
+              { orders: new OrderSearch(part), custom },
+              undecided,
+            ),
           ),
         )
-      : brokenPromise(promise, evidence, registers, orders, undecided),
+      : brokenPromise(promise, evidence, registers, { orders, custom }, undecided),
   );
   const mayLag = excuse === "outage" || excuse === "progress";
   if (mayLag && topology.promises.some(({ property }) => property === "converges")) {
@@ -127,11 +135,14 @@ export function judge(evidence: Evidence): RunJudgement {
   const disorder = (): Finding[] => {
     const incomplete = incompleteAnswers(evidence);
     // The checkers cannot read an answer that lacks a part.
-    return incomplete.length > 0 ? incomplete : orders.disorderOfAll(unanswered);
+    if (incomplete.length > 0) return incomplete;
+    unanswered.push(...custom.resultOf().undecided);
+    return [...orders.disorderOfAll(unanswered), ...custom.resultOf().findings];
   };
   const harms = findHarms(evidence, { registers, findings, disorder }).map((harm) => withExcuse(harm, excuse));
-  const blindSpot = unanswered.length > 0 ? "undecided" : blindSpotOf(evidence, registers);
-  return { findings, undecided, promises: promiseStatuses(evidence), harms, blindSpot };
+  const unseen = topology.workload === undefined ? blindSpotOf(evidence, registers) : custom.resultOf().blindSpot;
+  const blindSpot = unanswered.length > 0 ? "undecided" : unseen;
+  return { findings, undecided, promises: promiseStatuses(evidence, custom), harms, blindSpot };
 }
 
 /** Returns a finding for each step invariant that did not hold. */
@@ -162,7 +173,7 @@ function brokenPromise(
   promise: ModePromise,
   evidence: Evidence,
   registers: readonly Operation[],
-  orders: OrderSearch,
+  { orders, custom }: { readonly orders: OrderSearch; readonly custom: WorkloadJudgement },
   undecided: Message[],
 ): Finding[] {
   const { operations, observed } = evidence;
@@ -177,6 +188,9 @@ function brokenPromise(
       );
     case "linearizable":
       return orders.disorder(promise, undecided);
+    case "workload":
+      undecided.push(...custom.resultOf(promise).undecided);
+      return [...custom.resultOf(promise).findings];
     case "durable":
       if (evidence.healing === undefined) return [];
       return lostChanges(keptPromises(operations, epochsBegun(observed), promise), evidence);

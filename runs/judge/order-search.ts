@@ -28,7 +28,9 @@ export class OrderSearch {
 
   /** Finds the operations in the scope of a promise that no order explains. */
   disorder({ of, between }: Scope, undecided: Message[]): Finding[] {
-    const { operations } = this.evidence;
+    const { operations, topology } = this.evidence;
+    // The checkers of refusals would take a user's "cas" or "transfer" for the built-in one.
+    if (topology.workload !== undefined) return [];
     const covered = of === "primary" ? withReads(operations, ({ role }) => role === "primary") : operations;
     const groups = between === "failovers" ? epochsOf(covered) : [covered];
     // Check refusals only if the promise spans failovers, because a refusal has no position that gives its epoch.

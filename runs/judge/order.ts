@@ -15,7 +15,7 @@ export interface CheckBudget {
 }
 
 /** Enough for a few seconds of search. */
-const DEFAULT_BUDGET: CheckBudget = { steps: 5_000_000, bytes: 256 * 2 ** 20 };
+export const DEFAULT_BUDGET: CheckBudget = { steps: 5_000_000, bytes: 256 * 2 ** 20 };
 
 /** The kind of finding for operations of a workload that fit no order. */
 export function disorderKind(workload: WorkloadKind, { kind }: Violation): FindingKind {

@@ -6,6 +6,7 @@ import { testsLossBound } from "./bounded-loss.ts";
 import type { Evidence } from "./evidence.ts";
 import { attemptsAfterTakeover } from "./lone-outage.ts";
 import { definitionOfOperation } from "../plans/operation-table.ts";
+import type { WorkloadJudgement } from "../workloads/workload-judgement.ts";
 
 /** The promises that a node can break just by stopping. */
 const OF_PROGRESS: ReadonlySet<ModePromise["property"]> = new Set([
@@ -16,6 +17,9 @@ const OF_PROGRESS: ReadonlySet<ModePromise["property"]> = new Set([
   "answers-in-time",
   "cleans-up",
 ]);
+
+/** The promises whose checkers know only the built-in operations, and therefore see nothing of a user's workload. */
+const OF_BUILT_IN_DATA: ReadonlySet<ModePromise["property"]> = new Set(["linearizable", "durable", "loss-bounded"]);
 
 /** Whether a promise binds a design under the faults of a run. */
 export function isBinding(promise: ModePromise, { excuse, suspended = false, operations }: Evidence): boolean {
@@ -28,13 +32,13 @@ export function isBinding(promise: ModePromise, { excuse, suspended = false, ope
 }
 
 /** Says for each promise of a design whether a run gave its checker anything to judge. */
-export function promiseStatuses(evidence: Evidence): PromiseCount[] {
+export function promiseStatuses(evidence: Evidence, custom: WorkloadJudgement): PromiseCount[] {
   const rows = new Map<string, PromiseCount>();
   for (const promise of evidence.topology.promises) {
     const { property } = promise;
     const { of = "all", between } = promise.property === "linearizable" ? promise : {};
     const scope = { ...(of === "all" ? {} : { of }), ...(between === undefined ? {} : { between }) };
-    const status = isBinding(promise, evidence) ? statusOf(promise, evidence) : "beyond-model";
+    const status = isBinding(promise, evidence) ? statusOf(promise, evidence, custom) : "beyond-model";
     // A design may promise one property twice with different bounds, but the run must be counted only once.
     const key = `${property} ${of} ${between}`;
     if (rows.get(key)?.status !== "judged") rows.set(key, { property, ...scope, status, runs: 1 });
@@ -42,7 +46,7 @@ export function promiseStatuses(evidence: Evidence): PromiseCount[] {
   return [...rows.values()];
 }
 
-function statusOf(promise: ModePromise, evidence: Evidence): PromiseStatus {
+function statusOf(promise: ModePromise, evidence: Evidence, custom: WorkloadJudgement): PromiseStatus {
   const { operations, observed, healing, calmUntil, clientsPaused } = evidence;
   const judgedIf = (condition: boolean): PromiseStatus => (condition ? "judged" : "no-occasion");
   const succeeded = (matches: (operation: RecordedOperation) => boolean): boolean =>
@@ -54,7 +58,12 @@ function statusOf(promise: ModePromise, evidence: Evidence): PromiseStatus {
     const isRead = healing.unread === undefined && succeeded(({ by, readOnly }) => by === "verifier" && readOnly);
     return isRead && healing.reads?.differing === undefined ? "judged" : "no-final-reads";
   };
+  if (evidence.topology.workload !== undefined && OF_BUILT_IN_DATA.has(promise.property)) return "no-occasion";
   switch (promise.property) {
+    case "workload": {
+      const { blindSpot } = custom.resultOf(promise);
+      return blindSpot === "no-final-reads" ? blindSpot : judgedIf(blindSpot === undefined);
+    }
     case "reads-answered":
       return judgedIf(operations.some(({ readOnly, node }) => readOnly && node !== undefined));
     case "values-written":

@@ -5,8 +5,7 @@ import type { Plan } from "../plans/plan.ts";
 import type { Finding } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingAt } from "./findings.ts";
-import { decodeOperation } from "../../topologies/operation.ts";
-import { toClientOperation } from "../plans/operation-table.ts";
+import { isDecodable } from "../plans/operation-table.ts";
 
 /** What a node traces when it cannot decode a request, a frame or a message. */
 export const UNREADABLE = ["control-refused", "frame-dropped", "frame-refused", "message-dropped"] as const;
@@ -39,8 +38,6 @@ export function unreadMessages({ observed, nonsenseFrom }: Evidence): Finding[] 
  */
 export function hasInvalidStep({ clients }: Pick<Plan, "clients">): boolean {
   return clients.some(({ steps }) =>
-    steps.some(
-      ({ operation }) => decodeOperation(toClientOperation(operation)) === undefined && !isOrdinaryOperation(operation),
-    ),
+    steps.some(({ operation }) => !isDecodable(operation) && !isOrdinaryOperation(operation)),
   );
 }

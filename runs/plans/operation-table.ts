@@ -7,8 +7,9 @@ import type { HistoryValue, Operation } from "../../checkers/history.ts";
 import { isList } from "../../checkers/support/identity.ts";
 import { decodeOperation, type ClientOperation, type DataValue } from "../../topologies/operation.ts";
 import type { StoredKind } from "../../topologies/stored-values.ts";
-import { natural, text, whole } from "./basic-schemas.ts";
-import { LARGEST_VALUE, paddedValue, valueLabel, type PlannedOperation, type WorkloadKind } from "./plan.ts";
+import { name, natural, text, whole } from "./basic-schemas.ts";
+import { LARGEST_VALUE, paddedValue, valueLabel, type PlannedOperation, type ClientWorkload } from "./plan.ts";
+import { decodeCustomOperation, flattenOperation } from "../../topologies/custom-operation.ts";
 
 export type OperationName = PlannedOperation["op"];
 
@@ -31,9 +32,9 @@ interface Call {
 /** What runs know about one kind of operation. */
 interface OperationDefinition<Planned> {
   /** The workload whose clients may do it, and whose checkers judge it. */
-  readonly workload: WorkloadKind;
+  readonly workload: ClientWorkload;
   /** Jepsen's name for it. The checkers of its workload must know that name, and the form of its `input`. */
-  readonly f: string;
+  readonly f: string | ((operation: Planned) => string);
   /** The schema of each field that it has in a plan. */
   readonly fields: Readonly<Record<Exclude<keyof Planned, "op">, v.GenericSchema>>;
   /** Creates a plain operation on one key. Changes with different serial numbers store different data, if they can. */
@@ -233,6 +234,23 @@ const OPERATIONS: { readonly [Planned in PlannedOperation as Planned["op"]]: Ope
       }),
     observes: true,
   },
+  // All operations of users' workloads. Their workload draws, judges and shrinks them; see runs/workloads/.
+  custom: {
+    workload: "custom",
+    f: (operation) => operation.name,
+    fields: {
+      name,
+      key: text,
+      arguments: v.record(v.string(), v.unknown()),
+      readOnly: v.exactOptional(v.boolean()),
+      seed: v.exactOptional(natural),
+    },
+    example: (key) => ({ op: "custom", name: "change", key, arguments: {} }),
+    request: (operation) => flattenOperation(operation) as ClientOperation,
+    input: (operation) => operation.arguments,
+    output: asAnswered,
+    accesses: () => [],
+  },
 };
 
 function pairsIn(value: HistoryValue | undefined): readonly (readonly [string, string])[] {
@@ -243,14 +261,32 @@ function pairsIn(value: HistoryValue | undefined): readonly (readonly [string, s
 export const PLANNED_NAMES = Object.keys(OPERATIONS) as readonly OperationName[];
 
 export function definitionOfOperation(op: OperationName): OperationDefinition<PlannedOperation> {
-  return OPERATIONS[op];
+  return OPERATIONS[op] as OperationDefinition<PlannedOperation>;
+}
+
+/** Returns the name that an operation has in histories. */
+export function functionOf(operation: PlannedOperation): string {
+  const { f } = definitionOfOperation(operation.op);
+  return typeof f === "string" ? f : f(operation);
+}
+
+/** Returns the name by which users know an operation. */
+export function nameOfOperation(operation: PlannedOperation): string {
+  return operation.op === "custom" ? operation.name : operation.op;
 }
 
 /** Replaces the labels of an operation by the values that are stored. */
 export function toClientOperation(operation: PlannedOperation): ClientOperation {
   // Requests are encoded field by field, so the order of keys in a plan's JSON would change their bytes. Decoding gives
   // the fields one order. What cannot be decoded is for the node to refuse.
-  return definitionOfOperation(operation.op).request?.(operation) ?? decodeOperation(operation) ?? operation;
+  const request = definitionOfOperation(operation.op).request?.(operation) ?? decodeOperation(operation);
+  return request ?? (operation as ClientOperation);
+}
+
+/** Whether nodes can decode the request for an operation. */
+export function isDecodable(operation: PlannedOperation): boolean {
+  const request = toClientOperation(operation);
+  return (operation.op === "custom" ? decodeCustomOperation(operation) : decodeOperation(request)) !== undefined;
 }
 
 /** Returns what a recorded operation has read from each of its keys, and what it does to them if it takes effect. */

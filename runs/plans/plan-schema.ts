@@ -18,17 +18,16 @@ import { VERIFIER } from "./machine-names.ts";
 import { impossibleObjectTail } from "../services/object-store.ts";
 import { SHARD_CHANGES } from "../shard-changes.ts";
 import {
+  type ClientWorkload,
   clientsByMachine,
   PLAN_SCHEMA,
   WORKLOAD_KINDS,
   type ClientPlan,
   type Plan,
   type PlannedOperation,
-  type WorkloadKind,
 } from "./plan.ts";
 import { OPERATION_LIMITS } from "../../topologies/operation-fields.ts";
-import { decodeOperation } from "../../topologies/operation.ts";
-import { definitionOfOperation, PLANNED_NAMES, toClientOperation } from "./operation-table.ts";
+import { isDecodable, definitionOfOperation, PLANNED_NAMES } from "./operation-table.ts";
 
 /** No run needs more than these limits: a larger plan is a mistake, or meant to do harm. */
 const MAX_CLIENTS = 2_000;
@@ -88,7 +87,7 @@ const clientName = v.pipe(
 
 const client = v.strictObject({
   name: clientName,
-  workload: v.picklist(WORKLOAD_KINDS),
+  workload: v.picklist([...WORKLOAD_KINDS, "custom"]),
   patience: v.exactOptional(duration),
   machine: v.exactOptional(clientName),
   keepAlive: v.exactOptional(v.boolean()),
@@ -348,7 +347,7 @@ function problemOf(clients: readonly ClientPlan[]): Translatable | undefined {
     for (const [place, { operation }] of steps.entries()) {
       const problem =
         (definitionOfOperation(operation.op).workload === workload ? undefined : strange(workload)) ??
-        (decodeOperation(toClientOperation(operation)) === undefined ? TOO_LARGE : undefined) ??
+        (isDecodable(operation) ? undefined : TOO_LARGE) ??
         appendedTwice(operation, appended);
       if (problem !== undefined) return msg`clients[${index}].steps[${place}].operation: ${problem}`;
     }
@@ -359,7 +358,7 @@ function problemOf(clients: readonly ClientPlan[]): Translatable | undefined {
 const { key: KEY, value: TEXT, scan: SCAN, keys: KEYS } = OPERATION_LIMITS;
 const TOO_LARGE = msg`no node takes it: ${msg`a key has up to ${KEY} characters, a text up to ${TEXT}, and no half ones`}; ${msg`a scan has from 1 to ${SCAN} registers, others up to ${KEYS} keys or steps; amounts begin with 1`}`;
 
-function strange(workload: WorkloadKind): Translatable {
+function strange(workload: ClientWorkload): Translatable {
   const names = PLANNED_NAMES.filter((op) => definitionOfOperation(op).workload === workload);
   return msg`a client of workload '${workload}' does ${names.join(", ")}`;
 }

@@ -7,6 +7,7 @@ import type { NetworkNumbers } from "./hardware.ts";
 import type { PlannedFault } from "../faults/fault.ts";
 import type { Load } from "../load/load.ts";
 import { OPERATION_LIMITS } from "../../topologies/operation-fields.ts";
+import type { CustomOperation } from "../../topologies/custom-operation.ts";
 
 /** Format version of {@link Plan}; raised whenever an old plan would be read differently. */
 export const PLAN_SCHEMA = 2;
@@ -20,6 +21,9 @@ export const WORKLOAD_KINDS = ["register", "counter", "set", "bank", "list-appen
 /** The kind of data on which a client works. It decides which checker judges the operations. */
 export type WorkloadKind = (typeof WORKLOAD_KINDS)[number];
 
+/** What a client works on: built-in data, or with "custom" the workload of the design. */
+export type ClientWorkload = WorkloadKind | "custom";
+
 /**
  * A planned operation: the value of a register is a label, which is padded to a size when it is written or compared.
  */
@@ -31,6 +35,10 @@ export type PlannedOperation =
       readonly bytes?: number;
       /** Expects what this client last saw in the register, with its size, or `from` if it has not seen it yet. */
       readonly expectsKnown?: boolean;
+    })
+  | (CustomOperation & {
+      /** Decides what its workload draws while the step is carried out. Default 0. */
+      readonly seed?: number;
     });
 
 /** The most bytes that a value can have. */
@@ -73,7 +81,7 @@ export interface ClientStep {
 /** A client, which carries out one step after the other. */
 export interface ClientPlan {
   readonly name: string;
-  readonly workload: WorkloadKind;
+  readonly workload: ClientWorkload;
   /**
    * How long it tries to carry out an operation, on its clock. With a short time, it hardly ever tries again.
    * Default 5 s.
@@ -198,4 +206,9 @@ export function parsePaddedValue(value: string): { readonly value: string; reado
   const bytes = Number(digits);
   if (String(bytes) !== digits || value.length !== Math.max(filler + 1, bytes)) return undefined;
   return { value: value.slice(0, size), bytes };
+}
+
+/** Replaces each intact padded value within a text by its label. */
+export function withoutPadding(text: string): string {
+  return text.replaceAll(/[\w-]+\|\d+\|\.+/g, valueLabel);
 }

@@ -1,12 +1,13 @@
 /** Fits the clients of a plan to the operations that a design declares; see `Topology.operations`. */
 
-import { isReadOnly, type ClientOperation } from "../../topologies/operation.ts";
+import { isReadOnly } from "../../topologies/operation.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { WORKLOAD_KINDS, type ClientPlan, type ClientStep, type Plan, type WorkloadKind } from "./plan.ts";
 import { WORKLOADS } from "./workload-table.ts";
+import { nameOfOperation } from "./operation-table.ts";
+import { findOperation } from "../../topologies/workload.ts";
 
-type OperationName = ClientOperation["op"];
-type Declared = Pick<Topology, "operations">;
+type Declared = Pick<Topology, "operations" | "workload">;
 
 /** Returns the workloads that a design can run, at least in part. */
 export function supportedWorkloads(design: Declared): WorkloadKind[] {
@@ -14,14 +15,14 @@ export function supportedWorkloads(design: Declared): WorkloadKind[] {
 }
 
 /** Returns the operations for lack of which nothing of a plan can run on a design; none if something can. */
-export function missingOperations({ clients, load }: Plan, design: Declared): OperationName[] {
+export function missingOperations({ clients, load }: Plan, design: Declared): string[] {
   if (load !== undefined) return undeclared(WORKLOADS.register.needs, design);
   if (clients.some((client) => client.steps.some(supportOf(client, design)))) return [];
-  const needed = clients.flatMap(({ workload, steps }) => [
-    ...WORKLOADS[workload].needs,
-    ...steps.map(({ operation }) => operation.op),
-  ]);
-  return undeclared([...new Set(needed)], design);
+  const missing = clients.flatMap(({ workload, steps }) => {
+    const names = steps.map(({ operation }) => nameOfOperation(operation));
+    return workload === "custom" ? names : undeclared([...WORKLOADS[workload].needs, ...names], design);
+  });
+  return [...new Set(missing)];
 }
 
 /**
@@ -29,7 +30,7 @@ export function missingOperations({ clients, load }: Plan, design: Declared): Op
  * strike. So do clients without any step left, because their places in the plan name them in histories.
  */
 export function supportedPlan(plan: Plan, design: Declared): Plan {
-  if (design.operations === undefined) return plan;
+  if (supportsAll(plan, design)) return plan;
   const clients = plan.clients.map((client) => {
     const isSupported = supportOf(client, design);
     const steps: ClientStep[] = [];
@@ -46,23 +47,26 @@ export function supportedPlan(plan: Plan, design: Declared): Plan {
 }
 
 /** Returns the operations of the steps that {@link supportedPlan} removes. */
-export function unsupportedSteps(
-  { clients }: Plan,
-  design: Declared,
-): { readonly op: OperationName; readonly readOnly: boolean }[] {
-  if (design.operations === undefined) return [];
-  return clients.flatMap((client) => {
+export function unsupportedSteps(plan: Plan, design: Declared): { readonly op: string; readonly readOnly: boolean }[] {
+  if (supportsAll(plan, design)) return [];
+  return plan.clients.flatMap((client) => {
     const isSupported = supportOf(client, design);
     const removed = client.steps.filter((step) => !isSupported(step));
-    return removed.map(({ operation }) => ({ op: operation.op, readOnly: isReadOnly(operation) }));
+    return removed.map(({ operation }) => ({ op: nameOfOperation(operation), readOnly: isReadOnly(operation) }));
   });
 }
 
-function supportOf({ workload }: ClientPlan, design: Declared): (step: ClientStep) => boolean {
-  if (undeclared(WORKLOADS[workload].needs, design).length > 0) return () => false;
-  return ({ operation }) => design.operations?.includes(operation.op) ?? true;
+function supportsAll({ clients }: Plan, { operations }: Declared): boolean {
+  return operations === undefined && clients.every(({ workload }) => workload !== "custom");
 }
 
-function undeclared(needed: readonly OperationName[], { operations }: Declared): OperationName[] {
-  return operations === undefined ? [] : needed.filter((op) => !operations.includes(op));
+function supportOf({ workload }: ClientPlan, design: Declared): (step: ClientStep) => boolean {
+  if (workload === "custom")
+    return ({ operation }) => findOperation(design.workload, nameOfOperation(operation)) !== undefined;
+  if (undeclared(WORKLOADS[workload].needs, design).length > 0) return () => false;
+  return ({ operation }) => undeclared([operation.op], design).length === 0;
+}
+
+function undeclared(needed: readonly string[], { operations }: Declared): string[] {
+  return operations === undefined ? [] : needed.filter((op) => !operations.some((declared) => declared === op));
 }

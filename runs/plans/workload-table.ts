@@ -6,7 +6,7 @@ import type { PlannedOperation, WorkloadKind } from "./plan.ts";
 /** The key that only the verifier's probes change. */
 export const PROBE_KEY = "~probe";
 
-interface WorkloadDefinition {
+export interface WorkloadDefinition {
   /** A change and the read that shows it. Without them it cannot be judged, and the verifier could not end a run. */
   readonly needs: readonly OperationName[];
   /** Its simplest change. */

@@ -95,7 +95,9 @@ function promiseGaps({ promises }: Tested): Gap[] {
   if (unstored.length > 0) return unstored.map(({ property }) => ({ kind: "never-stored", property }));
   const unverified = promises.filter(({ property, status }) => status === "no-final-reads" && !judged.has(property));
   if (unverified.length > 0) return unverified.map(({ property }) => ({ kind: "never-verified", property }));
-  if (judged.size > 0) return [];
+  // A store that only makes progress has shown nothing of what its own workload is about.
+  const isWorkloadIdle = promises.some(({ property, status }) => property === "workload" && status === "no-occasion");
+  if (isWorkloadIdle ? judged.has("workload") : judged.size > 0) return [];
   return [{ kind: "nothing-judged", promises: new Set(promises.map(({ property }) => property)).size }];
 }
 

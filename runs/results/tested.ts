@@ -158,8 +158,9 @@ export function testedBy({
 }: JudgedRun): Tested {
   const [reads, changes] = [new Map<string, Attempts>(), new Map<string, Attempts>()];
   const errors = new Map<string, number>();
-  for (const { by, op, readOnly, outcome, error } of operations) {
+  for (const { by, op: planned, f, readOnly, outcome, error } of operations) {
     if (by !== "client") continue;
+    const op = planned === "custom" ? f : planned;
     const kinds = readOnly ? reads : changes;
     let attempts = kinds.get(op);
     if (attempts === undefined) kinds.set(op, (attempts = { attempted: 0, succeeded: 0 }));

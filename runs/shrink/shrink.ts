@@ -1,6 +1,8 @@
 import type { Plan } from "../plans/plan.ts";
 import { itemsOf, planSize, withItems, type Pace, type PlanItem } from "./items.ts";
 import { coarseSimplifications, fineSimplifications } from "./simplifications.ts";
+import type { Workload } from "../../topologies/workload.ts";
+import { withSimplerArguments } from "../workloads/simplify-arguments.ts";
 
 export interface ShrinkOptions {
   /** Whether a plan still fails the same way. */
@@ -17,6 +19,8 @@ export interface ShrinkOptions {
    * it has no such rates.
    */
   readonly itemize?: () => Plan | undefined;
+  /** The design's workload, which knows simpler arguments of its operations. */
+  readonly workload?: Workload | undefined;
   /** The most plans to try. Default 20,000. */
   readonly budget?: number;
   /** Called before each try: true ends the search with the smallest plan so far. */
@@ -64,6 +68,7 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
     await search.leaveOut();
     await search.simplify(fineSimplifications);
   } while (planSize(search.best) < before && !search.over);
+  await search.simplify((best) => withSimplerArguments(best, options.workload));
   return { plan: search.best, tries: search.tries, minimal: !search.over };
 }
 

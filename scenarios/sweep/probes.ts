@@ -43,6 +43,7 @@ const always =
   () => ({ operation });
 
 interface Prober extends Omit<ClientPlan, "steps"> {
+  readonly workload: WorkloadKind;
   /** Creates the data. Default nothing. */
   readonly first?: readonly PlannedOperation[];
   /** Taken in turn. */

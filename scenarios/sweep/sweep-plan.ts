@@ -8,6 +8,7 @@ import { NamedStream } from "../../sim/random.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { drawCluster } from "../drawn-cluster.ts";
 import { BOUNDARIES, drawProbes, WARM_UP } from "./probes.ts";
+import { fitClients } from "../../runs/workloads/fit-plan.ts";
 
 /** What happens to a cluster after the warm-up: an operator's action, or a failure. Undefined stands for nothing. */
 export type Occasion = Pick<PlannedFault, "on" | "fault" | "lasts"> | undefined;
@@ -78,11 +79,13 @@ export function sweepPlan(topology: Topology, base: number, occasion: Occasion, 
   // the settings of other designs.
   const copies = { keptBytes: 512, mostKeptBytes: 2048, segmentBytes: 256, chunkBytes: 256, partBytes: 1 };
   const settings = { ...copies, founders: 3, placement: "ranges", shards: 3, boundaries: BOUNDARIES };
+  const workloads = topology.workload === undefined ? supportedWorkloads(topology) : (["register"] as const);
+  const probes = drawProbes(new NamedStream(`${base}/sweep/probes`), workloads, end, time);
   const needsSpare = topology.actions.some(({ name, members }) => members !== undefined || name === "add-node");
   return {
     ...drawn,
     cluster: { ...drawn.cluster, replicas: needsSpare ? 3 : 2, settings },
-    clients: drawProbes(new NamedStream(`${base}/sweep/probes`), supportedWorkloads(topology), end, time),
+    clients: fitClients(probes, topology, new NamedStream(`${base}/sweep/workload`)),
     faults,
     ...(topology.onCall === undefined ? {} : { onCall: { reaction: 200 * MILLISECOND } }),
     healing: { after: end + 30 * SECOND, core: 0, rest: hold !== undefined },

@@ -1,10 +1,11 @@
 import * as v from "valibot";
-import type { ClientOperation, DataValue } from "../../../topologies/operation.ts";
+import type { DataValue } from "../../../topologies/operation.ts";
 import { previewValue } from "../../../topologies/preview-value.ts";
 import type { ClientReply } from "../../../topologies/protocol.ts";
 import { failed } from "../../../topologies/refusal.ts";
-import { excerpt, STEPS } from "../maelstrom/protocol.ts";
+import { excerpt } from "../maelstrom/protocol.ts";
 import { blameAdapter, type AdapterCall } from "./adapter-call.ts";
+import type { MethodDefinition } from "./adapted-operations.ts";
 
 const RESULT = v.union([
   v.strictObject({ ok: v.literal(true), value: v.optional(v.unknown()) }),
@@ -13,15 +14,8 @@ const RESULT = v.union([
   v.strictObject({ mismatch: v.literal(true) }),
 ]);
 
-/** The operations whose results have a value. */
-const VALUES: Readonly<Partial<Record<ClientOperation["op"], readonly [v.GenericSchema, string]>>> = {
-  read: [v.nullable(v.string()), "a string, or null for a missing key"],
-  scan: [v.nullable(v.array(v.strictTuple([v.string(), v.string()])), []), "a list of [key, value]"],
-  txn: [STEPS, 'the steps, with a list of numbers in each step "r"'],
-};
-
 /** Turns what an adapter's method has returned into a reply. @throws ProgramStopped if it has the wrong form */
-export function decodeResult(op: ClientOperation["op"], result: unknown, call: AdapterCall): ClientReply {
+export function decodeResult(op: string, method: MethodDefinition, result: unknown, call: AdapterCall): ClientReply {
   if (result === undefined) return call.replyUnclassified();
   const refuse = (remedy: string): Error =>
     blameAdapter(op, `returned ${previewValue(result)} (${call.describe()}); ${remedy}`);
@@ -29,11 +23,9 @@ export function decodeResult(op: ClientOperation["op"], result: unknown, call: A
     throw refuse("return { ok: true, value }, { unavailable: text }, { failed: text }, { mismatch: true }, or nothing");
   if ("unavailable" in result) return failed("unavailable", excerpt(result.unavailable));
   if ("failed" in result) return failed("error", excerpt(result.failed));
-  if ("mismatch" in result) return failed("mismatch", "");
-  // Servers report a missing key with all kinds of errors, but no error acknowledges a write or carries a value.
-  const claimsData = op === "write" || op === "cas" || (op === "read" && typeof result.value === "string");
-  if (claimsData && call.hasOnlyErrors) throw refuse("check the status of the reply first");
-  const [schema, expected] = VALUES[op] ?? [];
+  if ("mismatch" in result) return failed(method.mismatch ?? "mismatch", "");
+  if (method.claimsData(result.value) && call.hasOnlyErrors) throw refuse("check the status of the reply first");
+  const [schema, expected] = method.value ?? [];
   if (schema === undefined) return { ok: true, value: null, position: null };
   const value = v.safeParse(schema, result.value ?? null);
   if (!value.success) throw refuse(`its value must be ${expected}`);

@@ -2,9 +2,10 @@
 import type { ClientOperation, DataValue } from "../../../topologies/operation.ts";
 import type { Build } from "../../../topologies/topology.ts";
 import type { CompiledOptions } from "../program-design.ts";
+import type { WorkloadOf } from "../../../topologies/workload.ts";
 
-export const ADAPTED_OPERATIONS = ["read", "write", "cas", "delete", "scan", "txn"] as const;
-export type AdaptedOperation = (typeof ADAPTED_OPERATIONS)[number];
+/** The built-in operations that an adapter can have a method for. */
+export type AdaptedOperation = Exclude<ClientOperation["op"], "write-many">;
 
 /** The node on which a server is about to start. */
 export interface StartingNode {
@@ -79,7 +80,7 @@ export interface ServerClient {
 /**
  * What became of an operation. With `ok`, it is done; the `value` of a read is null if the key is missing. The other
  * three say that it certainly has not happened and never will: `unavailable` lets the client try another node, `failed`
- * is an error, and `mismatch` is a cas that found another value.
+ * is an error, and `mismatch` is a cas that found another value, or a transfer that found too little.
  */
 export type AdapterResult =
   | { readonly ok: true; readonly value?: DataValue | RedisValue | undefined }
@@ -88,13 +89,13 @@ export type AdapterResult =
   | { readonly mismatch: true };
 
 /** Carries out one kind of operation. If it returns nothing, the outcome is unknown. */
-export type AdapterMethod<Name> = (
-  operation: Extract<ClientOperation, { op: Name }>,
+export type AdapterMethod<Name, Operation = ClientOperation> = (
+  operation: Extract<Operation, { op: Name }>,
   client: ServerClient,
 ) => Promise<AdapterResult | undefined>;
 
-/** The options of {@link serverDesign}. Clients ask only for the operations that have a method here. */
-export interface ServerOptions extends CompiledOptions {
+/** The options of {@link serverDesign} that say how its server is started and reached. */
+export interface StartOptions extends CompiledOptions {
   /** The port on which each node's server listens for clients. A node that clients skip needs none. */
   readonly port: number | ((node: StartingNode) => number | undefined);
   /** The nodes that run another program, such as a proxy or a database, with the path or URL of each. It needs `nodes`. */
@@ -118,8 +119,22 @@ export interface ServerOptions extends CompiledOptions {
   readonly leads?: (line: string) => boolean | undefined;
   /** Whether values lose their padding, for a server that takes only a few dozen bytes. Default false. */
   readonly shortValues?: boolean;
-  readonly read: AdapterMethod<"read">;
-  readonly write: AdapterMethod<"write">;
+}
+
+/** The options of {@link serverDesign} with a workload, which needs a method for each of its operations. */
+export type WorkloadServerOptions<Operation extends { readonly op: string }> = StartOptions & {
+  readonly workload: WorkloadOf<Operation>;
+} & (string extends Operation["op"]
+    ? Readonly<Record<string, unknown>>
+    : { readonly [Name in Operation["op"]]: AdapterMethod<Name, Operation> });
+
+/**
+ * The options of {@link serverDesign}. Clients ask only for the operations that have a method here. A register, a counter,
+ * a set, an account and a list of the same name must be different keys.
+ */
+export interface ServerOptions extends StartOptions {
+  readonly read?: AdapterMethod<"read">;
+  readonly write?: AdapterMethod<"write">;
   /** `from` is null if the key must be missing. */
   readonly cas?: AdapterMethod<"cas">;
   readonly delete?: AdapterMethod<"delete">;
@@ -127,4 +142,14 @@ export interface ServerOptions extends CompiledOptions {
   readonly scan?: AdapterMethod<"scan">;
   /** Its value repeats the steps, with the list of numbers added to each step "r". */
   readonly txn?: AdapterMethod<"txn">;
+  readonly increment?: AdapterMethod<"increment">;
+  readonly "read-counter"?: AdapterMethod<"read-counter">;
+  readonly add?: AdapterMethod<"add">;
+  /** Its value is a list of numbers. */
+  readonly "read-set"?: AdapterMethod<"read-set">;
+  readonly deposit?: AdapterMethod<"deposit">;
+  /** It gives `{ mismatch: true }` if `from` holds less than the amount. */
+  readonly transfer?: AdapterMethod<"transfer">;
+  /** Its value is `{ account: balance }`, with 0 for a missing account. */
+  readonly "read-accounts"?: AdapterMethod<"read-accounts">;
 }

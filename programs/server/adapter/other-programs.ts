@@ -5,7 +5,7 @@ import type { Program } from "../../program.ts";
 import { loadProgram } from "../load-program.ts";
 import { nameNodes } from "../program-design.ts";
 import type { OtherPrograms } from "../run-programs.ts";
-import type { ServerOptions } from "./adapter.ts";
+import type { StartOptions } from "./adapter.ts";
 
 const programFile = v.union([v.pipe(v.string(), v.nonEmpty()), v.instance(URL)]);
 
@@ -22,7 +22,7 @@ export const PROGRAM_RULES = {
 } as const;
 
 /** @throws TypeError if the options contradict each other, and MessageError for a file that is no program */
-export function loadOtherPrograms(adapter: ServerOptions): OtherPrograms {
+export function loadOtherPrograms(adapter: StartOptions): OtherPrograms {
   checkCombination(adapter);
   const { programs = {}, upgradeFrom, rollback = false } = adapter;
   const loaded = new Map<string, Program>();
@@ -36,7 +36,7 @@ export function loadOtherPrograms(adapter: ServerOptions): OtherPrograms {
   return { ofNodes, oldBuild, canRollBack: rollback };
 }
 
-function checkCombination({ nodes, programs = {}, upgradeFrom, rollback }: ServerOptions): void {
+function checkCombination({ nodes, programs = {}, upgradeFrom, rollback }: StartOptions): void {
   if (rollback === true && upgradeFrom === undefined)
     throw new TypeError("serverDesign: 'rollback' needs 'upgradeFrom'");
   const named = Object.keys(programs);

@@ -1,17 +1,19 @@
 import type { Host } from "../../../host/host.ts";
 import { ProgramCluster, type ClusterSettings } from "../program-cluster.ts";
-import type { ServerOptions } from "./adapter.ts";
+import type { StartOptions } from "./adapter.ts";
 import { GivenFiles } from "./given-files.ts";
 import { ServerNode } from "./server-node.ts";
 import { ShortValues } from "./short-values.ts";
 import { CHANGED_KEYS } from "./trial-changes.ts";
-import { AdapterTrial, TRIAL_KEY } from "./trial.ts";
+import { AdapterTrial } from "./trial.ts";
 import { UnknownOutcomes } from "./unknown-outcomes.ts";
+import { READ_BACK, type MethodTable, TRIAL_KEY } from "./adapted-operations.ts";
 
 /** A run of a server that is reached through an adapter. */
 export class ServerCluster extends ProgramCluster {
-  readonly adapter: ServerOptions;
-  readonly operations: readonly string[];
+  readonly adapter: StartOptions;
+  /** The entry of each operation that the adapter has a method for. */
+  readonly methods: MethodTable;
   readonly trial: AdapterTrial;
   /** The keys that the trial of this run may write. */
   readonly trialKeys: readonly string[];
@@ -23,13 +25,14 @@ export class ServerCluster extends ProgramCluster {
   /** The number of calls of the adapter's methods so far. */
   calls = 0;
 
-  constructor(settings: ClusterSettings, adapter: ServerOptions, operations: readonly string[], trialVersion?: number) {
+  constructor(settings: ClusterSettings, adapter: StartOptions, methods: MethodTable, trialVersion?: number) {
     super(settings);
     this.adapter = adapter;
-    this.operations = operations;
+    this.methods = methods;
     this.files = new Map(settings.nodes.map((node) => [node, new GivenFiles()]));
-    this.trial = new AdapterTrial(operations);
-    if (trialVersion === 1) this.trial.changes = "skipped";
+    this.trial = new AdapterTrial(methods);
+    // The further changes of the trial are those of registers.
+    if (trialVersion === 1 || this.trial.stepOfJoin !== READ_BACK) this.trial.changes = "skipped";
     this.trialKeys = trialVersion === 1 ? [TRIAL_KEY] : [TRIAL_KEY, ...CHANGED_KEYS];
     this.shortValues = adapter.shortValues === true ? new ShortValues() : undefined;
   }

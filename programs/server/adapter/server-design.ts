@@ -5,7 +5,8 @@ import type { Program } from "../../program.ts";
 import { loadProgram } from "../load-program.ts";
 import { checkOptions, COMMON_RULES, createProgramDesign, type OptionRules } from "../program-design.ts";
 import type { OtherPrograms } from "../run-programs.ts";
-import { ADAPTED_OPERATIONS, type ServerOptions } from "./adapter.ts";
+import type { ServerOptions, StartOptions, WorkloadServerOptions } from "./adapter.ts";
+import { findMethods, listMethodNames } from "./adapter-methods.ts";
 import { nameServerMessage } from "./name-message.ts";
 import { loadOtherPrograms, PROGRAM_RULES } from "./other-programs.ts";
 import { ServerCluster } from "./server-cluster.ts";
@@ -19,15 +20,9 @@ const ADAPTER_RULES = {
   shortValues: [v.boolean(), "true or false"],
   setup: METHOD,
   leads: METHOD,
-  read: METHOD,
-  write: METHOD,
-  cas: METHOD,
-  delete: METHOD,
-  scan: METHOD,
-  txn: METHOD,
+  workload: undefined,
 } as const;
-const RULES: OptionRules<ServerOptions> = { ...ADAPTER_RULES, ...COMMON_RULES };
-const REQUIRED = ["port", "read", "write"] as const;
+const RULES: OptionRules<StartOptions> = { ...ADAPTER_RULES, ...COMMON_RULES };
 const SYNONYMS = {
   get: "read",
   put: "write",
@@ -46,26 +41,39 @@ const SYNONYMS = {
  * @param file a URL such as `new URL("./store.wasm", import.meta.url)`, or a path from the working directory
  * @throws TypeError for a wrong option, and an Error if the file is no such program
  */
-export function serverDesign(file: string | URL, adapter: ServerOptions): Design {
-  checkOptions<ServerOptions>("serverDesign", adapter, RULES, SYNONYMS);
-  const missing = REQUIRED.find((option) => (adapter as Partial<ServerOptions>)[option] === undefined);
-  if (missing !== undefined) throw new TypeError(`serverDesign needs '${missing}' (docs/servers.md)`);
+export function serverDesign(file: string | URL, adapter: ServerOptions): Design;
+/** Makes a design of a server that carries out a workload of "faultline/workloads". */
+export function serverDesign<Operation extends { readonly op: string }>(
+  file: string | URL,
+  adapter: WorkloadServerOptions<Operation>,
+): Design;
+export function serverDesign(file: string | URL, adapter: StartOptions): Design {
+  const methodNames = listMethodNames(adapter, Object.keys(RULES));
+  const rules = { ...RULES, ...Object.fromEntries(methodNames.map((name) => [name, METHOD])) };
+  const synonyms = Object.entries(SYNONYMS).filter(([, meant]) => meant in rules);
+  checkOptions<StartOptions>("serverDesign", adapter, rules, Object.fromEntries(synonyms));
+  if ((adapter as Partial<StartOptions>).port === undefined)
+    throw new TypeError("serverDesign needs 'port' (docs/servers.md)");
+  // A missing method is named before the program is loaded, which may take long or fail.
+  findMethods(adapter);
   return designOfServer(loadProgram(file), adapter, loadOtherPrograms(adapter));
 }
 
 /** @param adapter its options have been checked */
-export function designOfServer(program: Program, adapter: ServerOptions, others: OtherPrograms = {}): Design {
+export function designOfServer(program: Program, adapter: StartOptions, others: OtherPrograms = {}): Design {
   for (const { hasSockets, path } of [program, others.oldBuild ?? [], ...(others.ofNodes?.values() ?? [])].flat())
     if (!hasSockets) throw new MessageError(text("wasi-no-sockets", { path }));
-  const operations = ADAPTED_OPERATIONS.filter((op) => adapter[op] !== undefined);
-  const common = Object.fromEntries(Object.entries(adapter).filter(([option]) => !(option in ADAPTER_RULES)));
+  const { methods, work } = findMethods(adapter);
+  const common = Object.fromEntries(
+    Object.entries(adapter).filter(([option]) => Object.hasOwn(COMMON_RULES, option) && !(option in ADAPTER_RULES)),
+  );
   return createProgramDesign(
     program,
     common,
     {
-      operations,
+      work,
       nameMessage: nameServerMessage,
-      createRun: (settings, { trial }) => new ServerCluster(settings, adapter, operations, trial),
+      createRun: (settings, { trial }) => new ServerCluster(settings, adapter, methods, trial),
     },
     others,
   );

@@ -12,11 +12,13 @@ import type { Stream } from "../program-log.ts";
 import { ProgramNode } from "../program-node.ts";
 import { AdapterCall, blameAdapter, blameThrow } from "./adapter-call.ts";
 import { decodeResult } from "./adapter-result.ts";
-import type { AdaptedOperation, StartingNode } from "./adapter.ts";
+import type { StartingNode } from "./adapter.ts";
 import { FILES_RULE, type GivenFiles } from "./given-files.ts";
 import type { ServerCluster } from "./server-cluster.ts";
 import { TrialOfChanges } from "./trial-changes.ts";
-import { describeReply, isExpected, READ_BACK } from "./trial.ts";
+import { describeReply, isExpected } from "./trial.ts";
+import { isFlattened } from "../../../topologies/custom-operation.ts";
+import type { MethodDefinition } from "./adapted-operations.ts";
 
 /** The time for each stage of a first start: to listen, to be set up, and to pass the trial. */
 const STAGE_TIMEOUT = 30 * SECOND;
@@ -107,7 +109,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     const { process, shared } = this;
     if (await this.retry(() => process.ports.includes(port), GRACE)) return;
     // On a shared disk, a standby may wait for a lock before it listens.
-    const mayStandBy = (): boolean => shared.settings.mount === "shared" && shared.answered.has("write");
+    const mayStandBy = (): boolean => shared.settings.mount === "shared" && shared.hasTakenChange;
     await this.completeStage(
       () => process.ports.includes(port) || mayStandBy(),
       () => {
@@ -134,7 +136,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     const { shared } = this;
     const { trial } = shared;
     // After a fault, a wrong result may be the store's. Then it is enough that the cluster has formed.
-    const isCutShort = (): boolean => shared.hasPanicked || (!this.isUntested() && shared.answered.has("write"));
+    const isCutShort = (): boolean => shared.hasPanicked || (!this.isUntested() && shared.hasTakenChange);
     for (let current = trial.step; current !== undefined && !isCutShort(); current = trial.step) {
       const step = current;
       await this.completeStage(
@@ -151,12 +153,12 @@ export class ServerNode extends ProgramNode<ServerCluster> {
 
   private async tryChanges(): Promise<void> {
     const { shared } = this;
-    const { trial, operations } = shared;
+    const { trial, methods } = shared;
     if (trial.changes !== "not-begun") return;
     const isDisturbed = (): boolean => shared.hasPanicked || shared.hasFaultStruck() || this.host.incarnation > 1;
     trial.changes = "begun";
     await new TrialOfChanges({
-      operations,
+      operations: [...methods.keys()],
       isDisturbed,
       execute: async (operation) => {
         const call = this.createCall(REQUEST_TIMEOUT);
@@ -171,10 +173,8 @@ export class ServerNode extends ProgramNode<ServerCluster> {
 
   /** Many servers listen before they join. A node that returns what the first node has stored has joined. */
   private async awaitJoin(): Promise<void> {
-    await this.retry(
-      async () => isExpected(READ_BACK, await this.execute(READ_BACK.operation, this.createCall(GRACE))),
-      GRACE,
-    );
+    const step = this.shared.trial.stepOfJoin;
+    await this.retry(async () => isExpected(step, await this.execute(step.operation, this.createCall(GRACE))), GRACE);
   }
 
   /** Repeats an attempt until it succeeds. There is no timeout after a fault, which may delay a start indefinitely. */
@@ -196,9 +196,8 @@ export class ServerNode extends ProgramNode<ServerCluster> {
   }
 
   private async answer(operation: ClientOperation): Promise<ClientReply> {
-    if (!this.shared.operations.includes(operation.op))
-      return failed("unsupported", `the adapter has no '${operation.op}'`);
-    if (operation.op !== "scan") return this.execute(operation);
+    if (!this.shared.methods.has(operation.op)) return failed("unsupported", `the adapter has no '${operation.op}'`);
+    if (operation.op !== "scan" || isFlattened(operation)) return this.execute(operation);
     // No client has written the trial's keys, so no client may see them. Further pairs take their places.
     const { trialKeys } = this.shared;
     const reply = await this.execute({ ...operation, limit: operation.limit + trialKeys.length });
@@ -212,22 +211,25 @@ export class ServerNode extends ProgramNode<ServerCluster> {
   private async execute(operation: ClientOperation, ofTrial?: AdapterCall): Promise<ClientReply> {
     const call = ofTrial ?? this.createCall(OPERATION_TIMEOUT);
     const { adapter, shortValues } = this.shared;
-    const op = operation.op as AdaptedOperation;
+    const { op } = operation;
+    const method = this.shared.methods.get(op) as MethodDefinition;
     const noteReply = this.watchOperation(operation);
     const given = { ...(shortValues?.shorten(operation) ?? operation) };
-    const result = await call.run(op, (client) => adapter[op]?.(given as never, client));
-    const reply = decodeResult(op, result, call);
+    const result = await call.run(op, (client) =>
+      Reflect.apply(Reflect.get(adapter, op) as () => unknown, adapter, [given, client]),
+    );
+    const reply = decodeResult(op, method, result, call);
     noteReply(reply);
     if (ofTrial === undefined) {
       call.traceResult(result);
-      this.checkReply(op, reply, call);
+      this.checkReply(op, method, reply, call);
     }
     return reply.ok && shortValues ? { ...reply, value: shortValues.restore(reply.value) } : reply;
   }
 
-  private checkReply(op: AdaptedOperation, reply: ClientReply, call: AdapterCall): void {
+  private checkReply(op: string, method: MethodDefinition, reply: ClientReply, call: AdapterCall): void {
     const { trial, unknownOutcomes, hasFaultStruck } = this.shared;
-    if (trial.isErrorTakenForAnswer(op, reply, call))
+    if (trial.isErrorTakenForAnswer(method, reply, call))
       throw blameAdapter(
         op,
         `took an error for an answer: it gave ${describeReply(reply)} (${call.describe()}); return nothing for such a reply, or { unavailable: text }`,

@@ -8,16 +8,15 @@ export class ShortValues {
   private readonly padded = new Map<DataValue, string>();
 
   shorten(operation: ClientOperation): ClientOperation {
-    if (operation.op === "write") return { ...operation, value: this.strip(operation.value) };
-    if (operation.op !== "cas") return operation;
-    return { ...operation, from: operation.from && this.strip(operation.from), to: this.strip(operation.to) };
+    const texts = Object.entries(operation).filter((field): field is [string, string] => typeof field[1] === "string");
+    return { ...operation, ...Object.fromEntries(texts.map(([name, text]) => [name, this.strip(text)])) };
   }
 
   /** A value that nobody wrote is passed on, so that the checkers report it. */
   restore(result: DataValue): DataValue {
-    return Array.isArray(result)
-      ? result.map((part: DataValue) => this.restore(part))
-      : (this.padded.get(result) ?? result);
+    if (Array.isArray(result)) return result.map((part: DataValue) => this.restore(part));
+    if (typeof result !== "object" || result === null) return this.padded.get(result) ?? result;
+    return Object.fromEntries(Object.entries(result).map(([name, part]) => [name, this.restore(part)]));
   }
 
   private strip(value: string): string {

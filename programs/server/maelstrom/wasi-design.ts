@@ -54,7 +54,7 @@ export function wasiDesign(file: string | URL, options: WasiOptions = {}): Desig
     throw new TypeError(`wasiDesign: "scan" needs strings: true, because numbered keys have another order`);
   const { args = [], env = {}, strings = false, operations = LIN_KV, ...common } = options;
   return createProgramDesign(loadProgram(file), common, {
-    operations,
+    work: { operations },
     nameMessage,
     createRun(settings, config) {
       const given = {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { definitionOfOperation, PLANNED_NAMES, toClientOperation } from "../../../runs/plans/operation-table.ts";
-import type { Plan, PlannedOperation } from "../../../runs/plans/plan.ts";
+import type { Plan, PlannedOperation, WorkloadKind } from "../../../runs/plans/plan.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { WORKLOADS } from "../../../runs/plans/workload-table.ts";
 import { runPlanOn } from "../../../runs/run.ts";
@@ -11,7 +11,9 @@ import { effectOf, type KeyedOperation } from "../../../topologies/effect.ts";
 import { isReadOnly } from "../../../topologies/operation.ts";
 import { failed } from "../../../topologies/refusal.ts";
 
-const examples = PLANNED_NAMES.map((op) => definitionOfOperation(op).example("k", 2, 12));
+const examples = PLANNED_NAMES.filter((op) => op !== "custom").map((op) =>
+  definitionOfOperation(op).example("k", 2, 12),
+);
 const changes = examples.filter((operation) => !isReadOnly(toClientOperation(operation)));
 
 /** Runs a first change and then an example, on a store that may acknowledge the example without keeping it. */
@@ -30,7 +32,7 @@ async function findingsOf(example: PlannedOperation, forgets: boolean) {
     },
   });
   const { workload } = definitionOfOperation(example.op);
-  const first = definitionOfOperation(WORKLOADS[workload].change).example("k", 1, 12);
+  const first = definitionOfOperation(WORKLOADS[workload as WorkloadKind].change).example("k", 1, 12);
   const plan: Plan = {
     ...calmPlan(design),
     clients: [{ name: "client", workload, steps: [first, example].map((operation) => ({ wait: 0, operation })) }],

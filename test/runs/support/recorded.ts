@@ -24,7 +24,7 @@ export function recorded(
       process,
       start,
       op,
-      f: definitionOfOperation(op).f,
+      f: definitionOfOperation(op).f as string,
       readOnly: READS.has(f),
       by: "client",
       workload: "register",

@@ -51,7 +51,7 @@ function serve(method: string, key: string, body: string, data: Map<string, stri
   return status;
 }
 
-function createProgram(handle: Handler): Program {
+export function createProgram(handle: Handler): Program {
   const data = new Map<string, string>();
   const launcher: Awaited<ReturnType<Program["open"]>> = {
     close: () => Promise.resolve(data.clear()),

@@ -9,6 +9,7 @@ import type { ClientReply } from "../../../../topologies/protocol.ts";
 import { failed } from "../../../../topologies/refusal.ts";
 import { assemble, storeSource } from "../../wasi/programs.ts";
 import { runServer } from "./fake-server.ts";
+import { builtInMethods } from "../../../../programs/server/adapter/adapted-operations.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-server-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -31,7 +32,7 @@ test.each<[object, string]>([
 });
 
 test("the trial outlasts a wrong read, and meanwhile names it rather than a follower's refusal", () => {
-  const trial = new AdapterTrial(["read", "write"]);
+  const trial = new AdapterTrial(builtInMethods(["read", "write"]));
   const call = { describe: () => "GET /k → 200" } as AdapterCall;
   const answer = (reply: ClientReply): void => trial.step && trial.judge(trial.step, "n0", reply, call);
   for (const reply of [found(null), found("old"), failed("unavailable", "")]) answer(reply);

@@ -1,0 +1,169 @@
+/** Judges the history of a key by searching for an order in which a user's sequential model gives the same results. */
+import type { HistoryValue } from "../../checkers/history.ts";
+import { checkAgainst } from "../../checkers/linearizability/check-linearizable.ts";
+import { InternedMachine } from "../../checkers/linearizability/interned-machine.ts";
+import { ILLEGAL } from "../../checkers/linearizability/machine.ts";
+import type { Subject } from "../../checkers/linearizability/model.ts";
+import { canonicalText } from "../../checkers/linearizability/value-table.ts";
+import { withOrigin } from "../../host/error-origin.ts";
+import { describeCall, describeData } from "../../runs/workloads/calls.ts";
+import { copyData, findNonJson } from "../../runs/workloads/plain-data.ts";
+import { previewValue } from "../../topologies/preview-value.ts";
+import type { KeyVerdict, Workload, WorkloadCall, WorkloadOperation } from "../../topologies/workload.ts";
+import type { SequentialModel } from "./definition.ts";
+import { followsChange, toMessage, toOperation } from "./judge-by-check.ts";
+
+/** A step of a user's model takes about this many times as long as one of a built-in model. */
+const COST_OF_STEP = 25;
+/** How many of the calls before the one that fits no order a story shows. */
+const SHOWN_CALLS = 6;
+
+/** What a step has returned. States are JSON texts, so that equal ones are found and no step can change an earlier one. */
+interface StepResult {
+  readonly state: string;
+  /** Undefined if the result is not compared. */
+  readonly value: HistoryValue | undefined;
+}
+
+type Step = (state: string, call: WorkloadCall) => StepResult;
+
+export function judgeByModel<State, Request>(
+  model: SequentialModel<State, Request>,
+  operations: readonly WorkloadOperation[],
+): Workload["judge"] {
+  const problem = findNonJson(model.initial);
+  if (problem !== undefined)
+    throw new TypeError(`defineWorkload: the model's 'initial' must be JSON data, but has ${problem}`);
+  const initial = JSON.stringify(model.initial);
+  const reads = new Set(operations.flatMap(({ name, readOnly }) => (readOnly ? name : [])));
+  const step = createCheckedStep(model, reads);
+
+  return ({ history }, steps) => {
+    const machine = new ModelMachine(step, initial, history, reads);
+    const result = checkAgainst(
+      { check: () => {}, observes: ({ f }) => reads.has(f), machineOf: (subject) => machine.load(subject) },
+      history.map((call) => toOperation(call, call.op, null)),
+      { steps: Math.ceil(steps / COST_OF_STEP) },
+    );
+    const violations = result.longest
+      .filter(({ verdict }) => verdict === "invalid")
+      .flatMap(({ unplaced, state }) =>
+        history
+          .filter(({ index }) => unplaced.includes(index))
+          .map((culprit) => describeViolation(culprit, step(JSON.stringify(state), culprit), history, reads)),
+      );
+    return {
+      violations,
+      undecided: result.unknown === undefined ? [] : [result.unknown],
+      hasEvidence: followsChange(history, reads, ({ op }) => machine.compared.has(op)),
+    };
+  };
+}
+
+function describeViolation(
+  culprit: WorkloadCall,
+  { value: expected = null }: StepResult,
+  history: readonly WorkloadCall[],
+  reads: ReadonlySet<string>,
+): KeyVerdict["violations"][number] {
+  const earlier = history.filter(
+    (call) =>
+      call !== culprit &&
+      call.start < culprit.end &&
+      call.outcome !== "fail" &&
+      (call.outcome === "ok" || !reads.has(call.op)),
+  );
+  const params = { call: describeCall(culprit), value: describeData(culprit.value) };
+  const differs = canonicalText(expected) !== canonicalText(culprit.value);
+  return {
+    anomaly: "nonlinearizable",
+    operations: [culprit, ...earlier.slice(-SHOWN_CALLS).reverse()].map(({ index }) => index),
+    message: toMessage(
+      differs
+        ? { id: "workload-no-order-expected", params: { ...params, expected: describeData(expected) } }
+        : { id: "workload-no-order", params },
+    ),
+    isLoss: false,
+  };
+}
+
+/** Returns the model's step, which throws a TypeError that names the model at each of its mistakes. */
+function createCheckedStep<State, Request>(model: SequentialModel<State, Request>, reads: ReadonlySet<string>): Step {
+  return (before, call) => {
+    const { op, key } = call;
+    const refuse = (deed: string): TypeError =>
+      withOrigin(new TypeError(`the model's step for ${describeCall(call)} ${deed}`), Reflect.get(model, "step"));
+    const given = JSON.parse(before) as State;
+    const result: unknown = model.step(given, { op, key, ...copyData(call.arguments) } as Request);
+    const isObject = Object.prototype.toString.call(result) === "[object Object]";
+    if (!isObject || Object.keys(result as object).some((field) => field !== "state" && field !== "value"))
+      throw refuse(`returned ${previewValue(result)}; return { state, value }, or one of them`);
+    const { state = given, value = null } = result as { readonly state?: unknown; readonly value?: HistoryValue };
+    const problem = findNonJson([state, value]);
+    if (problem !== undefined) throw refuse(`returned ${problem}, which is not JSON data`);
+    const after = JSON.stringify(state);
+    const isCompared = Object.hasOwn(result as object, "value");
+    if (reads.has(op) && after !== before) throw refuse("changed the state, although the operation is readOnly");
+    if (reads.has(op) && !isCompared) throw refuse("returned no 'value', although the operation is readOnly");
+    return { state: after, value: isCompared ? copyData(value) : undefined };
+  };
+}
+
+/** A call, and the text that the model must give as its result; undefined if the result is unknown. */
+interface CallKind {
+  readonly call: WorkloadCall;
+  readonly result: string | undefined;
+}
+
+class ModelMachine extends InternedMachine<CallKind> {
+  /** The operations whose results the model has compared. */
+  readonly compared = new Set<string>();
+  private readonly takeStep: Step;
+  private readonly calls: ReadonlyMap<number, WorkloadCall>;
+  private readonly reads: ReadonlySet<string>;
+  private readonly states: string[];
+  private readonly numbers: Map<string, number>;
+  private size = 0;
+
+  constructor(step: Step, initial: string, history: readonly WorkloadCall[], reads: ReadonlySet<string>) {
+    super();
+    this.takeStep = step;
+    this.calls = new Map(history.map((call) => [call.index, call]));
+    this.reads = reads;
+    this.states = [initial];
+    this.numbers = new Map([[initial, this.initial]]);
+  }
+
+  load({ operations }: Subject): this {
+    this.reset(operations.length);
+    for (const [place, { index }] of operations.entries()) {
+      const call = this.calls.get(index) as WorkloadCall;
+      const result = call.outcome === "ok" ? canonicalText(call.value) : undefined;
+      const identity = JSON.stringify([call.op, call.arguments, result]);
+      this.assign(place, identity, this.reads.has(call.op), () => ({ call, result }));
+    }
+    return this;
+  }
+
+  describe(order: readonly number[]): HistoryValue {
+    const last = order.reduce((state, place) => this.step(state, this.kindOf[place] as number), this.initial);
+    return JSON.parse(this.states[last] as string) as HistoryValue;
+  }
+
+  protected work(before: number, { call, result }: CallKind): number {
+    const { state, value } = this.takeStep(this.states[before] as string, call);
+    if (value !== undefined && result !== undefined) {
+      this.compared.add(call.op);
+      if (canonicalText(value) !== result) return ILLEGAL;
+    }
+    const known = this.numbers.get(state);
+    if (known !== undefined) return known;
+    this.size += state.length;
+    this.numbers.set(state, this.states.length);
+    return this.states.push(state) - 1;
+  }
+
+  protected stateBytes(): number {
+    return this.size;
+  }
+}

@@ -1,0 +1,149 @@
+/** The ready-made workload of a lock with fencing tokens. */
+import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
+import type { KeyHistory, WorkloadOf, WorkloadCall, WorkloadClient } from "../../topologies/workload.ts";
+import { defineWorkload } from "./define-workload.ts";
+import type { WorkloadProblem } from "./definition.ts";
+import { checkDuration, GRACE_PERIODS } from "./durations.ts";
+
+/** The operations of {@link lockWorkload}. `acquire` returns a fencing token, or null if the lock is held. */
+export type LockOperation =
+  | { readonly op: "acquire"; readonly key: string; readonly owner: string }
+  | { readonly op: "release"; readonly key: string; readonly owner: string; readonly token: number };
+
+interface Grant {
+  readonly owner: string;
+  readonly token: number;
+  readonly call: WorkloadCall;
+}
+
+/** How long the final calls wait for a lock without a lease, whose service may refuse for a while after a failover. */
+const WITHOUT_LEASE: Duration = 5 * SECOND;
+/** A server may count in whole milliseconds, so that a lease ends up to one of them early. */
+const CLOCK_TICK: Duration = MILLISECOND;
+
+/**
+ * A lock that no two clients hold at once, and each of whose grants has a higher token than all earlier ones. A `release`
+ * has no effect if its token no longer holds the lock. Clients sometimes release late or never. Each `acquire` has an
+ * owner of its own.
+ *
+ * @param options `lease` is the time for which a lock lasts unless it is released. Default: for ever
+ */
+export function lockWorkload(options: { readonly lease?: Duration } = {}): WorkloadOf<LockOperation> {
+  checkDuration("lockWorkload", "lease", false, options);
+  const { lease = Infinity } = options;
+  return defineWorkload<never, LockOperation>({
+    operations: {
+      acquire: {
+        weight: 3,
+        arguments: ({ unique }) => ({ owner: unique }),
+        answer: {
+          expected: "the token, a number, or null if the lock is held",
+          fits: (value) => value === null || typeof value === "number",
+        },
+        async run(client, drawn) {
+          const [grant] = grantsIn([await client.call("acquire", drawn)]);
+          // A lock that is still held when a fault strikes is released by a later step, or never.
+          if (grant === undefined || client.random.chance(1, 2)) return;
+          await client.sleep(client.random.pick([0, 0, MILLISECOND, 20 * MILLISECOND]));
+          await release(client, grant);
+        },
+      },
+      release: {
+        async run(client) {
+          const grants = grantsIn(client.history());
+          if (grants.length === 0) return void (await client.call("acquire"));
+          // The latest grant usually frees the lock. The release of an earlier one must leave it to its holder.
+          await release(client, client.random.pick(grants.slice(-client.random.pick([1, 1, 2, 4]))));
+        },
+      },
+    },
+    finish: (client, since) => acquireAgain(client, since + GRACE_PERIODS * (options.lease ?? WITHOUT_LEASE), lease),
+    check: (history) => [...checkGrants(history, lease), ...findStuckLock(history, lease)],
+    trusted: true,
+  });
+}
+
+function grantsIn(history: readonly WorkloadCall[]): Grant[] {
+  return history.flatMap((call) =>
+    call.op === "acquire" && typeof call.value === "number"
+      ? { owner: call.arguments["owner"] as string, token: call.value, call }
+      : [],
+  );
+}
+
+function release(client: WorkloadClient, { owner, token }: Grant): Promise<WorkloadCall> {
+  return client.call("release", { owner, token });
+}
+
+function releasesOf({ owner }: Grant, history: readonly WorkloadCall[]): WorkloadCall[] {
+  return history.filter(
+    (call) => call.op === "release" && call.arguments["owner"] === owner && call.outcome !== "fail",
+  );
+}
+
+/** Returns the grants that may still hold the lock unless their lease has ended. */
+function findUnreleased(history: readonly WorkloadCall[]): Grant[] {
+  return grantsIn(history).filter((grant) => !releasesOf(grant, history).some(({ outcome }) => outcome === "ok"));
+}
+
+/** Whether the lock may be held for good, by a grant whose answer never arrived. */
+function mayBeOrphaned(history: readonly WorkloadCall[], lease: Duration): boolean {
+  return history.some(
+    ({ op, outcome, final }) => op === "acquire" && outcome === "info" && (final || lease === Infinity),
+  );
+}
+
+/** The first attempt shows whether a holder was forgotten, and the grant whether the tokens were. */
+async function acquireAgain(client: WorkloadClient, deadline: number, lease: Duration): Promise<boolean> {
+  for (let refusals = 0; ;) {
+    const { outcome, value, invoked } = await client.call("acquire");
+    if (outcome !== "ok") continue;
+    if (value !== null || (refusals > 0 && (invoked > deadline || mayBeOrphaned(client.history(), lease)))) return true;
+    // A server may refuse the release of a token that has expired, so each is tried only once in a round.
+    for (const grant of findUnreleased(client.history())) await release(client, grant);
+    if (refusals++ > 0) await client.sleep(Math.ceil(Math.min(lease, WITHOUT_LEASE) / 2));
+  }
+}
+
+/**
+ * Compares each grant with the others. All times are true times, and each doubt counts in the store's favour: a lease may
+ * have begun when `acquire` was invoked, and a release of unknown outcome may have taken effect at once.
+ */
+function checkGrants({ key, history, drift }: KeyHistory, lease: Duration): WorkloadProblem[] {
+  const grants = grantsIn(history).sort((a, b) => a.call.end - b.call.end);
+  const heldUntil = new Map(
+    grants.map((grant) => {
+      const expiry = grant.call.invoked + lease / (1 + drift) - CLOCK_TICK;
+      return [grant, Math.min(expiry, ...releasesOf(grant, history).map(({ invoked }) => invoked))];
+    }),
+  );
+  return grants.flatMap((grant, place): WorkloadProblem[] => {
+    const report = (kind: string, id: string, other: Grant, more: readonly WorkloadCall[] = []): WorkloadProblem[] => {
+      const params = { key, owner: grant.owner, token: grant.token, other: other.owner, otherToken: other.token };
+      return [{ kind, message: { id, params }, calls: [grant.call, other.call, ...more] }];
+    };
+    const same = grants.slice(0, place).find(({ token }) => token === grant.token);
+    if (same !== undefined) return report("token-repeated", "workload-token-repeated", same);
+    const higher = grants.findLast(({ token, call }) => call.end < grant.call.start && token > grant.token);
+    if (higher !== undefined) return report("token-went-back", "workload-token-back", higher);
+    // The lower token was granted first, so its hold must have ended before this grant was answered.
+    const holder = grants.findLast(
+      (other) => other.token < grant.token && grant.call.completed < (heldUntil.get(other) ?? 0),
+    );
+    if (holder === undefined) return [];
+    const releases = history.filter(
+      ({ op, start, end }) => op === "release" && start < grant.call.end && end > holder.call.start,
+    );
+    return report("two-holders", "workload-two-holders", holder, releases.slice(-2));
+  });
+}
+
+function findStuckLock({ key, history, finalReads, isFinished }: KeyHistory, lease: Duration): WorkloadProblem[] {
+  const last = finalReads.at(-1);
+  if (!isFinished || last === undefined || last.value !== null || mayBeOrphaned(history, lease)) return [];
+  if (lease === Infinity && findUnreleased(history).length > 0) return [];
+  const calls = grantsIn(history)
+    .slice(-1)
+    .flatMap((grant) => [grant.call, ...releasesOf(grant, history).slice(-1)]);
+  return [{ kind: "stays-locked", message: { id: "workload-stays-locked", params: { key } }, calls: [last, ...calls] }];
+}

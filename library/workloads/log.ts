@@ -1,0 +1,158 @@
+/** The ready-made workload of an append-only log with offsets. */
+import type { Operation } from "../../checkers/history.ts";
+import { checkKafka } from "../../checkers/kafka/kafka.ts";
+import { describeValue } from "../../checkers/support/describe-value.ts";
+import type { Violation } from "../../checkers/verdict.ts";
+import { SECOND } from "../../host/time.ts";
+import type { KeyHistory, WorkloadOf, WorkloadCall, WorkloadClient } from "../../topologies/workload.ts";
+import { defineWorkload } from "./define-workload.ts";
+import type { WorkloadProblem } from "./definition.ts";
+import { callsAt, toOperation } from "./judge-by-check.ts";
+
+/** The operations of {@link logWorkload}. `append` returns its offset, and `poll` returns `[[offset, value], ...]`. */
+export type LogOperation =
+  | { readonly op: "append"; readonly key: string; readonly value: string }
+  | { readonly op: "poll"; readonly key: string; readonly from: number };
+
+type LogRecord = readonly [offset: number, value: string];
+
+/** A record, and a call that has shown it. */
+interface Sighting {
+  readonly offset: number;
+  readonly value: string;
+  readonly call: WorkloadCall;
+}
+
+/** How often the final polls may find nothing new, a second apart, before they give up on a node that lags. */
+const EMPTY_POLLS = 10;
+
+const isOffset = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
+const isRecord = (given: unknown): boolean =>
+  Array.isArray(given) && isOffset(given[0]) && typeof given[1] === "string";
+
+/**
+ * A log in which each record keeps its offset for ever. Offsets grow, and may have gaps. A poll returns the next records from
+ * an offset on, and may lag behind, but must not leave one out. At the end, the whole log is read.
+ */
+export function logWorkload(): WorkloadOf<LogOperation> {
+  return defineWorkload<never, LogOperation>({
+    operations: {
+      append: {
+        arguments: ({ payload }) => ({ value: payload }),
+        answer: { expected: "the offset, a whole number of at least 0", fits: isOffset },
+      },
+      poll: {
+        readOnly: true,
+        answer: {
+          expected: "[[offset, value], ...] with the text of each record",
+          fits: (value) => Array.isArray(value) && value.every(isRecord),
+        },
+        // Most consumers follow the end of the log, where a failover does its damage. Others read it again.
+        async run(client) {
+          const latest = client.history().findLast((call) => sightingsOf(call).length > 0);
+          const end = (latest && sightingsOf(latest).at(-1)?.offset) ?? 0;
+          const from = client.random.pick([end + 1, end, end, Math.max(0, end - 3), client.random.between(0, end), 0]);
+          await client.call("poll", { from });
+        },
+      },
+    },
+    finish: readWholeLog,
+    check: checkLog,
+    trusted: true,
+  });
+}
+
+function sightingsOf(call: WorkloadCall): Sighting[] {
+  if (call.outcome !== "ok") return [];
+  if (call.op === "append") return [{ offset: call.value as number, value: call.arguments["value"] as string, call }];
+  return (call.value as readonly LogRecord[]).map(([offset, value]) => ({ offset, value, call }));
+}
+
+/** Appends a last record and polls up to it, because an empty answer may come from a node that merely lags. */
+async function readWholeLog(client: WorkloadClient): Promise<boolean> {
+  let last = await client.call("append");
+  while (last.outcome !== "ok") last = await client.call("append");
+  let from = 0;
+  for (let empty = 0; from <= (last.value as number);) {
+    const poll = await client.call("poll", { from });
+    const next = Math.max(from, ...sightingsOf(poll).map(({ offset }) => offset + 1));
+    if (poll.outcome === "ok" && next === from) {
+      if (++empty > EMPTY_POLLS) return false;
+      await client.sleep(SECOND);
+    }
+    from = next;
+  }
+  return true;
+}
+
+function checkLog({ key, history, finalReads }: KeyHistory): WorkloadProblem[] {
+  const sightings = history.flatMap(sightingsOf);
+  const { violations } = checkKafka(history.flatMap(toKafka), { startsEmpty: true });
+  const contradictions = violations
+    // That checker takes a record for lost if nobody has polled it, even if the final polls did not get so far.
+    .filter(({ kind }) => kind !== "lost-write")
+    .map((found) => ({ kind: found.kind, message: found.message, calls: callsOf(found, history, sightings) }));
+  return [...findLostRecords(key, sightings, finalReads), ...contradictions, ...findLowOffsets(key, sightings)];
+}
+
+/** Each poll says where it begins, as a new "assign" does. So one of unknown outcome has taken nothing, and is left out. */
+function toKafka(call: WorkloadCall): Operation[] {
+  const { op, key, outcome, value: result } = call;
+  const { value = null } = call.arguments;
+  if (op === "append") return [toOperation(call, "send", [["send", key, value]], [["send", key, [result, value]]])];
+  if (outcome !== "ok") return [];
+  return [toOperation(call, "assign", [key]), toOperation(call, "poll", [["poll"]], [["poll", { [key]: result }]])];
+}
+
+/** For two records at one offset, and for one record at two, the checker names the offsets instead of the calls. */
+function callsOf(
+  { kind, operations, message: { params } }: Violation,
+  history: readonly WorkloadCall[],
+  sightings: readonly Sighting[],
+): WorkloadCall[] {
+  if (operations.length > 0) return callsAt(history, operations);
+  const there = sightings.filter(({ offset }) => offset === params["offset"]);
+  const pairs = there.flatMap((first) => {
+    const second =
+      kind === "duplicate"
+        ? sightings.find(({ offset, value }) => offset === params["other"] && value === first.value)
+        : there.find(({ value }) => value !== first.value);
+    return second === undefined ? [] : [[first.call, second.call]];
+  });
+  return (pairs[0] ?? []).sort((a, b) => b.end - a.end);
+}
+
+/** Finds the records that were acknowledged or polled before the final polls, and that those lack. */
+function findLostRecords(
+  key: string,
+  sightings: readonly Sighting[],
+  finalReads: readonly WorkloadCall[],
+): WorkloadProblem[] {
+  const polls = finalReads.filter(({ op }) => op === "poll");
+  const known = new Set(polls.flatMap(sightingsOf).map(({ value }) => value));
+  return sightings.flatMap(({ offset, value, call }) => {
+    if (call.final || known.has(value)) return [];
+    known.add(value);
+    const poll = polls.findLast((each) => (each.arguments["from"] as number) <= offset);
+    const message = { id: "workload-lost-record", params: { key, offset, value: describeValue(value) } };
+    return { kind: "lost-record", message, calls: poll === undefined ? [call] : [poll, call], lost: true };
+  });
+}
+
+/** Finds the first append whose offset is below one that was known before it began. */
+function findLowOffsets(key: string, sightings: readonly Sighting[]): WorkloadProblem[] {
+  for (const { offset, value, call } of sightings) {
+    if (call.op !== "append") continue;
+    const higher = sightings.find((other) => other.call.end < call.start && other.offset > offset);
+    if (higher === undefined) continue;
+    const params = {
+      key,
+      offset,
+      value: describeValue(value),
+      otherOffset: higher.offset,
+      other: describeValue(higher.value),
+    };
+    return [{ kind: "offset-went-back", message: { id: "workload-offset-back", params }, calls: [call, higher.call] }];
+  }
+  return [];
+}

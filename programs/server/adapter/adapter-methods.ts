@@ -1,0 +1,52 @@
+/** Finds out which operations an adapter carries out, and checks that it has the methods for them. */
+import { fieldsOf } from "../../../host/message-name.ts";
+import { definitionOfOperation } from "../../../runs/plans/operation-table.ts";
+import type { WorkloadKind } from "../../../runs/plans/plan.ts";
+import { WORKLOADS } from "../../../runs/plans/workload-table.ts";
+import type { Design } from "../../../topologies/design.ts";
+import type { Workload } from "../../../topologies/workload.ts";
+import { ADAPTED_OPERATIONS, builtInMethods, methodsOfWorkload, type MethodTable } from "./adapted-operations.ts";
+
+function workloadOf(adapter: object): Workload | undefined {
+  return fieldsOf(adapter)["workload"] as Workload | undefined;
+}
+
+/**
+ * Names the methods that an adapter may have.
+ *
+ * @param options the names of all other options
+ * @throws TypeError if its workload is none, or has an operation that is named like an option
+ */
+export function listMethodNames(adapter: object, options: readonly string[]): readonly string[] {
+  const workload = workloadOf(adapter);
+  if (workload === undefined) return ADAPTED_OPERATIONS;
+  if (typeof fieldsOf(workload)["judge"] !== "function")
+    throw new TypeError(`serverDesign: 'workload' must be made by a function of "faultline/workloads"`);
+  const names = workload.operations.map(({ name }) => name);
+  const taken = names.find((name) => options.includes(name));
+  if (taken !== undefined)
+    throw new TypeError(
+      `serverDesign: the workload's operation '${taken}' has the name of an option; rename the operation`,
+    );
+  return names;
+}
+
+/** @throws TypeError if a method is missing */
+export function findMethods(adapter: object): { methods: MethodTable; work: Pick<Design, "operations" | "workload"> } {
+  // An operation may be named like a method of every object, such as "valueOf".
+  const has = (name: string): boolean => ![undefined, Reflect.get({}, name)].includes(Reflect.get(adapter, name));
+  const workload = workloadOf(adapter);
+  if (workload !== undefined) {
+    const missing = workload.operations.find(({ name }) => !has(name));
+    if (missing !== undefined)
+      throw new TypeError(`serverDesign needs a method '${missing.name}' for its workload (docs/your-operations.md)`);
+    return { methods: methodsOfWorkload(workload), work: { workload } };
+  }
+  const operations = ADAPTED_OPERATIONS.filter(has);
+  if (operations.length === 0)
+    throw new TypeError("serverDesign needs 'read' and 'write', other operations, or a 'workload' (docs/servers.md)");
+  const needed = operations.flatMap((op) => WORKLOADS[definitionOfOperation(op).workload as WorkloadKind].needs);
+  const missing = needed.find((op) => !has(op));
+  if (missing !== undefined) throw new TypeError(`serverDesign needs '${missing}' (docs/servers.md)`);
+  return { methods: builtInMethods(operations), work: { operations } };
+}

@@ -1,0 +1,76 @@
+/** Gives the history of each key to the judge of a user's workload. */
+import type { Message } from "../../host/text/message.ts";
+import type { ModePromise } from "../../topologies/promises.ts";
+import type { KeyVerdict, Workload, WorkloadCall } from "../../topologies/workload.ts";
+import type { Evidence } from "../judge/evidence.ts";
+import { findingFrom } from "../judge/findings.ts";
+import { DEFAULT_BUDGET } from "../judge/order.ts";
+import { withReads } from "../judge/views.ts";
+import type { Finding } from "../scenario.ts";
+import { toCall } from "./calls.ts";
+import { callWorkload } from "./mistakes.ts";
+import { copyData } from "./plain-data.ts";
+import { CUSTOM_PROBE_KEY } from "./workload-run.ts";
+
+type Scope = Pick<Extract<ModePromise, { readonly property: "workload" }>, "of">;
+
+interface WorkloadResult {
+  readonly findings: readonly Finding[];
+  readonly undecided: readonly Message[];
+  /** Why the history could not have shown a violation, or a loss; undefined if it could. */
+  readonly blindSpot: "no-reads" | "no-final-reads" | undefined;
+}
+
+const WITHOUT_WORKLOAD: WorkloadResult = { findings: [], undecided: [], blindSpot: "no-reads" };
+
+/** Judges a run once for each scope, because the promise, its status and the harms all need the result. */
+export class WorkloadJudgement {
+  private readonly evidence: Evidence;
+  private readonly results = new Map<Scope["of"], WorkloadResult>();
+
+  constructor(evidence: Evidence) {
+    this.evidence = evidence;
+  }
+
+  /** @throws WorkloadError */
+  resultOf({ of = "all" }: Scope = {}): WorkloadResult {
+    const { workload } = this.evidence.topology;
+    if (workload === undefined) return WITHOUT_WORKLOAD;
+    const result = this.results.get(of) ?? this.judgeKeys(workload, of);
+    this.results.set(of, result);
+    return result;
+  }
+
+  private judgeKeys(workload: Workload, of: Scope["of"]): WorkloadResult {
+    const { operations, healing, budget = DEFAULT_BUDGET, drift = 0 } = this.evidence;
+    const covered = of === "primary" ? withReads(operations, ({ role }) => role === "primary") : operations;
+    const histories = new Map<string, WorkloadCall[]>();
+    for (const call of covered.map(toCall)) {
+      if (call.key === CUSTOM_PROBE_KEY) continue;
+      const history = histories.get(call.key) ?? [];
+      histories.set(call.key, history);
+      // The judge may change what it gets, as `sort` does.
+      history.push({ ...call, arguments: copyData(call.arguments), value: copyData(call.value) });
+    }
+    const isFinished = (key: string): boolean => healing?.finishedKeys?.includes(key) === true;
+    const verdicts = callWorkload("the workload's judge", (): KeyVerdict[] =>
+      [...histories].map(([key, history]) => {
+        const finalReads = history.filter(({ final, outcome }) => final && outcome === "ok");
+        return workload.judge({ key, history, finalReads, isFinished: isFinished(key), drift }, budget.steps);
+      }),
+    );
+    const findings = verdicts
+      .flatMap(({ violations }) => violations)
+      .map(({ anomaly, isLoss, message, ...proof }) => {
+        const violation = { ...proof, kind: anomaly, message: { ...message, params: { ...message.params, anomaly } } };
+        return findingFrom(isLoss ? "workload-loss" : "workload-violated", violation, operations);
+      });
+    const isUnread = healing !== undefined && ![...histories.keys()].every(isFinished);
+    const hasEvidence = findings.length > 0 || verdicts.some((verdict) => verdict.hasEvidence);
+    return {
+      findings,
+      undecided: verdicts.flatMap(({ undecided }) => undecided),
+      blindSpot: isUnread && findings.length === 0 ? "no-final-reads" : hasEvidence ? undefined : "no-reads",
+    };
+  }
+}

@@ -1,0 +1,133 @@
+/** Carries out the steps and the final reads of a user's workload, whose calls may depend on earlier answers. */
+import type { Host } from "../../host/host.ts";
+import type { RandomStream } from "../../host/random.ts";
+import { NamedStream } from "../../sim/random.ts";
+import type { Arguments } from "../../topologies/custom-operation.ts";
+import { previewValue } from "../../topologies/preview-value.ts";
+import { findOperation, type Workload, type WorkloadCall, type WorkloadClient } from "../../topologies/workload.ts";
+import type { OperationLog, RecordedOperation } from "../clients/operation-log.ts";
+import type { PlannedOperation } from "../plans/plan.ts";
+import type { WorkloadDefinition } from "../plans/workload-table.ts";
+import { toCall } from "./calls.ts";
+import { drawOperation, sourcesOf } from "./fit-plan.ts";
+import { WorkloadError } from "./mistakes.ts";
+import { copyArguments, copyData } from "./plain-data.ts";
+
+/** The key that only the verifier's probes change. Many queue servers allow only letters and digits in a name. */
+export const CUSTOM_PROBE_KEY = "probe0";
+
+type CustomStep = Extract<PlannedOperation, { readonly op: "custom" }>;
+
+/** Carries out one operation, and returns its record once it has ended, or undefined to give up. */
+export type Perform = (operation: CustomStep) => Promise<RecordedOperation | undefined>;
+
+/** A workload during one run. It is also that run's entry in the table of workloads. */
+export class WorkloadRun implements Pick<WorkloadDefinition, "reads" | "probe"> {
+  /** Returns the true time. */
+  readonly now: () => number;
+  private readonly workload: Workload;
+  private readonly log: OperationLog;
+  private uniques = 0;
+
+  constructor(workload: Workload, log: OperationLog, now: () => number) {
+    this.workload = workload;
+    this.log = log;
+    this.now = now;
+  }
+
+  /** Plans the reads by which nodes are compared with each other. */
+  reads(keys: readonly string[]): PlannedOperation[] {
+    const reads = this.workload.operations.filter(({ readOnly, run }) => readOnly && run === undefined);
+    const random = new NamedStream("workload/reads");
+    return keys.flatMap((key) => reads.map((read) => drawOperation(read, key, sourcesOf(random, this.unique()))));
+  }
+
+  probe(number: number): PlannedOperation {
+    const sources = sourcesOf(new NamedStream(`workload/probe/${number}`), this.unique());
+    return drawOperation(this.workload.probe, CUSTOM_PROBE_KEY, sources);
+  }
+
+  async runStep(host: Host, step: CustomStep, perform: Perform): Promise<void> {
+    const { name, key, seed = 0 } = step;
+    const { run = (client: WorkloadClient, given: Arguments) => client.call(name, given) } =
+      findOperation(this.workload, name) ?? {};
+    const random = new NamedStream(`workload/step/${seed}`);
+    // The workload may change its arguments, which must reach neither the plan nor a later run.
+    await this.runScript(`the workload's '${name}'`, { host, key, random, perform }, (client) =>
+      run(client, copyData(step.arguments)),
+    );
+  }
+
+  /**
+   * @param since true time from which the cluster works, and no other client does
+   * @returns whether the final reads of the key are complete; undefined if `perform` has given up
+   */
+  finish(host: Host, key: string, since: number, perform: Perform): Promise<boolean | undefined> {
+    const random = new NamedStream(`workload/finish/${key}`);
+    return this.runScript("the workload's 'finish'", { host, key, random, perform }, (client) =>
+      this.workload.finish(client, since),
+    );
+  }
+
+  /** @throws WorkloadError, unless it is the design's own client that has thrown */
+  private runScript<Result>(
+    part: string,
+    { host, key, random, perform }: { host: Host; key: string; random: RandomStream; perform: Perform },
+    script: (client: WorkloadClient) => Promise<Result>,
+  ): Promise<Result | undefined> {
+    return new Promise((resolve, reject) => {
+      let isCalling = false;
+      const fail = (cause: unknown): void => reject(new WorkloadError(part, cause));
+      const call = (op: string, given?: Arguments): Promise<WorkloadCall> => {
+        if (isCalling) throw new TypeError("a client makes one call at a time; is an await missing?");
+        const operation = this.planCall(op, key, random, given);
+        isCalling = true;
+        // After an error, the script never goes on, because it could catch the error and hide it.
+        return new Promise((answer) => {
+          perform(operation).then((recorded) => {
+            if (recorded === undefined) return resolve(undefined);
+            isCalling = false;
+            const problem = this.findWrongAnswer(recorded);
+            if (problem === undefined) answer({ ...toCall(recorded), value: copyData(toCall(recorded).value) });
+            else fail(new TypeError(problem));
+          }, reject);
+        });
+      };
+      const client: WorkloadClient = {
+        key,
+        random,
+        call,
+        history: () => this.log.operations.filter((operation) => operation.key === key).map(toCall),
+        unique: () => this.unique(),
+        sleep: (duration) => host.clock.sleep(duration),
+        now: this.now,
+      };
+      const run = async (): Promise<void> => {
+        const result = await script(client);
+        if (isCalling) throw new TypeError("it returned before its call had ended; is an await missing?");
+        resolve(result);
+      };
+      run().catch(fail);
+    });
+  }
+
+  private planCall(op: string, key: string, random: RandomStream, given: Arguments | undefined): CustomStep {
+    const operation = findOperation(this.workload, op);
+    if (operation === undefined) {
+      const names = this.workload.operations.map(({ name }) => name).join(", ");
+      throw new TypeError(`there is no operation ${previewValue(op)}, only ${names}`);
+    }
+    if (given === undefined) return drawOperation(operation, key, sourcesOf(random, this.unique()));
+    return { op: "custom", name: op, key, arguments: copyArguments(op, given), readOnly: operation.readOnly };
+  }
+
+  private findWrongAnswer({ f, outcome, value = null, node }: RecordedOperation): string | undefined {
+    const rule = findOperation(this.workload, f)?.answer;
+    if (outcome !== "ok" || rule === undefined || rule.fits(value)) return undefined;
+    return `${node} answered '${f}' with the value ${previewValue(value)}, which must be ${rule.expected}`;
+  }
+
+  private unique(): string {
+    return `u${++this.uniques}`;
+  }
+}
