@@ -17,6 +17,7 @@ import { printStory } from "../terminal/print-story.ts";
 import { countRow, printShortList, printTested, printTestedSummary, withSeed } from "../terminal/print-tested.ts";
 import { printWrapped, type Terminal } from "../terminal/terminal.ts";
 import { wordsOf } from "../terminal/usage-error.ts";
+import { listUnmetAssertions, printAssertions } from "./describe-assertions.ts";
 import { knownOptions, printKnown, printNewFindings, printNothingNew } from "./describe-known.ts";
 import type { FoundCase, HuntOutcome } from "./hunt-design.ts";
 
@@ -27,6 +28,7 @@ const WANTED_RUNS = 1000;
 
 export function resultOfHunt(outcome: HuntOutcome): HuntResult {
   const { request, runs, entries, allowedHarms, untried, known, knownRuns } = outcome;
+  const assertions = outcome.counts.tested?.assertions;
   return {
     seed: request.seed,
     runs,
@@ -39,6 +41,7 @@ export function resultOfHunt(outcome: HuntOutcome): HuntResult {
     untried,
     known,
     knownRuns,
+    ...(assertions && { unmetAssertions: listUnmetAssertions(assertions) }),
   };
 }
 
@@ -123,6 +126,7 @@ function printFindings(out: Terminal, outcome: HuntOutcome, verbose: boolean): v
   if (!hasGoneOn) return;
   out.write("\n");
   printEffort();
+  printAssertions(out, outcome.counts.tested?.assertions, verbose);
   printKnown(out, outcome);
   printNewFindings(out, outcome);
 }
@@ -151,7 +155,7 @@ function printFailed(out: Terminal, { plan: { scenario, seed }, run: { failure }
   printWrapped(out, `! ${out.say(id, { scenario, seed, reason: failure?.message ?? "" })}`, "  ", out.red);
 }
 
-/** Prints the verdict of a hunt without a finding. Without `verbose`, that takes at most five lines. */
+/** Prints the verdict of a hunt without a finding. Without `verbose`, that takes at most five lines, apart from assertions. */
 function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): void {
   const { entries, counts, untried, problems, verdict, interrupted } = outcome;
   const tally = new DataTally();
@@ -162,6 +166,7 @@ function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): v
   if (verbose || (counts.seeds === 0 && !interrupted)) printLists(out, outcome);
   // A gap says itself that nothing was tested, and may need several lines for its remedy.
   else if (!problems.some(isGap)) printTestedSummary(out, counts);
+  printAssertions(out, counts.tested?.assertions, verbose);
   const runs = counted("run", counts.seeds, out.language);
   printKnown(out, outcome);
   if (verdict === "nothing-found" || verdict === "nothing-new") {

@@ -71,6 +71,8 @@ export interface HuntOutcome extends SearchSummary, Pick<HuntResult, "known" | "
   readonly findings: readonly NewFinding[];
 }
 
+type SurveyedSchedule = HuntSchedule & Pick<DesignSurvey, "fittingInvariants" | "breakingPlans">;
+
 /** Searches for runs that break a promise. Shrinks the first run of each new finding, saves it and tells its story. */
 export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   const named = request.known ?? [];
@@ -113,11 +115,15 @@ function countKnownCase(known: KnownCase, all: KnownFindings): HuntResult["known
 }
 
 /** The search pauses while a finding is shrunk, so that an interruption later on still leaves a small case. */
-async function findCases(request: HuntRequest, search: Search, schedule?: HuntSchedule): Promise<FoundCase[]> {
+async function findCases(request: HuntRequest, search: Search, schedule?: SurveyedSchedule): Promise<FoundCase[]> {
   if (schedule === undefined || schedule.tried.length === 0) return [];
   const { design, seed, workers, run, onCounted, known, interrupted } = request;
+  const { breakingPlans = [] } = schedule;
+  // The survey's long plans follow the first run, which shows an assertion that every run breaks with less shrinking.
   const planAt = (index: number): Plan => {
-    const turn = schedule.runAt(index, seed);
+    const ofSurvey = breakingPlans[index - 1];
+    if (ofSurvey !== undefined) return ofSurvey;
+    const turn = schedule.runAt(index === 0 ? 0 : index - breakingPlans.length, seed);
     return drawPlan(turn.scenario, design.id, turn.seed);
   };
   const found: FoundCase[] = [];
@@ -147,10 +153,7 @@ function startTimer(seconds: number): () => boolean {
 }
 
 /** Returns undefined if the hunt was interrupted, or if a run of the survey failed. `search` records that failure. */
-async function scheduleFor(
-  { design, word, run }: HuntRequest,
-  search: Search,
-): Promise<(HuntSchedule & Pick<DesignSurvey, "fittingInvariants">) | undefined> {
+async function scheduleFor({ design, word, run }: HuntRequest, search: Search): Promise<SurveyedSchedule | undefined> {
   const survey = await surveyGuarded(design, run);
   if (survey === undefined) return undefined;
   if ("run" in survey) {
@@ -160,7 +163,8 @@ async function scheduleFor(
   // A model seldom compacts at all, whereas a real engine often has limits that no run reaches.
   if (design.wasiProgram !== undefined && isNeverCleanedUp(survey.storage))
     warnings.add({ kind: "never-compacted", where: word, key: String(survey.storage.writes) });
-  return { ...huntSchedule(design, survey), fittingInvariants: survey.fittingInvariants };
+  const { fittingInvariants, breakingPlans = [] } = survey;
+  return { ...huntSchedule(design, survey), fittingInvariants, breakingPlans };
 }
 
 /** Shrinks and saves a failing run. Returns undefined if the run does not repeat, and records that in `search`. */

@@ -8,6 +8,7 @@ import { render, type Language } from "../messages/render.ts";
 import { REPORT_SCHEMA, type SuiteReport, type SuiteReportEntry } from "../report/suite-report.ts";
 import { storyJson } from "../explain/story/story-json.ts";
 import { sourcesOf } from "../loading/sources.ts";
+import type { Finding } from "../runs/scenario.ts";
 import { summarizeRun } from "../cases/plan-runner.ts";
 
 /** Formats a hunt for programs, as docs/hunting.md describes. It holds no timing, so that equal hunts give equal text. */
@@ -38,6 +39,7 @@ function findingJson(found: NewFinding, language: Language): object {
   return {
     kind: found.finding.kind,
     text: render(found.finding.message, language),
+    assertion: assertionJson(found.finding),
     case: typeof found.file === "string" ? found.file : null,
     minimal: found.minimal,
     fingerprint: found.report.fingerprint,
@@ -46,6 +48,12 @@ function findingJson(found: NewFinding, language: Language): object {
     run: attemptJson(found.attempt),
     runs: found.runs,
   };
+}
+
+function assertionJson({ kind, host: node, time, message: { params } }: Finding): object | undefined {
+  if (kind !== "assertion-broken") return undefined;
+  const { assertion: id, statement: message, type, file, line, details } = params;
+  return { id, message, type, file, line, function: params["function"], details, node, time };
 }
 
 function attemptJson({ plan: { scenario, seed }, run, otherFingerprint }: Attempt): object {

@@ -1,5 +1,11 @@
 import type { Harm } from "../runs/judge/data-outcome.ts";
 import type { FindingKind } from "../runs/scenario.ts";
+import type { Assertion } from "../topologies/assertion.ts";
+
+/** An assertion inside a server that a hunt has not satisfied, and that is no finding. */
+export interface UnmetAssertion extends Assertion {
+  readonly reason: "never-reached" | "never-held" | "broken-beyond-model";
+}
 
 /** What a hunt has tested: its runs and scenarios, and the allowed harms that it found. */
 export interface HuntResult {
@@ -11,7 +17,7 @@ export interface HuntResult {
   readonly allowedHarms: readonly { readonly harm: Harm; readonly runs: number; readonly beyondModel: boolean }[];
   /** The scenarios that cannot test the design. The reason is "not-possible", "beyond-model" or "no-engine". */
   readonly untried: readonly { readonly scenario: string; readonly reason: string }[];
-  /** The finding of each known case, and the number of runs that met it. `detail` names a crash or an invariant. */
+  /** The finding of each known case, and the number of runs that met it. `detail` names a crash, an invariant or an assertion. */
   readonly known: readonly {
     readonly case: string;
     readonly kind: FindingKind;
@@ -21,4 +27,6 @@ export interface HuntResult {
   }[];
   /** The number of runs that met any known finding. Only if it is 0 did the design keep its promises. */
   readonly knownRuns: number;
+  /** Present only if a server has reported any assertion. */
+  readonly unmetAssertions?: readonly UnmetAssertion[];
 }

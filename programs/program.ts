@@ -8,6 +8,12 @@ import type { Host } from "../host/host.ts";
 import type { FaultKind } from "../topologies/fault-model.ts";
 import type { MessageNamer } from "../host/message-name.ts";
 
+/**
+ * The file to which a program writes its assertions. Every runtime passes on what is written there, and stores nothing.
+ * A program can open, truncate and sync the file, and no fault strikes it.
+ */
+export const ASSERTION_FILE = "/dev/antithesis";
+
 /** A user's program that a runtime has loaded and checked. */
 export interface Program {
   readonly path: string;
@@ -62,6 +68,8 @@ export interface ProcessListener {
   /** These two are called with each line that is not blank. */
   readonly stdout: (line: string) => void;
   readonly stderr: (line: string) => void;
+  /** Called with the bytes of each write to {@link ASSERTION_FILE}. */
+  readonly wroteAssertions?: (bytes: Uint8Array) => void;
   /** Called when a handler of requests has panicked, and the program goes on. */
   readonly recovered?: (panic: HandlerPanic) => void;
   /** Called when the program writes to its disk. */

@@ -14,6 +14,7 @@ import type { MetricSummary, RatioSummary } from "../runs/metrics/metrics-tally.
 import type { SeedSample } from "../runs/metrics/resampling.ts";
 import type { FindingKind } from "../runs/scenario.ts";
 import { MISS_REASONS, PROMISE_STATUSES, type Tested } from "../runs/results/tested.ts";
+import { ASSERTION_TYPES } from "../topologies/assertion.ts";
 
 /** The version of the format of `report.json`. Increase it whenever this build would misread an older report. */
 export const REPORT_SCHEMA = 2;
@@ -66,6 +67,19 @@ const tested = v.strictObject({
   actions: v.exactOptional(rows({ name: v.string(), count })),
   writtenAt: v.exactOptional(v.pipe(v.array(v.string()), v.readonly())),
   storage: v.exactOptional(rows({ name: v.string(), count })),
+  assertions: v.exactOptional(
+    rows({
+      id: v.string(),
+      message: v.string(),
+      type: v.picklist(ASSERTION_TYPES),
+      file: v.string(),
+      line: v.number(),
+      function: v.string(),
+      reached: count,
+      held: count,
+      excused: count,
+    }),
+  ),
 }) satisfies v.GenericSchema<unknown, Tested>;
 
 const counts = v.strictObject({

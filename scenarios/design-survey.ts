@@ -34,6 +34,8 @@ export interface DesignSurvey extends FailoverSurvey {
   readonly oldStorage?: StorageSurvey;
   /** The exported names of the ready-made invariants that the design lacks, and that were tested and held. */
   readonly fittingInvariants: readonly string[];
+  /** The plans of the survey in which a server broke an assertion. No scenario need ever break it again. */
+  readonly breakingPlans?: readonly Plan[];
 }
 
 interface FailoverSurvey {
@@ -54,7 +56,7 @@ interface DesignSurveyOptions extends SurveyOptions, Pick<RunPlanOptions, "moreI
   /** Is given each plan before it runs, and may throw to end the survey. */
   readonly beforeRun?: (plan: Plan) => Promise<void>;
   /** Is given the report of each run. */
-  readonly afterRun?: (report: RunReport) => void;
+  readonly afterRun?: (report: RunReport, plan: Plan) => void;
 }
 
 /** The time to take over depends on these, so plans that are paced by a survey must have them too. */
@@ -94,6 +96,16 @@ export function calmPlan(design: Topology): Plan {
 }
 
 export async function surveyDesign(design: Topology, options: DesignSurveyOptions): Promise<DesignSurvey> {
+  const breakingPlans: Plan[] = [];
+  const afterRun = (report: RunReport, plan: Plan): void => {
+    if (report.findings.some(({ kind }) => kind === "assertion-broken")) breakingPlans.push(plan);
+    options.afterRun?.(report, plan);
+  };
+  const survey = await surveyBuilds(design, { ...options, afterRun });
+  return breakingPlans.length === 0 ? survey : { ...survey, breakingPlans };
+}
+
+async function surveyBuilds(design: Topology, options: DesignSurveyOptions): Promise<DesignSurvey> {
   const survey = await surveyNewBuild(design, options);
   if (design.wasiProgram?.upgrade === undefined) return survey;
   return { ...survey, oldStorage: await observeStorage(design, { ...options, build: "old" }) };
@@ -137,7 +149,7 @@ function observeStorage(
         },
         ...(isOver && { observe: () => isOver }),
       });
-      afterRun?.(report);
+      afterRun?.(report, plan);
       return report;
     },
   );
@@ -151,10 +163,10 @@ async function surveyLoneProgram(design: Topology, options: DesignSurveyOptions)
   const [node] = design.place(calmPlan(design).cluster).nodes;
   const [usual, rare] = [new Map<string, Step>(), new Map<string, Step>()];
   const taken: { readonly step: Step; readonly at: Duration }[] = [];
-  const afterRun = (report: RunReport): void => {
+  const afterRun = (report: RunReport, plan: Plan): void => {
     const crashed = (report.faults[0]?.strike?.from ?? Infinity) - (report.faultsFrom ?? 0);
     for (const { step, at } of taken.splice(0)) (at <= crashed ? usual : rare).set(JSON.stringify(step), step);
-    options.afterRun?.(report);
+    options.afterRun?.(report, plan);
   };
   const storage = await observeStorage(design, { ...options, afterRun }, (step, host, at) => {
     if (host === node?.name) taken.push({ step: kindOf(step), at });
@@ -240,7 +252,7 @@ async function observe(
       if (at > CALM / 3 && at < CALM) usual.set(key, step);
     },
   });
-  afterRun?.(report);
+  afterRun?.(report, plan);
   const { faults, operations } = report;
   const longestWaitFor = (times: readonly number[]): Duration | undefined => {
     const waits = faults.flatMap(({ strike: struck }) => {

@@ -149,6 +149,7 @@ export const PAGES = {
         "hunt",
         "HuntOptions",
         "HuntResult",
+        "UnmetAssertion",
         "assertHolds",
         "AssertOptions",
         "FailureOptions",

@@ -44,6 +44,19 @@ export type CommonEvent = Events<{
   "adapter-undecided": { exchange: string };
   /** A server has recovered from a panic in a handler. `frames` has the handler's functions, innermost first. */
   "handler-panicked": { error: string; frames: string };
+  /**
+   * A program has reported for the first time in a run that one of its assertions is broken. `assertion` is the id,
+   * `statement` the message, and `details` is JSON or "".
+   */
+  "program-assertion-broken": {
+    assertion: string;
+    statement: string;
+    type: string;
+    file: string;
+    lineNumber: number;
+    function: string;
+    details: string;
+  };
   /** The functions in which a compiled program has just crashed or panicked, innermost first. Only recorded runs have it. */
   "program-stack": { frames: string };
   /** A program ended by itself. `status` is missing after a trap or a signal; `panic` is the first line of its panic. */

@@ -54,6 +54,7 @@ const FAILURES: ReadonlySet<string> = new Set<TraceKind>([
   "host-wiped",
   "program-ended",
   "handler-panicked",
+  "program-assertion-broken",
   "digest-mismatch",
   "disk-full",
   "table-missing",

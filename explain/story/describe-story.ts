@@ -21,7 +21,7 @@ const KEYS = ["x", "y", "z", "u", "v", "w"];
 const OF_CLIENTS = /(^|\.)(host|client|from|to|peer|\w+Name)$/;
 /** The parameters that contain prose, quotations or fixed words. A word such as "a" in them must not be renamed as a key. */
 const OF_PROSE =
-  /(^|\.)(op|code|role|fault|decision|outcome|error|reason|invariant|place|task|line|panic|frames|exchange|returned|path|former)$/;
+  /(^|\.)(op|code|role|fault|decision|outcome|error|reason|invariant|assertion|statement|details|place|task|line|panic|frames|exchange|returned|path|former)$/;
 
 /**
  * Chooses plain names for the clients, keys and values that a story shows. Values are numbered in the order of their

@@ -148,8 +148,9 @@ export function recurrenceIn(other: RunReport, report: RunReport, finding: Findi
 
 /** Returns the findings of another run that are of the same kind as this one. */
 export function findingsAlike(other: RunReport, finding: Finding): Finding[] {
+  const nameCheck = ({ message: { params } }: Finding): unknown => params["invariant"] ?? params["assertion"];
   return [...other.findings, ...other.data.harms.map(({ evidence }) => evidence.finding)].filter(
-    ({ kind, message }) => kind === finding.kind && message.params["invariant"] === finding.message.params["invariant"],
+    (each) => each.kind === finding.kind && nameCheck(each) === nameCheck(finding),
   );
 }
 

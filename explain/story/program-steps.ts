@@ -40,14 +40,35 @@ export function followHandlerPanic(run: ToldRun, { host, time }: Finding): Trail
   const own = recordsIn(run, 0, time).filter((record) => record.host === host);
   const panic = own.findLast((record) => is(record, "handler-panicked"));
   if (panic === undefined) return undefined;
-  const request = own.findLast((record) => is(record, "server-asked") && record.event === panic.event);
-  return {
-    clues: [
-      { record: panic, weight: Weight.ESSENTIAL, wrong: true },
-      ...clueAt(request ?? arrivalBehind(run.trace, panic), Weight.ESSENTIAL),
-    ],
-    why: storyMessage("why-panicked", { host, error: panic.data.error }),
-  };
+  return { clues: reportClues(run, panic), why: storyMessage("why-panicked", { host, error: panic.data.error }) };
+}
+
+/** Tells an assertion that a server has reported as broken; undefined if the trace lacks it. */
+export function followBrokenAssertion(run: ToldRun, { host, time, message }: Finding): Trail | undefined {
+  const broken = recordsIn(run, time, time)
+    .filter((record) => is(record, "program-assertion-broken"))
+    .find(({ data }) => data.assertion === message.params["assertion"]);
+  if (broken === undefined) return undefined;
+  const why = storyMessage("why-assertion-broken", { host, statement: broken.data.statement });
+  return { clues: reportClues(run, broken), why };
+}
+
+/**
+ * Returns a step in which a program has reported its own failure, and what it had been asked. The trace links no request
+ * to a step that follows a wait for the disk, so then this is the latest request that has no reply yet.
+ */
+function reportClues(run: ToldRun, report: StoryRecord): Clue[] {
+  const own = recordsIn(run, 0, report.time).filter(({ host }) => host === report.host);
+  const life = own.slice(own.findLastIndex((record) => is(record, "host-started")) + 1);
+  const requests = life.filter((record) => is(record, "server-asked"));
+  const replies = life.filter((record) => is(record, "server-replied")).filter(({ index }) => index < report.index);
+  const isOpen = ({ index, data }: StoryRecord): boolean =>
+    index < report.index && !replies.some((reply) => reply.index > index && reply.data.request === data.request);
+  const request =
+    requests.findLast(({ event }) => event === report.event) ??
+    arrivalBehind(run.trace, report) ??
+    requests.findLast(isOpen);
+  return [{ record: report, weight: Weight.ESSENTIAL, wrong: true }, ...clueAt(request, Weight.ESSENTIAL)];
 }
 
 /**

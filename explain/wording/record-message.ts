@@ -1,6 +1,8 @@
 import { isDecision, type Decision, type TraceEvent } from "../../host/trace.ts";
 import type { Message } from "../../host/text/message.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
+import { isEvent } from "../../runs/events.ts";
+import { describePlace } from "../../topologies/assertion.ts";
 import { formatTime, shortened } from "../../messages/format.ts";
 import { english, isMessageId } from "../../messages/english.ts";
 import { printable } from "../../messages/printable.ts";
@@ -83,6 +85,10 @@ function candidatesFor(event: TraceEvent, params: Message["params"]): Message[] 
   }
   if (kind === "program-ended")
     return ["panicked", "ended", "killed", "trapped"].map((how) => ({ id: `event-program-${how}`, params }));
+  if (isEvent(event, "program-assertion-broken")) {
+    const id = event.details === "" ? "event-assertion-broken" : "event-assertion-broken-details";
+    return [{ id, params: { ...params, place: describePlace({ ...event, line: event.lineNumber }) } }];
+  }
   // Without a `packet` field, the event means that a node ignored the message, not that the network lost it.
   if (kind === "message-dropped") return [{ id: "trace-message-ignored", params }];
   // The shared disk's operator calls a step an action.

@@ -43,7 +43,7 @@ export type { DataState, Harm, UntestedReason } from "../../runs/judge/data-outc
 export type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 export type { Verdict } from "../../runs/run.ts";
 export type { FailureOptions } from "./failure.ts";
-export type { HuntResult } from "../../hunt/hunt-result.ts";
+export type { HuntResult, UnmetAssertion } from "../../hunt/hunt-result.ts";
 export type { CaseResult, Design, FindingKind, Plan, ScenarioFile };
 
 /** A scenario of Faultline by its name, or your own as an object or by the path of its file. */

@@ -9,10 +9,12 @@ import {
   type FileSystemStat,
 } from "../../host/file-system.ts";
 import { warnings } from "../../host/warnings.ts";
-import type { ProgramArguments } from "../program.ts";
+import { ASSERTION_FILE, type ProcessListener, type ProgramArguments } from "../program.ts";
 import { MemoryFiles, NULL_DEVICE, promise } from "./memory-files.ts";
 
 const TEMPORARY = "/tmp";
+/** The files that store nothing, wherever the disk is mounted. */
+const DEVICES: ReadonlySet<string> = new Set([NULL_DEVICE, ASSERTION_FILE]);
 
 export interface TreeLayout extends Pick<ProgramArguments, "files"> {
   readonly mountPoint: string;
@@ -21,6 +23,7 @@ export interface TreeLayout extends Pick<ProgramArguments, "files"> {
    * folder of the disk, because it cannot be told from a folder "tmp" among the program's data.
    */
   readonly isDiskAlsoRoot: boolean;
+  readonly wroteAssertions?: ProcessListener["wroteAssertions"];
 }
 
 /**
@@ -44,6 +47,7 @@ export class FileTree {
     this.mountPoint = layout.mountPoint;
     this.disk = disk;
     this.memory = new MemoryFiles(clock, layout.files, [TEMPORARY, layout.mountPoint]);
+    this.memory.addSink(ASSERTION_FILE, (bytes) => layout.wroteAssertions?.(bytes));
     this.layout = layout;
     const outside = [...layout.files.keys()].filter((path) => !isWithin(layout.mountPoint, path));
     this.givenInRoot = new Set(outside.map((path) => path.split("/")[1]));
@@ -54,7 +58,7 @@ export class FileTree {
   /** Returns the path below the mount point for a file of the disk that has two paths, and any other path as it is. */
   normalize(path: string): string {
     const { mountPoint } = this;
-    const isOwnName = isWithin(mountPoint, path) || path === NULL_DEVICE || this.givenInRoot.has(path.split("/")[1]);
+    const isOwnName = isWithin(mountPoint, path) || DEVICES.has(path) || this.givenInRoot.has(path.split("/")[1]);
     return isOwnName || !this.layout.isDiskAlsoRoot ? path : posix.join(mountPoint, path.slice(1));
   }
 
@@ -129,7 +133,7 @@ export class FileTree {
   /** Warns of a file that the program probably takes for one on a disk, because its loss would look like the program's bug. */
   private openInMemory(path: string, flags: number): FileHandle {
     const handle = this.memory.open(path, flags);
-    if (this.hasWarned || (flags & OpenFlag.WRITE) === 0 || path === NULL_DEVICE || isWithin(TEMPORARY, path))
+    if (this.hasWarned || (flags & OpenFlag.WRITE) === 0 || DEVICES.has(path) || isWithin(TEMPORARY, path))
       return handle;
     const where = posix.dirname(path);
     this.hasWarned = ![...this.layout.files.keys()].some((given) => posix.dirname(given) === where);
@@ -188,7 +192,7 @@ export class FileTree {
 
   /** Whether a single file in memory is fixed to this name. */
   private isMounted(path: string): boolean {
-    return path === NULL_DEVICE || (this.layout.files.has(path) && isWithin(this.mountPoint, path));
+    return DEVICES.has(path) || (this.layout.files.has(path) && isWithin(this.mountPoint, path));
   }
 }
 

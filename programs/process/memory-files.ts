@@ -16,6 +16,8 @@ interface MemoryInode {
   readonly stat: { -readonly [Field in keyof FileStat]: FileStat[Field] };
   /** Undefined for a directory and for the null device. */
   readonly bytes: FileBytes | undefined;
+  /** Takes what is written, in place of `bytes`. */
+  sink?: (bytes: Uint8Array) => void;
 }
 
 /**
@@ -37,6 +39,11 @@ export class MemoryFiles {
       for (let path = folder; !this.inodes.has(path); path = posix.dirname(path)) this.create(path, "directory");
     this.create(NULL_DEVICE, "file");
     for (const [path, content] of kept) this.write(this.create(path, "file", new FileBytes()), content, 0);
+  }
+
+  /** Adds a file that passes on what is written to it. Unlike the null device, it can be truncated and synced. */
+  addSink(path: string, sink: (bytes: Uint8Array) => void): void {
+    this.create(path, "file", new FileBytes()).sink = sink;
   }
 
   open(path: string, flags: number): FileHandle {
@@ -103,6 +110,7 @@ export class MemoryFiles {
 
   write(inode: MemoryInode, bytes: Uint8Array, position: number): void {
     if (bytes.length === 0) return;
+    if (inode.sink !== undefined) return inode.sink(bytes);
     this.resize(inode, Math.max(inode.stat.size, position + bytes.length));
     inode.bytes?.write(bytes, 0, bytes.length, position);
   }

@@ -78,7 +78,8 @@ export class GuestProcess implements ProgramProcess {
     const { clock } = host;
     const { thread, isDiskAlsoRoot, hasOwnTimeout, ...setting } = this.setting;
     const { hosts, mountPoint } = setting;
-    const tree = new FileTree(this.disk, clock, { mountPoint, files, isDiskAlsoRoot });
+    const { sent, received, wroteAssertions } = this.listener;
+    const tree = new FileTree(this.disk, clock, { mountPoint, files, isDiskAlsoRoot, wroteAssertions });
     this.files = new OpenFiles(tree, host, (notice) => void this.notices.push(notice));
     const start: Launch = {
       ...setting,
@@ -87,7 +88,6 @@ export class GuestProcess implements ProgramProcess {
       args: ["node", ...args],
       env: Object.entries(env).map((pair) => pair.join("=")),
     };
-    const { sent, received } = this.listener;
     const sockets = new OpenSockets({ host, sent, received, notify: (notice) => this.notify(notice) }, hosts);
     this.sockets = sockets;
     for (let result: Result = { start }; ;) {
@@ -102,6 +102,7 @@ export class GuestProcess implements ProgramProcess {
       if (call.kind === "stopped") throw new ProgramStopped(call.reason, call.frames);
       for (const order of orders) {
         if (order.kind === "file") void this.performOrder(order);
+        else if (order.kind === "assertions") wroteAssertions?.(order.bytes);
         else if (order.kind === "permissions") setting.permissions.set(order.path, order.mode);
         else sockets.perform(order);
       }

@@ -54,6 +54,7 @@ export type SocketOrder = { readonly fd: number } & (
 export type Order =
   | SocketOrder
   | (FileCall & { readonly ticket: number; readonly delay: number })
+  | { readonly kind: "assertions"; readonly bytes: Uint8Array }
   | { readonly kind: "permissions"; readonly path: string; readonly mode: number };
 
 export type SocketNotice = { readonly fd: number } & (

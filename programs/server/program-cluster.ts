@@ -1,6 +1,8 @@
 import type { Host } from "../../host/host.ts";
+import type { AssertionsOfRun } from "../../topologies/assertion.ts";
 import type { ProgramRun, TopologyNode } from "../../topologies/topology.ts";
 import type { Placement } from "../program.ts";
+import { RunAssertions } from "./assertions/run-assertions.ts";
 import { LeaderGuess } from "./leader-guess.ts";
 import type { RunPrograms } from "./run-programs.ts";
 
@@ -30,6 +32,7 @@ export abstract class ProgramCluster implements ProgramRun {
   hasWrittenFile = false;
   /** Whether a handler of any node has panicked. */
   hasPanicked = false;
+  readonly assertions = new RunAssertions();
   protected hasRestarted = false;
 
   constructor(settings: ClusterSettings) {
@@ -49,6 +52,15 @@ export abstract class ProgramCluster implements ProgramRun {
     return this.settings.programs.builds;
   }
 
+  /** Whether the program has shown a bug of its own. What goes wrong afterwards says nothing against its adapter. */
+  get hasShownBug(): boolean {
+    return this.hasPanicked || this.assertions.firstBroken !== undefined;
+  }
+
+  summarizeAssertions(): AssertionsOfRun {
+    return this.assertions.summarize();
+  }
+
   startNode(host: Host): TopologyNode {
     this.hasRestarted ||= host.incarnation > 1;
     return this.createNode(host);
@@ -59,7 +71,10 @@ export abstract class ProgramCluster implements ProgramRun {
   }
 
   stop(host: string, words: string): void {
-    this.stopped ??= { host, reason: `${this.settings.programs.choose(host).name} ${words}` };
+    // The run has no verdict now, so nothing else would report the assertion.
+    const broken = this.assertions.firstBroken;
+    const before = broken === undefined ? "" : `; before that, the assertion “${broken.message}” broke`;
+    this.stopped ??= { host, reason: `${this.settings.programs.choose(host).name} ${words}${before}` };
   }
 
   async close(): Promise<void> {

@@ -6,6 +6,7 @@ import type { ClientReply } from "../../topologies/protocol.ts";
 import { serveClients } from "../../topologies/serve.ts";
 import type { NodeState, Role, TopologyNode } from "../../topologies/topology.ts";
 import { ProgramStopped, type Ending, type ProgramArguments, type ProgramProcess } from "../program.ts";
+import { withAssertionFile } from "./assertions/run-assertions.ts";
 import { MalformedOutput } from "./malformed-output.ts";
 import type { ProgramCluster } from "./program-cluster.ts";
 import { ProgramLog, type Stream } from "./program-log.ts";
@@ -32,6 +33,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     this.process = this.program.launcher.createProcess(host, {
       stdout: (line) => this.takeOutput(line),
       stderr: (line) => this.takeLog(line),
+      wroteAssertions: shared.assertions.openStream(host),
       recovered: (panic) => {
         shared.hasPanicked = true;
         this.log.reportPanic(panic);
@@ -95,9 +97,12 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     }
   }
 
-  /** The failure of a program that was not tested ends the run without a verdict. A later failure is a crash. */
+  /**
+   * The failure of a program that was not tested ends the run without a verdict. A later failure is a crash, and so is one
+   * after a broken assertion, which the run must report.
+   */
   protected createFailure(words: string): Error {
-    if (this.isUntested()) return new ProgramStopped(words);
+    if (this.isUntested() && this.shared.assertions.firstBroken === undefined) return new ProgramStopped(words);
     // Saved cases know a crash by these words, so those for the main program do not depend on the other programs.
     return new Error(`${this.program.isMain ? "the program" : this.program.name} ${words}`);
   }
@@ -139,7 +144,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     await host.clock.sleep(host.random("start of the program").below(MILLISECOND));
     let ending: Ending;
     try {
-      ending = await this.process.run(given);
+      ending = await this.process.run(withAssertionFile(given));
     } catch (error) {
       if (!(error instanceof ProgramStopped) || error.frames === undefined) throw error;
       throw new ProgramStopped(error.message + this.log.describeStop(error.frames));

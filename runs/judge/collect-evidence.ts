@@ -54,6 +54,7 @@ export function collectEvidence(run: EndedRun, budget: CheckBudget | undefined):
     ),
     patience: plan.clients.map(({ patience }) => patience),
     calmUntil: firstStrike(faults),
+    beyondModelFrom: firstStrike(faults.filter(({ beyond }) => beyond)),
     strikes: [...strikesOnCluster(faults, plan), ...stops],
     outage: loneOutage(topology, plan, faults),
     isSlowed: plan.priorities === true,

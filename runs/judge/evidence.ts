@@ -25,6 +25,8 @@ export interface Evidence {
   readonly findDiskError?: (record: TraceRecord) => number | undefined;
   /** True time at which the first fault struck or an operator first acted; Infinity if nothing happened. */
   readonly calmUntil: number;
+  /** True time at which the first fault beyond the fault model struck; Infinity if none did. */
+  readonly beyondModelFrom?: number;
   /**
    * The faults that struck nodes or disks, with the true times of their beginning and end. A stop after a disk error
    * counts as a kill. Default none.

@@ -5,7 +5,7 @@ import type { Finding, FindingKind } from "../scenario.ts";
 export interface FindingIdentity {
   readonly kind: FindingKind;
   readonly claim?: string | undefined;
-  /** The name of the broken invariant, or the error of a crash without its values. */
+  /** The name of the broken invariant, the id of the assertion, or the error of a crash without its values. */
   readonly detail?: string | undefined;
   /** Where a user's code threw the error of a crash. Cases do not save it, because any edit may move the line. */
   readonly place?: string | undefined;

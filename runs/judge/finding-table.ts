@@ -6,6 +6,7 @@ import type { FindingKind } from "../scenario.ts";
  * The order in which findings are reported.
  *
  * - `crash`, `loss`: other findings are often their consequences. A lost write also makes a history non-linearizable.
+ *   A broken assertion ranks as the crash that an ordinary `assert` would have caused.
  * - `safety`: anything else that must never happen.
  * - `progress`: the cluster was late or stuck. The same design may also lose data, which is worse.
  */
@@ -22,7 +23,7 @@ interface FindingProperties {
   /** Whether it can mean just that a read returned too old a value. */
   readonly mayBeOldValue?: true;
   /** The parameter of its message that tells two findings of this kind apart; see finding-identity.ts. */
-  readonly distinguishedBy?: "anomaly" | "invariant" | "error";
+  readonly distinguishedBy?: "anomaly" | "invariant" | "assertion" | "error";
 }
 
 /** The harms that leave a history without a valid order. */
@@ -33,6 +34,7 @@ const STALE: readonly Harm[] = ["stale-reads", "lost-writes"];
 const FINDINGS: Readonly<Record<FindingKind, FindingProperties>> = {
   "node-crashed": { severity: "crash", mayBeFileError: true, distinguishedBy: "error" },
   "handler-panicked": { severity: "crash", distinguishedBy: "error" },
+  "assertion-broken": { severity: "crash", distinguishedBy: "assertion" },
   "lost-write": { severity: "loss", harms: LOST },
   "lost-element": { severity: "loss", harms: LOST },
   "lost-transfer": { severity: "loss", harms: LOST },

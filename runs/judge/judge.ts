@@ -12,6 +12,7 @@ import type { ModePromise } from "../../topologies/promises.ts";
 import { isEvent, type TraceKind } from "../events.ts";
 import type { Finding } from "../scenario.ts";
 import type { PromiseCount } from "../results/tested.ts";
+import { findBrokenAssertions } from "./assertions.ts";
 import { betweenRollbacks, lossesBeyondBound } from "./bounded-loss.ts";
 import { findUnexplainedCrashes } from "./crashes.ts";
 import { findHandlerPanic } from "./panics.ts";
@@ -51,6 +52,7 @@ export const OBSERVED_KINDS: readonly TraceKind[] = [
   "get-failed",
   "epoch-began",
   "handler-panicked",
+  "program-assertion-broken",
   LEFT_BEHIND,
   ...CHANGES_OF_PRIMARY,
   ...GIVING_UP,
@@ -120,6 +122,8 @@ export function judge(evidence: Evidence): RunJudgement {
     if (findings.length === 0) findings.push(...distinct(parts.flatMap(laggingAnswers)));
     findings.push(...incompleteAnswers(evidence));
   }
+  // These come first, because a program often ends at the same moment, and its assertion says why.
+  findings.push(...findBrokenAssertions(evidence));
   if (excuse === "nothing" || excuse === "outage") {
     findings.push(...findUnexplainedCrashes(evidence), ...findHandlerPanic(evidence), ...findUnreadableStore(evidence));
   }

@@ -3,11 +3,13 @@
  * so `gaps.ts` can apply one rule to both.
  */
 
+import { MAX_ASSERTIONS, type Assertion, type AssertionOutcome } from "../../topologies/assertion.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import type { FaultReport } from "../faults/fault-report.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { Plan } from "../plans/plan.ts";
 import { unsupportedSteps } from "../plans/supported-operations.ts";
+import type { Finding } from "../scenario.ts";
 
 /**
  * - `judged`: a checker compared it with the run.
@@ -98,6 +100,14 @@ export interface StorageCount {
   readonly count: number;
 }
 
+/** In how many runs an assertion inside a server was reached, and in how many it held at least once. */
+export interface AssertionCount extends Assertion {
+  readonly reached: number;
+  readonly held: number;
+  /** The runs in which it broke only after a fault beyond the fault model. */
+  readonly excused: number;
+}
+
 /** Plain data. The faults that did strike are counted in `FaultActivation`. */
 export interface Tested {
   readonly promises: readonly PromiseCount[];
@@ -118,6 +128,8 @@ export interface Tested {
   readonly writtenAt?: readonly string[];
   /** One row for each node that has no other place for data than its own disk. Only of a user's design with several. */
   readonly storage?: readonly StorageCount[];
+  /** One row for each assertion that a server has declared or reached. */
+  readonly assertions?: readonly AssertionCount[];
 }
 
 /** The evidence of a run that was not judged. */
@@ -139,6 +151,7 @@ export interface JudgedRun {
   readonly hasStored?: boolean;
   readonly observations?: readonly InvariantCount[];
   readonly storage?: readonly StorageCount[];
+  readonly assertions?: readonly AssertionCount[];
 }
 
 /** The promises that data survives crashes. */
@@ -155,6 +168,7 @@ export function testedBy({
   hasStored = true,
   observations = [],
   storage = [],
+  assertions = [],
 }: JudgedRun): Tested {
   const [reads, changes] = [new Map<string, Attempts>(), new Map<string, Attempts>()];
   const errors = new Map<string, number>();
@@ -177,6 +191,7 @@ export function testedBy({
       : topology.invariants.length - findIdleInvariants({ observations }).length,
     observations,
     storage,
+    assertions,
     operations: [
       ...[...reads].map(([op, attempts]) => ({ op, readOnly: true, ...attempts, skipped: 0 })),
       ...[...changes].map(([op, attempts]) => ({ op, readOnly: false, ...attempts, skipped: 0 })),
@@ -195,6 +210,17 @@ export function testedBy({
       actions: topology.actions.map(({ name }) => actionCount(name, faults)),
     }),
   });
+}
+
+/** Counts the assertions of one run. */
+export function countAssertions(outcomes: readonly AssertionOutcome[], findings: readonly Finding[]): AssertionCount[] {
+  const found = new Set(findings.map(({ message }) => message.params["assertion"]));
+  return outcomes.map(({ assertion, isReached, hasHeld, hasBroken }) => ({
+    ...assertion,
+    reached: Number(isReached),
+    held: Number(hasHeld),
+    excused: Number(hasBroken && !found.has(assertion.id)),
+  }));
 }
 
 /** Names the invariants that tested nothing, because no node reported what they compare. */
@@ -265,6 +291,11 @@ export function addTested(one: Tested, other: Tested): Tested {
     addCounts,
   );
   const storage = summed([...(one.storage ?? []), ...(other.storage ?? [])], ({ name }) => name, addCounts);
+  const assertions = summed(
+    [...(one.assertions ?? []), ...(other.assertions ?? [])],
+    ({ id, type }) => `${id} ${type}`,
+    addAssertionCounts,
+  ).slice(0, MAX_ASSERTIONS);
   const writtenAt = [...new Set([...(one.writtenAt ?? []), ...(other.writtenAt ?? [])])].sort();
   return {
     promises: summed(
@@ -294,7 +325,15 @@ export function addTested(one: Tested, other: Tested): Tested {
     ...((one.messages ?? other.messages) === undefined ? {} : { messages, actions }),
     ...(writtenAt.length === 0 ? {} : { writtenAt }),
     ...(storage.length === 0 ? {} : { storage }),
+    ...(assertions.length === 0 ? {} : { assertions }),
   };
+}
+
+/** Several places may share an id. Which of them is kept must not depend on the order of runs. */
+function addAssertionCounts(a: AssertionCount, b: AssertionCount): AssertionCount {
+  const describe = ({ file, line, function: name, message }: Assertion): string => [file, line, name, message].join();
+  const kept = describe(a) <= describe(b) ? a : b;
+  return { ...kept, reached: a.reached + b.reached, held: a.held + b.held, excused: a.excused + b.excused };
 }
 
 function addCounts<Row extends { readonly count: number }>(a: Row, b: Row): Row {

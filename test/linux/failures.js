@@ -67,6 +67,19 @@ export function checkPanics(project) {
 }
 
 /** @param {import("./project.js").Project} project */
+export function checkAssertions(project, compiler = "cc") {
+  const program = project.compile("assertions", `${compiler} -pthread programs/store.c programs/assertions.c`);
+  const { status, text } = project.replay(project.design(program), ["--all"]);
+  const isReported = (/** @type {string} */ whose) =>
+    text.includes(`Always “of the ${whose}” in report (assertions.c:`);
+  check(
+    `assertions that ${compiler}'s library would buffer are findings, also in a forked process`,
+    status === 1 && isReported("parent") && isReported("child"),
+    text,
+  );
+}
+
+/** @param {import("./project.js").Project} project */
 export function checkSurvivedFailures(project) {
   const worker = project.compile("worker", "cc -g -pthread programs/store.c programs/worker-crash.c");
   const crashed = project.replay(project.design(worker));

@@ -13,6 +13,7 @@ import { runParts } from "../support/run-parts.js";
 import { compareCalls } from "./calls/compare.js";
 import { checkRedis, checkRocksDb } from "./examples.js";
 import {
+  checkAssertions,
   checkCrashStory,
   checkFailures,
   checkPanics,
@@ -60,6 +61,7 @@ const FIRST_TIER = {
   failures() {
     checkFailures(project, FAILURES.quick);
     checkCrashStory(project);
+    checkAssertions(project);
   },
   repeats: () => checkRepeats(project, otherNodes().slice(-1)),
   case: () => checkCase(project),
@@ -71,6 +73,7 @@ const SECOND_TIER = {
   musl() {
     for (const linking of ["-pie", "-static"]) compareCalls(project, `musl-gcc ${linking}`);
     checkRealExecutable(project);
+    checkAssertions(project, "musl-gcc -static");
   },
   "failures-full"() {
     checkFailures(project, FAILURES.others);

@@ -14,6 +14,9 @@ export const PROGRAM_PROOFS: Proofs = {
   "story-why-panicked": (t) => {
     t.cite(t.at, { host: t.text("host"), kind: "handler-panicked", error: t.text("error") });
   },
+  "story-why-assertion-broken": (t) => {
+    t.cite(t.at, { host: t.text("host"), kind: "program-assertion-broken", statement: t.text("statement") });
+  },
   "story-before-sync": (t) => {
     const { key, invoked } = changeOf(t);
     t.that(key === t.text("key") && invoked <= t.at.time);

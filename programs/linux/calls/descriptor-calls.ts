@@ -3,6 +3,7 @@
 import { fail, stopAtGap } from "../abi/errors.ts";
 import { O } from "../abi/flags.ts";
 import { has, int } from "../abi/words.ts";
+import { AssertionFile } from "../descriptors/assertion-file.ts";
 import { EventCounter } from "../descriptors/counters.ts";
 import type { Description } from "../descriptors/description.ts";
 import { Pipe, PIPE_CAPACITY } from "../descriptors/pipe.ts";
@@ -23,6 +24,7 @@ const IOCTL = {
   FIOCLEX: 0x5451,
   FIOASYNC: 0x5452,
   TIOCOUTQ: 0x5411,
+  TIOCGWINSZ: 0x5413,
 } as const;
 const SOCKET_REQUESTS = 0x89;
 const CHANGEABLE = O.APPEND | O.NONBLOCK | O.ASYNC | O.DIRECT;
@@ -109,7 +111,9 @@ function* controlDevice(kernel: Kernel, fd: number, request: number, at: number)
     kernel.memory.writeInts(at, count);
   } else if (description instanceof Socket && (request >> 8 === SOCKET_REQUESTS || request === IOCTL.TIOCOUTQ))
     stopAtGap(`called ioctl with request 0x${request.toString(16)} on a socket`);
-  // Nothing is a terminal or a block device, and a file system need not know any request.
+  // musl knows a terminal by the answer to this request.
+  else if (description instanceof AssertionFile && request === IOCTL.TIOCGWINSZ) kernel.memory.writeInts(at, 0, 0);
+  // Nothing else is a terminal or a block device, and a file system need not know any request.
   else fail("ENOTTY");
 }
 

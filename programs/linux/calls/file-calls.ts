@@ -4,6 +4,7 @@ import { fail, refuse } from "../abi/errors.ts";
 import { encodeDirectoryEntry, encodeStat } from "../abi/file-status.ts";
 import { FLOCK } from "../abi/flags.ts";
 import { has, int } from "../abi/words.ts";
+import { AssertionFile } from "../descriptors/assertion-file.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { SystemCalls } from "../kernel/task.ts";
@@ -16,12 +17,13 @@ export function createFileCalls(kernel: Kernel): SystemCalls {
     const file = kernel.find(fd);
     return file instanceof TreeFile ? file : fail("EINVAL");
   };
+  const storesNothing = (fd: number): boolean => kernel.find(fd) instanceof AssertionFile;
   const advise = (fd: number): number => (kernel.find(fd).isSeekable ? 0 : fail("ESPIPE"));
   return {
     lseek: (fd, offset, whence) => kernel.find(fd).seek(offset, int(whence)),
-    fsync: (fd) => findFile(fd).call("sync", "sync"),
-    fdatasync: (fd) => findFile(fd).call("sync", "datasync"),
-    ftruncate: (fd, size) => findFile(fd).truncate(size),
+    fsync: (fd) => (storesNothing(fd) ? 0 : findFile(fd).call("sync", "sync")),
+    fdatasync: (fd) => (storesNothing(fd) ? 0 : findFile(fd).call("sync", "datasync")),
+    ftruncate: (fd, size) => (storesNothing(fd) ? 0 : findFile(fd).truncate(size)),
     // A file system need not support any mode, such as FALLOC_FL_KEEP_SIZE.
     fallocate: (fd, mode, offset, length) =>
       int(mode) === 0

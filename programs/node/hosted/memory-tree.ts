@@ -9,18 +9,21 @@ import { newAttributes } from "../../crash/disk/attributes.ts";
 import { emptyVolume, type DiskContext } from "../../crash/disk/disk-context.ts";
 import type { NameTree } from "../../crash/disk/find-place.ts";
 import { isWithin } from "../../crash/disk/root.ts";
+import { ASSERTION_FILE } from "../../program.ts";
 import { outside } from "../process/current.ts";
 import type { ProgramCode } from "./program-code.ts";
 
 export const TEMPORARY_FOLDER = "/tmp";
 
-type Printer = (stream: "stdout" | "stderr", text: string) => void;
+type Stream = "stdout" | "stderr" | "assertions";
+type Printer = (stream: Stream, bytes: Buffer) => void;
 
 /** The files that store nothing, each with the stream that gets what is written to it. */
-const DEVICES = new Map<string, "stdout" | "stderr" | undefined>([
+const DEVICES = new Map<string, Stream | undefined>([
   ["/dev/null", undefined],
   ["/dev/stdout", "stdout"],
   ["/dev/stderr", "stderr"],
+  [ASSERTION_FILE, "assertions"],
 ]);
 
 /** Every write is made durable at once, which frees its copy, so all processes can share the pool. */
@@ -92,7 +95,7 @@ export class MemoryTree implements NameTree {
   /** @returns whether the file is a device, which has taken the bytes */
   writeToDevice(path: string, bytes: Uint8Array): boolean {
     const stream = DEVICES.get(path);
-    if (stream !== undefined) this.print(stream, Buffer.from(bytes).toString());
+    if (stream !== undefined) this.print(stream, Buffer.from(bytes));
     return DEVICES.has(path);
   }
 

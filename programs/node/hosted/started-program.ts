@@ -60,7 +60,10 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
     };
     this.ending = new Promise((resolve, reject) => ([this.resolve, this.reject] = [resolve, reject]));
     this.device = new DeviceCalls(mount, this, listener.wroteFile);
-    const memory = new MemoryTree(mount.disk.kernel, code, given.files, (...printed) => this.print(...printed));
+    const memory = new MemoryTree(mount.disk.kernel, code, given.files, (stream, bytes) => {
+      if (stream === "assertions") this.post(() => listener.wroteAssertions?.(bytes));
+      else this.print(stream, bytes.toString());
+    });
     this.disk = new HostedDisk(memory, this.device, mountPoint);
     mount.onEnd = () => {
       this.process = undefined;

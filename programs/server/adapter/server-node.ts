@@ -136,7 +136,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     const { shared } = this;
     const { trial } = shared;
     // After a fault, a wrong result may be the store's. Then it is enough that the cluster has formed.
-    const isCutShort = (): boolean => shared.hasPanicked || (!this.isUntested() && shared.hasTakenChange);
+    const isCutShort = (): boolean => shared.hasShownBug || (!this.isUntested() && shared.hasTakenChange);
     for (let current = trial.step; current !== undefined && !isCutShort(); current = trial.step) {
       const step = current;
       await this.completeStage(
@@ -155,7 +155,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     const { shared } = this;
     const { trial, methods } = shared;
     if (trial.changes !== "not-begun") return;
-    const isDisturbed = (): boolean => shared.hasPanicked || shared.hasFaultStruck() || this.host.incarnation > 1;
+    const isDisturbed = (): boolean => shared.hasShownBug || shared.hasFaultStruck() || this.host.incarnation > 1;
     trial.changes = "begun";
     await new TrialOfChanges({
       operations: [...methods.keys()],

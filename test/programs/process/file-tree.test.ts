@@ -2,6 +2,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { OpenFlag, type FileSystem } from "../../../host/file-system.ts";
 import { printToConsole, warnings } from "../../../host/warnings.ts";
 import { FileTree } from "../../../programs/process/file-tree.ts";
+import { ASSERTION_FILE } from "../../../programs/program.ts";
 import { GivenFiles } from "../../../programs/server/adapter/given-files.ts";
 import { codeOf, onDisk } from "../../sim/fs/support/world.ts";
 
@@ -108,4 +109,21 @@ test.each([false, true])(
       expect(warned).toEqual(["outside-disk /var/lib"]);
     });
   },
+);
+
+test.each(["/data", "/"])("the file of assertions passes on its bytes, and stores none (disk at %s)", (mountPoint) =>
+  onDisk(async (disk) => {
+    const written: string[] = [];
+    const wroteAssertions = (bytes: Uint8Array): void => void written.push(Buffer.from(bytes).toString());
+    const layout = { mountPoint, files: new Map(), isDiskAlsoRoot: true, wroteAssertions };
+    const tree = new FileTree(disk, { wall: () => 0 }, layout);
+    await save(tree, ASSERTION_FILE, "first");
+    const file = await tree.open(ASSERTION_FILE, OpenFlag.WRITE);
+    await file.truncate(0);
+    await file.write(Buffer.from("second"), 0, 6, 0);
+    await file.sync();
+    expect(written).toEqual(["first", "second"]);
+    expect((await file.stat()).size).toBe(0);
+    expect(await disk.readdir("/")).toEqual([]);
+  }),
 );

@@ -1,9 +1,11 @@
 /** The read-only part of a machine's files: devices, libraries, and the files of system-texts.ts. */
 
 import { posix } from "node:path";
+import { ASSERTION_FILE } from "../../../program.ts";
 import { fail } from "../../abi/errors.ts";
 import { O } from "../../abi/flags.ts";
 import { has } from "../../abi/words.ts";
+import { AssertionFile } from "../../descriptors/assertion-file.ts";
 import type { Description } from "../../descriptors/description.ts";
 import { Device, ImageFile, SystemDirectory, TextFile, type DeviceDriver } from "../../descriptors/system-file.ts";
 import type { Kernel } from "../kernel.ts";
@@ -32,6 +34,7 @@ export function openSystemFile(kernel: Kernel, given: string, flags: number): De
   const path = toOwnPath(kernel, given);
   const fd = STREAMS.includes(path) ? STREAMS.indexOf(path) : /^\/(?:dev|proc\/self)\/fd\/([012])$/.exec(path)?.[1];
   if (fd !== undefined) return kernel.find(Number(fd));
+  if (path === ASSERTION_FILE) return new AssertionFile(kernel, flags);
   const driver = DEVICES[path];
   if (driver !== undefined) return new Device(kernel, flags, path, driver);
   const file = openReadOnly(kernel, path);
