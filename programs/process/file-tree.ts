@@ -1,4 +1,5 @@
 import { posix } from "node:path";
+import { foldersUp } from "../../files/folders-up.ts";
 import type { Clock } from "../../host/clock.ts";
 import { FileSystemError, isFileSystemError } from "../../host/file-system-error.ts";
 import {
@@ -9,6 +10,7 @@ import {
   type FileSystemStat,
 } from "../../host/file-system.ts";
 import { warnings } from "../../host/warnings.ts";
+import { isWithin } from "../crash/disk/root.ts";
 import { ASSERTION_FILE, type ProcessListener, type ProgramArguments } from "../program.ts";
 import { MemoryFiles, NULL_DEVICE, promise } from "./memory-files.ts";
 
@@ -49,16 +51,16 @@ export class FileTree {
     this.memory = new MemoryFiles(clock, layout.files, [TEMPORARY, layout.mountPoint]);
     this.memory.addSink(ASSERTION_FILE, (bytes) => layout.wroteAssertions?.(bytes));
     this.layout = layout;
-    const outside = [...layout.files.keys()].filter((path) => !isWithin(layout.mountPoint, path));
+    const outside = [...layout.files.keys()].filter((path) => !isWithin(path, layout.mountPoint));
     this.givenInRoot = new Set(outside.map((path) => path.split("/")[1]));
-    const parents = [...layout.files.keys()].flatMap(listParents).filter((path) => isWithin(layout.mountPoint, path));
+    const parents = [...layout.files.keys()].flatMap(listParents).filter((path) => isWithin(path, layout.mountPoint));
     this.givenFolders = parents.map((path) => this.toDisk(path)).filter((path) => path !== "/");
   }
 
   /** Returns the path below the mount point for a file of the disk that has two paths, and any other path as it is. */
   normalize(path: string): string {
     const { mountPoint } = this;
-    const isOwnName = isWithin(mountPoint, path) || DEVICES.has(path) || this.givenInRoot.has(path.split("/")[1]);
+    const isOwnName = isWithin(path, mountPoint) || DEVICES.has(path) || this.givenInRoot.has(path.split("/")[1]);
     return isOwnName || !this.layout.isDiskAlsoRoot ? path : posix.join(mountPoint, path.slice(1));
   }
 
@@ -133,7 +135,7 @@ export class FileTree {
   /** Warns of a file that the program probably takes for one on a disk, because its loss would look like the program's bug. */
   private openInMemory(path: string, flags: number): FileHandle {
     const handle = this.memory.open(path, flags);
-    if (this.hasWarned || (flags & OpenFlag.WRITE) === 0 || DEVICES.has(path) || isWithin(TEMPORARY, path))
+    if (this.hasWarned || (flags & OpenFlag.WRITE) === 0 || DEVICES.has(path) || isWithin(path, TEMPORARY))
       return handle;
     const where = posix.dirname(path);
     this.hasWarned = ![...this.layout.files.keys()].some((given) => posix.dirname(given) === where);
@@ -158,7 +160,7 @@ export class FileTree {
    * creates something in it: a program may have a file or folder of its own with the name "tmp", and look for that.
    */
   private callDisk<Value>(path: string, call: (path: string) => Promise<Value>, creates: boolean): Promise<Value> {
-    const folders = this.givenFolders.filter((folder) => isWithin(folder, path));
+    const folders = this.givenFolders.filter((folder) => isWithin(path, folder));
     const hasTemporary = this.layout.isDiskAlsoRoot || this.mountPoint === "/";
     if (hasTemporary && creates && posix.dirname(path) === TEMPORARY) folders.push(TEMPORARY);
     if (folders.length === 0) return call(path);
@@ -182,7 +184,7 @@ export class FileTree {
   /** Returns the path within the disk; undefined for a file in memory. */
   private findOnDisk(path: string): string | undefined {
     const normal = this.normalize(path);
-    if (!isWithin(this.mountPoint, normal) || this.isMounted(normal)) return undefined;
+    if (!isWithin(normal, this.mountPoint) || this.isMounted(normal)) return undefined;
     return this.toDisk(normal);
   }
 
@@ -192,16 +194,11 @@ export class FileTree {
 
   /** Whether a single file in memory is fixed to this name. */
   private isMounted(path: string): boolean {
-    return DEVICES.has(path) || (this.layout.files.has(path) && isWithin(this.mountPoint, path));
+    return DEVICES.has(path) || (this.layout.files.has(path) && isWithin(path, this.mountPoint));
   }
-}
-
-function isWithin(folder: string, path: string): boolean {
-  return folder === "/" || path === folder || path.startsWith(`${folder}/`);
 }
 
 /** Lists the folders above a path without "/", from the top down. */
 function listParents(path: string): string[] {
-  const parent = posix.dirname(path);
-  return parent === "/" ? [] : [...listParents(parent), parent];
+  return foldersUp(path).slice(1, -1).reverse();
 }

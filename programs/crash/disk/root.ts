@@ -31,5 +31,5 @@ export const TEMPORARY = resolve(tmpdir());
 
 /** Whether a path is a folder, or lies below it. */
 export function isWithin(path: string, folder: string): boolean {
-  return path === folder || path.startsWith(`${folder}/`);
+  return path === folder || path.startsWith(folder === "/" ? folder : `${folder}/`);
 }
