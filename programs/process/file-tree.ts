@@ -9,12 +9,11 @@ import {
   type FileSystem,
   type FileSystemStat,
 } from "../../host/file-system.ts";
-import { warnings } from "../../host/warnings.ts";
 import { isWithin } from "../crash/disk/root.ts";
 import { ASSERTION_FILE, type ProcessListener, type ProgramArguments } from "../program.ts";
 import { MemoryFiles, NULL_DEVICE, promise } from "./memory-files.ts";
+import { OutsideDiskWarning, TEMPORARY_FOLDER } from "./outside-disk.ts";
 
-const TEMPORARY = "/tmp";
 /** The files that store nothing, wherever the disk is mounted. */
 const DEVICES: ReadonlySet<string> = new Set([NULL_DEVICE, ASSERTION_FILE]);
 
@@ -43,14 +42,15 @@ export class FileTree {
   private readonly givenInRoot: ReadonlySet<string | undefined>;
   /** The folders of the disk that lead to given files, each after its parent. */
   private readonly givenFolders: readonly string[];
-  private hasWarned = false;
+  private readonly warning: OutsideDiskWarning;
 
   constructor(disk: FileSystem, clock: Pick<Clock, "wall">, layout: TreeLayout) {
     this.mountPoint = layout.mountPoint;
     this.disk = disk;
-    this.memory = new MemoryFiles(clock, layout.files, [TEMPORARY, layout.mountPoint]);
+    this.memory = new MemoryFiles(clock, layout.files, [TEMPORARY_FOLDER, layout.mountPoint]);
     this.memory.addSink(ASSERTION_FILE, (bytes) => layout.wroteAssertions?.(bytes));
     this.layout = layout;
+    this.warning = new OutsideDiskWarning(layout.files);
     const outside = [...layout.files.keys()].filter((path) => !isWithin(path, layout.mountPoint));
     this.givenInRoot = new Set(outside.map((path) => path.split("/")[1]));
     const parents = [...layout.files.keys()].flatMap(listParents).filter((path) => isWithin(path, layout.mountPoint));
@@ -132,14 +132,9 @@ export class FileTree {
     return promise(() => this.memory[call](posix.resolve(from), posix.resolve(to)));
   }
 
-  /** Warns of a file that the program probably takes for one on a disk, because its loss would look like the program's bug. */
   private openInMemory(path: string, flags: number): FileHandle {
     const handle = this.memory.open(path, flags);
-    if (this.hasWarned || (flags & OpenFlag.WRITE) === 0 || DEVICES.has(path) || isWithin(path, TEMPORARY))
-      return handle;
-    const where = posix.dirname(path);
-    this.hasWarned = ![...this.layout.files.keys()].some((given) => posix.dirname(given) === where);
-    if (this.hasWarned) warnings.add({ kind: "outside-disk", where, key: "" });
+    if ((flags & OpenFlag.WRITE) !== 0 && !DEVICES.has(path)) this.warning.noteWrite(path);
     return handle;
   }
 
@@ -162,7 +157,7 @@ export class FileTree {
   private callDisk<Value>(path: string, call: (path: string) => Promise<Value>, creates: boolean): Promise<Value> {
     const folders = this.givenFolders.filter((folder) => isWithin(path, folder));
     const hasTemporary = this.layout.isDiskAlsoRoot || this.mountPoint === "/";
-    if (hasTemporary && creates && posix.dirname(path) === TEMPORARY) folders.push(TEMPORARY);
+    if (hasTemporary && creates && posix.dirname(path) === TEMPORARY_FOLDER) folders.push(TEMPORARY_FOLDER);
     if (folders.length === 0) return call(path);
     return call(path).catch(async (error: unknown) => {
       if (!isFileSystemError(error, "ENOENT")) throw error;

@@ -10,9 +10,10 @@ import { findPlace, inodeAt, type NameTree, type ResolvedPath } from "../../cras
 import { isWithin } from "../../crash/disk/root.ts";
 import { SimulatedDisk, type Target } from "../../crash/disk/simulated-disk.ts";
 import { Refusal, systemCall } from "../../crash/disk/system-error.ts";
+import { TEMPORARY_FOLDER } from "../../process/outside-disk.ts";
 import type { DeviceCalls } from "./device-calls.ts";
 import { HostedFiles } from "./hosted-files.ts";
-import { TEMPORARY_FOLDER, type MemoryTree } from "./memory-tree.ts";
+import type { MemoryTree } from "./memory-tree.ts";
 
 /** The names by which faults know the calls. */
 const DEVICE_CALLS: Readonly<Record<DiskCall["kind"], DeviceCall>> = {

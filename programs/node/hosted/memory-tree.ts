@@ -1,5 +1,4 @@
 import { basename, dirname } from "node:path";
-import { warnings } from "../../../host/warnings.ts";
 import { FileBytes } from "../../../sim/fs/file-bytes.ts";
 import type { AnyInode, DirectoryInode, FileInode } from "../../../sim/fs/inode.ts";
 import { SlabPool } from "../../../sim/fs/slab.ts";
@@ -8,12 +7,10 @@ import type { Kernel } from "../../../sim/kernel.ts";
 import { newAttributes } from "../../crash/disk/attributes.ts";
 import { emptyVolume, type DiskContext } from "../../crash/disk/disk-context.ts";
 import type { NameTree } from "../../crash/disk/find-place.ts";
-import { isWithin } from "../../crash/disk/root.ts";
+import { OutsideDiskWarning, TEMPORARY_FOLDER } from "../../process/outside-disk.ts";
 import { ASSERTION_FILE } from "../../program.ts";
 import { outside } from "../process/current.ts";
 import type { ProgramCode } from "./program-code.ts";
-
-export const TEMPORARY_FOLDER = "/tmp";
 
 type Stream = "stdout" | "stderr" | "assertions";
 type Printer = (stream: Stream, bytes: Buffer) => void;
@@ -42,7 +39,7 @@ export class MemoryTree implements NameTree {
   private readonly print: Printer;
   /** The paths that were looked up in the program's code. A copy that the program has removed must not come back. */
   private readonly copied = new Set<string>();
-  private hasWarned = false;
+  private readonly warning: OutsideDiskWarning;
 
   /** @param given outlives the process, and gets the changes of its files */
   constructor(kernel: Kernel, code: ProgramCode, given: Map<string, Uint8Array>, print: Printer) {
@@ -52,6 +49,7 @@ export class MemoryTree implements NameTree {
     this.code = code;
     this.given = given;
     this.print = print;
+    this.warning = new OutsideDiskWarning(given, (path) => code.includes(path));
   }
 
   /** The paths of the single files that stay in memory even if they lie below the mount point. */
@@ -101,11 +99,7 @@ export class MemoryTree implements NameTree {
 
   /** Warns of a write to a place that the program probably takes for a disk. */
   noteWrite(path: string): void {
-    if (this.hasWarned) return;
-    const isTemporary = isWithin(path, TEMPORARY_FOLDER) && !this.code.includes(path);
-    if (isTemporary || [...this.given.keys()].some((given) => dirname(given) === dirname(path))) return;
-    this.hasWarned = true;
-    outside(() => warnings.add({ kind: "outside-disk", where: dirname(path), key: "" }));
+    outside(() => this.warning.noteWrite(path));
   }
 
   /** Passes a given file on to the next process. Only whole changes are passed on, so no crash leaves half of one. */

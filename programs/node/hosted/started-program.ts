@@ -3,6 +3,7 @@ import type { Host } from "../../../host/host.ts";
 import type { Duration } from "../../../host/time.ts";
 import type { LocalFileSystem } from "../../../sim/fs/local-file-system.ts";
 import { beginProcess, type ProcessMachine, type SimulatedProcess } from "../../crash/node-fs/scope.ts";
+import { TEMPORARY_FOLDER } from "../../process/outside-disk.ts";
 import type { ByteChannel, Ending, ProcessListener, ProgramArguments } from "../../program.ts";
 import { DirectHandle } from "../net/direct-handle.ts";
 import { outside } from "../process/current.ts";
@@ -13,7 +14,7 @@ import { describeCrash } from "./describe-end.ts";
 import { DeviceCalls, type DeviceCaller } from "./device-calls.ts";
 import { HostedDisk } from "./hosted-disk.ts";
 import type { HostedWorld } from "./hosted-world.ts";
-import { MemoryTree, TEMPORARY_FOLDER } from "./memory-tree.ts";
+import { MemoryTree } from "./memory-tree.ts";
 import type { ProgramCode } from "./program-code.ts";
 
 interface ProgramStart {
