@@ -4,8 +4,8 @@ import { dirname, join, posix } from "node:path";
 import { describe, expect, test } from "vitest";
 import { LAYERS } from "../.dependency-cruiser.js";
 import { withoutVariableParts } from "../tooling/manual/follow.js";
-import { projectsOf, stepsOf } from "../tooling/manual/steps.js";
-import { findMissingLine, HAND_WRITTEN, readPage as read } from "./support/manual.js";
+import { stepsOf } from "../tooling/manual/steps.js";
+import { findMissingLine, HAND_WRITTEN, projectsOf, readPage as read } from "./support/manual.js";
 
 const ROOT = join(import.meta.dirname, "..");
 const READMES = ["README.md", "README.zh-CN.md"];

@@ -2,8 +2,8 @@
 import { copyFileSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { takeSteps, withoutVariableParts } from "../../tooling/manual/follow.js";
-import { projectsOf, stepsOf } from "../../tooling/manual/steps.js";
-import { findMissingLine, HAND_WRITTEN, readPage } from "../support/manual.js";
+import { stepsOf } from "../../tooling/manual/steps.js";
+import { findMissingLine, HAND_WRITTEN, projectsOf, readPage } from "../support/manual.js";
 import { run } from "../support/run.js";
 import { check, QUIET } from "./tools.js";
 

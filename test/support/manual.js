@@ -1,6 +1,7 @@
-/** Lists the pages of the manual, and compares their excerpts with the whole text. */
+/** Lists the pages of the manual and their projects, and compares their excerpts with the whole text. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { stepsOf } from "../../tooling/manual/steps.js";
 
 const root = join(import.meta.dirname, "../..");
 
@@ -15,6 +16,20 @@ export const HAND_WRITTEN = [
 
 /** @param {string} path within the repository */
 export const readPage = (path) => readFileSync(join(root, path), "utf8").replaceAll("\r\n", "\n");
+
+/**
+ * Divides a page into the parts that a reader follows in an empty project each. A part names the job of the gate that
+ * has its compiler. The part before the first mark needs no compiler.
+ *
+ * @param {string} page its text
+ * @returns {{ job: string, steps: import("../../tooling/manual/steps.js").Step[] }[]}
+ */
+export function projectsOf(page) {
+  return page
+    .split(/(?=<!-- new project: )/)
+    .map((part) => ({ job: /^<!-- new project: (.*?) -->/.exec(part)?.[1] ?? "package", steps: stepsOf(part) }))
+    .filter(({ steps }) => steps.some(({ kind }) => kind === "run"));
+}
 
 /**
  * Returns the names that the API reference gives as the exports of a module: described, listed or shared.

@@ -34,20 +34,6 @@ export function stepsOf(page) {
   });
 }
 
-/**
- * Divides a page into the parts that a reader follows in an empty project each. A part names the job of the gate that
- * has its compiler. The part before the first mark needs no compiler.
- *
- * @param {string} page its text
- * @returns {{ job: string, steps: Step[] }[]}
- */
-export function projectsOf(page) {
-  return page
-    .split(/(?=<!-- new project: )/)
-    .map((part) => ({ job: /^<!-- new project: (.*?) -->/.exec(part)?.[1] ?? "package", steps: stepsOf(part) }))
-    .filter(({ steps }) => steps.some(({ kind }) => kind === "run"));
-}
-
 /** @param {string} block */
 function commandsOf(block) {
   return block
