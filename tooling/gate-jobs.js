@@ -103,6 +103,7 @@ export const FIRST_TIER = [
     ],
     waits: true,
   },
+  { name: "site", commands: ["npm run test:site"], checksPlatform: true, waits: true },
   { name: "real-systems", commands: ["npm run test:real-systems"], waits: true },
   { name: "deploy", commands: ["npm run test:deploy"], waits: true },
   { name: "cluster", commands: ["npm run test:cluster"], checksPlatform: true, waits: true },

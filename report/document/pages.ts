@@ -20,12 +20,16 @@ export interface GeneratedPage {
   readonly write: (read: () => string, records?: RecordedClaims) => string;
 }
 
+/** Read by tooling/site/.vitepress/config.js. */
+const NOT_SEARCHED = "<!-- not searched: on the site, these sections would crowd out the manual -->";
+
 export const GENERATED_PAGES: readonly GeneratedPage[] = languages.flatMap((language): GeneratedPage[] => {
   const pathOf = (name: string): string => `docs/${fileOf(name, language)}`;
   return [
     {
       path: pathOf("claim-list"),
-      write: (_, records) => claimList([...ledger.values()], (claim) => savedJudgement(claim, records), language),
+      write: (_, records) =>
+        `${NOT_SEARCHED}\n\n${claimList([...ledger.values()], (claim) => savedJudgement(claim, records), language)}`,
     },
     ...["conclusions", "implementing"].map((name) => ({
       path: pathOf(name),

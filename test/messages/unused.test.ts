@@ -31,7 +31,7 @@ test("every text is used, unless only the reports of earlier versions contain it
     .flatMap((folder) =>
       readdirSync(join(root, folder), { recursive: true }).map((file) => `${folder}/${String(file)}`),
     )
-    .filter((path) => /\.(tsx?|js)$|conclusions\.md$|lessons.*\.json$/.test(path))
+    .filter((path) => /\.(tsx?|js)$|conclusions\.md$|lessons.*\.json$/.test(path) && !path.includes("node_modules"))
     .map((path) => readFileSync(join(root, path), "utf8"))
     .join("\n");
   expect(findUnused(Object.keys(english), source)).toEqual(Object.keys(retired));

@@ -75,7 +75,8 @@ describe("the launcher", () => {
     root = started;
     const launcher = ["cli/faultline.js", "files/changed-since.js"];
     for (const path of ["tooling", "vite.config.ts", "package.json", "package-lock.json", ...launcher]) {
-      cpSync(join(repository, path), join(root, path), { recursive: true, preserveTimestamps: true });
+      const filter = (source: string): boolean => source !== join(repository, "tooling/site");
+      cpSync(join(repository, path), join(root, path), { recursive: true, preserveTimestamps: true, filter });
     }
     symlinkSync(join(repository, "node_modules"), join(root, "node_modules"));
     for (const path of ENTRIES) write(path, "export {};\n");

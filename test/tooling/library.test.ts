@@ -11,7 +11,8 @@ const ROOT = join(import.meta.dirname, "../..");
 beforeAll(() => {
   // The gate has built it, which takes as long as all tests here.
   const built = statSync(join(ROOT, "dist/lib/checkers.d.ts"), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  const sources = ["tooling", ...Object.keys(LAYERS)].filter((folder) => !["cli", "report-ui"].includes(folder));
+  const scripts = readdirSync(join(ROOT, "tooling")).flatMap((name) => (name.endsWith(".js") ? `tooling/${name}` : []));
+  const sources = [...scripts, ...Object.keys(LAYERS)].filter((folder) => !["cli", "report-ui"].includes(folder));
   // The build loads faultline/crash, which would replace functions of Node for all later tests of this process.
   if (sources.some((folder) => changedSince(join(ROOT, folder), built))) {
     // The library's code is in the bundle of the command line, which the launcher renews.

@@ -1,0 +1,48 @@
+import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { preview } from "vite";
+import { build } from "vitepress";
+import { groupPages, readPages, stagedName } from "./manual.js";
+import { DEMO, HOME, PUBLISHED, ROOT, STAGED } from "./places.js";
+
+/**
+ * Builds the site.
+ *
+ * @param {string} base the path at which it will be served, with a slash at both ends
+ * @param {string} report the file of the report page
+ */
+export async function buildSite(base, report) {
+  const pages = readPages();
+  // The settings group the pages too, but Vite would print a stack with the error.
+  groupPages(pages);
+  stagePages(pages);
+  cpSync(report, join(STAGED, "public", DEMO));
+  // VitePress links Vue into the packages of the working directory, unless it is already there.
+  process.chdir(HOME);
+  await build(HOME, { base });
+}
+
+/**
+ * Serves the built site to this machine only, and returns its address.
+ *
+ * @param {string} base
+ * @param {number} port the next free one is taken if it is in use
+ */
+export async function serveSite(base, port) {
+  const settings = { configFile: false, root: HOME, base, appType: "mpa", logLevel: "silent" };
+  const server = await preview({ ...settings, build: { outDir: PUBLISHED }, preview: { host: "localhost", port } });
+  return server.resolvedUrls.local[0];
+}
+
+/** @param {ReadonlyMap<string, import("./manual.js").Page>} pages */
+function stagePages(pages) {
+  rmSync(STAGED, { recursive: true, force: true });
+  for (const { path, text, pictures } of pages.values()) {
+    const file = join(STAGED, stagedName(path));
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, text);
+    for (const picture of pictures) cpSync(join(ROOT, picture), join(STAGED, picture));
+  }
+  // Each page becomes a module that imports Vue.
+  symlinkSync(join(HOME, "node_modules"), join(STAGED, "node_modules"), "junction");
+}
