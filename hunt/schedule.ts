@@ -43,6 +43,9 @@ interface Turns extends Readonly<Record<DesignShape, number>> {
 /** The turns by the name of the scenario. A scenario that needs the survey is also listed in `fitted.ts`. */
 type TurnTable = Readonly<Record<string, Turns>>;
 
+/** With a workload of its own, a design would only repeat scenario `register` in those of the other kinds of data. */
+const hasBuiltInData = ({ workload }: Topology): boolean => workload === undefined;
+
 const TURNS: TurnTable = {
   "repeated-failovers": { failover: 36, fixedRoles: 36, oneNode: 8 },
   failover: { failover: 3, fixedRoles: 3, oneNode: 2 },
@@ -52,10 +55,10 @@ const TURNS: TurnTable = {
   "hard-failover": { failover: 1, fixedRoles: 1, oneNode: 1 },
   "long-outages": { failover: 1, fixedRoles: 1, oneNode: 1 },
   "stopped-clock": { failover: 1, fixedRoles: 1, oneNode: 1 },
-  counter: { failover: 1, fixedRoles: 1, oneNode: 1 },
-  set: { failover: 1, fixedRoles: 1, oneNode: 1 },
-  bank: { failover: 1, fixedRoles: 1, oneNode: 1 },
-  "list-append": { failover: 1, fixedRoles: 1, oneNode: 1 },
+  counter: { failover: 1, fixedRoles: 1, oneNode: 1, isFor: hasBuiltInData },
+  set: { failover: 1, fixedRoles: 1, oneNode: 1, isFor: hasBuiltInData },
+  bank: { failover: 1, fixedRoles: 1, oneNode: 1, isFor: hasBuiltInData },
+  "list-append": { failover: 1, fixedRoles: 1, oneNode: 1, isFor: hasBuiltInData },
   "calm-requests": { failover: 1, fixedRoles: 1, oneNode: 1 },
   "broken-disk": { failover: 1, fixedRoles: 1, oneNode: 1 },
   "compaction-race": { failover: 1, fixedRoles: 1, oneNode: 1 },

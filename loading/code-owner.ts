@@ -2,7 +2,19 @@ import { isAbsolute, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /** The folders whose code meets that of users, if Faultline runs from its sources and not from its bundles. */
-const SOURCES = ["host", "engine", "sim", "topologies", "runs", "scenarios", "explain", "programs", "library", "dist"];
+const SOURCES = [
+  "host",
+  "engine",
+  "sim",
+  "topologies",
+  "checkers",
+  "runs",
+  "scenarios",
+  "explain",
+  "programs",
+  "library",
+  "dist",
+];
 
 const OWN = [".", "../lib/", ...(import.meta.url.endsWith(".ts") ? SOURCES : []).map((folder) => `../${folder}/`)].map(
   (folder) => fileURLToPath(new URL(folder, import.meta.url)),

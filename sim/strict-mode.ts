@@ -42,11 +42,26 @@ export class StrictMode {
 }
 
 /**
+ * Calls a library whose results depend only on its arguments, although it uses forbidden functions. fast-check 5, for
+ * example, draws with `Math.log` and `Math.pow`.
+ */
+export function withoutStrictMode<Result>(call: () => Result): Result {
+  thread.exemptCalls++;
+  try {
+    return call();
+  } finally {
+    thread.exemptCalls--;
+  }
+}
+
+/**
  * The replacements on this thread. They are created only once, because that can take longer than a run. Functions are
  * installed and removed for each run, which takes less than a microsecond each. Accessors take ten times as long, so
  * they stay installed and pass calls through.
  */
 class ThreadReplacements {
+  /** How many calls of {@link withoutStrictMode} are under way. */
+  exemptCalls = 0;
   private readonly guards: Guard[] = [];
   private functions: FunctionReplacement[] | undefined;
 
@@ -66,7 +81,7 @@ class ThreadReplacements {
 
   /** @throws StrictModeError if simulated code is running */
   refuse(what: string): void {
-    for (const guard of this.guards) if (guard.active) throw new StrictModeError(what);
+    for (const guard of this.guards) if (guard.active && this.exemptCalls === 0) throw new StrictModeError(what);
   }
 
   private prepare({ object, name, label }: ForbiddenMember): FunctionReplacement[] {

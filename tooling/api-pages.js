@@ -92,6 +92,29 @@ export const PAGES = {
       ],
     },
   },
+  workloads: {
+    purpose: "tests queues, logs, locks and operations of your own",
+    guide: "[Queues, locks and your own operations](your-operations.md)",
+    essentials: {
+      defineWorkload: "declare operations, and how they are judged",
+      queueWorkload: "test a queue with at-least-once delivery",
+      logWorkload: "test an append-only log with offsets",
+      lockWorkload: "test a lock with fencing tokens",
+    },
+    sections: {
+      "Your own workload": ["defineWorkload", "WorkloadDefinition", "OperationDefinition", "ArgumentSources"],
+      "Calls that depend on answers": ["WorkloadClient", "WorkloadCall"],
+      Judges: ["SequentialModel", "KeyHistory", "WorkloadProblem"],
+      "Ready-made workloads": [
+        "queueWorkload",
+        "QueueOperation",
+        "logWorkload",
+        "LogOperation",
+        "lockWorkload",
+        "LockOperation",
+      ],
+    },
+  },
   scenarios: {
     purpose: "has the types and generators for your own scenarios: what clients do, and which faults occur",
     guide: "[Writing scenarios](writing-scenarios.md)",
@@ -214,11 +237,12 @@ export const PAGES = {
     guide: "[The guide to servers](servers.md)",
     essentials: {
       serverDesign: "test a server",
-      ServerOptions: "say how to start that server, and how to read and write",
+      StartOptions: "say how to start that server",
+      ServerOptions: "say how to read and write",
     },
     sections: {
-      "Starting a server": ["serverDesign", "ServerOptions", "CompiledOptions", "StartingNode"],
-      Operations: ["AdapterMethod", "AdapterResult"],
+      "Starting a server": ["serverDesign", "StartOptions", "CompiledOptions", "StartingNode"],
+      Operations: ["ServerOptions", "WorkloadServerOptions", "AdapterMethod", "AdapterResult"],
       Requests: ["ServerClient", "HttpReply", "RedisReply", "RedisValue", "ServerConnection"],
     },
   },

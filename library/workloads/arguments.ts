@@ -1,11 +1,12 @@
 /** Draws and shrinks the arguments of an operation. fast-check is optional, so its arbitraries are known by their methods. */
-import { withOrigin } from "../../host/error-origin.ts";
 import type { RandomStream } from "../../host/random.ts";
 import { copyArguments } from "../../runs/workloads/plain-data.ts";
 import { NamedStream } from "../../sim/random.ts";
 import type { Arguments } from "../../topologies/custom-operation.ts";
 import type { ArgumentSources, WorkloadOperation } from "../../topologies/workload.ts";
 import type { OperationDefinition } from "./definition.ts";
+import { withoutStrictMode } from "../../sim/strict-mode.ts";
+import { blame } from "../../runs/workloads/mistakes.ts";
 
 /** Each simpler value costs the shrinker some runs. */
 const MAX_SHRINKS = 4;
@@ -76,7 +77,8 @@ class ArbitraryRandom {
 }
 
 function drawValue(given: unknown, random: RandomStream): unknown {
-  return isArbitrary(given) ? given.generate(new ArbitraryRandom(random.uint32()), undefined).value : given;
+  if (!isArbitrary(given)) return given;
+  return withoutStrictMode(() => given.generate(new ArbitraryRandom(random.uint32()), undefined).value);
 }
 
 function shrinkValue(given: unknown, value: unknown): unknown[] {
@@ -96,7 +98,7 @@ export function compileArguments(
     try {
       return copyArguments(op, drawn);
     } catch (error) {
-      throw withOrigin(error, typeof given === "function" ? given : definedAt);
+      throw blame(error, typeof given === "function" ? given : definedAt);
     }
   };
   if (typeof given === "function") return { draw: (sources) => copy(given(sources)), shrink: () => [] };

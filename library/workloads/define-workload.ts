@@ -13,7 +13,7 @@ import { judgeByChecker } from "./judge-by-checker.ts";
 import { judgeByModel } from "./judge-by-model.ts";
 
 /** The cost of a search grows exponentially with the changes of a key, whereas a check can follow any number. */
-const CHANGES_PER_KEY = { searched: [8, 16], checked: [16, 64, Infinity] };
+const CHANGES_PER_KEY = { searched: [6, 12], checked: [16, 64, Infinity] };
 /** How many arguments of each operation are drawn at once, so that their mistakes show before any run. */
 const TRIAL_DRAWS = 20;
 
@@ -36,6 +36,7 @@ const WORKLOAD_RULES: Rules<WorkloadDefinition<unknown>> = {
   check: FUNCTION,
   finish: FUNCTION,
   trusted: BOOLEAN,
+  changesPerKey: [v.pipe(v.number(), v.integer(), v.minValue(1)), "a whole number of at least 1"],
 };
 
 const OPERATION_RULES: Rules<OperationDefinition> = {
@@ -56,7 +57,7 @@ export function defineWorkload<State, Operation = WorkloadRequest>(
   definition: WorkloadDefinition<State, Operation>,
 ): WorkloadOf<Operation> {
   checkFields("defineWorkload", definition, WORKLOAD_RULES, { final: "finish", drain: "finish", judge: "check" });
-  const { model, checker, check, finish, trusted = false } = definition;
+  const { model, checker, check, finish, changesPerKey, trusted = false } = definition;
   const definedAt = new Error("defined here");
   const operations = Object.entries({ ...definition.operations }).map(([name, each]) =>
     compileOperation(name, each, definedAt),
@@ -73,10 +74,11 @@ export function defineWorkload<State, Operation = WorkloadRequest>(
   if (judge === undefined || judges.length > 1)
     throw new TypeError("defineWorkload needs exactly one of 'model', 'checker' and 'check' (docs/your-operations.md)");
   const reads = operations.filter(({ readOnly, run }) => readOnly && run === undefined);
+  const usualChanges = CHANGES_PER_KEY[check === undefined ? "searched" : "checked"];
   return {
     operations,
     probe,
-    changesPerKey: CHANGES_PER_KEY[check === undefined ? "searched" : "checked"],
+    changesPerKey: changesPerKey === undefined ? usualChanges : [changesPerKey],
     async finish(client, since) {
       if (finish !== undefined) return (await finish(client, since)) !== false;
       for (const { name } of reads.length > 0 ? reads : [probe]) while ((await client.call(name)).outcome !== "ok");

@@ -73,6 +73,8 @@ export interface WorkloadDefinition<State, Operation = WorkloadRequest> {
    * @returns false if it could not see everything
    */
   readonly finish?: (client: WorkloadClient, since: number) => Promise<boolean | void>;
+  /** The number of changes after which plans go on with a new key. Default: 6 or 12, and far more with `check`. */
+  readonly changesPerKey?: number;
   /** Whether the judge is known to be right, so that a calm client which contradicts it shows a bug. Default false. */
   readonly trusted?: boolean;
 }

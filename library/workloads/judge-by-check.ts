@@ -1,13 +1,13 @@
 /** Judges the history of a key by a user's function. */
 import * as v from "valibot";
 import type { HistoryValue, Operation } from "../../checkers/history.ts";
-import { withOrigin } from "../../host/error-origin.ts";
 import type { Message } from "../../host/text/message.ts";
 import { printable } from "../../messages/printable.ts";
 import { withoutPadding } from "../../runs/plans/plan.ts";
 import { previewValue } from "../../topologies/preview-value.ts";
 import type { KeyHistory, Workload, WorkloadCall, WorkloadOperation } from "../../topologies/workload.ts";
 import type { WorkloadProblem } from "./definition.ts";
+import { blame } from "../../runs/workloads/mistakes.ts";
 
 const PROBLEMS = v.array(
   v.strictObject({
@@ -30,8 +30,7 @@ export function judgeByCheck(
   return (given) => {
     const { history, isFinished } = given;
     const problems = check({ ...given, history: [...history] });
-    const refuse = (remedy: string): TypeError =>
-      withOrigin(new TypeError(`'check' returned ${previewValue(problems)}; ${remedy}`), check);
+    const refuse = (remedy: string): TypeError => blame(`'check' returned ${previewValue(problems)}; ${remedy}`, check);
     if (!v.is(PROBLEMS, problems as unknown))
       throw refuse("return a list of { message, calls }, which is empty if all is well");
     const violations = problems

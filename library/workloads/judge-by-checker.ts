@@ -1,10 +1,10 @@
 /** Judges the history of a key by one of the models of `faultline check`. */
 import { judge, models, SIMULATED_MODEL } from "../../checkers/catalogue.ts";
-import { withOrigin } from "../../host/error-origin.ts";
 import { similarNames } from "../../host/similar-names.ts";
 import type { Workload, WorkloadOperation } from "../../topologies/workload.ts";
 import type { WorkloadDefinition } from "./definition.ts";
 import { followsChange, toMessage, toOperation } from "./judge-by-check.ts";
+import { blame } from "../../runs/workloads/mistakes.ts";
 
 /** These models take what was never read for lost, so the workload must read everything at its end. */
 const NEEDING_DRAIN = ["total-queue", "kafka"];
@@ -63,7 +63,7 @@ export function judgeByChecker(
         hasEvidence: result.verdict === "valid" && followsChange(history, reads, () => true),
       };
     } catch (error) {
-      throw withOrigin(error, definedAt);
+      throw blame(error, definedAt);
     }
   };
 }

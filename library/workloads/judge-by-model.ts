@@ -1,17 +1,18 @@
 /** Judges the history of a key by searching for an order in which a user's sequential model gives the same results. */
 import type { HistoryValue } from "../../checkers/history.ts";
-import { checkAgainst } from "../../checkers/linearizability/check-linearizable.ts";
+import { type LinearizabilityResult, checkAgainst } from "../../checkers/linearizability/check-linearizable.ts";
 import { InternedMachine } from "../../checkers/linearizability/interned-machine.ts";
 import { ILLEGAL } from "../../checkers/linearizability/machine.ts";
 import type { Subject } from "../../checkers/linearizability/model.ts";
 import { canonicalText } from "../../checkers/linearizability/value-table.ts";
-import { withOrigin } from "../../host/error-origin.ts";
 import { describeCall, describeData } from "../../runs/workloads/calls.ts";
 import { copyData, findNonJson } from "../../runs/workloads/plain-data.ts";
 import { previewValue } from "../../topologies/preview-value.ts";
 import type { KeyVerdict, Workload, WorkloadCall, WorkloadOperation } from "../../topologies/workload.ts";
 import type { SequentialModel } from "./definition.ts";
 import { followsChange, toMessage, toOperation } from "./judge-by-check.ts";
+import { blame } from "../../runs/workloads/mistakes.ts";
+import type { Operation } from "../../checkers/history.ts";
 
 /** A step of a user's model takes about this many times as long as one of a built-in model. */
 const COST_OF_STEP = 25;
@@ -40,11 +41,17 @@ export function judgeByModel<State, Request>(
 
   return ({ history }, steps) => {
     const machine = new ModelMachine(step, initial, history, reads);
-    const result = checkAgainst(
-      { check: () => {}, observes: ({ f }) => reads.has(f), machineOf: (subject) => machine.load(subject) },
-      history.map((call) => toOperation(call, call.op, null)),
-      { steps: Math.ceil(steps / COST_OF_STEP) },
-    );
+    const recorded = history.map((call) => toOperation(call, call.op, null));
+    const search = (isPrompt: boolean): LinearizabilityResult =>
+      checkAgainst(
+        { check: () => {}, observes: ({ f }) => reads.has(f), machineOf: (subject) => machine.load(subject, isPrompt) },
+        recorded,
+        { steps: Math.ceil(steps / COST_OF_STEP) },
+      );
+    // Most changes of unknown outcome happen at once or never. An order of that kind is far quicker to find, and as valid.
+    const hasUnknown = history.some(({ op, outcome }) => outcome === "info" && !reads.has(op));
+    const prompt = hasUnknown ? search(true) : undefined;
+    const result = prompt?.verdict === "valid" ? prompt : search(false);
     const violations = result.longest
       .filter(({ verdict }) => verdict === "invalid")
       .flatMap(({ unplaced, state }) =>
@@ -92,7 +99,7 @@ function createCheckedStep<State, Request>(model: SequentialModel<State, Request
   return (before, call) => {
     const { op, key } = call;
     const refuse = (deed: string): TypeError =>
-      withOrigin(new TypeError(`the model's step for ${describeCall(call)} ${deed}`), Reflect.get(model, "step"));
+      blame(`the model's step for ${describeCall(call)} ${deed}`, Reflect.get(model, "step"));
     const given = JSON.parse(before) as State;
     const result: unknown = model.step(given, { op, key, ...copyData(call.arguments) } as Request);
     const isObject = Object.prototype.toString.call(result) === "[object Object]";
@@ -124,6 +131,10 @@ class ModelMachine extends InternedMachine<CallKind> {
   private readonly states: string[];
   private readonly numbers: Map<string, number>;
   private size = 0;
+  private subject: Subject = { operations: [], required: 0 };
+  private isPrompt = false;
+  /** For each length of the current order, the latest invocation in it. */
+  private latestStarts: number[] = [];
 
   constructor(step: Step, initial: string, history: readonly WorkloadCall[], reads: ReadonlySet<string>) {
     super();
@@ -134,7 +145,12 @@ class ModelMachine extends InternedMachine<CallKind> {
     this.numbers = new Map([[initial, this.initial]]);
   }
 
-  load({ operations }: Subject): this {
+  /** @param isPrompt allows only orders in which no call overtakes one of unknown outcome that began before it */
+  load(subject: Subject, isPrompt: boolean): this {
+    const { operations } = subject;
+    this.subject = subject;
+    this.isPrompt = isPrompt;
+    this.latestStarts = [-1];
     this.reset(operations.length);
     for (const [place, { index }] of operations.entries()) {
       const call = this.calls.get(index) as WorkloadCall;
@@ -143,6 +159,18 @@ class ModelMachine extends InternedMachine<CallKind> {
       this.assign(place, identity, this.reads.has(call.op), () => ({ call, result }));
     }
     return this;
+  }
+
+  override isDeadEnd(_state: number, _next: number, place: number): boolean {
+    return this.isPrompt && place >= this.subject.required && this.startOf(place) < (this.latestStarts.at(-1) ?? -1);
+  }
+
+  override taken(place: number): void {
+    this.latestStarts.push(Math.max(this.startOf(place), this.latestStarts.at(-1) ?? -1));
+  }
+
+  override returned(): void {
+    this.latestStarts.pop();
   }
 
   describe(order: readonly number[]): HistoryValue {
@@ -165,5 +193,9 @@ class ModelMachine extends InternedMachine<CallKind> {
 
   protected stateBytes(): number {
     return this.size;
+  }
+
+  private startOf(place: number): number {
+    return (this.subject.operations[place] as Operation).start;
   }
 }

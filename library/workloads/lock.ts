@@ -95,12 +95,14 @@ function mayBeOrphaned(history: readonly WorkloadCall[], lease: Duration): boole
 
 /** The first attempt shows whether a holder was forgotten, and the grant whether the tokens were. */
 async function acquireAgain(client: WorkloadClient, deadline: number, lease: Duration): Promise<boolean> {
+  // Waiting for the end of a lease costs simulated time, so only some keys test it.
+  const awaitsExpiry = lease < Infinity && client.random.chance(1, 4);
   for (let refusals = 0; ;) {
     const { outcome, value, invoked } = await client.call("acquire");
     if (outcome !== "ok") continue;
     if (value !== null || (refusals > 0 && (invoked > deadline || mayBeOrphaned(client.history(), lease)))) return true;
     // A server may refuse the release of a token that has expired, so each is tried only once in a round.
-    for (const grant of findUnreleased(client.history())) await release(client, grant);
+    for (const grant of awaitsExpiry ? [] : findUnreleased(client.history())) await release(client, grant);
     if (refusals++ > 0) await client.sleep(Math.ceil(Math.min(lease, WITHOUT_LEASE) / 2));
   }
 }
@@ -128,7 +130,10 @@ function checkGrants({ key, history, drift }: KeyHistory, lease: Duration): Work
     if (higher !== undefined) return report("token-went-back", "workload-token-back", higher);
     // The lower token was granted first, so its hold must have ended before this grant was answered.
     const holder = grants.findLast(
-      (other) => other.token < grant.token && grant.call.completed < (heldUntil.get(other) ?? 0),
+      (other) =>
+        other.token < grant.token &&
+        other.call.start < grant.call.end &&
+        grant.call.completed < (heldUntil.get(other) ?? 0),
     );
     if (holder === undefined) return [];
     const releases = history.filter(

@@ -2,7 +2,6 @@
  * A model, a check or an adapter may be wrong too. So before a store is blamed, one client repeats the steps of the
  * finding's key, one after the other and without any fault. If even those contradict the workload, the run says that.
  */
-import { withOrigin } from "../../host/error-origin.ts";
 import { SECOND } from "../../host/time.ts";
 import { keysOf } from "../../topologies/operation.ts";
 import type { Topology } from "../../topologies/topology.ts";
@@ -12,6 +11,7 @@ import type { Plan } from "../plans/plan.ts";
 import type { Finding } from "../scenario.ts";
 import { describeCall, describeData, toCall } from "./calls.ts";
 import { stepsInOrder } from "./fit-plan.ts";
+import { blame } from "./mistakes.ts";
 
 /** An adapter's mistake shows at once, whereas a contradiction after more steps is probably the server's bug. */
 const ADAPTER_STEPS = 6;
@@ -66,7 +66,7 @@ export function describeCalmTrial(topology: Topology, trial: Judged): string | u
 function describeRemedy(topology: Topology): string {
   const { suspect } = topology.workload ?? {};
   if (suspect === undefined) return "Check the adapter's methods";
-  const place = guardOf(topology)?.locate(withOrigin(new Error("the judge of the workload"), suspect));
+  const place = guardOf(topology)?.locate(blame("the judge of the workload", suspect));
   const judge = place === undefined ? "the workload" : `the workload at ${place}`;
   const adapter = topology.wasiProgram === undefined ? "" : ", and the adapter";
   return `Check ${judge}${adapter}. If the store is what is wrong, give the workload 'trusted: true'`;

@@ -1,5 +1,5 @@
 /**
- * Lets a user's workload run in every scenario whose clients work on registers. The scenario still decides who acts when,
+ * Lets a user's workload run in every scenario that lists the steps of its clients. The scenario still decides who acts when,
  * and whether a step should change or observe. The workload supplies the operations.
  */
 import type { RandomStream } from "../../host/random.ts";
@@ -36,7 +36,7 @@ export function fitToWorkload(scenario: Scenario, design: Topology): Scenario {
   };
 }
 
-/** Replaces the operations of the clients that work on registers, if the design has a workload. */
+/** Replaces the built-in operations of the clients, if the design has a workload. */
 export function fitClients(
   clients: readonly ClientPlan[],
   design: Topology,
@@ -46,11 +46,11 @@ export function fitClients(
   if (workload === undefined) return clients;
   // A scenario may use one object for several steps, which now get different operations.
   const own = clients.map((client) => ({ ...client, steps: client.steps.map((step) => ({ ...step })) }));
-  const steps = stepsInOrder(own.filter((client) => client.workload === "register"));
+  const steps = stepsInOrder(own.filter((client) => client.workload !== "custom"));
   try {
     const fitted = callWorkload("drawing the workload's arguments", () => fitSteps(steps, workload, random));
     return own.map((client) =>
-      client.workload === "register"
+      client.workload !== "custom"
         ? { ...client, workload: "custom", steps: client.steps.flatMap((step) => fitted.get(step) ?? []) }
         : client,
     );
@@ -84,7 +84,8 @@ function fitSteps(steps: readonly ClientStep[], workload: Workload, random: Rand
     steps.map((step, place) => {
       const { operation: replaced, target, ...timing } = step;
       const operation = pickByWeight(random, isReadOnly(replaced) ? reads : changes);
-      const key = chooseKey(keysText(toClientOperation(replaced)), !operation.readOnly);
+      const [first = keysText(toClientOperation(replaced))] = keysOf(replaced);
+      const key = chooseKey(first, !operation.readOnly);
       const bytes = "bytes" in replaced ? Math.min(replaced.bytes ?? 0, MAX_PAYLOAD) : 0;
       const drawn = drawOperation(operation, key, sourcesOf(random, `v${place + 1}`, bytes));
       return [step, { ...timing, operation: drawn, ...(operation.readOnly && target && { target }) }];

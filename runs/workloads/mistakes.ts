@@ -3,6 +3,8 @@ import { describeError } from "../../sim/failure.ts";
 import { StrictMode } from "../../sim/strict-mode.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { guardOf } from "../design-guard.ts";
+import { withOrigin, type ErrorOrigin } from "../../host/error-origin.ts";
+import { withoutStack } from "../../host/without-stack.ts";
 
 /** The code of a workload has thrown its `cause`, or was used wrongly. */
 export class WorkloadError extends Error {
@@ -35,4 +37,18 @@ export function callWorkload<Result>(part: string, call: () => Result): Result {
 export function describeMistake(topology: Topology, { message, cause }: WorkloadError): string {
   const place = guardOf(topology)?.locate(cause);
   return place === undefined ? message : `${message} (at ${place})`;
+}
+
+/**
+ * Returns an error that names a place in the user's code. It has no stack, which would name the test that has started
+ * the run instead.
+ *
+ * @param problem a text, or an error of Faultline's own code
+ */
+export function blame(problem: unknown, origin: ErrorOrigin | undefined): TypeError {
+  const message = problem instanceof Error ? problem.message : String(problem);
+  return withOrigin(
+    withoutStack(() => new TypeError(message)),
+    origin,
+  );
 }

@@ -10,7 +10,7 @@ import type { PlannedOperation } from "../plans/plan.ts";
 import type { WorkloadDefinition } from "../plans/workload-table.ts";
 import { toCall } from "./calls.ts";
 import { drawOperation, sourcesOf } from "./fit-plan.ts";
-import { WorkloadError } from "./mistakes.ts";
+import { blame, WorkloadError } from "./mistakes.ts";
 import { copyArguments, copyData } from "./plain-data.ts";
 
 /** The key that only the verifier's probes change. Many queue servers allow only letters and digits in a name. */
@@ -26,10 +26,12 @@ export class WorkloadRun implements Pick<WorkloadDefinition, "reads" | "probe"> 
   /** Returns the true time. */
   readonly now: () => number;
   private readonly workload: Workload;
+  private readonly seed: number;
   private readonly log: OperationLog;
   private uniques = 0;
 
-  constructor(workload: Workload, log: OperationLog, now: () => number) {
+  constructor(workload: Workload, seed: number, log: OperationLog, now: () => number) {
+    this.seed = seed;
     this.workload = workload;
     this.log = log;
     this.now = now;
@@ -63,7 +65,7 @@ export class WorkloadRun implements Pick<WorkloadDefinition, "reads" | "probe"> 
    * @returns whether the final reads of the key are complete; undefined if `perform` has given up
    */
   finish(host: Host, key: string, since: number, perform: Perform): Promise<boolean | undefined> {
-    const random = new NamedStream(`workload/finish/${key}`);
+    const random = new NamedStream(`${this.seed}/workload/finish/${key}`);
     return this.runScript("the workload's 'finish'", { host, key, random, perform }, (client) =>
       this.workload.finish(client, since),
     );
@@ -89,7 +91,7 @@ export class WorkloadRun implements Pick<WorkloadDefinition, "reads" | "probe"> 
             isCalling = false;
             const problem = this.findWrongAnswer(recorded);
             if (problem === undefined) answer({ ...toCall(recorded), value: copyData(toCall(recorded).value) });
-            else fail(new TypeError(problem));
+            else fail(blame(problem, undefined));
           }, reject);
         });
       };

@@ -522,7 +522,16 @@ const OTHER_FUNCTIONS = [
 ];
 
 /** Modules that are the subject, or only put a verdict into words. */
-const OTHER_MODULES = ["abstract-level", "engine", "messages", "server", "topologies", "wasi", "package.json"];
+const OTHER_MODULES = [
+  "abstract-level",
+  "engine",
+  "messages",
+  "server",
+  "topologies",
+  "wasi",
+  "workloads",
+  "package.json",
+];
 
 describe("the list of ways is complete:", () => {
   const modules = { checkers, crash, node, scenarios, test: testing };

@@ -12,6 +12,7 @@ import type { Design } from "../../../topologies/design.ts";
 import { bundled } from "../../cli/support/faultline.ts";
 import { assemble, log, storeSource, WRITE_TABLE, type StoreParts } from "../../programs/wasi/programs.ts";
 import { transcribe } from "./transcribe.ts";
+import { queueDesign } from "../../library/workloads/stores.ts";
 
 const HERE = import.meta.dirname;
 
@@ -66,6 +67,9 @@ test.for(namesIn("raft"))("the transcript of the flaw %s of a model of Raft is u
   const module = (await import(join(folder, file))) as { default: Design };
   await expectTranscript("raft", name, module.default);
 });
+
+test("the transcript of a queue that never syncs is unchanged", () =>
+  expectTranscript("workloads", "unsynced-queue", queueDesign("no-sync")));
 
 test.for(namesIn("programs"))("the transcript of the compiled program %s is unchanged", async (name) => {
   // A program runs on a thread, which needs the bundle.
