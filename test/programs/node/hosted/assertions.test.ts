@@ -58,16 +58,16 @@ test("an assertion is reported before the crash that follows it, even at the fir
   expect(kinds.slice(0, 2)).toEqual(["assertion-broken", "node-crashed"]);
 });
 
-test("a fault beyond the fault model excuses only the assertions that break after it", async () => {
-  const breakAt = (key: string): string => `if (key === "/${key}") { ${emit(lineOf("Always", key, false))} }`;
-  const { findings, tested } = await run(storeWith({ save: breakAt("k1") + breakAt("k3") }), [
-    fault(15, 10, { kind: "disk-full" }),
-  ]);
-  expect(findings.map(({ message }) => message.params["assertion"])).toEqual(["k1"]);
-  expect(tested.assertions).toMatchObject([
-    { id: "k1", excused: 0 },
-    { id: "k3", excused: 1 },
-  ]);
+test.each([
+  [{ kind: "wipe" }, ["k1"], 1],
+  // The store ends at the error, and it is its next process that breaks the assertion.
+  [{ kind: "disk-full" }, ["k1", "k0"], 0],
+] as const)("with %j beyond the fault model, the assertions %j count", async (beyond, counted, excused) => {
+  const save = `if (key === "/k1") { ${emit(lineOf("Always", "k1", false))} }`;
+  const start = `setTimeout(() => { ${emit(lineOf("Always", "k0", false))} }, 200);`;
+  const { findings, tested } = await run(storeWith({ start, save }), [fault(18, 10, beyond)]);
+  expect(findings.map(({ message }) => message.params["assertion"])).toEqual(counted);
+  expect(tested.assertions?.[0]).toMatchObject({ id: "k0", excused });
 });
 
 test.each([
