@@ -12,6 +12,7 @@ import type { FindingIdentity } from "../runs/judge/finding-identity.ts";
 import { toleratesKind } from "../topologies/fault-model.ts";
 import { isGap } from "../runs/results/gaps.ts";
 import { planSize } from "../runs/shrink/items.ts";
+import { SURVEY_SCENARIO } from "../scenarios/design-survey.ts";
 import { printDataOfRun, printDataOfRuns } from "../terminal/print-data.ts";
 import { printStory } from "../terminal/print-story.ts";
 import { countRow, printShortList, printTested, printTestedSummary, withSeed } from "../terminal/print-tested.ts";
@@ -83,8 +84,9 @@ export function printHunt(out: Terminal, outcome: HuntOutcome, verbose = false):
     suggest("hunt-next-cases", `npx faultline run --cases ${shellWord(request.cases)}`);
   }
   const isUnsaved = saved.length === 0 || verdict === "failed";
-  if (isUnsaved && attempt !== undefined && attempt.number > 0) suggest("hunt-next-run", replay(attempt));
-  if (stalled !== undefined) suggest("hunt-next-stalled", replay(stalled));
+  if (isUnsaved && attempt !== undefined && attempt.plan.scenario !== SURVEY_SCENARIO)
+    suggest("hunt-next-run", replay(attempt));
+  if (stalled !== undefined && stalled.plan.scenario !== SURVEY_SCENARIO) suggest("hunt-next-stalled", replay(stalled));
   const harms = attempt === undefined || verdict === "undecided" ? listHarmReplays(outcome) : [];
   if (harms.length > 0) suggest("hunt-next-harm", harms.slice(0, verbose ? undefined : 1).join("\n  "));
   suggestInvariants(out, outcome);
@@ -224,9 +226,9 @@ function findEmptyScenarios({ entries }: HuntOutcome): string[] {
 
 /** Returns a command for each harm that the design allows, the worst first. */
 function listHarmReplays({ allowedHarms, entries, request }: HuntOutcome): string[] {
-  return allowedHarms.map(({ harm, smallestSeed: seed }) => {
-    // No two runs of a hunt have the same seed.
+  return allowedHarms.flatMap(({ harm, smallestSeed: seed }) => {
+    // No two runs that a hunt has drawn have the same seed.
     const { scenario = "" } = entries.find(({ data }) => data?.harms.some((each) => each.smallestSeed === seed)) ?? {};
-    return `${seedReplay(scenario, request.word, seed)} --finding ${harm}`;
+    return scenario === SURVEY_SCENARIO ? [] : `${seedReplay(scenario, request.word, seed)} --finding ${harm}`;
   });
 }

@@ -68,6 +68,9 @@ export const SURVEYED = {
 /** With these limits, Faultline's engine flushes and compacts within the survey of a design's storage. */
 export const SMALL_ENGINE = { writeBufferBytes: 4096, level0CompactionTrigger: 2, manifestBytes: 512 } as const;
 
+/** What the plans of a survey name as their scenario. No command can draw them from a seed. */
+export const SURVEY_SCENARIO = "survey";
+
 const SHORTEST_TAKEOVER: Duration = 300 * MILLISECOND;
 const CALM: Duration = SECOND;
 const OUTAGE: Duration = 4 * SECOND;
@@ -303,7 +306,7 @@ function surveyPlan(design: Topology, victims: readonly FaultSubject[], outage: 
   const tolerated = candidates.filter(({ kind }) => design.faultModel.within.has(kind));
   const plan: Plan = {
     schema: PLAN_SCHEMA,
-    scenario: "survey",
+    scenario: SURVEY_SCENARIO,
     topology: design.id,
     seed: 0,
     cluster: { replicas: 2, engine: {}, settings: SURVEYED.settings },

@@ -55,7 +55,7 @@ export function followBrokenAssertion(run: ToldRun, { host, time, message }: Fin
 
 /**
  * Returns a step in which a program has reported its own failure, and what it had been asked. The trace links no request
- * to a step that follows a wait for the disk, so then this is the latest request that has no reply yet.
+ * to a step that follows a wait for the disk, so then a request is shown only if no other one awaits its reply.
  */
 function reportClues(run: ToldRun, report: StoryRecord): Clue[] {
   const own = recordsIn(run, 0, report.time).filter(({ host }) => host === report.host);
@@ -64,11 +64,13 @@ function reportClues(run: ToldRun, report: StoryRecord): Clue[] {
   const replies = life.filter((record) => is(record, "server-replied")).filter(({ index }) => index < report.index);
   const isOpen = ({ index, data }: StoryRecord): boolean =>
     index < report.index && !replies.some((reply) => reply.index > index && reply.data.request === data.request);
-  const request =
-    requests.findLast(({ event }) => event === report.event) ??
-    arrivalBehind(run.trace, report) ??
-    requests.findLast(isOpen);
-  return [{ record: report, weight: Weight.ESSENTIAL, wrong: true }, ...clueAt(request, Weight.ESSENTIAL)];
+  const cause = requests.findLast(({ event }) => event === report.event) ?? arrivalBehind(run.trace, report);
+  const open = cause === undefined ? requests.filter(isOpen) : [];
+  return [
+    { record: report, weight: Weight.ESSENTIAL, wrong: true },
+    ...clueAt(cause, Weight.ESSENTIAL),
+    ...clueAt(open.length === 1 ? open[0] : undefined, Weight.IMPORTANT),
+  ];
 }
 
 /**

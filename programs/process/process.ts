@@ -96,15 +96,16 @@ export class GuestProcess implements ProgramProcess {
       const reply = { monotonic: clock.monotonic(), wall: clock.wall(), stdin: this.stdin, notices, ...result };
       this.stdin = "";
       const { call, orders, stdout, stderr } = thread.resume(start.module, reply, hasOwnTimeout);
+      // These come first, so that a program which had to be stopped still tells of a broken assertion.
+      for (const order of orders) if (order.kind === "assertions") wroteAssertions?.(order.bytes);
       if (call.kind === "stopped" && call.frames === undefined) throw new ProgramStopped(call.reason);
       this.emitLines("stderr", call.kind === "ended" ? `${stderr}\n` : stderr);
       this.emitLines("stdout", stdout);
       if (call.kind === "stopped") throw new ProgramStopped(call.reason, call.frames);
       for (const order of orders) {
         if (order.kind === "file") void this.performOrder(order);
-        else if (order.kind === "assertions") wroteAssertions?.(order.bytes);
         else if (order.kind === "permissions") setting.permissions.set(order.path, order.mode);
-        else sockets.perform(order);
+        else if (order.kind !== "assertions") sockets.perform(order);
       }
       if (call.kind === "ended") return call;
       if (call.kind === "wait") result = await this.wait(call.until, call.forInput);

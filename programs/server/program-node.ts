@@ -33,7 +33,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     this.process = this.program.launcher.createProcess(host, {
       stdout: (line) => this.takeOutput(line),
       stderr: (line) => this.takeLog(line),
-      wroteAssertions: shared.assertions.openStream(host),
+      wroteAssertions: shared.assertions.openStream(host, this.program.build === "old"),
       recovered: (panic) => {
         shared.hasPanicked = true;
         this.log.reportPanic(panic);

@@ -32,14 +32,16 @@ export class RunAssertions {
   /**
    * Returns the function that takes what a new process writes. That function throws a ProgramStopped for a malformed
    * record, and at a limit.
+   *
+   * @param isOldBuild whether only broken assertions count. What an old build reaches says nothing about the new one.
    */
-  openStream(host: Host): (bytes: Uint8Array) => void {
+  openStream(host: Host, isOldBuild: boolean): (bytes: Uint8Array) => void {
     const splitter = new RecordSplitter();
     this.streams.set(host.name, splitter);
     return (bytes) => {
       for (const text of splitter.split(bytes)) {
         const record = parseRecord(text);
-        if (record !== undefined) this.add(record, host);
+        if (record !== undefined && (!isOldBuild || record.outcome === "broken")) this.add(record, host);
       }
       if (splitter.unfinished.length > MAX_RECORD_LENGTH)
         throw new ProgramStopped(`wrote a line of more than 1 MiB to ${OUTPUT_VARIABLE}; shorten its details`);

@@ -1,9 +1,11 @@
 import { expect, test } from "vitest";
 import { toldRunOf } from "../../../../explain/story/story-of-run.ts";
 import { tellFinding } from "../../../../explain/story/tell.ts";
+import type { Host } from "../../../../host/host.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { render } from "../../../../messages/render.ts";
 import { ASSERTION_FILE } from "../../../../programs/program.ts";
+import { RunAssertions } from "../../../../programs/server/assertions/run-assertions.ts";
 import { identityOf } from "../../../../runs/judge/finding-identity.ts";
 import { textOf } from "../../../explain/story/told.ts";
 import { runServer } from "../adapter/fake-server.ts";
@@ -67,4 +69,12 @@ test.each([
   const paths = new Set<string | undefined>();
   await runServer(({ given }) => void paths.add(given.env[VARIABLE]), { env });
   expect([...paths]).toEqual([expected]);
+});
+
+test("an assertion that holds only in the old build has not held", () => {
+  const assertions = new RunAssertions();
+  const host = { name: "n0" } as Host;
+  assertions.openStream(host, true)(Buffer.from(lineOf("Sometimes", "kept", true) + lineOf("Reachable", "removed")));
+  assertions.openStream(host, false)(Buffer.from(lineOf("Sometimes", "kept", false)));
+  expect(assertions.summarize().outcomes).toMatchObject([{ assertion: { id: "kept" }, hasHeld: false }]);
 });
