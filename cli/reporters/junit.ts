@@ -4,10 +4,11 @@ import { claimAgreement } from "../../report/judge-suite.ts";
 import { english } from "../../messages/english.ts";
 import type { SuiteReport, SuiteReportEntry, UnexpectedRun } from "../../report/suite-report.ts";
 import { standingOf, type JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
+import { render } from "../../messages/render.ts";
 import type { Terminal } from "../../terminal/terminal.ts";
 import { againstCommand } from "./against-command.ts";
 import { junitDocument, type JunitResult, type TestCase } from "./junit-document.ts";
-import type { Reporter } from "./reporter.ts";
+import type { ExplainedSeed, Reporter, ReportExtras } from "./reporter.ts";
 import { compareSeverity } from "../../runs/judge/finding-table.ts";
 import { listResults } from "../../report/entry-result.ts";
 import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
@@ -36,11 +37,11 @@ export class JUnitReporter implements Reporter {
     this.out = out;
   }
 
-  end(report: SuiteReport): void {
+  end(report: SuiteReport, { explained = [] }: ReportExtras = {}): void {
     const { timings } = report;
     const name = report.suite ?? report.options.scenario ?? "faultline";
     const cases = listResults(report).map(({ entry }) =>
-      modeCase(report, entry, timings.entrySeconds[report.entries.indexOf(entry)] ?? 0),
+      modeCase(report, entry, timings.entrySeconds[report.entries.indexOf(entry)] ?? 0, explained),
     );
     cases.push(...knownCases(report));
     // Claims are judged only after merging all shards.
@@ -56,7 +57,12 @@ export class JUnitReporter implements Reporter {
   }
 }
 
-function modeCase(report: SuiteReport, entry: SuiteReportEntry, time: number): TestCase {
+function modeCase(
+  report: SuiteReport,
+  entry: SuiteReportEntry,
+  time: number,
+  explained: readonly ExplainedSeed[],
+): TestCase {
   const seed = worstSeed(entry);
   const { scenario, topology, case: file, counts } = entry;
   const replay = seed === undefined ? [] : [replayOf(report, entry, seed)];
@@ -71,12 +77,16 @@ function modeCase(report: SuiteReport, entry: SuiteReportEntry, time: number): T
     classname: classOf(topology),
     name: file === null ? scenario : `${scenario} case ${file}`,
     time,
-    outcome: modeOutcome(report, entry),
+    outcome: modeOutcome(report, entry, explained),
     output: output.length === 0 ? undefined : output.join("\n"),
   };
 }
 
-function modeOutcome(report: SuiteReport, entry: SuiteReportEntry): JunitResult | undefined {
+function modeOutcome(
+  report: SuiteReport,
+  entry: SuiteReportEntry,
+  explained: readonly ExplainedSeed[],
+): JunitResult | undefined {
   const { agreement, problems, nondeterministic, counts, expectation } = entry;
   const drifting = nondeterministic.map(
     ({ seed, fingerprints, divergence }) =>
@@ -90,7 +100,7 @@ function modeOutcome(report: SuiteReport, entry: SuiteReportEntry): JunitResult 
         `${findingTitle(kind, claim)}: ${counted("seed", seeds, "en")}, smallest ${smallestSeed}`,
     );
   const reasons = [...drifting, ...problems.map((problem) => problemText(problem))];
-  const seeds = listUnexpected(entry).flatMap((run) => describeSeed(report, entry, run));
+  const seeds = listUnexpected(entry).flatMap((run) => describeSeed(report, entry, run, explained));
   const text = [`expected: ${expectationText(expectation)}`, ...reasons, ...found, ...seeds].join("\n");
   const message = reasons.join("; ");
   if (drifting.length > 0 || counts.verdicts.failed > 0) {
@@ -101,13 +111,21 @@ function modeOutcome(report: SuiteReport, entry: SuiteReportEntry): JunitResult 
 }
 
 /** Says what went wrong with a seed, and how to replay it. */
-function describeSeed(report: SuiteReport, entry: SuiteReportEntry, run: UnexpectedRun): string[] {
+function describeSeed(
+  report: SuiteReport,
+  entry: SuiteReportEntry,
+  run: UnexpectedRun,
+  explained: readonly ExplainedSeed[],
+): string[] {
   const { seed, findings, fingerprint, message } = run;
   const titles = findings.toSorted(compareSeverity).map(({ kind, claim }) => findingTitle(kind, claim));
   const against = againstCommand(report, entry, seed);
+  const story = explained.find((each) => each.entry === entry && each.seed === seed)?.story;
+  const broken = story?.finding === "assertion-broken" ? story.steps.filter(({ wrong }) => wrong) : [];
   return [
     "",
     `seed ${seed}: ${message ?? titles.join("; ")}`,
+    ...broken.map((step) => render(step.message)),
     `fingerprint ${fingerprint === "" ? "none" : fingerprint}`,
     replayOf(report, entry, seed),
     ...(against === undefined ? [] : [`${english["twin-hint"]} ${against}`]),

@@ -22,9 +22,14 @@ export async function extrasFor(
   reporters: ReporterSet,
   context: CommandContext,
 ): Promise<ReportExtras> {
+  // A report has only the kinds of findings, which do not say which assertion broke, or where.
+  const hasBrokenAssertion = report.entries.some(({ counts }) =>
+    counts.findings.some(({ kind }) => kind === "assertion-broken"),
+  );
+  const needsStories = reporters.has("github") || (reporters.has("junit") && hasBrokenAssertion);
   return {
     own: reporters.has("html") ? await ownParts(report, context) : undefined,
-    explained: reporters.has("github") ? await explainViolations(report, context) : [],
+    explained: needsStories ? await explainViolations(report, context) : [],
   };
 }
 
