@@ -14,7 +14,7 @@ sync(".");
 
 let records = 0;
 function store(key, version) {
-  appendFileSync("log", `\n${JSON.stringify([key, version])}`);
+  appendFileSync("log", `\n${JSON.stringify([key, version])}\n`);
   sync("log");
   versions.set(key, version);
   if (++records % RECORDS_PER_SNAPSHOT !== 0) return;

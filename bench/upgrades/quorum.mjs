@@ -27,7 +27,7 @@ export function replaceFile(path, content) {
   sync(".");
 }
 
-/** Returns the whole records of a file of JSON lines. Each begins with a newline, so a torn one spoils no other. */
+/** Returns the whole records of a file of JSON lines. Each has its own two newlines, so a torn one spoils no other. */
 export function readRecords(path) {
   if (!existsSync(path)) return [];
   // A killed process may have left records that are not on the disk yet.

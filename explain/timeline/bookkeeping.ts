@@ -35,6 +35,12 @@ const FILE_CALLS = /^(file-(created|linked|renamed|unlinked|truncated|synced)|di
 
 const TRACED_BY_MACHINE: ReadonlySet<unknown> = new Set(listKinds(({ isTracedByMachine }) => isTracedByMachine));
 
+/** The steps of an operator. Their ends say nothing that the operator or the restarted node does not say. */
+const OPERATOR_STEPS: ReadonlySet<unknown> = new Set([
+  "operator",
+  ...listKinds(({ startsBuild }) => startsBuild !== undefined),
+]);
+
 /**
  * Returns a test for the events that only say again, on a lower level, what other events say: the packets of a
  * handshake, or the file calls of the engine. The file calls of a program that manages its own files are not among them.
@@ -73,7 +79,7 @@ export function bookkeepingOf(
         return isKeepAlive(data);
       case "fault-began":
       case "fault-ended":
-        return TRACED_BY_MACHINE.has(data.fault) || (data.kind === "fault-ended" && data.fault === "operator");
+        return TRACED_BY_MACHINE.has(data.fault) || (data.kind === "fault-ended" && OPERATOR_STEPS.has(data.fault));
       case "host-started":
         return data.incarnation === 1;
       case "log-opened":

@@ -106,7 +106,7 @@ export function createProgramDesign(
   const current = [program, ...(others.ofNodes?.values() ?? [])];
   // The sources have rightly changed since the old build of an upgrade.
   if (oldBuild !== true) current.forEach(refuseOutdated);
-  const all = [...new Set([...current, others.oldBuild ?? program])];
+  const all = [...new Set([...current, others.upgradeFrom ?? program])];
   const canRollBack = others.canRollBack === true;
   const unsupportedFaults = all.flatMap((each) => each.unsupportedFaults ?? []);
   if (!canRollBack) unsupportedFaults.push("rollback");
@@ -161,7 +161,7 @@ export function createProgramDesign(
       clientNodes,
       unsupportedFaults,
       others: describeOthers(others),
-      upgrade: others.oldBuild && { canRollBack },
+      upgrade: others.upgradeFrom && { canRollBack },
       open,
     },
     place: (config) => ({
@@ -182,14 +182,14 @@ function refuseOutdated({ path, findChangedSource }: Program): void {
     throw new MessageError(text("wasi-outdated", { source: relative(".", source), path: relative(".", path) }));
 }
 
-function describeOthers({ ofNodes = new Map<string, Program>(), oldBuild }: OtherPrograms): OtherProgram[] {
+function describeOthers({ ofNodes = new Map<string, Program>(), upgradeFrom }: OtherPrograms): OtherProgram[] {
   const describe = (option: string, { path, hash, libraries, modules = [] }: Program): OtherProgram => ({
     option,
     hash: libraries === undefined ? hash : contentHash(Buffer.from(JSON.stringify([hash, libraries]))),
     files: [path, ...modules],
   });
   const ofOwnNodes = [...ofNodes].map(([node, program]) => describe(`programs.${node}`, program));
-  return oldBuild === undefined ? ofOwnNodes : [...ofOwnNodes, describe("upgradeFrom", oldBuild)];
+  return upgradeFrom === undefined ? ofOwnNodes : [...ofOwnNodes, describe("upgradeFrom", upgradeFrom)];
 }
 
 function nameByRuntimes(programs: readonly Program[], message: SentMessage): MessageName | undefined {

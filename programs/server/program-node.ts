@@ -103,8 +103,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
    */
   protected createFailure(words: string): Error {
     if (this.isUntested() && this.shared.assertions.firstBroken === undefined) return new ProgramStopped(words);
-    // Saved cases know a crash by these words, so those for the main program do not depend on the other programs.
-    return new Error(`${this.program.isMain ? "the program" : this.program.name} ${words}`);
+    return new Error(`${this.program.subject} ${words}`);
   }
 
   /** Call this before the program gets an operation. Call the returned function with the reply. */

@@ -9,7 +9,7 @@ export interface OtherPrograms {
   /** The programs of the nodes that do not run the main one. */
   readonly ofNodes?: ReadonlyMap<string, Program>;
   /** The build from which the main program is upgraded. */
-  readonly oldBuild?: Program | undefined;
+  readonly upgradeFrom?: Program | undefined;
   /** Whether a node may return to the old build. Default false. */
   readonly canRollBack?: boolean;
 }
@@ -20,7 +20,8 @@ export interface ChosenProgram {
   readonly fileName: string;
   /** What errors call it. Two builds often have the same name of a file. */
   readonly name: string;
-  readonly isMain: boolean;
+  /** What a crash calls it. Saved cases know a crash by its words, so these have no name of a file. */
+  readonly subject: string;
   /** Undefined unless the node can be upgraded in this run. */
   readonly build: Build | undefined;
 }
@@ -48,15 +49,15 @@ export class RunPrograms {
 
   /** Call {@link close} afterwards, also if this throws. */
   async open(placement: Placement, firstBuild: Build): Promise<void> {
-    const { ofNodes, oldBuild } = this.others;
+    const { ofNodes, upgradeFrom } = this.others;
     const nodesByProgram = new Map<Program, string[]>();
     const assign = (program: Program, node: string): void =>
       void nodesByProgram.set(program, [...(nodesByProgram.get(program) ?? []), node]);
     for (const node of placement.nodes) {
       const own = ofNodes?.get(node);
       assign(own ?? this.main, node);
-      if (own !== undefined || oldBuild === undefined || firstBuild !== "old") continue;
-      assign(oldBuild, node);
+      if (own !== undefined || upgradeFrom === undefined || firstBuild !== "old") continue;
+      assign(upgradeFrom, node);
       this.builds.set(node, { next: "old", lastServed: { old: 0, new: 0 } });
     }
     // Scripts come last, because their runtime replaces functions of Node with which the others start their processes.
@@ -67,12 +68,14 @@ export class RunPrograms {
   }
 
   choose(node: string): ChosenProgram {
-    const { ofNodes, oldBuild } = this.others;
+    const { ofNodes, upgradeFrom } = this.others;
     const build = this.builds.get(node)?.next;
-    const program = (build === "old" ? oldBuild : ofNodes?.get(node)) ?? this.main;
+    const program = (build === "old" ? upgradeFrom : ofNodes?.get(node)) ?? this.main;
     const fileName = basename(program.path);
     const name = build === "old" ? `${fileName} (old build)` : fileName;
-    return { launcher: this.launchers.get(program) as Launcher, fileName, name, isMain: program === this.main, build };
+    const ofOther = build === "old" ? "the old build" : `the program of ${node}`;
+    const subject = program === this.main ? "the program" : ofOther;
+    return { launcher: this.launchers.get(program) as Launcher, fileName, name, subject, build };
   }
 
   async close(): Promise<void> {

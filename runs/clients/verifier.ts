@@ -2,7 +2,8 @@ import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
 import { keysOf } from "../../topologies/operation.ts";
-import type { ClusterClient, ReadTarget, ReplicaReport } from "../../topologies/topology.ts";
+import type { ClusterClient, NodeBuilds, ReadTarget, ReplicaReport } from "../../topologies/topology.ts";
+import { awaitBuilds, type UnstartedBuild } from "./await-builds.ts";
 import { performerOf, carryOut, type OperationRecorder } from "./client.ts";
 import type { RepeatedAnswer } from "../judge/repeated-answers.ts";
 import { OperationLog, type Caller, type RecordedOperation } from "./operation-log.ts";
@@ -30,6 +31,8 @@ export interface VerifierSurroundings extends OperationRecorder {
   /** The workload of the design, if it has one. */
   readonly custom: WorkloadRun | undefined;
   readonly clientsFinished: () => boolean;
+  /** The nodes that can be upgraded. */
+  readonly builds: ReadonlyMap<string, NodeBuilds> | undefined;
   /** The healed core; undefined before the healing. */
   readonly healed: () => readonly string[] | undefined;
   readonly untilHealed: () => Promise<void>;
@@ -76,6 +79,8 @@ export interface Verification {
   replicas: readonly ReplicaReport[];
   /** What reads from all nodes have shown, if the design has no survey. */
   reads?: ReplicaReads;
+  /** A node that did not serve in time after its upgrade or rollback. */
+  unstarted?: UnstartedBuild | undefined;
   /**
    * The final read that has not succeeded, for how long it was tried, and its last error; undefined if there is none.
    */
@@ -124,6 +129,10 @@ export async function verify(
     return readRemains(host, client, surroundings, result);
   await readEverything(host, client, surroundings, result);
   if (result.unread === undefined) await awaitCleanup(host, surroundings, result);
+  const { builds, running, within } = surroundings;
+  if (builds === undefined || builds.size === 0) return;
+  const isAwaited = (node: string): boolean => core.includes(node) && running().includes(node);
+  result.unstarted = await awaitBuilds(clock, builds, isAwaited, within());
 }
 
 /** Makes the final reads, and gives up at the first that does not succeed in time. */

@@ -161,7 +161,12 @@ export function missingRecovery(
   if (healing === undefined) return [];
   const allowed = within + survivorDelay;
   if (healing.recovered !== undefined && healing.recovered <= allowed) {
-    const { unread } = healing;
+    const { unread, unstarted } = healing;
+    if (unstarted !== undefined) {
+      const { host, build } = unstarted;
+      const message = { id: `finding-${build}-build-not-serving`, params: { host, within } };
+      return [{ ...findingAt("no-recovery", host, time, {}), message }];
+    }
     if (unread === undefined) return [];
     const { keys, tried, code } = unread;
     if (tried > allowed) {

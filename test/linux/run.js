@@ -22,6 +22,7 @@ import {
   FAILURES,
 } from "./failures.js";
 import { checkLockUpgrade, checkPermissions, checkRealExecutable } from "./files.js";
+import { checkNativeUpgrade, checkProxy } from "./mixed.js";
 import { Project } from "./project.js";
 import { checkCase, checkRace, checkRepeats, checkWithoutHome } from "./repeats.js";
 import { checkLifetime, checkSeal } from "./sealing.js";
@@ -84,6 +85,10 @@ const SECOND_TIER = {
   },
   "repeats-full": () => checkRepeats(project, otherNodes()),
   race: () => checkRace(project),
+  mixed() {
+    checkProxy(project);
+    checkNativeUpgrade(project);
+  },
   unprivileged: () => checkWithoutHome(project),
 };
 

@@ -32,8 +32,8 @@ export function loadOtherPrograms(adapter: StartOptions): OtherPrograms {
     loaded.set(String(file), program);
     ofNodes.set(node, program);
   }
-  const oldBuild = upgradeFrom === undefined ? undefined : loadFor("upgradeFrom", upgradeFrom);
-  return { ofNodes, oldBuild, canRollBack: rollback };
+  const oldProgram = upgradeFrom === undefined ? undefined : loadFor("upgradeFrom", upgradeFrom);
+  return { ofNodes, upgradeFrom: oldProgram, canRollBack: rollback };
 }
 
 function checkCombination({ nodes, programs = {}, upgradeFrom, rollback }: StartOptions): void {

@@ -61,7 +61,7 @@ export function serverDesign(file: string | URL, adapter: StartOptions): Design 
 
 /** @param adapter its options have been checked */
 export function designOfServer(program: Program, adapter: StartOptions, others: OtherPrograms = {}): Design {
-  for (const { hasSockets, path } of [program, others.oldBuild ?? [], ...(others.ofNodes?.values() ?? [])].flat())
+  for (const { hasSockets, path } of [program, others.upgradeFrom ?? [], ...(others.ofNodes?.values() ?? [])].flat())
     if (!hasSockets) throw new MessageError(text("wasi-no-sockets", { path }));
   const { methods, work } = findMethods(adapter);
   const common = Object.fromEntries(

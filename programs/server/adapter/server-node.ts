@@ -256,13 +256,14 @@ function callOption<Result>(name: string, call: () => Result): Result {
   }
 }
 
-function evaluateOption<Value extends object | number | undefined>(
+function evaluateOption<Value>(
   name: keyof typeof START_RULES,
   option: Value | ((node: StartingNode) => Value),
   node: StartingNode,
   isRequired = true,
 ): Value {
-  const value = typeof option === "function" ? callOption(name, () => option(node)) : option;
+  const isFunction = (given: typeof option): given is (node: StartingNode) => Value => typeof given === "function";
+  const value = isFunction(option) ? callOption(name, () => option(node)) : option;
   const [schema = v.unknown(), expected] = START_RULES[name] ?? [];
   if (!v.safeParse(isRequired ? schema : v.optional(schema), value).success)
     throw blameAdapter(name, `returned ${previewValue(value)}; it must be ${expected}`);

@@ -51,7 +51,9 @@ test("an outdated program of a node is refused, but not the old build of an upgr
   expect(() => designOfServer(current, ADAPTER, { ofNodes: new Map([["n0", outdated]]) })).toThrow(
     "main.go has changed",
   );
-  expect(designOfServer(current, ADAPTER, { oldBuild: outdated }).wasiProgram?.upgrade).toEqual({ canRollBack: false });
+  expect(designOfServer(current, ADAPTER, { upgradeFrom: outdated }).wasiProgram?.upgrade).toEqual({
+    canRollBack: false,
+  });
 });
 
 test("a case has the hash of each further program, and none for a design with one program", () => {
@@ -76,10 +78,7 @@ test("a crash names the program of its node", SLOW, async () => {
   const store = storeSource({ start: 'function check() { if (data.size > 0) throw new Error("bad log"); } check()' });
   const { findings, events } = await run(proxiedStore({}, store), [fault(100, 10, { kind: "kill" })]);
   const crash = findings.find(({ kind }) => kind === "node-crashed");
-  expect(crash?.message.params).toMatchObject({
-    host: "db",
-    error: expect.stringMatching(/store.cjs ended .*bad log/),
-  });
+  expect(crash?.message.params["error"]).toMatch(/the program of db ended .*bad log/);
   expect(events.filter(({ kind }) => kind === "program-started").map(({ program }) => program)).toContain("store.cjs");
 });
 

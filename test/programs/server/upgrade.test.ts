@@ -97,9 +97,12 @@ test("a run is undecided if its upgrade has not happened, although another fault
   expect(conclusionOf(result)).toMatchObject({ verdict: "unknown", gaps: [{ class: "upgrade" }] });
 });
 
-test("a new build that never listens has not been tested", async () => {
-  const design = designOf("setInterval(() => {}, 1000)", { nodes: 2 });
-  expect((await runFromOld(design, [step("upgrade", 100, 1)])).fates).toEqual(["vain"]);
+test("a new build that never listens is a finding, although another node answers all clients", async () => {
+  const design = designOf("setInterval(() => {}, 1000)", { nodes: 2, clients: "first" });
+  const { findings } = await runFromOld(design, [step("upgrade", 100, 1)]);
+  expect(findings).toMatchObject([
+    { kind: "no-recovery", host: "n1", message: { id: "finding-new-build-not-serving" } },
+  ]);
 });
 
 test("a server without a disk is not restarted for an upgrade, and its hunt says so", async () => {
