@@ -27,6 +27,8 @@ export type HarnessEvent = Events<{
   "fault-ended": { fault: string };
   "operator-done": { subject: string };
   "operator-refused": { subject: string; code: string; reason: string };
+  /** The verifier has given up waiting for a node that was upgraded or rolled back. */
+  "node-still-starting": { node: string };
   "node-session-expired": { node: string };
   /** At the end of a stalled run, a node of a user's design has been waiting at this FILE:LINE for a long time. */
   "still-waiting": { place: string; waitedNs: number };

@@ -1,6 +1,7 @@
-import type { Clock } from "../../host/clock.ts";
+import type { Host } from "../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
 import type { Build, NodeBuilds } from "../../topologies/topology.ts";
+import type { HarnessEvent } from "../events.ts";
 
 const POLL: Duration = 100 * MILLISECOND;
 
@@ -17,11 +18,12 @@ export interface UnstartedBuild {
  * @param isAwaited whether a node is healed and running
  */
 export async function awaitBuilds(
-  clock: Clock,
+  verifier: Host,
   builds: ReadonlyMap<string, NodeBuilds>,
   isAwaited: (host: string) => boolean,
   within: Duration,
 ): Promise<UnstartedBuild | undefined> {
+  const { clock } = verifier;
   const deadline = clock.monotonic() + within;
   for (;;) {
     const late = [...builds].find(
@@ -29,7 +31,10 @@ export async function awaitBuilds(
     );
     if (late === undefined) return undefined;
     const [host, { next: build }] = late;
-    if (clock.monotonic() >= deadline) return { host, build };
+    if (clock.monotonic() >= deadline) {
+      verifier.trace({ kind: "node-still-starting", node: host } satisfies HarnessEvent);
+      return { host, build };
+    }
     await clock.sleep(POLL);
   }
 }

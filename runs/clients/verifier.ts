@@ -132,7 +132,7 @@ export async function verify(
   const { builds, running, within } = surroundings;
   if (builds === undefined || builds.size === 0) return;
   const isAwaited = (node: string): boolean => core.includes(node) && running().includes(node);
-  result.unstarted = await awaitBuilds(clock, builds, isAwaited, within());
+  result.unstarted = await awaitBuilds(host, builds, isAwaited, within());
 }
 
 /** Makes the final reads, and gives up at the first that does not succeed in time. */
