@@ -6,7 +6,7 @@ import { findAgain, topologyFound } from "../loading/found-again.ts";
 import { planProblemText } from "../loading/plan-problem.ts";
 import { designNamed } from "../loading/subjects.ts";
 import { CASE_SCHEMA, parseCase, type Case } from "../runs/plans/case.ts";
-import { PlanError } from "../runs/cluster.ts";
+import { PlanError } from "../runs/plans/plan-error.ts";
 import { checkMachineNames } from "../runs/plans/machine-names.ts";
 import { parsePlan, PlanShapeError } from "../runs/plans/plan-schema.ts";
 import type { Plan } from "../runs/plans/plan.ts";

@@ -6,7 +6,7 @@
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import { memoryAt } from "../explain/twin/memory.ts";
 import { recordRun } from "../explain/twin/twin-run.ts";
-import { PlanError } from "../runs/cluster.ts";
+import { PlanError } from "../runs/plans/plan-error.ts";
 import { checkMachineNames } from "../runs/plans/machine-names.ts";
 import { topologyOf } from "../scenarios/run-plan.ts";
 import { loadTopology } from "../loading/load-topology.ts";

@@ -1,6 +1,7 @@
 import { warnings } from "../host/warnings.ts";
 import { oneOf, parseArguments } from "../terminal/arguments.ts";
 import { build, version } from "../files/build.ts";
+import { PlanError } from "../runs/plans/plan-error.ts";
 import { commands } from "./commands/all.ts";
 import type { CommandContext } from "./shell/command.ts";
 import { ExitCode } from "./shell/exit-code.ts";
@@ -50,9 +51,9 @@ export async function runCommand(words: readonly string[], context: Omit<Command
       }
       return ExitCode.USAGE;
     }
-    // A MessageError is not a bug in Faultline. It reports a problem such as a full disk or a nondeterministic
-    // scenario.
-    const known = error instanceof MessageError;
+    // These are not bugs in Faultline. They report a problem such as a full disk, a nondeterministic scenario, or a
+    // workload that cannot draw its arguments.
+    const known = error instanceof MessageError || error instanceof PlanError;
     const message = known ? wordsOf(error.said, err.language) : error instanceof Error ? error.message : String(error);
     err.write(`${labelled(err.say(known ? "error-label" : "error-internal-label"), err.red, message)}\n`);
     if (process.env["FAULTLINE_DEBUG"] !== undefined && error instanceof Error) err.write(`${error.stack ?? ""}\n`);

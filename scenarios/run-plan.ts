@@ -1,4 +1,4 @@
-import { PlanError } from "../runs/cluster.ts";
+import { PlanError } from "../runs/plans/plan-error.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../runs/run.ts";
 import type { Topology } from "../topologies/topology.ts";

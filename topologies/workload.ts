@@ -85,6 +85,8 @@ export interface KeyVerdict {
 export interface WorkloadOperation {
   readonly name: string;
   readonly readOnly: boolean;
+  /** Whether it is a read that needs no earlier answer, so that it can be made on any key at the end. */
+  readonly isFinalRead: boolean;
   /** How often plans have it, compared with the others. */
   readonly weight: number;
   readonly draw: (sources: ArgumentSources) => Arguments;
@@ -103,10 +105,12 @@ export interface Workload {
   /** The numbers of changes after which plans may go on with a new key. */
   readonly changesPerKey: readonly number[];
   /** Makes the final reads of a key. @returns whether they are complete */
-  readonly finish: (client: WorkloadClient, since: number) => Promise<boolean>;
+  readonly finish: (client: WorkloadClient) => Promise<boolean>;
   /** @param steps the budget of a search */
   readonly judge: (history: KeyHistory, steps: number) => KeyVerdict;
-  /** The place of the user's judge, unless that is trusted. If a calm client already contradicts it, it is named. */
+  /** Whether the store is blamed even if a calm client already contradicts the judge. */
+  readonly trusted: boolean;
+  /** The place of the judge, which is named in that case otherwise; undefined if the judge is one of ours. */
   readonly suspect: ErrorOrigin | undefined;
 }
 

@@ -6,12 +6,12 @@ import type { Topology } from "../../topologies/topology.ts";
 import { writeOutput } from "../../files/output-file.ts";
 import type { Terminal } from "../../terminal/terminal.ts";
 import { PROBE_KEY } from "../../runs/plans/workload-table.ts";
-import { CUSTOM_PROBE_KEY } from "../../runs/workloads/workload-run.ts";
+import { isProbeKey } from "../../runs/workloads/workload-run.ts";
 
 /** Returns the operations of a run as JSON Lines that `faultline check` reads. */
 export function historyText(operations: readonly RecordedOperation[]): string {
   if (operations.some(({ op }) => op === "custom")) {
-    const own = operations.filter(({ key }) => key !== CUSTOM_PROBE_KEY);
+    const own = operations.filter(({ key }) => !isProbeKey(key));
     return toLines(own.map((each) => (each.by === "verifier" ? { ...each, final: true } : each)));
   }
   // Omit the verifier's probe writes, which a workload's model may not support, unless a scan may have read them.

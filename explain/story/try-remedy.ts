@@ -1,5 +1,5 @@
 import type { Message } from "../../host/text/message.ts";
-import { PlanError } from "../../runs/cluster.ts";
+import { PlanError } from "../../runs/plans/plan-error.ts";
 import { conclusionOf } from "../../runs/results/gaps.ts";
 import type { Harm } from "../../runs/judge/data-outcome.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";

@@ -65,27 +65,31 @@ export function defineWorkload<State, Operation = WorkloadRequest>(
   const probe = operations.find(({ readOnly, weight }) => !readOnly && weight > 0);
   if (probe === undefined)
     throw new TypeError("defineWorkload: 'operations' needs a change: one that is not readOnly, with a weight above 0");
+  const readNames = new Set(operations.flatMap(({ name, readOnly }) => (readOnly ? name : [])));
   const judges = [
-    model && judgeByModel(model, operations),
-    checker !== undefined && judgeByChecker(checker, operations, finish !== undefined, definedAt),
-    check && judgeByCheck(check, operations),
+    model && judgeByModel(model, readNames),
+    checker !== undefined && judgeByChecker(checker, operations, readNames, finish !== undefined, definedAt),
+    check && judgeByCheck(check, readNames),
   ].filter((each) => typeof each === "function");
   const [judge] = judges;
   if (judge === undefined || judges.length > 1)
     throw new TypeError("defineWorkload needs exactly one of 'model', 'checker' and 'check' (docs/your-operations.md)");
-  const reads = operations.filter(({ readOnly, run }) => readOnly && run === undefined);
+  const reads = operations.filter(({ isFinalRead }) => isFinalRead);
   const usualChanges = CHANGES_PER_KEY[check === undefined ? "searched" : "checked"];
   return {
     operations,
     probe,
     changesPerKey: changesPerKey === undefined ? usualChanges : [changesPerKey],
-    async finish(client, since) {
-      if (finish !== undefined) return (await finish(client, since)) !== false;
-      for (const { name } of reads.length > 0 ? reads : [probe]) while ((await client.call(name)).outcome !== "ok");
+    async finish(client) {
+      if (finish !== undefined) return (await finish(client)) !== false;
+      // The data may rule out the change for good, as a held mutex does. Only a `check` can depend on its answer.
+      if (reads.length === 0) return (await client.call(probe.name)).outcome === "ok" || check === undefined;
+      for (const { name } of reads) while ((await client.call(name)).outcome !== "ok");
       return true;
     },
     judge,
-    suspect: trusted ? undefined : ((model && (Reflect.get(model, "step") as () => unknown)) ?? check ?? definedAt),
+    trusted,
+    suspect: (model && (Reflect.get(model, "step") as () => unknown)) ?? check ?? definedAt,
   };
 }
 
@@ -108,7 +112,9 @@ function compileOperation(name: string, definition: OperationDefinition, defined
   } catch (error) {
     throw error instanceof WorkloadError ? error.cause : error;
   }
-  return { name, readOnly, weight, draw, shrink, run, answer };
+  // Without a weight and without arguments of its own, a read gets its arguments from another operation's `run`.
+  const isFinalRead = readOnly && run === undefined && (weight > 0 || definition.arguments !== undefined);
+  return { name, readOnly, isFinalRead, weight, draw, shrink, run, answer };
 }
 
 function checkFields<Options extends object>(

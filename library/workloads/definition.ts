@@ -67,12 +67,11 @@ export interface WorkloadDefinition<State, Operation = WorkloadRequest> {
   readonly check?: (history: KeyHistory) => readonly WorkloadProblem[];
   /**
    * Makes the final reads of a key. If its calls keep failing, it is stopped, and the cluster has made no progress. By
-   * default, it calls each read-only operation until that succeeds, or the first change if there is none.
+   * default, it calls each read-only operation until that succeeds, or the first change once if there is none.
    *
-   * @param since true time from which the cluster works again, and all other clients are done
    * @returns false if it could not see everything
    */
-  readonly finish?: (client: WorkloadClient, since: number) => Promise<boolean | void>;
+  readonly finish?: (client: WorkloadClient) => Promise<boolean | void>;
   /** The number of changes after which plans go on with a new key. Default: 6 or 12, and far more with `check`. */
   readonly changesPerKey?: number;
   /** Whether the judge is known to be right, so that a calm client which contradicts it shows a bug. Default false. */

@@ -3,7 +3,7 @@ import { judge, models, SIMULATED_MODEL } from "../../checkers/catalogue.ts";
 import { similarNames } from "../../host/similar-names.ts";
 import type { Workload, WorkloadOperation } from "../../topologies/workload.ts";
 import type { WorkloadDefinition } from "./definition.ts";
-import { followsChange, toMessage, toOperation } from "./judge-by-check.ts";
+import { followsChange, toMessage, toOperation } from "./judged-calls.ts";
 import { blame } from "../../runs/workloads/mistakes.ts";
 
 /** These models take what was never read for lost, so the workload must read everything at its end. */
@@ -15,6 +15,7 @@ const WITH_STEPS = ["txn", "send", "poll"];
 export function judgeByChecker(
   checker: NonNullable<WorkloadDefinition<unknown>["checker"]>,
   operations: readonly WorkloadOperation[],
+  reads: ReadonlySet<string>,
   hasFinish: boolean,
   definedAt: Error,
 ): Workload["judge"] {
@@ -35,7 +36,6 @@ export function judgeByChecker(
   const needsDrain = NEEDING_DRAIN.includes(name);
   if (needsDrain && !hasFinish)
     throw new TypeError(`defineWorkload: checker '${name}' needs a 'finish' that reads all that is left`);
-  const reads = new Set(operations.flatMap((operation) => (operation.readOnly ? operation.name : [])));
 
   return ({ history, isFinished }, steps) => {
     const recorded = history.map((call) => {

@@ -8,16 +8,17 @@ import { canonicalText } from "../../checkers/linearizability/value-table.ts";
 import { describeCall, describeData } from "../../runs/workloads/calls.ts";
 import { copyData, findNonJson } from "../../runs/workloads/plain-data.ts";
 import { previewValue } from "../../topologies/preview-value.ts";
-import type { KeyVerdict, Workload, WorkloadCall, WorkloadOperation } from "../../topologies/workload.ts";
+import type { KeyVerdict, Workload, WorkloadCall } from "../../topologies/workload.ts";
 import type { SequentialModel } from "./definition.ts";
-import { followsChange, toMessage, toOperation } from "./judge-by-check.ts";
+import { followsChange, toMessage, toOperation } from "./judged-calls.ts";
 import { blame } from "../../runs/workloads/mistakes.ts";
 import type { Operation } from "../../checkers/history.ts";
 
 /** A step of a user's model takes about this many times as long as one of a built-in model. */
 const COST_OF_STEP = 25;
-/** How many of the calls before the one that fits no order a story shows. */
-const SHOWN_CALLS = 6;
+/** How many changes before the call that fits no order a story shows. By default, plans have no more on one key. */
+const SHOWN_CHANGES = 12;
+const SHOWN_READS = 2;
 
 /** What a step has returned. States are JSON texts, so that equal ones are found and no step can change an earlier one. */
 interface StepResult {
@@ -30,13 +31,12 @@ type Step = (state: string, call: WorkloadCall) => StepResult;
 
 export function judgeByModel<State, Request>(
   model: SequentialModel<State, Request>,
-  operations: readonly WorkloadOperation[],
+  reads: ReadonlySet<string>,
 ): Workload["judge"] {
   const problem = findNonJson(model.initial);
   if (problem !== undefined)
     throw new TypeError(`defineWorkload: the model's 'initial' must be JSON data, but has ${problem}`);
   const initial = JSON.stringify(model.initial);
-  const reads = new Set(operations.flatMap(({ name, readOnly }) => (readOnly ? name : [])));
   const step = createCheckedStep(model, reads);
 
   return ({ history }, steps) => {
@@ -80,11 +80,15 @@ function describeViolation(
       call.outcome !== "fail" &&
       (call.outcome === "ok" || !reads.has(call.op)),
   );
+  const shown = [
+    ...earlier.filter(({ op }) => !reads.has(op)).slice(-SHOWN_CHANGES),
+    ...earlier.filter(({ op }) => reads.has(op)).slice(-SHOWN_READS),
+  ].sort((a, b) => b.start - a.start);
   const params = { call: describeCall(culprit), value: describeData(culprit.value) };
   const differs = canonicalText(expected) !== canonicalText(culprit.value);
   return {
     anomaly: "nonlinearizable",
-    operations: [culprit, ...earlier.slice(-SHOWN_CALLS).reverse()].map(({ index }) => index),
+    operations: [culprit, ...shown].map(({ index }) => index),
     message: toMessage(
       differs
         ? { id: "workload-no-order-expected", params: { ...params, expected: describeData(expected) } }

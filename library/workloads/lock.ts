@@ -1,9 +1,8 @@
 /** The ready-made workload of a lock with fencing tokens. */
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import type { KeyHistory, WorkloadOf, WorkloadCall, WorkloadClient } from "../../topologies/workload.ts";
-import { defineWorkload } from "./define-workload.ts";
 import type { WorkloadProblem } from "./definition.ts";
-import { checkDuration, GRACE_PERIODS } from "./durations.ts";
+import { checkDuration, defineReadyMade, GRACE_PERIODS } from "./ready-made.ts";
 
 /** The operations of {@link lockWorkload}. `acquire` returns a fencing token, or null if the lock is held. */
 export type LockOperation =
@@ -26,12 +25,15 @@ const CLOCK_TICK: Duration = MILLISECOND;
  * has no effect if its token no longer holds the lock. Clients sometimes release late or never. Each `acquire` has an
  * owner of its own.
  *
- * @param options `lease` is the time for which a lock lasts unless it is released. Default: for ever
+ * @param options `lease` is the time for which a lock lasts unless it is released. Default: for ever.
+ * `trusted` blames a server, and not its adapter, for what one client sees without faults
  */
-export function lockWorkload(options: { readonly lease?: Duration } = {}): WorkloadOf<LockOperation> {
+export function lockWorkload(
+  options: { readonly lease?: Duration; readonly trusted?: boolean } = {},
+): WorkloadOf<LockOperation> {
   checkDuration("lockWorkload", "lease", false, options);
   const { lease = Infinity } = options;
-  return defineWorkload<never, LockOperation>({
+  return defineReadyMade<LockOperation>(options, {
     operations: {
       acquire: {
         weight: 3,
@@ -57,9 +59,8 @@ export function lockWorkload(options: { readonly lease?: Duration } = {}): Workl
         },
       },
     },
-    finish: (client, since) => acquireAgain(client, since + GRACE_PERIODS * (options.lease ?? WITHOUT_LEASE), lease),
+    finish: (client) => acquireAgain(client, GRACE_PERIODS * (options.lease ?? WITHOUT_LEASE), lease),
     check: (history) => [...checkGrants(history, lease), ...findStuckLock(history, lease)],
-    trusted: true,
   });
 }
 
@@ -81,9 +82,10 @@ function releasesOf({ owner }: Grant, history: readonly WorkloadCall[]): Workloa
   );
 }
 
-/** Returns the grants that may still hold the lock unless their lease has ended. */
-function findUnreleased(history: readonly WorkloadCall[]): Grant[] {
-  return grantsIn(history).filter((grant) => !releasesOf(grant, history).some(({ outcome }) => outcome === "ok"));
+/** Returns the grant that may still hold the lock unless its lease has ended. Only the one with the highest token can. */
+function findHolder(history: readonly WorkloadCall[]): Grant | undefined {
+  const [grant] = grantsIn(history).sort((a, b) => b.token - a.token);
+  return grant && !releasesOf(grant, history).some(({ outcome }) => outcome === "ok") ? grant : undefined;
 }
 
 /** Whether the lock may be held for good, by a grant whose answer never arrived. */
@@ -94,15 +96,20 @@ function mayBeOrphaned(history: readonly WorkloadCall[], lease: Duration): boole
 }
 
 /** The first attempt shows whether a holder was forgotten, and the grant whether the tokens were. */
-async function acquireAgain(client: WorkloadClient, deadline: number, lease: Duration): Promise<boolean> {
+async function acquireAgain(client: WorkloadClient, grace: Duration, lease: Duration): Promise<boolean> {
   // Waiting for the end of a lease costs simulated time, so only some keys test it.
   const awaitsExpiry = lease < Infinity && client.random.chance(1, 4);
+  let heldSince: number | undefined;
   for (let refusals = 0; ;) {
-    const { outcome, value, invoked } = await client.call("acquire");
-    if (outcome !== "ok") continue;
-    if (value !== null || (refusals > 0 && (invoked > deadline || mayBeOrphaned(client.history(), lease)))) return true;
-    // A server may refuse the release of a token that has expired, so each is tried only once in a round.
-    for (const grant of awaitsExpiry ? [] : findUnreleased(client.history())) await release(client, grant);
+    const { outcome, value, invoked, completed } = await client.call("acquire");
+    // After a call that failed, a failover may have restarted the timers.
+    heldSince = outcome === "ok" ? (heldSince ?? completed) : undefined;
+    if (heldSince === undefined) continue;
+    if (value !== null || invoked > heldSince + grace) return true;
+    if (refusals > 0 && mayBeOrphaned(client.history(), lease)) return true;
+    // A server may refuse the release of a token that has expired, so it is tried only once in a round.
+    const holder = awaitsExpiry ? undefined : findHolder(client.history());
+    if (holder !== undefined) await release(client, holder);
     if (refusals++ > 0) await client.sleep(Math.ceil(Math.min(lease, WITHOUT_LEASE) / 2));
   }
 }
@@ -146,9 +153,10 @@ function checkGrants({ key, history, drift }: KeyHistory, lease: Duration): Work
 function findStuckLock({ key, history, finalReads, isFinished }: KeyHistory, lease: Duration): WorkloadProblem[] {
   const last = finalReads.at(-1);
   if (!isFinished || last === undefined || last.value !== null || mayBeOrphaned(history, lease)) return [];
-  if (lease === Infinity && findUnreleased(history).length > 0) return [];
+  if (lease === Infinity && findHolder(history) !== undefined) return [];
   const calls = grantsIn(history)
     .slice(-1)
     .flatMap((grant) => [grant.call, ...releasesOf(grant, history).slice(-1)]);
+  calls.push(...history.filter(({ op, outcome }) => op === "acquire" && outcome === "info").slice(-1));
   return [{ kind: "stays-locked", message: { id: "workload-stays-locked", params: { key } }, calls: [last, ...calls] }];
 }

@@ -3,11 +3,12 @@ import type { Operation } from "../../checkers/history.ts";
 import { checkKafka } from "../../checkers/kafka/kafka.ts";
 import { describeValue } from "../../checkers/support/describe-value.ts";
 import type { Violation } from "../../checkers/verdict.ts";
+import { checkKeys } from "../../host/check-keys.ts";
 import { SECOND } from "../../host/time.ts";
 import type { KeyHistory, WorkloadOf, WorkloadCall, WorkloadClient } from "../../topologies/workload.ts";
-import { defineWorkload } from "./define-workload.ts";
 import type { WorkloadProblem } from "./definition.ts";
-import { callsAt, toOperation } from "./judge-by-check.ts";
+import { callsAt, toOperation } from "./judged-calls.ts";
+import { defineReadyMade } from "./ready-made.ts";
 
 /** The operations of {@link logWorkload}. `append` returns its offset, and `poll` returns `[[offset, value], ...]`. */
 export type LogOperation =
@@ -33,9 +34,12 @@ const isRecord = (given: unknown): boolean =>
 /**
  * A log in which each record keeps its offset for ever. Offsets grow, and may have gaps. A poll returns the next records from
  * an offset on, and may lag behind, but must not leave one out. At the end, the whole log is read.
+ *
+ * @param options `trusted` blames a server, and not its adapter, for what one client sees without faults
  */
-export function logWorkload(): WorkloadOf<LogOperation> {
-  return defineWorkload<never, LogOperation>({
+export function logWorkload(options: { readonly trusted?: boolean } = {}): WorkloadOf<LogOperation> {
+  checkKeys("logWorkload", options, ["trusted"], { strict: true });
+  return defineReadyMade<LogOperation>(options, {
     operations: {
       append: {
         arguments: ({ payload }) => ({ value: payload }),
@@ -58,7 +62,6 @@ export function logWorkload(): WorkloadOf<LogOperation> {
     },
     finish: readWholeLog,
     check: checkLog,
-    trusted: true,
   });
 }
 
@@ -92,7 +95,10 @@ function checkLog({ key, history, finalReads }: KeyHistory): WorkloadProblem[] {
     // That checker takes a record for lost if nobody has polled it, even if the final polls did not get so far.
     .filter(({ kind }) => kind !== "lost-write")
     .map((found) => ({ kind: found.kind, message: found.message, calls: callsOf(found, history, sightings) }));
-  return [...findLostRecords(key, sightings, finalReads), ...contradictions, ...findLowOffsets(key, sightings)];
+  const lost = findLostRecords(key, sightings, finalReads);
+  // Every later poll leaves out a lost record too.
+  const omissions = lost.length > 0 ? lost : findLateStarts(key, history, sightings);
+  return [...omissions, ...contradictions, ...findLowOffsets(key, sightings)];
 }
 
 /** Each poll says where it begins, as a new "assign" does. So one of unknown outcome has taken nothing, and is left out. */
@@ -153,6 +159,25 @@ function findLowOffsets(key: string, sightings: readonly Sighting[]): WorkloadPr
       other: describeValue(higher.value),
     };
     return [{ kind: "offset-went-back", message: { id: "workload-offset-back", params }, calls: [call, higher.call] }];
+  }
+  return [];
+}
+
+/** Finds the first poll that leaves out a record before its first one. The checker does not know where a poll begins. */
+function findLateStarts(
+  key: string,
+  history: readonly WorkloadCall[],
+  sightings: readonly Sighting[],
+): WorkloadProblem[] {
+  for (const poll of history.filter(({ op }) => op === "poll")) {
+    const from = poll.arguments["from"] as number;
+    const first = sightingsOf(poll)[0]?.offset ?? from;
+    const skipped = first > from ? sightings.find(({ offset }) => offset >= from && offset < first) : undefined;
+    if (skipped === undefined) continue;
+    const params = { key, from, first, offset: skipped.offset, value: describeValue(skipped.value) };
+    return [
+      { kind: "skipped-record", message: { id: "workload-skipped-record", params }, calls: [poll, skipped.call] },
+    ];
   }
   return [];
 }

@@ -6,10 +6,9 @@ import { fieldsOf } from "../../host/message-name.ts";
 import type { Duration } from "../../host/time.ts";
 import type { DataValue } from "../../topologies/operation.ts";
 import type { KeyHistory, WorkloadOf, WorkloadCall, WorkloadClient } from "../../topologies/workload.ts";
-import { defineWorkload } from "./define-workload.ts";
 import type { WorkloadProblem } from "./definition.ts";
-import { checkDuration, GRACE_PERIODS } from "./durations.ts";
-import { callsAt, toOperation } from "./judge-by-check.ts";
+import { checkDuration, defineReadyMade, GRACE_PERIODS } from "./ready-made.ts";
+import { callsAt, toOperation } from "./judged-calls.ts";
 import type { Arguments } from "../../topologies/custom-operation.ts";
 
 /** The operations of {@link queueWorkload}. `receive` returns `{ value, receipt }`, or null if nothing is ready. */
@@ -25,16 +24,21 @@ interface Delivery extends Arguments {
 
 /** A drain gives up after this many deliveries for each call before it, because its acknowledgements have no effect. */
 const DELIVERIES_PER_CALL = 4;
+const SHOWN_ACKS = 2;
 
 /**
  * A queue that may deliver a message several times, and in any order. Each acknowledged `enqueue` must be delivered until
  * an `ack` removes it. Consumers sometimes leave out the `ack`, or send it late. At the end, the queue is drained.
  *
- * @param options `redelivery` is the time after which a message without an `ack` comes again in a cluster that works
+ * @param options `redelivery` is the time after which a message without an `ack` comes again in a cluster that works.
+ * `trusted` blames a server, and not its adapter, for what one client sees without faults
  */
-export function queueWorkload(options: { readonly redelivery: Duration }): WorkloadOf<QueueOperation> {
+export function queueWorkload(options: {
+  readonly redelivery: Duration;
+  readonly trusted?: boolean;
+}): WorkloadOf<QueueOperation> {
   checkDuration("queueWorkload", "redelivery", true, options);
-  return defineWorkload<never, QueueOperation>({
+  return defineReadyMade<QueueOperation>(options, {
     operations: {
       // More messages go in than come out, so that the faults find some in the queue.
       enqueue: { weight: 6, arguments: ({ payload }) => ({ value: payload }) },
@@ -57,9 +61,8 @@ export function queueWorkload(options: { readonly redelivery: Duration }): Workl
         },
       },
     },
-    finish: (client, since) => drain(client, since, options.redelivery),
+    finish: (client) => drain(client, options.redelivery),
     check: checkQueue,
-    trusted: true,
   });
 }
 
@@ -70,23 +73,19 @@ function deliveryOf({ op, value: answer }: WorkloadCall): Delivery | undefined {
 }
 
 /** Receives until the queue is empty. If messages are missing then, it waits for their redelivery. */
-async function drain(client: WorkloadClient, since: number, redelivery: Duration): Promise<boolean> {
-  let quietSince = since;
+async function drain(client: WorkloadClient, redelivery: Duration): Promise<boolean> {
+  let emptySince: number | undefined;
   for (let deliveries = DELIVERIES_PER_CALL * client.history().length; deliveries > 0;) {
     const received = await client.call("receive");
     const delivery = deliveryOf(received);
-    if (received.outcome !== "ok") {
-      // This call may have taken a message, or a failover may have restarted the timers.
-      quietSince = client.now();
-    } else if (delivery !== undefined) {
+    // A call that failed may have taken a message, or a failover may have restarted the timers.
+    emptySince = received.outcome === "ok" && delivery === undefined ? (emptySince ?? received.completed) : undefined;
+    if (delivery !== undefined) {
       deliveries--;
       await client.call("ack", delivery);
-    } else if (
-      findMissing(client.history()).length === 0 ||
-      received.invoked > quietSince + GRACE_PERIODS * redelivery
-    ) {
-      return true;
-    } else {
+    } else if (emptySince !== undefined) {
+      if (received.invoked > emptySince + GRACE_PERIODS * redelivery || findMissing(client.history()).length === 0)
+        return true;
       await client.sleep(Math.ceil(redelivery / 2));
     }
   }
@@ -120,11 +119,13 @@ function checkQueue({ key, history, finalReads }: KeyHistory): WorkloadProblem[]
   const lost = findMissing(history).map((enqueue): WorkloadProblem => {
     const { value } = enqueue.arguments;
     const received = history.filter((call) => deliveryOf(call)?.value === value).slice(-1);
+    // The `ack` of another message is what most often removes the wrong one.
+    const acks = history.filter(({ op, outcome, end }) => op === "ack" && outcome !== "fail" && end > enqueue.start);
     const neverOut = violations.find(({ operations }) => operations[0] === enqueue.index)?.message;
     return {
       kind: "lost-message",
       message: neverOut ?? { id: "workload-not-redelivered", params: { key, value: describeValue(value) } },
-      calls: [...finalReads.slice(-1), enqueue, ...received],
+      calls: [...finalReads.slice(-1), enqueue, ...received, ...acks.slice(-SHOWN_ACKS)],
       lost: true,
     };
   });

@@ -1,6 +1,6 @@
 import { parseCase } from "../../runs/plans/case.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
-import { PlanError } from "../../runs/cluster.ts";
+import { PlanError } from "../../runs/plans/plan-error.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { parsePlan, PlanShapeError } from "../../runs/plans/plan-schema.ts";
 import { checkMachineNames } from "../../runs/plans/machine-names.ts";

@@ -5,7 +5,7 @@ import type { Endpoint, Network } from "../../host/network.ts";
 import { SECOND } from "../../host/time.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import { PlanError } from "../cluster.ts";
+import { PlanError } from "../plans/plan-error.ts";
 import { PROXY } from "../plans/machine-names.ts";
 import type { Plan } from "../plans/plan.ts";
 

@@ -9,7 +9,7 @@ import type { RepeatedAnswer } from "../judge/repeated-answers.ts";
 import { OperationLog, type Caller, type RecordedOperation } from "./operation-log.ts";
 import type { ClientPlan, ClientStep, PlannedOperation, ClientWorkload } from "../plans/plan.ts";
 import { compareByReads, type ReplicaReads } from "./replica-reads.ts";
-import { type WorkloadDefinition, WORKLOADS } from "../plans/workload-table.ts";
+import { type WorkloadEntry, WORKLOADS } from "../plans/workload-table.ts";
 import { accessesOf } from "../plans/operation-table.ts";
 import type { WorkloadRun } from "../workloads/workload-run.ts";
 
@@ -91,6 +91,8 @@ export interface Verification {
   hasReadRemains?: boolean;
   /** The keys for which the `finish` of a user's workload has come to its end. Default none. */
   finishedKeys?: readonly string[];
+  /** The index of the first call of that `finish`; undefined before it begins. */
+  firstFinal?: number;
   /** Whether the cluster has been left alone to clean up. Default false. */
   rested?: boolean;
   /** What had not been cleaned up when the verifier last looked. */
@@ -179,11 +181,11 @@ async function finishKeys(
   const { clock } = host;
   // Clients may outlast the faults, and would take messages or locks from under the final reads.
   while (!surroundings.clientsFinished()) await clock.sleep(RETRY);
-  const since = custom.now();
+  result.firstFinal = surroundings.log.operations.length;
   const perform = performerOf(host, client, { wait: 0 }, callerOf("custom", surroundings), surroundings);
   for (const key of [...(surroundings.used().get("custom") ?? [])].sort()) {
     let failingSince: number | undefined;
-    const isFinished = await custom.finish(host, key, since, async (operation) => {
+    const isFinished = await custom.finish(host, key, async (operation) => {
       const asked = clock.monotonic();
       const recorded = await perform(operation);
       failingSince = recorded.error === undefined ? undefined : (failingSince ?? asked);
@@ -308,7 +310,7 @@ function probeOf(surroundings: VerifierSurroundings, number: number): PlannedOpe
 function definitionOf(
   workload: ClientWorkload,
   { custom }: VerifierSurroundings,
-): Pick<WorkloadDefinition, "reads" | "probe"> {
+): Pick<WorkloadEntry, "reads" | "probe"> {
   return workload === "custom" ? (custom as WorkloadRun) : WORKLOADS[workload];
 }
 

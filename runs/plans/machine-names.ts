@@ -1,6 +1,6 @@
 import type { Topology } from "../../topologies/topology.ts";
 import { msg } from "../../host/text/translatable.ts";
-import { PlanError } from "../cluster.ts";
+import { PlanError } from "./plan-error.ts";
 import { LOAD_CLIENTS } from "../load/load.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import { clientsByMachine, WORKLOAD_KINDS, type ClientPlan, type Plan } from "./plan.ts";

@@ -6,7 +6,7 @@ import type { PlannedOperation, WorkloadKind } from "./plan.ts";
 /** The key that only the verifier's probes change. */
 export const PROBE_KEY = "~probe";
 
-export interface WorkloadDefinition {
+export interface WorkloadEntry {
   /** A change and the read that shows it. Without them it cannot be judged, and the verifier could not end a run. */
   readonly needs: readonly OperationName[];
   /** Its simplest change. */
@@ -22,7 +22,7 @@ export interface WorkloadDefinition {
   probe(number: number, used: () => Iterable<string>): PlannedOperation;
 }
 
-export const WORKLOADS: Readonly<Record<WorkloadKind, WorkloadDefinition>> = {
+export const WORKLOADS: Readonly<Record<WorkloadKind, WorkloadEntry>> = {
   register: {
     needs: ["read", "write"],
     change: "write",

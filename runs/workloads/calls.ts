@@ -6,22 +6,28 @@ import { decodeCustomOperation, type Arguments } from "../../topologies/custom-o
 import type { WorkloadCall } from "../../topologies/workload.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import { withoutPadding } from "../plans/plan.ts";
+import { copyData } from "./plain-data.ts";
 
 const MAX_TEXT = 120;
 
-export function toCall(operation: RecordedOperation): WorkloadCall {
+/**
+ * Copies the data, because a workload may change what it gets, as `sort` does.
+ *
+ * @param firstFinal the index of the first call of `finish`
+ */
+export function toCall(operation: RecordedOperation, firstFinal = Infinity): WorkloadCall {
   const { index, process, f: op, key = "", input, outcome, value = null, invoked, completed, start, end } = operation;
   const times = { invoked, completed, start, end };
-  const result = { outcome, value: outcome === "ok" ? value : null };
+  const result = { outcome, value: outcome === "ok" ? copyData(value) : null };
   return {
     index,
     process,
     op,
     key,
-    arguments: input as Arguments,
+    arguments: copyData(input as Arguments),
     ...result,
     ...times,
-    final: operation.by === "verifier",
+    final: index >= firstFinal,
   };
 }
 

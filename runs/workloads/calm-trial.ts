@@ -16,6 +16,7 @@ import { blame } from "./mistakes.ts";
 /** An adapter's mistake shows at once, whereas a contradiction after more steps is probably the server's bug. */
 const ADAPTER_STEPS = 6;
 const SHOWN_CALLS = 6;
+const OTHERWISE = "If the store is what is wrong, give the workload 'trusted: true'";
 const LIMIT = 600 * SECOND;
 
 interface Judged {
@@ -31,7 +32,8 @@ function findContradiction({ findings, operations }: Judged): [Finding, Recorded
 
 /** Returns undefined if a run has no finding that code of the user other than the store may have caused. */
 export function planCalmTrial({ workload, wasiProgram }: Topology, plan: Plan, run: Judged): Plan | undefined {
-  if (workload === undefined || (workload.suspect === undefined && wasiProgram === undefined)) return undefined;
+  if (workload === undefined || workload.trusted) return undefined;
+  if (workload.suspect === undefined && wasiProgram === undefined) return undefined;
   const [, operation] = findContradiction(run);
   if (operation === undefined) return undefined;
   const steps = stepsInOrder(plan.clients)
@@ -51,7 +53,8 @@ export function describeCalmTrial(topology: Topology, trial: Judged): string | u
   // Between nodes, the lag of their replication may explain the contradiction.
   if (own.some(({ outcome, node }) => outcome === "info" || (outcome === "ok" && node !== culprit.node)))
     return undefined;
-  const calls = own.map(toCall).map((call) => {
+  const calls = own.map((operation) => {
+    const call = toCall(operation);
     const result = call.outcome === "ok" ? `→ ${describeData(call.value)}` : "failed";
     return `${describeCall(call)} ${result}`;
   });
@@ -65,9 +68,9 @@ export function describeCalmTrial(topology: Topology, trial: Judged): string | u
 
 function describeRemedy(topology: Topology): string {
   const { suspect } = topology.workload ?? {};
-  if (suspect === undefined) return "Check the adapter's methods";
+  if (suspect === undefined) return `Check the adapter's methods. ${OTHERWISE}`;
   const place = guardOf(topology)?.locate(blame("the judge of the workload", suspect));
   const judge = place === undefined ? "the workload" : `the workload at ${place}`;
   const adapter = topology.wasiProgram === undefined ? "" : ", and the adapter";
-  return `Check ${judge}${adapter}. If the store is what is wrong, give the workload 'trusted: true'`;
+  return `Check ${judge}${adapter}. ${OTHERWISE}`;
 }

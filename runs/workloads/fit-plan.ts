@@ -10,7 +10,7 @@ import { toClientOperation } from "../plans/operation-table.ts";
 import { paddedValue, type ClientPlan, type ClientStep, type PlannedOperation } from "../plans/plan.ts";
 import type { Scenario } from "../scenario.ts";
 import { callWorkload, describeMistake, WorkloadError } from "./mistakes.ts";
-import { PlanError } from "../cluster.ts";
+import { PlanError } from "../plans/plan-error.ts";
 
 /**
  * Scenarios write most keys once, because an overwrite hides a loss. A queue or a lock shows more after a long sequence of
@@ -43,7 +43,7 @@ export function fitClients(
   random: RandomStream,
 ): readonly ClientPlan[] {
   const { workload } = design;
-  if (workload === undefined) return clients;
+  if (workload === undefined || clients.every((client) => client.workload === "custom")) return clients;
   // A scenario may use one object for several steps, which now get different operations.
   const own = clients.map((client) => ({ ...client, steps: client.steps.map((step) => ({ ...step })) }));
   const steps = stepsInOrder(own.filter((client) => client.workload !== "custom"));

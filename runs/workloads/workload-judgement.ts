@@ -9,8 +9,7 @@ import { withReads } from "../judge/views.ts";
 import type { Finding } from "../scenario.ts";
 import { toCall } from "./calls.ts";
 import { callWorkload } from "./mistakes.ts";
-import { copyData } from "./plain-data.ts";
-import { CUSTOM_PROBE_KEY } from "./workload-run.ts";
+import { isProbeKey } from "./workload-run.ts";
 
 type Scope = Pick<Extract<ModePromise, { readonly property: "workload" }>, "of">;
 
@@ -45,12 +44,11 @@ export class WorkloadJudgement {
     const { operations, healing, budget = DEFAULT_BUDGET, drift = 0 } = this.evidence;
     const covered = of === "primary" ? withReads(operations, ({ role }) => role === "primary") : operations;
     const histories = new Map<string, WorkloadCall[]>();
-    for (const call of covered.map(toCall)) {
-      if (call.key === CUSTOM_PROBE_KEY) continue;
+    for (const call of covered.map((operation) => toCall(operation, healing?.firstFinal))) {
+      if (isProbeKey(call.key)) continue;
       const history = histories.get(call.key) ?? [];
       histories.set(call.key, history);
-      // The judge may change what it gets, as `sort` does.
-      history.push({ ...call, arguments: copyData(call.arguments), value: copyData(call.value) });
+      history.push(call);
     }
     const isFinished = (key: string): boolean => healing?.finishedKeys?.includes(key) === true;
     const verdicts = callWorkload("the workload's judge", (): KeyVerdict[] =>

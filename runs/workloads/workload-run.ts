@@ -7,14 +7,16 @@ import { previewValue } from "../../topologies/preview-value.ts";
 import { findOperation, type Workload, type WorkloadCall, type WorkloadClient } from "../../topologies/workload.ts";
 import type { OperationLog, RecordedOperation } from "../clients/operation-log.ts";
 import type { PlannedOperation } from "../plans/plan.ts";
-import type { WorkloadDefinition } from "../plans/workload-table.ts";
+import type { WorkloadEntry } from "../plans/workload-table.ts";
 import { toCall } from "./calls.ts";
 import { drawOperation, sourcesOf } from "./fit-plan.ts";
 import { blame, WorkloadError } from "./mistakes.ts";
 import { copyArguments, copyData } from "./plain-data.ts";
 
-/** The key that only the verifier's probes change. Many queue servers allow only letters and digits in a name. */
-export const CUSTOM_PROBE_KEY = "probe0";
+/** Whether only a probe of the verifier changes this key. Each has a new one, because its change may fail on a used one. */
+export function isProbeKey(key = ""): boolean {
+  return /^probe\d+$/.test(key);
+}
 
 type CustomStep = Extract<PlannedOperation, { readonly op: "custom" }>;
 
@@ -22,12 +24,14 @@ type CustomStep = Extract<PlannedOperation, { readonly op: "custom" }>;
 export type Perform = (operation: CustomStep) => Promise<RecordedOperation | undefined>;
 
 /** A workload during one run. It is also that run's entry in the table of workloads. */
-export class WorkloadRun implements Pick<WorkloadDefinition, "reads" | "probe"> {
+export class WorkloadRun implements Pick<WorkloadEntry, "reads" | "probe"> {
   /** Returns the true time. */
-  readonly now: () => number;
+  private readonly now: () => number;
   private readonly workload: Workload;
   private readonly seed: number;
   private readonly log: OperationLog;
+  /** The index of the first call of `finish`. */
+  private firstFinal: number | undefined;
   private uniques = 0;
 
   constructor(workload: Workload, seed: number, log: OperationLog, now: () => number) {
@@ -39,14 +43,15 @@ export class WorkloadRun implements Pick<WorkloadDefinition, "reads" | "probe"> 
 
   /** Plans the reads by which nodes are compared with each other. */
   reads(keys: readonly string[]): PlannedOperation[] {
-    const reads = this.workload.operations.filter(({ readOnly, run }) => readOnly && run === undefined);
+    const reads = this.workload.operations.filter(({ isFinalRead }) => isFinalRead);
     const random = new NamedStream("workload/reads");
     return keys.flatMap((key) => reads.map((read) => drawOperation(read, key, sourcesOf(random, this.unique()))));
   }
 
   probe(number: number): PlannedOperation {
     const sources = sourcesOf(new NamedStream(`workload/probe/${number}`), this.unique());
-    return drawOperation(this.workload.probe, CUSTOM_PROBE_KEY, sources);
+    // Many queue servers allow only letters and digits in a name.
+    return drawOperation(this.workload.probe, `probe${number}`, sources);
   }
 
   async runStep(host: Host, step: CustomStep, perform: Perform): Promise<void> {
@@ -60,14 +65,12 @@ export class WorkloadRun implements Pick<WorkloadDefinition, "reads" | "probe"> 
     );
   }
 
-  /**
-   * @param since true time from which the cluster works, and no other client does
-   * @returns whether the final reads of the key are complete; undefined if `perform` has given up
-   */
-  finish(host: Host, key: string, since: number, perform: Perform): Promise<boolean | undefined> {
+  /** @returns whether the final reads of the key are complete; undefined if `perform` has given up */
+  finish(host: Host, key: string, perform: Perform): Promise<boolean | undefined> {
+    this.firstFinal ??= this.log.operations.length;
     const random = new NamedStream(`${this.seed}/workload/finish/${key}`);
     return this.runScript("the workload's 'finish'", { host, key, random, perform }, (client) =>
-      this.workload.finish(client, since),
+      this.workload.finish(client),
     );
   }
 
@@ -90,7 +93,7 @@ export class WorkloadRun implements Pick<WorkloadDefinition, "reads" | "probe"> 
             if (recorded === undefined) return resolve(undefined);
             isCalling = false;
             const problem = this.findWrongAnswer(recorded);
-            if (problem === undefined) answer({ ...toCall(recorded), value: copyData(toCall(recorded).value) });
+            if (problem === undefined) answer(toCall(recorded, this.firstFinal));
             else fail(blame(problem, undefined));
           }, reject);
         });
@@ -99,7 +102,10 @@ export class WorkloadRun implements Pick<WorkloadDefinition, "reads" | "probe"> 
         key,
         random,
         call,
-        history: () => this.log.operations.filter((operation) => operation.key === key).map(toCall),
+        history: () =>
+          this.log.operations
+            .filter((operation) => operation.key === key)
+            .map((operation) => toCall(operation, this.firstFinal)),
         unique: () => this.unique(),
         sleep: (duration) => host.clock.sleep(duration),
         now: this.now,

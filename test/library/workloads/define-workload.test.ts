@@ -5,6 +5,7 @@ import { checkedTopology } from "../../../loading/load-topology.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { conclusionOf } from "../../../runs/results/gaps.ts";
 import type { Design } from "../../../topologies/design.ts";
+import { defineDesign, failed, onLocalDisks } from "../../../topologies/index.ts";
 import { storeDesign } from "./stores.ts";
 import { anomaliesOf, FAILED, judgeCalls, runSeed, UNKNOWN, type Written } from "./support.ts";
 import { shrink } from "../../../runs/shrink/shrink.ts";
@@ -173,4 +174,22 @@ test("a design cannot have both a workload and built-in operations", () => {
   expect(() => checkedTopology("both", { ...designOf(), operations: ["read", "write"] })).toThrow(
     "remove 'operations'",
   );
+});
+
+test("a store may refuse the first change on a used key, also at the end", async () => {
+  const workload = defineWorkload({ operations: { acquire: {}, release: {} }, checker: "mutex" });
+  const design = defineDesign({
+    workload,
+    place: () => onLocalDisks(["node"]),
+    async serve() {
+      const held = new Set<string>();
+      return async ({ op, key }) => {
+        if (held.has(key) === (op === "acquire")) return failed("refused", "not now");
+        if (!held.delete(key)) held.add(key);
+        return { ok: true, value: null };
+      };
+    },
+  });
+  for (const seed of [1, 2, 3])
+    expect((await runSeed(design, "register", seed, { faults: [] })).report.verdict).toBe("holds");
 });

@@ -54,6 +54,24 @@ describe("a log", () => {
     expect(anomaliesOf(log, history, { isFinished: false })).toEqual([]);
   });
 
+  test("must not begin a poll after a record that it has", () => {
+    const whole = [
+      [0, "a"],
+      [2, "b"],
+    ];
+    const history: Written[] = [
+      [1, "append", { value: "a" }, 0],
+      [3, "append", { value: "b" }, 2],
+    ];
+    const pollFrom = (from: number): Written[] => [
+      ...history,
+      [5, "poll", { from }, whole.slice(1)],
+      [10, "poll", { from: 0 }, whole, FINAL],
+    ];
+    expect(anomaliesOf(log, pollFrom(0))).toEqual(["skipped-record"]);
+    expect(anomaliesOf(log, pollFrom(1))).toEqual([]);
+  });
+
   test("names both calls that disagree about an offset", () => {
     const { violations } = judgeCalls(log, [...appends, [10, "append", { value: "c" }, 3]]);
     expect(violations).toContainEqual(expect.objectContaining({ anomaly: "inconsistent-offsets", operations: [2, 1] }));

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { CASE_SCHEMA, expectationOf, parseCase, type Case } from "../../../runs/plans/case.ts";
-import { PlanError } from "../../../runs/cluster.ts";
+import { PlanError } from "../../../runs/plans/plan-error.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { DISK_FAULTS, COMMON_FAULTS, SHARED_DISK_FAULTS } from "../../../topologies/fault-model.ts";
 import { drawFaults } from "../../../runs/faults/draw-faults.ts";
