@@ -117,9 +117,9 @@ function compileOperation(name: string, definition: OperationDefinition, defined
   return { name, readOnly, isFinalRead, weight, draw, shrink, run, answer };
 }
 
-function checkFields<Options extends object>(
+function checkFields(
   where: string,
-  given: Options,
+  given: object,
   rules: Readonly<Record<string, readonly [v.GenericSchema, string]>>,
   synonyms: Readonly<Record<string, string>>,
 ): void {

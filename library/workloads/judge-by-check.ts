@@ -28,7 +28,7 @@ export function judgeByCheck(
     const { history, isFinished } = given;
     const problems = check({ ...given, history: [...history] });
     const refuse = (remedy: string): TypeError => blame(`'check' returned ${previewValue(problems)}; ${remedy}`, check);
-    if (!v.is(PROBLEMS, problems as unknown))
+    if (!v.safeParse(PROBLEMS, problems).success)
       throw refuse("return a list of { message, calls }, which is empty if all is well");
     const violations = problems
       .filter(({ undecided = false, lost = false }) => !undecided && (isFinished || !lost))

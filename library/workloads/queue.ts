@@ -68,7 +68,7 @@ export function queueWorkload(options: {
 
 function deliveryOf({ op, value: answer }: WorkloadCall): Delivery | undefined {
   if (op !== "receive" || answer === null) return undefined;
-  const { value, receipt = null } = answer as Delivery;
+  const { value, receipt = null } = answer as { readonly value: string; readonly receipt?: DataValue };
   return { value, receipt };
 }
 

@@ -84,8 +84,9 @@ export function performerOf(
     const { operations } = recorder.log;
     const index = operations.length;
     // The step's target is for its first call. After that, the client knows best where the primary is.
-    const target = calls++ === 0 && (operation.readOnly === true || step.target?.role !== "replica") && step.target;
-    await carryOut(host, client, { ...step, operation, target: target || PRIMARY }, caller, recorder);
+    const isAimed = calls++ === 0 && (operation.readOnly === true || step.target?.role !== "replica");
+    const target = isAimed ? step.target : undefined;
+    await carryOut(host, client, { ...step, operation, target: target ?? PRIMARY }, caller, recorder);
     return operations[index] as RecordedOperation;
   };
 }
