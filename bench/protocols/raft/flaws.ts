@@ -9,7 +9,7 @@ const FLAWS: readonly ProtocolFlaw[] = [
     name: "ack-by-index",
     rule: "A write is acknowledged only if its own entry is committed, and not another one at its index.",
     source: "https://github.com/Hoverbear/old-raft-rs/issues/115",
-    changes: [["until(() => commit >= index)", "waitUntil(host, changed, () => commit >= index, 2 * SECOND)"]],
+    changes: [["until(myTerm, () => commit >= index)", "waitUntil(host, changed, () => commit >= index, 2 * SECOND)"]],
   },
   {
     name: "truncate-always",
@@ -38,13 +38,13 @@ const FLAWS: readonly ProtocolFlaw[] = [
     name: "read-before-noop",
     rule: "A leader answers reads only after it has committed an entry of its own term.",
     source: "https://github.com/etcd-io/etcd/issues/7331",
-    changes: [["if (!(await until(() => termAt(commit) === myTerm))) return notPrimary();", ""]],
+    changes: [["if (!(await until(myTerm, () => termAt(commit) === myTerm))) return notPrimary();", ""]],
   },
   {
     name: "snapshot-merged",
     rule: "A snapshot replaces the follower's data.",
     source: "https://github.com/jgroups-extras/jgroups-raft/issues/301",
-    changes: [["new Map(request.snap.data)", "new Map([...data, ...request.snap.data])"]],
+    changes: [["new Map(pairs)", "new Map([...data, ...pairs])"]],
   },
   {
     name: "duplicate-vote",
