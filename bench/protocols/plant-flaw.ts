@@ -11,7 +11,7 @@ export function sourceWith({ design, variant = [] }: Protocol, flaw?: ProtocolFl
 /** Copies a design and the files beside it into a folder, and returns the design's path from that folder. */
 export function plantFlaw(folder: string, protocol: Protocol, flaw?: ProtocolFlaw): string {
   const file = basename(protocol.design);
-  cpSync(dirname(protocol.design), folder, { recursive: true, filter: (path) => basename(path) !== "flaws.ts" });
+  cpSync(dirname(protocol.design), folder, { recursive: true, filter: (path) => !path.endsWith("flaws.ts") });
   writeFileSync(join(folder, file), sourceWith(protocol, flaw));
   return `./${file}`;
 }

@@ -2,7 +2,18 @@ import { LEASES } from "./leases/flaws.ts";
 import { MULTI_PAXOS } from "./multi-paxos/flaws.ts";
 import type { Protocol } from "./protocol.ts";
 import { RAFT, RAFT_FURTHER, RAFT_WITH_INVARIANTS } from "./raft/flaws.ts";
+import { LOCKS } from "./raft/lock-flaws.ts";
+import { QUEUE } from "./raft/queue-flaws.ts";
 import { ZAB } from "./zab/flaws.ts";
 
 // ZAB is unseen: its flaws measure a hunt only as long as nobody tunes the hunt on them.
-export const PROTOCOLS: readonly Protocol[] = [RAFT, RAFT_FURTHER, RAFT_WITH_INVARIANTS, MULTI_PAXOS, LEASES, ZAB];
+export const PROTOCOLS: readonly Protocol[] = [
+  RAFT,
+  RAFT_FURTHER,
+  RAFT_WITH_INVARIANTS,
+  MULTI_PAXOS,
+  LEASES,
+  ZAB,
+  QUEUE,
+  LOCKS,
+];
