@@ -19,6 +19,7 @@ export default defineConfig({
       },
       // The examples import the package by its name.
       { find: /^faultline\/(topologies|scenarios)$/, replacement: join(import.meta.dirname, "$1/index.ts") },
+      { find: "faultline/workloads", replacement: join(import.meta.dirname, "library/workloads/index.ts") },
     ],
   },
   test: {
