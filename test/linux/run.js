@@ -71,6 +71,7 @@ const FIRST_TIER = {
 const SECOND_TIER = {
   rocksdb: () => checkRocksDb(project.folder),
   redis: () => checkRedis(project.folder),
+  beanstalkd: () => followSteps("examples/beanstalkd/README.md", project.folder),
   musl() {
     for (const linking of ["-pie", "-static"]) compareCalls(project, `musl-gcc ${linking}`);
     checkRealExecutable(project);
