@@ -6,7 +6,7 @@ import { LOCKS } from "./raft/lock-flaws.ts";
 import { QUEUE } from "./raft/queue-flaws.ts";
 import { ZAB } from "./zab/flaws.ts";
 
-// ZAB is unseen: its flaws measure a hunt only as long as nobody tunes the hunt on them.
+// ZAB, QUEUE and LOCKS are unseen: their flaws measure a hunt only as long as nobody tunes the hunt on them.
 export const PROTOCOLS: readonly Protocol[] = [
   RAFT,
   RAFT_FURTHER,
