@@ -35,13 +35,13 @@ export type CommonEvent = Events<{
   "server-asked": { request: string; text: string };
   "server-replied": { request: string; text: string };
   /** An adapter has its result from the server of another node, as after a redirect. Only recorded runs have it. */
-  "answer-relayed": { node: string };
+  "answer-relayed": { node: string; callId: number };
   /**
    * What an adapter has made of the last reply for a client's operation: a result, or none. Only recorded runs have
    * these two.
    */
-  "adapter-returned": { exchange: string; returned: string };
-  "adapter-undecided": { exchange: string };
+  "adapter-returned": { client: string; callId: number; exchange: string; returned: string };
+  "adapter-undecided": { client: string; callId: number; exchange: string };
   /** A server has recovered from a panic in a handler. `frames` has the handler's functions, innermost first. */
   "handler-panicked": { error: string; frames: string };
   /**

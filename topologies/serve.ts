@@ -1,5 +1,5 @@
 import type { Host } from "../host/host.ts";
-import type { Service } from "../host/network.ts";
+import type { RequestHandler, Service } from "../host/network.ts";
 import { completeReply, isCompleteReply } from "./check-reply.ts";
 import { trace } from "./events.ts";
 import type { ClientOperation } from "./operation.ts";
@@ -21,20 +21,20 @@ import {
 const REQUEST_COST = 15_000;
 
 /** Listens on the client port. Every design does so through this function, so that a request costs the same in all. */
-export function serveRequests(host: Host, answer: (request: Uint8Array) => Promise<Uint8Array>): Service {
-  return host.net.serve(CLIENT_PORT, async (bytes) => {
+export function serveRequests(host: Host, answer: RequestHandler): Service {
+  return host.net.serve(CLIENT_PORT, async (bytes, from) => {
     await host.cpu(REQUEST_COST, "request");
-    return await answer(bytes);
+    return await answer(bytes, from);
   });
 }
 
 /** Serves clients on the client port until the node is told to stop. */
 export async function serveClients(
   host: Host,
-  answer: (operation: ClientOperation, terms: RequestTerms) => Promise<ClientReply>,
+  answer: (operation: ClientOperation, terms: RequestTerms, client: string) => Promise<ClientReply>,
 ): Promise<void> {
   const protocol = new ClientProtocol();
-  const service = serveRequests(host, async (bytes) => {
+  const service = serveRequests(host, async (bytes, from) => {
     let request: ClientRequest;
     try {
       request = protocol.decodeRequest(bytes);
@@ -43,7 +43,7 @@ export async function serveClients(
       trace(host, { kind: "control-refused", reason: error.message });
       return protocol.encode({ ok: false, outcome: "failed", code: "bad-request", message: error.message });
     }
-    const reply = await answer(request.operation, request.terms);
+    const reply = await answer(request.operation, request.terms, from.host);
     return protocol.encode(isCompleteReply(reply) ? reply : completeReply(request.operation, reply, answer));
   });
   await host.stop.whenRequested;

@@ -10,16 +10,31 @@ export function findRelay(
   answer: StoryRecord | undefined,
 ): RecordOf<"answer-relayed"> | undefined {
   if (answer === undefined || !is(answer, "client-answered")) return undefined;
-  return listBeforeReply(run, answer).findLast((record) => is(record, "answer-relayed"));
+  const result = findAdapterResult(run, answer);
+  if (result === undefined) return undefined;
+  return recordsIn(run, result.time, result.time)
+    .filter((record) => is(record, "answer-relayed"))
+    .find(({ data }) => data.callId === result.data.callId);
 }
 
-/** Finds the record with the server's own reply behind the end of a client's operation. */
-export function findAdapterResult(run: ToldRun, end: StoryRecord | undefined): StoryRecord | undefined {
+/**
+ * Finds the record with the server's own reply behind the end of a client's operation. A node may answer several clients
+ * in one step. It may also answer a request that this client has given up; the trace does not tell those two apart, so
+ * the result is undefined if they differ.
+ */
+export function findAdapterResult(
+  run: Pick<ToldRun, "trace" | "operations">,
+  end: StoryRecord | undefined,
+): RecordOf<"adapter-returned" | "adapter-undecided"> | undefined {
   if (end === undefined || !is(end, "client-answered", "client-refused")) return undefined;
-  return listBeforeReply(run, end).findLast((record) => is(record, "adapter-returned", "adapter-undecided"));
+  const results = listBeforeReply(run, end)
+    .filter((record) => is(record, "adapter-returned", "adapter-undecided"))
+    .filter(({ data }) => data.client === end.host);
+  const last = results.at(-1);
+  return results.every(({ data }) => data.exchange === last?.data.exchange) ? last : undefined;
 }
 
-/** Returns what the asked node has traced for an operation in the step in which it replied to the client. */
+/** Returns what the asked node has traced during an operation, in the steps in which it replied to that client. */
 function listBeforeReply(run: Pick<ToldRun, "trace" | "operations">, end: StoryRecord): StoryRecord[] {
   const { time, data } = end;
   const operation = run.operations.find(

@@ -73,12 +73,12 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     this.host.spawn("program", () => this.stopOnMisuse(this.runProgram(given)));
   }
 
-  protected serve(execute: (operation: ClientOperation) => Promise<ClientReply>): Promise<void> {
+  protected serve(execute: (operation: ClientOperation, client: string) => Promise<ClientReply>): Promise<void> {
     this.isReady = true;
     const builds = this.shared.builds.get(this.host.name);
     if (builds !== undefined) builds.lastServed[builds.next] = this.host.incarnation;
     trace(this.host, { kind: "node-ready" });
-    return serveClients(this.host, (operation) => this.stopOnMisuse(execute(operation)));
+    return serveClients(this.host, (operation, _terms, client) => this.stopOnMisuse(execute(operation, client)));
   }
 
   /**

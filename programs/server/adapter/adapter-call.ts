@@ -185,14 +185,14 @@ export class AdapterCall {
   }
 
   /** Records the server's reply together with the result that the method has made of it, for stories. */
-  traceResult(result: unknown): void {
+  traceResult(result: unknown, client: string): void {
     const { recorder } = this.access.host;
     if (recorder === undefined) return;
-    const exchange = this.describe();
+    const call = { client, callId: this.access.callId, exchange: this.describe() };
     const event: CommonEvent =
       result === undefined
-        ? { kind: "adapter-undecided", exchange }
-        : { kind: "adapter-returned", exchange, returned: excerpt(previewValue(result).replaceAll(/\.{4,}…?/g, "…")) };
+        ? { kind: "adapter-undecided", ...call }
+        : { kind: "adapter-returned", ...call, returned: excerpt(previewValue(result).replaceAll(/\.{4,}…?/g, "…")) };
     recorder.trace(event);
   }
 
@@ -315,10 +315,10 @@ export class AdapterCall {
 
   /** If several servers have replied, only the adapter knows whose reply counts. */
   private noteRelay(): void {
-    const { host } = this.access;
+    const { host, callId } = this.access;
     const [node] = this.answering;
     if (this.answering.size === 1 && node !== undefined && node !== host.name)
-      host.recorder?.trace({ kind: "answer-relayed", node } satisfies CommonEvent);
+      host.recorder?.trace({ kind: "answer-relayed", node, callId } satisfies CommonEvent);
   }
 
   private noteFailure(code: string, words: string): void {

@@ -45,7 +45,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
   async run(): Promise<void> {
     await this.stopOnMisuse(this.start());
     this.shared.started.add(this.host.name);
-    await this.serve((operation) => this.answer(operation));
+    await this.serve((operation, client) => this.answer(operation, client));
   }
 
   protected takeOutput(line: string): void {
@@ -195,21 +195,21 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     return true;
   }
 
-  private async answer(operation: ClientOperation): Promise<ClientReply> {
+  private async answer(operation: ClientOperation, client: string): Promise<ClientReply> {
     if (!this.shared.methods.has(operation.op)) return failed("unsupported", `the adapter has no '${operation.op}'`);
-    if (operation.op !== "scan" || isFlattened(operation)) return this.execute(operation);
+    const call = this.createCall(OPERATION_TIMEOUT);
+    if (operation.op !== "scan" || isFlattened(operation)) return this.execute(operation, call, client);
     // No client has written the trial's keys, so no client may see them. Further pairs take their places.
     const { trialKeys } = this.shared;
-    const reply = await this.execute({ ...operation, limit: operation.limit + trialKeys.length });
+    const reply = await this.execute({ ...operation, limit: operation.limit + trialKeys.length }, call, client);
     if (!reply.ok) return reply;
     const pairs = reply.value as readonly (readonly [string, string])[];
     const count = Math.max(operation.limit, pairs.length - trialKeys.length);
     return { ...reply, value: pairs.filter(([key]) => !trialKeys.includes(key)).slice(0, count) };
   }
 
-  /** @param ofTrial undefined for the operation of a client */
-  private async execute(operation: ClientOperation, ofTrial?: AdapterCall): Promise<ClientReply> {
-    const call = ofTrial ?? this.createCall(OPERATION_TIMEOUT);
+  /** @param askedBy the machine of the client; undefined for an operation of the trial */
+  private async execute(operation: ClientOperation, call: AdapterCall, askedBy?: string): Promise<ClientReply> {
     const { adapter, shortValues } = this.shared;
     const { op } = operation;
     const method = this.shared.methods.get(op) as MethodDefinition;
@@ -220,8 +220,8 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     );
     const reply = decodeResult(op, method, result, call);
     noteReply(reply);
-    if (ofTrial === undefined) {
-      call.traceResult(result);
+    if (askedBy !== undefined) {
+      call.traceResult(result, askedBy);
       this.checkReply(op, method, reply, call);
     }
     return reply.ok && shortValues ? { ...reply, value: shortValues.restore(reply.value) } : reply;

@@ -91,7 +91,10 @@ test("after a redirect, a story names the node that answered, and quotes its log
     const node = host.name === "node-1" ? "node-2" : "node-1";
     return async () => {
       (await host.net.connect({ host: node, port: CLIENT_PORT })).close();
-      host.recorder?.trace({ kind: "answer-relayed", node });
+      for (const [callId, client] of ["c", "verifier"].entries()) {
+        host.recorder?.trace({ kind: "answer-relayed", node, callId });
+        host.recorder?.trace({ kind: "adapter-returned", client, callId, exchange: "GET /k → 404", returned: "" });
+      }
       return { ok: true };
     };
   };
