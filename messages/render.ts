@@ -93,6 +93,7 @@ function shown(
   // checkers/support/describe-value.ts writes "nothing" in English only.
   if (format === "change" && value === "nothing") return say(language, "value-deletion");
   if (format === "value" && value === "nothing") return say(language, "value-nothing");
+  if (format === "value" && others?.has(format) !== true) return shortenRepetitions(String(value));
   return (others?.get(format) ?? formats.get(format))?.(value) ?? String(value);
 }
 
@@ -158,6 +159,16 @@ const formats: Formats = new Map([
   ],
   ["wal", (value) => `${fileNumber(value)}.log`],
 ]);
+
+/**
+ * A damaged value keeps its padding, which may be thousands of characters. The count stays, because the damage may be
+ * only the length. A value that was cut short before has no true count.
+ */
+function shortenRepetitions(value: string): string {
+  return value.replaceAll(/((\\u[\da-f]{4}|\D)\2{39,})(…?)/g, (_, all: string, part: string, cut: string) =>
+    cut === "" ? `…(${all.length / part.length} × ${part})` : cut,
+  );
+}
 
 function fileNumber(value: string | number): string {
   return String(value).padStart(6, "0");
