@@ -6,15 +6,18 @@ const POLL: Duration = 10 * MILLISECOND;
 
 /**
  * Holds upgrades and rollbacks back as an operator would: they happen in the order in which they were due, and each
- * waits until every node runs and serves. So a step never takes a node down while another one is away.
+ * waits until every node runs and serves, and the fault model allows it. So a step never takes a node down while another
+ * one is away.
  */
 export class Rollout {
   private readonly world: TargetCluster;
+  private readonly isAllowed: (planned: PlannedFault) => boolean;
   private readonly begin: (planned: PlannedFault) => void;
   private waiting: PlannedFault[] = [];
 
-  constructor(world: TargetCluster, begin: (planned: PlannedFault) => void) {
+  constructor(world: TargetCluster, isAllowed: Rollout["isAllowed"], begin: Rollout["begin"]) {
     this.world = world;
+    this.isAllowed = isAllowed;
     this.begin = begin;
   }
 
@@ -29,7 +32,8 @@ export class Rollout {
   }
 
   private proceed(): void {
-    while (this.waiting.length > 0 && this.isEveryNodeReady()) this.begin(this.waiting.shift() as PlannedFault);
+    while (this.waiting.length > 0 && this.isEveryNodeReady() && this.isAllowed(this.waiting[0] as PlannedFault))
+      this.begin(this.waiting.shift() as PlannedFault);
     if (this.waiting.length > 0) this.world.simulation.at(POLL, () => this.proceed());
   }
 
