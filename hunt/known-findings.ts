@@ -72,6 +72,8 @@ function findingsOf({ verdict, findings, identities }: JudgedRun): readonly Find
  * a lack of progress, because a design must keep its data although a node crashes.
  */
 function mayCause(cause: FindingIdentity, effect: FindingIdentity): boolean {
-  if (propertiesOf(cause.kind).severity === "crash") return propertiesOf(effect.kind).severity === "progress";
+  const { severity, isOnlyReported } = propertiesOf(cause.kind);
+  if (isOnlyReported === true) return false;
+  if (severity === "crash") return propertiesOf(effect.kind).severity === "progress";
   return compareSeverity(cause, effect) <= 0;
 }

@@ -14,6 +14,8 @@ const SEVERITIES = ["crash", "loss", "safety", "progress"] as const;
 
 interface FindingProperties {
   readonly severity: (typeof SEVERITIES)[number];
+  /** Whether the node works on as before, so that the finding accounts for no other one. */
+  readonly isOnlyReported?: true;
   /** The harms that the finding may be an instance of. Without any, it is not about data. */
   readonly harms?: readonly Harm[];
   /** What its story follows instead of the value of its operation: what the nodes wait for, or their state. */
@@ -34,7 +36,7 @@ const STALE: readonly Harm[] = ["stale-reads", "lost-writes"];
 const FINDINGS: Readonly<Record<FindingKind, FindingProperties>> = {
   "node-crashed": { severity: "crash", mayBeFileError: true, distinguishedBy: "error" },
   "handler-panicked": { severity: "crash", distinguishedBy: "error" },
-  "assertion-broken": { severity: "crash", distinguishedBy: "assertion" },
+  "assertion-broken": { severity: "crash", isOnlyReported: true, distinguishedBy: "assertion" },
   "lost-write": { severity: "loss", harms: LOST },
   "lost-element": { severity: "loss", harms: LOST },
   "lost-transfer": { severity: "loss", harms: LOST },
