@@ -108,7 +108,12 @@ export function toCase({ design, designWord, scenarioWord = "", plan, report, fi
 
 function showsOf(finding: Finding): Case["shows"] {
   const { kind, claim, detail } = identityOf(finding);
-  return { finding: kind, ...(claim !== undefined && { claim }), ...(detail !== undefined && { detail }) };
+  return {
+    finding: kind,
+    ...(claim !== undefined && { claim }),
+    ...(detail !== undefined && { detail }),
+    ...(finding.build && { build: finding.build }),
+  };
 }
 
 /** Tells the story of a failing run. That needs further runs, whose events call `onEvent`. */

@@ -47,9 +47,9 @@ function whySkipped(file: string, design: string | undefined): Sentence | undefi
 }
 
 function readKnownCase(file: string): KnownCase {
-  const { finding: kind, claim, detail } = readFindingOfCase(file) ?? {};
+  const { finding: kind, claim, detail, build } = readFindingOfCase(file) ?? {};
   // An older case does not say which crash or invariant it shows, and would hide every other one.
   if (kind === undefined || (detail === undefined && propertiesOf(kind).distinguishedBy !== undefined))
     throw fileError("case", file, text("hunt-known-unnamed", { file: shellWord(file) }));
-  return { file, kind, claim, detail };
+  return { file, kind, claim, detail, ...(build && { build }) };
 }

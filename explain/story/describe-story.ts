@@ -96,6 +96,7 @@ export function notesOf(story: Story): Message[] {
     ...(alikeWithout ? [storyMessage("note-alike")] : needed === 0 ? [storyMessage(calm)] : []),
     ...(complete ? [] : [storyMessage("note-untried")]),
     ...(more > 0 ? [storyMessage("note-more-faults", { more })] : []),
+    ...(story.build === "old" ? [storyMessage("note-old-build")] : []),
     ...(story.ext4 === undefined ? [] : [describeExt4(story.ext4)]),
   ];
 }

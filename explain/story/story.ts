@@ -111,6 +111,8 @@ export interface Story {
   readonly copies?: CopyRecord | undefined;
   /** What stands between the steps and `why`: the count of the copies, or why there is none. */
   readonly facts?: readonly Message[] | undefined;
+  /** Present if the plan also has the finding when no node gets the new build of a server. */
+  readonly build?: "old";
   readonly ext4?: Ext4Trial | undefined;
   readonly names?: readonly PlainName[];
 }

@@ -138,6 +138,7 @@ export async function tellFinding(
   return {
     ...story,
     faults,
+    ...(finding.build && { build: finding.build }),
     finding: isBroken ? finding.kind : undefined,
     harm: judged && judgedHarmOf(judged),
     claim: (story.explained ? trail.claim : undefined) ?? finding.claim,

@@ -7,18 +7,21 @@ export interface FindingIdentity {
   readonly claim?: string | undefined;
   /** The name of the broken invariant, the id of the assertion, or the error of a crash without its values. */
   readonly detail?: string | undefined;
+  /** Present if the old build of a server has the finding without an upgrade. */
+  readonly build?: "old" | undefined;
   /** Where a user's code threw the error of a crash. Cases do not save it, because any edit may move the line. */
   readonly place?: string | undefined;
 }
 
 export const MAX_DETAIL_LENGTH = 200;
 
-export function identityOf({ kind, claim, message }: Finding): FindingIdentity {
+export function identityOf({ kind, claim, build, message }: Finding): FindingIdentity {
   const { distinguishedBy } = propertiesOf(kind);
-  if (distinguishedBy === undefined) return { kind, claim };
+  const common = { kind, claim, ...(build && { build }) };
+  if (distinguishedBy === undefined) return common;
   const value = String(message.params[distinguishedBy] ?? "");
   const detail = distinguishedBy === "error" ? withoutValues(value) : value;
-  return { kind, claim, detail: detail.slice(0, MAX_DETAIL_LENGTH) };
+  return { ...common, detail: detail.slice(0, MAX_DETAIL_LENGTH) };
 }
 
 /**
@@ -29,8 +32,11 @@ function withoutValues(error: string): string {
   return error.replaceAll(/[\w.|/-]+/g, (word) => (/\d/.test(word) ? "#" : word));
 }
 
-/** Whether a finding is the wanted one, at any place. An older case lacks the detail, and then any detail matches. */
+/**
+ * Whether a finding is the wanted one, at any place. An older case lacks the detail, and then any detail matches. If no
+ * build is wanted, any matches, so that shrinking can arrive at a run of the old build alone.
+ */
 export function isSameFinding(found: FindingIdentity, wanted: FindingIdentity): boolean {
-  const { kind, claim, detail = found.detail } = wanted;
-  return found.kind === kind && found.claim === claim && found.detail === detail;
+  const { kind, claim, detail = found.detail, build = found.build } = wanted;
+  return found.kind === kind && found.claim === claim && found.detail === detail && found.build === build;
 }

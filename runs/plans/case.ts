@@ -25,7 +25,12 @@ export interface Case {
   /** The hashes of the further programs of a server, by the options that name them, such as "upgradeFrom". */
   readonly otherPrograms?: Readonly<Record<string, string>>;
   /** What the plan shows; see finding-identity.ts. */
-  readonly shows: { readonly finding: FindingKind; readonly claim?: string; readonly detail?: string };
+  readonly shows: {
+    readonly finding: FindingKind;
+    readonly claim?: string;
+    readonly detail?: string;
+    readonly build?: "old";
+  };
   /** The file of the user's scenario that drew the plan, if it is known. */
   readonly scenarioFile?: string;
   /** The places in `plan.faults` of the faults that did not strike even in the failing run. Default none. */
@@ -47,6 +52,7 @@ export const caseSchema = v.strictObject({
     finding: v.picklist(FINDING_KINDS),
     claim: v.exactOptional(v.pipe(v.string(), v.maxLength(100))),
     detail: v.exactOptional(v.pipe(v.string(), v.maxLength(MAX_DETAIL_LENGTH))),
+    build: v.exactOptional(v.literal("old")),
   }),
   scenarioFile: v.exactOptional(v.string()),
   idleFaults: v.exactOptional(v.array(natural)),

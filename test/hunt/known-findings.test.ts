@@ -31,6 +31,19 @@ test("a known crash accounts for a stall, but neither for another crash nor for 
   expect(known.findNew(runWith(BAD_LOG, STALL, LOSS))).toBe(LOSS);
 });
 
+test("a known assertion accounts for no stall, because it does not stop its node", () => {
+  const broken = { kind: "assertion-broken", detail: "the log is sorted" } as const;
+  const known = new KnownFindings([broken]);
+  expect(known.findNew(runWith(broken))).toBeUndefined();
+  expect(known.findNew(runWith(broken, STALL))).toBe(STALL);
+});
+
+test("a known loss of the old build hides no loss of the new one", () => {
+  const known = new KnownFindings([{ ...LOSS, build: "old" }]);
+  expect(known.findNew(runWith({ ...LOSS, build: "old" }))).toBeUndefined();
+  expect(known.findNew(runWith(LOSS))).toBe(LOSS);
+});
+
 test("a run with two known findings counts once, and an excused run does not count", () => {
   const known = new KnownFindings([BAD_LOG, LOSS, STALL]);
   known.count(runWith(BAD_LOG, LOSS));

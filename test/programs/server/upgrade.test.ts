@@ -7,6 +7,7 @@ import { huntSchedule } from "../../../hunt/schedule.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
 import { serverDesign, type ServerOptions } from "../../../programs/server/index.ts";
 import type { Fault, PlannedFault } from "../../../runs/faults/fault.ts";
+import { findShown } from "../../../runs/plans/case.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { conclusionOf } from "../../../runs/results/gaps.ts";
@@ -81,6 +82,29 @@ test("the operator waits until every node serves, and spares a node that has its
   );
   expect(fates).toEqual(["fired", "vain", "fired"]);
   expect(faults[2].strike.from).toBeGreaterThan(faults[0].strike.to + 50 * MILLISECOND);
+});
+
+test("the operator waits until the fault model allows a step", async () => {
+  const within = new Map([
+    ["kill", 1],
+    ["power-loss", 1],
+  ] as const);
+  const design = designOf(storeSource(), { nodes: 2, clients: "first", faultModel: { within } });
+  // The end of the power loss starts the node again, while the kill still counts against the limit.
+  const kill = { ...step("kill", 55, 1), lasts: 200 * MILLISECOND };
+  const { faults, fates } = await runFromOld(design, [step("power-loss", 50, 1), kill, step("upgrade", 100)]);
+  expect(fates[2]).toBe("fired");
+  expect(faults[2].strike.from).toBeGreaterThanOrEqual(faults[1].strike.to);
+});
+
+test("a finding that the old build has without any upgrade is told from one of the new build", async () => {
+  const forgetful = storeSource({ save: "answer();" });
+  const ofOld = await runFromOld(designOf(storeSource(), {}, forgetful), [step("upgrade", 100)]);
+  const ofNew = await runFromOld(designOf(storeSource({ start: "data.clear()" })), [step("upgrade", 100)]);
+  const [oldLoss, newLoss] = [ofOld, ofNew].map(({ findings }) => findings.find(({ kind }) => kind === "lost-write"));
+  expect([oldLoss.build, newLoss.build]).toEqual(["old", undefined]);
+  const shows = { finding: "lost-write", build: "old" } as const;
+  expect([findShown(ofOld.findings, shows), findShown(ofNew.findings, shows)]).toEqual([oldLoss, undefined]);
 });
 
 test.each([

@@ -93,7 +93,7 @@ export async function run(
   const report = await runPlanOn(checkedTopology("store", design), plan, {
     drain: new NodeDrain(),
     trace,
-    runsOnce: true,
+    runsOnce: plan.unbounded,
   });
   const events = trace.records.map(({ data }) => data);
   return {
