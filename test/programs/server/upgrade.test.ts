@@ -84,23 +84,16 @@ test("the operator waits until every node serves, and spares a node that has its
   expect(faults[2].strike.from).toBeGreaterThan(faults[0].strike.to + 50 * MILLISECOND);
 });
 
-test("the operator waits until the fault model allows a step", async () => {
-  const within = new Map([
-    ["kill", 1],
-    ["power-loss", 1],
-  ] as const);
-  const design = designOf(storeSource(), { nodes: 2, clients: "first", faultModel: { within } });
-  // The end of the power loss starts the node again, while the kill still counts against the limit.
-  const kill = { ...step("kill", 55, 1), lasts: 200 * MILLISECOND };
-  const { faults, fates } = await runFromOld(design, [step("power-loss", 50, 1), kill, step("upgrade", 100)]);
-  expect(fates[2]).toBe("fired");
-  expect(faults[2].strike.from).toBeGreaterThanOrEqual(faults[1].strike.to);
+test("a step that the fault model never allows is withheld", async () => {
+  const faultModel = { within: new Map([["kill", "minority"]] as const) };
+  const design = designOf(storeSource(), { nodes: 2, clients: "first", faultModel });
+  expect((await runFromOld(design, [step("upgrade", 100)])).fates).toEqual(["withheld"]);
 });
 
 test("a finding that the old build has without any upgrade is told from one of the new build", async () => {
-  const forgetful = storeSource({ save: "answer();" });
-  const ofOld = await runFromOld(designOf(storeSource(), {}, forgetful), [step("upgrade", 100)]);
-  const ofNew = await runFromOld(designOf(storeSource({ start: "data.clear()" })), [step("upgrade", 100)]);
+  const forgetful = storeSource({ start: "data.clear()" });
+  const ofOld = await runFromOld(designOf(forgetful, {}, forgetful), [step("upgrade", 100)]);
+  const ofNew = await runFromOld(designOf(forgetful), [step("upgrade", 100)]);
   const [oldLoss, newLoss] = [ofOld, ofNew].map(({ findings }) => findings.find(({ kind }) => kind === "lost-write"));
   expect([oldLoss.build, newLoss.build]).toEqual(["old", undefined]);
   const shows = { finding: "lost-write", build: "old" } as const;
