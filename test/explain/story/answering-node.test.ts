@@ -21,5 +21,5 @@ test("of two writes that a server answers in one step, each gets its own exchang
   const told = { operations, trace: { records: trace.records.map((record, index) => ({ ...record, index })) } };
   const results = writes.map((write) => findAdapterResult(told, endOf(told, write)));
   expect(results[0].event).toBe(results[1].event);
-  expect(results.map(({ data }) => data.exchange.split(" ")[1])).toEqual(writes.map(({ key }) => `/${key}`));
+  expect(results.map((result) => result?.data.exchange.split(" ")[1])).toEqual(writes.map(({ key }) => `/${key}`));
 });
