@@ -47,7 +47,7 @@ export function checkKafka(history: readonly Operation[], options: KafkaOptions 
   const log = new ViolationLog(options);
   const operations = logOperations(history);
   const logs = keyLogs(operations);
-  for (const [key, { offsets, places }] of logs) judgeOffsets(log, key, offsets, places);
+  for (const [key, known] of logs) judgeOffsets(log, operations, key, known);
   let doubt: CountedResult["unknown"];
   for (const operation of operations) {
     const unsent = judgePoll(log, operation, logs, options);
@@ -73,11 +73,19 @@ export function checkKafka(history: readonly Operation[], options: KafkaOptions 
   return log.result(doubt);
 }
 
-function judgeOffsets(log: ViolationLog, key: string, offsets: KeyLog["offsets"], places: KeyLog["places"]): void {
+function judgeOffsets(
+  log: ViolationLog,
+  operations: readonly LogOperation[],
+  key: string,
+  { offsets, places }: KeyLog,
+): void {
   for (const [offset, values] of offsets) {
     if (values.length < 2) continue;
     log.add("inconsistent-offsets", () => ({
-      operations: [],
+      operations: findWitnesses(
+        operations,
+        values.slice(0, 2).map((value) => ({ key, value, offset })),
+      ),
       message: {
         id: "anomaly-inconsistent-offsets",
         params: { key, offset, value: describeValue(values[0]), other: describeValue(values[1]) },
@@ -86,15 +94,29 @@ function judgeOffsets(log: ViolationLog, key: string, offsets: KeyLog["offsets"]
   }
   for (const [identity, [first = -1, second]] of places) {
     if (second === undefined) continue;
-    const value = offsets.get(first)?.find((one) => identityOf(one) === identity);
+    const value = offsets.get(first)?.find((one) => identityOf(one) === identity) ?? null;
     log.add("duplicate", () => ({
-      operations: [],
+      operations: findWitnesses(
+        operations,
+        [first, second].map((offset) => ({ key, value, offset })),
+      ),
       message: {
         id: "anomaly-duplicate-message",
         params: { key, value: describeValue(value), offset: first, other: second },
       },
     }));
   }
+}
+
+/** Returns the operations that first showed each message at its offset. The one that completed last comes first. */
+function findWitnesses(operations: readonly LogOperation[], messages: readonly Message[]): number[] {
+  const byEnd = operations.toSorted((a, b) => a.operation.end - b.operation.end);
+  const witnesses = messages.map(({ key, value, offset }) => {
+    const isSame = (other: Message): boolean =>
+      other.key === key && other.offset === offset && identityOf(other.value) === identityOf(value);
+    return byEnd.find(({ sent, polled }) => sent.some(isSame) || polled.some(isSame));
+  });
+  return byEnd.flatMap((each) => (witnesses.includes(each) ? each.operation.index : [])).reverse();
 }
 
 /** @returns the first message that nobody sent, but that may be older than the history */

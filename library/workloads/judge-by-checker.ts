@@ -52,7 +52,7 @@ export function judgeByChecker(
       const violations = result.violations
         .map(({ kind, operations: shown, message }) => ({
           anomaly: kind,
-          operations: shown.length > 0 ? shown : history.slice(-1).map(({ index }) => index),
+          operations: shown,
           message: toMessage(message),
           isLoss: isFinished && LOSSES.includes(kind),
         }))

@@ -2,7 +2,6 @@
 import type { Operation } from "../../checkers/history.ts";
 import { checkKafka } from "../../checkers/kafka/kafka.ts";
 import { describeValue } from "../../checkers/support/describe-value.ts";
-import type { Violation } from "../../checkers/verdict.ts";
 import { checkKeys } from "../../host/check-keys.ts";
 import { SECOND } from "../../host/time.ts";
 import type { KeyHistory, WorkloadOf, WorkloadCall, WorkloadClient } from "../../topologies/workload.ts";
@@ -94,7 +93,7 @@ function checkLog({ key, history, finalReads }: KeyHistory): WorkloadProblem[] {
   const contradictions = violations
     // That checker takes a record for lost if nobody has polled it, even if the final polls did not get so far.
     .filter(({ kind }) => kind !== "lost-write")
-    .map((found) => ({ kind: found.kind, message: found.message, calls: callsOf(found, history, sightings) }));
+    .map(({ kind, message, operations }) => ({ kind, message, calls: callsAt(history, operations) }));
   const lost = findLostRecords(key, sightings, finalReads);
   // Every later poll leaves out a lost record too.
   const omissions = lost.length > 0 ? lost : findLateStarts(key, history, sightings);
@@ -108,24 +107,6 @@ function toKafka(call: WorkloadCall): Operation[] {
   if (op === "append") return [toOperation(call, "send", [["send", key, value]], [["send", key, [result, value]]])];
   if (outcome !== "ok") return [];
   return [toOperation(call, "assign", [key]), toOperation(call, "poll", [["poll"]], [["poll", { [key]: result }]])];
-}
-
-/** For two records at one offset, and for one record at two, the checker names the offsets instead of the calls. */
-function callsOf(
-  { kind, operations, message: { params } }: Violation,
-  history: readonly WorkloadCall[],
-  sightings: readonly Sighting[],
-): WorkloadCall[] {
-  if (operations.length > 0) return callsAt(history, operations);
-  const there = sightings.filter(({ offset }) => offset === params["offset"]);
-  const pairs = there.flatMap((first) => {
-    const second =
-      kind === "duplicate"
-        ? sightings.find(({ offset, value }) => offset === params["other"] && value === first.value)
-        : there.find(({ value }) => value !== first.value);
-    return second === undefined ? [] : [[first.call, second.call]];
-  });
-  return (pairs[0] ?? []).sort((a, b) => b.end - a.end);
 }
 
 /** Finds the records that were acknowledged or polled before the final polls, and that those lack. */
