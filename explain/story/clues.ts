@@ -41,6 +41,8 @@ export interface Clue {
 /** The result of tracing a finding back through the run: the candidate steps and, if known, the cause. */
 export interface Trail {
   readonly clues: readonly Clue[];
+  /** Whether the story shows all these clues, however many they are, because they prove the finding only together. */
+  readonly needsAllClues?: boolean;
   /** The cause; undefined if the run does not show it. */
   readonly why: Message | undefined;
   /** The symptom, which is printed if no cause is known. By default, it is the checker's message. */

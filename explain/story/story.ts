@@ -82,7 +82,7 @@ export interface Story {
   /** The evaluated document's claim that it concerns. */
   readonly claim: string | undefined;
   readonly title: Message;
-  /** In order of time; at most {@link MAX_STEPS}, or {@link MAX_LIFELINE_STEPS} with `copies`. */
+  /** In order of time; at most {@link MAX_STEPS}, or {@link MAX_LIFELINE_STEPS} with `copies`, unless a workload's judge names more calls. */
   readonly steps: readonly StoryStep[];
   /** One sentence: the cause, what protected the data, or what was seen if the run does not show the cause. */
   readonly why: Message;

@@ -84,7 +84,7 @@ export async function tellFinding(
   const isCounted = trail.copies !== undefined;
   const followed = rankClues(trail.clues.filter(({ weight }) => weight >= least)).slice(
     0,
-    isCounted ? undefined : MAX_FOLLOWED,
+    isCounted || trail.needsAllClues === true ? undefined : MAX_FOLLOWED,
   );
   const at = followed[0]?.record;
   const event = at?.event ?? 0;
@@ -133,7 +133,7 @@ export async function tellFinding(
       ...trail,
       clues: [...struck, ...own, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...behind],
     },
-    isCounted ? MAX_LIFELINE_STEPS : MAX_STEPS,
+    isCounted ? MAX_LIFELINE_STEPS : MAX_STEPS + Math.max(0, followed.length - MAX_FOLLOWED),
   );
   return {
     ...story,

@@ -16,9 +16,8 @@ import type { Operation } from "../../checkers/history.ts";
 
 /** A step of a user's model takes about this many times as long as one of a built-in model. */
 const COST_OF_STEP = 25;
-/** How many changes before the call that fits no order a story shows. By default, plans have no more on one key. */
-const SHOWN_CHANGES = 12;
-const SHOWN_READS = 2;
+/** The budget of each search that only decides whether a story needs some reads. If it runs out, they are shown. */
+const STEPS_PER_OMISSION = 20_000;
 
 /** What a step has returned. States are JSON texts, so that equal ones are found and no step can change an earlier one. */
 interface StepResult {
@@ -41,23 +40,28 @@ export function judgeByModel<State, Request>(
 
   return ({ history }, steps) => {
     const machine = new ModelMachine(step, initial, history, reads);
-    const recorded = history.map((call) => toOperation(call, call.op, null));
-    const search = (isPrompt: boolean): LinearizabilityResult =>
+    const search = (calls: readonly WorkloadCall[], budget: number, isPrompt = false): LinearizabilityResult =>
       checkAgainst(
         { check: () => {}, observes: ({ f }) => reads.has(f), machineOf: (subject) => machine.load(subject, isPrompt) },
-        recorded,
-        { steps: Math.ceil(steps / COST_OF_STEP) },
+        calls.map((call) => toOperation(call, call.op, null)),
+        { steps: budget },
       );
+    const budget = Math.ceil(steps / COST_OF_STEP);
+    const isContradiction = (calls: readonly WorkloadCall[]): boolean =>
+      search(calls, STEPS_PER_OMISSION).verdict === "invalid";
     // Most changes of unknown outcome happen at once or never. An order of that kind is far quicker to find, and as valid.
     const hasUnknown = history.some(({ op, outcome }) => outcome === "info" && !reads.has(op));
-    const prompt = hasUnknown ? search(true) : undefined;
-    const result = prompt?.verdict === "valid" ? prompt : search(false);
+    const prompt = hasUnknown ? search(history, budget, true) : undefined;
+    const result = prompt?.verdict === "valid" ? prompt : search(history, budget);
     const violations = result.longest
       .filter(({ verdict }) => verdict === "invalid")
       .flatMap(({ unplaced, state }) =>
         history
           .filter(({ index }) => unplaced.includes(index))
-          .map((culprit) => describeViolation(culprit, step(JSON.stringify(state), culprit), history, reads)),
+          .map((culprit) => {
+            const others = findContradicted(culprit, history, reads, isContradiction);
+            return describeViolation(culprit, step(JSON.stringify(state), culprit), others);
+          }),
       );
     return {
       violations,
@@ -67,28 +71,44 @@ export function judgeByModel<State, Request>(
   };
 }
 
+/**
+ * Returns the calls that a culprit contradicts, the latest first: every change that may have come before it, and the reads
+ * without which some order would fit. No change is left out, because each may be part of the value that the model expects.
+ */
+function findContradicted(
+  culprit: WorkloadCall,
+  history: readonly WorkloadCall[],
+  reads: ReadonlySet<string>,
+  isContradiction: (calls: readonly WorkloadCall[]) => boolean,
+): WorkloadCall[] {
+  const isRead = (call: WorkloadCall): boolean => call !== culprit && reads.has(call.op);
+  let calls = history
+    .filter(({ start, outcome }) => start < culprit.end && outcome !== "fail")
+    // As in the search that found the culprit, a call that was still open need not have happened yet.
+    .map((call): WorkloadCall => (call.end > culprit.end ? { ...call, outcome: "info", end: Infinity } : call))
+    .filter((call) => call.outcome === "ok" || !isRead(call));
+  // Few reads matter, so they are left out in groups, whose size is halved down to 1.
+  for (let size = calls.length; size >= 1; size = Math.floor(size / 2)) {
+    const remaining = calls.filter(isRead);
+    for (let first = 0; first < remaining.length; first += size) {
+      const omitted = new Set(remaining.slice(first, first + size));
+      const fewer = calls.filter((call) => !omitted.has(call));
+      if (isContradiction(fewer)) calls = fewer;
+    }
+  }
+  return calls.filter((call) => call !== culprit).sort((a, b) => b.start - a.start);
+}
+
 function describeViolation(
   culprit: WorkloadCall,
   { value: expected = null }: StepResult,
-  history: readonly WorkloadCall[],
-  reads: ReadonlySet<string>,
+  others: readonly WorkloadCall[],
 ): KeyVerdict["violations"][number] {
-  const earlier = history.filter(
-    (call) =>
-      call !== culprit &&
-      call.start < culprit.end &&
-      call.outcome !== "fail" &&
-      (call.outcome === "ok" || !reads.has(call.op)),
-  );
-  const shown = [
-    ...earlier.filter(({ op }) => !reads.has(op)).slice(-SHOWN_CHANGES),
-    ...earlier.filter(({ op }) => reads.has(op)).slice(-SHOWN_READS),
-  ].sort((a, b) => b.start - a.start);
   const params = { call: describeCall(culprit), value: describeData(culprit.value) };
   const differs = canonicalText(expected) !== canonicalText(culprit.value);
   return {
     anomaly: "nonlinearizable",
-    operations: [culprit, ...shown].map(({ index }) => index),
+    operations: [culprit, ...others].map(({ index }) => index),
     message: toMessage(
       differs
         ? { id: "workload-no-order-expected", params: { ...params, expected: describeData(expected) } }

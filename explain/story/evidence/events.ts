@@ -31,6 +31,11 @@ export const EVENT_PROOFS: Proofs = {
     const { outcome, error } = t.operationOf(t.cite(t.at, { kind: "client-invoked" }));
     t.that(outcome === "info" && error === t.text("code"));
   },
+  "story-overlaps": (t) => {
+    const { invoked } = t.operationOf(t.at);
+    const other = t.named("otherRecord");
+    t.that(t.at.time - invoked === t.number("lasted") && other.time > invoked && other.index < t.at.index);
+  },
   "story-fault-with": (t) =>
     t.that(Object.values(t.some(t.sources.faults[t.number("place")]).planned.fault).includes(t.text("detail"))),
   "story-more-messages": (t) => {
