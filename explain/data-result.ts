@@ -39,7 +39,7 @@ export interface HarmResult {
 }
 
 /** Converts the data outcome of a run to its form in the public API. */
-export function dataResult({ harms, ...state }: DataOutcome, language: Language): DataResult {
+export function dataResult({ harms, ofWorkload: _ofWorkload, ...state }: DataOutcome, language: Language): DataResult {
   return {
     ...state,
     harms: harms.map(({ count, evidence: { finding, key = null, read = null, write = null }, ...harm }) => {

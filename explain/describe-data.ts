@@ -34,6 +34,7 @@ export function describeData(data: CountedData | undefined, language: Language):
   if (data === undefined) return say(language, "data-is-unknown");
   const main = mainHarm(data);
   if (main !== undefined) return describeHarm(main, language);
+  if (data.ofWorkload === true) return say(language, "data-is-safe-for-workload");
   if (data.state === "safe" || data.state === "broken") return say(language, `data-is-${data.state}`);
   return say(language, `data-is-${data.reason ?? "undecided"}`);
 }

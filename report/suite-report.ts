@@ -97,6 +97,7 @@ const dataRuns = { runs: count, smallestSeed: count, fingerprint: v.string() };
 const stateCount = {
   state: v.picklist(DATA_STATES),
   reason: v.exactOptional(v.picklist(UNTESTED_REASONS)),
+  ofWorkload: v.exactOptional(v.literal(true)),
   ...dataRuns,
 };
 

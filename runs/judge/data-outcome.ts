@@ -91,6 +91,8 @@ export interface DataOutcome {
   readonly harms: readonly FoundHarm[];
   /** Only if the state is `untested`. */
   readonly reason?: UntestedReason;
+  /** Set if the state is `safe` only in the sense of the design's own workload, whose judge may allow much. */
+  readonly ofWorkload?: true;
 }
 
 /** The outcome of a run that was not judged. */

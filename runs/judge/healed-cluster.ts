@@ -169,15 +169,17 @@ export function missingRecovery(
     }
     if (unread === undefined) return [];
     const { keys, tried, code } = unread;
+    // The `finish` of a workload may also make changes, and some of its calls may have succeeded.
+    const isOfFinish = healing.firstFinal !== undefined;
     if (tried > allowed) {
       return [
         {
           ...findingAt("no-recovery", "", time, {}),
-          message: { id: "finding-unread", params: { keys, within, code } },
+          message: { id: isOfFinish ? "finding-unfinished" : "finding-unread", params: { keys, within, code } },
         },
       ];
     }
-    undecided.push({ id: "unknown-unread", params: { keys, time: tried, within } });
+    undecided.push({ id: isOfFinish ? "unknown-unfinished" : "unknown-unread", params: { keys, time: tried, within } });
     return [];
   }
   const since = time - healing.at;

@@ -28,6 +28,8 @@ export interface DataRuns {
 export interface StateCount extends DataRuns {
   readonly state: DataState;
   readonly reason?: UntestedReason;
+  /** See {@link DataOutcome.ofWorkload}. */
+  readonly ofWorkload?: true;
 }
 
 /** The runs with one harm. A run may have several. */

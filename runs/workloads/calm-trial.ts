@@ -3,7 +3,7 @@
  * finding's key, one after the other and without any fault. If even those contradict the workload, the run says that.
  */
 import { SECOND } from "../../host/time.ts";
-import { keysOf } from "../../topologies/operation.ts";
+import { isReadOnly, keysOf } from "../../topologies/operation.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import { guardOf } from "../design-guard.ts";
@@ -18,10 +18,18 @@ const ADAPTER_STEPS = 6;
 const SHOWN_CALLS = 6;
 const OTHERWISE = "If the store is what is wrong, give the workload 'trusted: true'";
 const LIMIT = 600 * SECOND;
+/** How long the nodes of a cluster without faults get to replicate a change. */
+const PAUSE_SECONDS = 3;
 
 interface Judged {
   readonly findings: readonly Finding[];
   readonly operations: readonly RecordedOperation[];
+}
+
+/** A finding, and the calls on its key up to the one that shows it. */
+interface Disagreement {
+  readonly finding: Finding;
+  readonly calls: readonly RecordedOperation[];
 }
 
 function findContradiction({ findings, operations }: Judged): [Finding, RecordedOperation] | [] {
@@ -30,8 +38,45 @@ function findContradiction({ findings, operations }: Judged): [Finding, Recorded
   return finding === undefined || operation === undefined ? [] : [finding, operation];
 }
 
+/** Returns why the design cannot be tested; undefined if the findings of its run stand. */
+export async function tryCalmly(
+  topology: Topology,
+  plan: Plan,
+  run: Judged,
+  carryOut: (design: Topology, calm: Plan) => Promise<Judged>,
+): Promise<string | undefined> {
+  const calm = planCalmTrial(topology, plan, run);
+  if (calm === undefined) return undefined;
+  const prompt = findDisagreement(await carryOut(topology, calm));
+  if (prompt === undefined) return undefined;
+  const nodes = new Set(prompt.calls.flatMap(({ outcome, node }) => (outcome === "ok" ? [node] : [])));
+  if (nodes.size <= 1) return describeDisagreement(topology, prompt, "one client");
+  // Between nodes, the lag of their replication may explain the contradiction, which would be the store's.
+  const patient = findDisagreement(await carryOut(withPauses(topology), calm));
+  return (
+    patient && describeDisagreement(topology, patient, `one client that waits ${PAUSE_SECONDS} s after each change`)
+  );
+}
+
+/** Makes the clients of a design pause after each change, also between the calls of a workload's `run` and `finish`. */
+function withPauses(topology: Topology): Topology {
+  return {
+    ...topology,
+    connect(host, config, timeout) {
+      const client = topology.connect(host, config, timeout);
+      return {
+        async execute(operation, target, sync) {
+          const answer = await client.execute(operation, target, sync);
+          if (!isReadOnly(operation)) await host.clock.sleep(PAUSE_SECONDS * SECOND);
+          return answer;
+        },
+      };
+    },
+  };
+}
+
 /** Returns undefined if a run has no finding that code of the user other than the store may have caused. */
-export function planCalmTrial({ workload, wasiProgram }: Topology, plan: Plan, run: Judged): Plan | undefined {
+function planCalmTrial({ workload, wasiProgram }: Topology, plan: Plan, run: Judged): Plan | undefined {
   if (workload === undefined || workload.trusted) return undefined;
   if (workload.suspect === undefined && wasiProgram === undefined) return undefined;
   const [, operation] = findContradiction(run);
@@ -45,14 +90,16 @@ export function planCalmTrial({ workload, wasiProgram }: Topology, plan: Plan, r
   return { ...rest, clients, faults: [], priorities: false, healing: { after: LIMIT / 2, core: 0 }, limit: LIMIT };
 }
 
-/** Returns why the design cannot be tested; undefined if the trial has shown nothing of that kind. */
-export function describeCalmTrial(topology: Topology, trial: Judged): string | undefined {
+/** Returns undefined unless calls that came one after the other contradict the workload. */
+function findDisagreement(trial: Judged): Disagreement | undefined {
   const [finding, culprit] = findContradiction(trial);
   if (finding === undefined || culprit === undefined) return undefined;
-  const own = trial.operations.filter(({ key, index }) => key === culprit.key && index <= culprit.index);
-  // Between nodes, the lag of their replication may explain the contradiction.
-  if (own.some(({ outcome, node }) => outcome === "info" || (outcome === "ok" && node !== culprit.node)))
-    return undefined;
+  const calls = trial.operations.filter(({ key, index }) => key === culprit.key && index <= culprit.index);
+  const isInTurn = calls.every(({ outcome, start }, at) => outcome !== "info" && start > (calls[at - 1]?.end ?? -1));
+  return isInTurn ? { finding, calls } : undefined;
+}
+
+function describeDisagreement(topology: Topology, { finding, calls: own }: Disagreement, client: string): string {
   const calls = own.map((operation) => {
     const call = toCall(operation);
     const result = call.outcome === "ok" ? `→ ${describeData(call.value)}` : "failed";
@@ -62,7 +109,7 @@ export function describeCalmTrial(topology: Topology, trial: Judged): string | u
   const { expected, text, anomaly } = finding.message.params;
   const verdict =
     expected === undefined ? `it reports ${text ?? anomaly}` : `it expects ${expected} from the last call`;
-  const problem = `the workload already disagrees with one client, without any fault: ${shown}; ${verdict}`;
+  const problem = `the workload already disagrees with ${client}, without any fault: ${shown}; ${verdict}`;
   return `${problem}. ${describeRemedy(topology)}`;
 }
 
