@@ -5,7 +5,12 @@ import { checkedTopology } from "../../../loading/load-topology.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { conclusionOf } from "../../../runs/results/gaps.ts";
 import type { Design } from "../../../topologies/design.ts";
-import { defineDesign, failed, onLocalDisks } from "../../../topologies/index.ts";
+import { defineDesign, failed, onLocalDisks, serveCalls } from "../../../topologies/index.ts";
+import { describeData } from "../../../explain/describe-data.ts";
+import { MILLISECOND } from "../../../host/time.ts";
+import { render } from "../../../messages/render.ts";
+import { DataTally } from "../../../runs/results/data-tally.ts";
+import { told } from "../../explain/story/told.ts";
 import { storeDesign } from "./stores.ts";
 import { anomaliesOf, FAILED, judgeCalls, runSeed, UNKNOWN, type Written } from "./support.ts";
 import { shrink } from "../../../runs/shrink/shrink.ts";
@@ -89,6 +94,13 @@ describe("a model", () => {
     expect(anomaliesOf(workload, [add(FAILED), read(5, { a: 1 })])).toEqual(["nonlinearizable"]);
   });
 
+  test("names every earlier change, and only the reads that the contradiction needs", () => {
+    const callsOf = (written: Written[]) => judgeCalls(workload, written).violations[0]?.operations;
+    const reads = [read(2, {}), read(4, { a: 1 }), read(6, { a: 1 }), read(8, {})];
+    expect(callsOf([add(UNKNOWN), ...reads])).toEqual([4, 3, 0]);
+    expect(callsOf([add(), ...reads.slice(1)])).toEqual([3, 0]);
+  });
+
   test("says so if its search exceeds the budget", () => {
     const adds = [1, 2, 4, 8, 16, 32].map((sync): Written => [0, "add", { session: "a", sync }, null, UNKNOWN]);
     const { violations, undecided } = judgeCalls(workload, [...adds, read(5, { a: 99 })], {}, 100);
@@ -118,6 +130,30 @@ test("one of our checkers can be the judge", () => {
   expect(judgeCalls(workload, [add])).toEqual({ violations: [], undecided: [], hasEvidence: false });
 });
 
+test("the checker of logs names the calls that disagree, and not the last one", () => {
+  const operations = { send: {}, poll: { readOnly: true } };
+  const workload = defineWorkload({ operations, checker: "kafka", finish: async () => true });
+  const send = (at: number, value: string, offset: number): Written => [
+    at,
+    "send",
+    { steps: [["send", "k", value]] },
+    [["send", "k", [offset, value]]],
+  ];
+  const poll: Written = [4, "poll", { steps: [["poll"]] }, [["poll", { k: [[1, "a"]] }]]];
+  const first = (written: Written[]) =>
+    judgeCalls(workload, [send(0, "a", 0), ...written, send(9, "c", 5)]).violations[0];
+  expect(first([send(4, "b", 0)])).toMatchObject({ anomaly: "inconsistent-offsets", operations: [1, 0] });
+  expect(first([poll])).toMatchObject({ anomaly: "duplicate", operations: [1, 0] });
+});
+
+test("a safe run claims only what the workload's judge has checked", async () => {
+  const { data } = (await runSeed(designOf(), "register", 1)).report;
+  const tally = new DataTally();
+  tally.add(1, "", data);
+  for (const each of [data, tally.summary])
+    expect(describeData(each, "en")).toContain("the workload's judge found nothing");
+});
+
 test("a run in which no result was compared is undecided", async () => {
   const operations = { add: OPERATIONS.add };
   const { report } = await runSeed(designOf({ operations }), "register", 1);
@@ -132,7 +168,9 @@ test("final reads that do not finish leave a run undecided", async () => {
 describe("a mistake is named with its line, and the store is not blamed:", () => {
   const withStep = (wrong: (...given: Parameters<typeof step>) => unknown) => ({ model: { initial: {}, step: wrong } });
   const withRun = (run: unknown) => ({ operations: { ...OPERATIONS, delete: { ...OPERATIONS.delete, run } } });
-  type Client = { call(op: string): Promise<unknown> };
+  interface Client {
+    call(op: string): Promise<unknown>;
+  }
 
   test.for<[string, object, string]>([
     ["a step that throws", withStep((counts) => counts["x"]!.toFixed()), "TypeError: Cannot read"],
@@ -192,4 +230,92 @@ test("a store may refuse the first change on a used key, also at the end", async
   });
   for (const seed of [1, 2, 3])
     expect((await runSeed(design, "register", seed, { faults: [] })).report.verdict).toBe("holds");
+});
+
+test("final calls that keep failing are not called reads", async () => {
+  const workload = defineWorkload({
+    operations: { put: {}, take: { weight: 0 } },
+    check: () => [],
+    async finish(client) {
+      while ((await client.call("take")).outcome !== "ok");
+    },
+  });
+  const design = defineDesign({
+    workload,
+    place: () => onLocalDisks(["node"]),
+    serve:
+      async () =>
+      async ({ op }) =>
+        op === "take" ? failed("busy", "not now") : { ok: true, value: null },
+  });
+  const { findings } = (await runSeed(design, "register", 1, { faults: [] })).report;
+  expect(findings.map(({ message }) => render(message))).toEqual([
+    expect.stringMatching(/^the final calls on \S+ kept failing/),
+  ]);
+});
+
+const stepOf = (name: string, wait = 0) => ({
+  wait,
+  operation: { op: "custom", name, key: "k", arguments: {}, readOnly: name === "read" } as const,
+});
+const clientOf = (name: string, steps: ReturnType<typeof stepOf>[]) => ({ name, workload: "custom", steps }) as const;
+
+function counterWorkload(increment: number) {
+  return defineWorkload({
+    operations: { add: {}, read: { readOnly: true } },
+    model: { initial: 0, step: (count, { op }) => (op === "read" ? { value: count } : { state: count + increment }) },
+  });
+}
+
+test("if two nodes answer the calm client, a wrong model is named, and a lagging store is blamed", async () => {
+  const run = async (increment: number) => {
+    const design = defineDesign({
+      workload: counterWorkload(increment),
+      place: () => onLocalDisks(["writer", "reader"]),
+      route: (operation) => (operation.op === "add" ? "writer" : "reader"),
+      async serve(host) {
+        const counts = new Map<string, number>();
+        const call = serveCalls(host, { add: (key: string) => void counts.set(key, (counts.get(key) ?? 0) + 1) });
+        return async ({ op, key }) => {
+          if (op === "read") return { ok: true, value: counts.get(key) ?? 0 };
+          host.spawn("replicate", async () => {
+            await host.clock.sleep(500 * MILLISECOND);
+            await call("reader", "add", key);
+          });
+          return { ok: true, value: null };
+        };
+      },
+    });
+    const clients = [clientOf("client", [stepOf("add"), stepOf("read")])];
+    return (await runSeed(design, "register", 1, { faults: [], clients })).report;
+  };
+  expect((await run(1)).verdict).toBe("violated");
+  expect((await run(2)).failure?.message).toMatch(new RegExp(`waits 3 s after each change.*expects 2.*${HERE}`));
+});
+
+test("a story shows every change that the expected value has, and says which calls overlap", async () => {
+  const design = defineDesign({
+    workload: counterWorkload(1),
+    place: () => onLocalDisks(["node"]),
+    async serve(host) {
+      const counts = new Map<string, number>();
+      return async ({ op, key }) => {
+        const count = counts.get(key) ?? 0;
+        if (op === "read") return { ok: true, value: count };
+        await host.clock.sleep(50 * MILLISECOND);
+        counts.set(key, count + 1);
+        return { ok: true, value: null };
+      };
+    },
+  });
+  const adds = Array.from({ length: 8 }, () => stepOf("add"));
+  const clients = [
+    clientOf("first", [...adds, stepOf("read", 200 * MILLISECOND)]),
+    clientOf("second", [stepOf("add", 20 * MILLISECOND)]),
+  ];
+  const { design: topology, plan } = await runSeed(design, "register", 1, { faults: [], clients });
+  const { text } = await told(plan, "workload-violated", topology);
+  expect(text).toContain("the model expects 9");
+  expect(text.match(/: add k ✔/g)).toHaveLength(9);
+  expect(text.match(/overlaps the call above/g)).toHaveLength(2);
 });

@@ -26,6 +26,7 @@ describe("a queue", () => {
 
   test("may deliver or lack a message of unknown outcome, but never deliver a refused one", () => {
     const unknown: Written = [0, "enqueue", { value: "a" }, null, UNKNOWN];
+    // A leader may deliver a message before it is replicated. Its producer got no confirmation, and has to send it again.
     expect(anomaliesOf(queue, [unknown, receive, drained])).toEqual([]);
     expect(anomaliesOf(queue, [[0, "enqueue", { value: "a" }, null, FAILED], receive])).toEqual(["unexpected-element"]);
   });
