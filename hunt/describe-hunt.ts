@@ -10,6 +10,7 @@ import { listUntested } from "../explain/summarize-tested.ts";
 import { DataTally } from "../runs/results/data-tally.ts";
 import type { FindingIdentity } from "../runs/judge/finding-identity.ts";
 import { toleratesKind } from "../topologies/fault-model.ts";
+import { builtFileOf } from "../runs/program-run.ts";
 import { isGap } from "../runs/results/gaps.ts";
 import { planSize } from "../runs/shrink/items.ts";
 import { SURVEY_SCENARIO } from "../scenarios/design-survey.ts";
@@ -74,13 +75,13 @@ export function printHunt(out: Terminal, outcome: HuntOutcome, verbose = false):
     typeof file === "string" ? [{ file, isLarge: !minimal && planSize(plan) > SMALL_ENOUGH }] : [],
   );
   if (saved.length > 0) {
-    suggest("hunt-next-replay", saved.map(({ file }) => `${fileReplay(file)} --messages`).join("\n  "));
+    const built = builtFileOf(request.design);
+    const replays = saved.map(({ file }) => `${fileReplay(file)} --messages`).join("\n  ");
+    suggest(built === undefined ? "hunt-next-replay" : "hunt-next-replay-built", replays);
     const large = saved.filter(({ isLarge }) => isLarge).map(({ file }) => shellWord(file));
     if (large.length > 0)
       suggest("hunt-next-shrink", large.map((file) => `npx faultline shrink ${file} --out ${file}`).join("\n  "));
-    const program = request.design.wasiProgram;
-    if (program !== undefined && program.isScript !== true)
-      printWrapped(out, out.say("hunt-next-build", { file: basename(program.path) }));
+    if (built !== undefined) printWrapped(out, out.say("hunt-next-build", { file: basename(built) }));
     suggest("hunt-next-cases", `npx faultline run --cases ${shellWord(request.cases)}`);
   }
   const isUnsaved = saved.length === 0 || verdict === "failed";
@@ -215,8 +216,10 @@ function printLists(out: Terminal, outcome: HuntOutcome): void {
     const names = out.list(untried.flatMap((each) => (each.reason === reason ? each.scenario : [])));
     note(out.say(`hunt-untried-${reason}`, { names }));
   }
-  const empty = findEmptyScenarios(outcome);
-  if (empty.length > 0) note(out.say("hunt-tested-nothing", { names: out.list(empty) }));
+  for (const { scenario, problems } of entries) {
+    const gap = problems.find(isGap);
+    if (gap !== undefined) note(out.say("hunt-tested-nothing", { scenario, reason: problemText(gap, out.language) }));
+  }
 }
 
 /** Returns the scenarios whose runs tested nothing. */

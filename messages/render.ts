@@ -141,7 +141,7 @@ const formats: Formats = new Map([
     (value) =>
       String(value)
         .split(", ")
-        .map((path) => path.slice(path.lastIndexOf("/") + 1))
+        .map((path) => path.slice(path.lastIndexOf("/") + 1) || path)
         .join(", "),
   ],
   // A list of names separated by spaces; it may be empty.

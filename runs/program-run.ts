@@ -43,3 +43,8 @@ function withLeader(nodes: ReadonlyMap<string, NodeState>, leader = ""): Readonl
   const state = nodes.get(leader);
   return state === undefined ? nodes : new Map(nodes).set(leader, { ...state, role: "leader" });
 }
+
+/** Returns the path of the compiled file that a design runs; undefined for a model or a script. */
+export function builtFileOf({ wasiProgram }: Pick<Topology, "wasiProgram">): string | undefined {
+  return wasiProgram?.isScript === true ? undefined : wasiProgram?.path;
+}

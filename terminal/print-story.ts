@@ -117,7 +117,7 @@ function conclusionOf(story: Story, out: Terminal, hasTwin = false): string[] {
   const isTold = steps.some(({ message }) => out.render(message).includes(out.render(why)));
   const seen = [
     ...(isTold ? [] : [labelled("story-seen", sentence)]),
-    ...(hasTwin || isAllowed(story) ? [] : [out.say("story-dig")]),
+    ...(hasTwin || isAllowed(story) ? [] : [out.say(story.isBuilt === true ? "story-dig-built" : "story-dig")]),
   ];
   const facts = (story.facts ?? []).map((fact) => out.render(plainMessage(story, fact)));
   const cause = [...facts, ...(explained ? [labelled(safe ? "story-why-safe" : "story-why", sentence)] : seen)];

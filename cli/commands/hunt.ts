@@ -19,7 +19,7 @@ import { extrasFor } from "../run/report-extras.ts";
 import { conclude } from "../run/run-and-report.ts";
 import { MAX_SEEDS } from "../run/run-options.ts";
 import { defineCommand, type CommandContext } from "../shell/command.ts";
-import { parseSeconds } from "../shell/duration.ts";
+import { formatLimit, parseSeconds } from "../shell/duration.ts";
 import { exitCodeOf } from "../shell/exit-code.ts";
 import { ProgressLine, roughly } from "../shell/progress.ts";
 import { printHeading } from "../shell/rows.ts";
@@ -70,7 +70,7 @@ export const hunt = defineCommand({
     reporters?.begin({ name: "hunt", details: [word] });
     const limits = [
       ...(search.runs === Infinity ? [] : [counted("run", search.runs, out.language)]),
-      ...(search.seconds === Infinity ? [] : [out.say("hunt-up-to", { time: roughly(search.seconds) })]),
+      ...(search.seconds === Infinity ? [] : [out.say("hunt-up-to", { time: formatLimit(search.seconds) })]),
     ];
     printHeading(
       out,
@@ -141,9 +141,9 @@ async function huntWithProgress(request: HuntRequest, { err, interrupted }: Comm
     return err.say("hunt-progress", { runs: counted("run", runs, err.language), time });
   };
   let describe = describeSearch;
-  const announce = (id: "hunt-goes-on" | "hunt-shrinking", found: string): void => {
+  const announce = (line: string): void => {
     progress.clear();
-    printWrapped(err, `  ${err.say(id, { found })}`, "  ");
+    printWrapped(err, `  ${line}`, "  ");
   };
   // A timer draws the line, so that it also moves while a run is slow or hangs.
   const timer = setInterval(() => progress.show(describe), 200);
@@ -154,11 +154,14 @@ async function huntWithProgress(request: HuntRequest, { err, interrupted }: Comm
       onCounted(attempt, { stalled }) {
         runs = attempt.number;
         describe = describeSearch;
-        if (attempt === stalled) announce("hunt-goes-on", describeAttempt(err, attempt));
+        if (attempt === stalled) announce(err.say("hunt-goes-on", { found: describeAttempt(err, attempt) }));
       },
-      onFound: (attempt, finding) => announce("hunt-shrinking", describeAttempt(err, attempt, finding)),
+      onFound(attempt, finding) {
+        const found = describeAttempt(err, attempt, finding);
+        announce(request.shrinking.runs === 0 ? found : err.say("hunt-shrinking", { found }));
+      },
       onTry(tries, size) {
-        describe = () => err.say("shrink-progress", { tries: counted("try", tries, err.language), size });
+        describe = () => err.say("shrink-progress", { tries, budget: request.shrinking.runs, size });
       },
     });
   } finally {

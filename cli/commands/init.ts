@@ -6,6 +6,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, isAbsolute, join, relative, sep } from "node:path";
@@ -80,7 +81,8 @@ function filesFor(project: Project, source: string, design: string, program: Pro
     const content = readFileSync(new URL(name, TEMPLATES), "utf8").replaceAll("./design.mjs", `./${design}`);
     return program === undefined ? content : adaptToProgram(content, program);
   };
-  const code = design.endsWith(".ts") ? template(source) : toJavaScript(template(source));
+  const typed = nameOwnProgram(template(source), project, program);
+  const code = design.endsWith(".ts") ? typed : toJavaScript(typed);
   const copy = (name: string, purpose: MessageId, from = ""): NewFile => ({
     path: join(project.folder, name),
     content: template(from + name),
@@ -98,6 +100,14 @@ function filesFor(project: Project, source: string, design: string, program: Pro
     { path: workflowPath(project), content: fillWorkflow(template("workflow.yml"), project), purpose: "init-workflow" },
     ...ignoreOutputs(join(project.folder, ".gitignore"), program?.outputs ?? []),
   ];
+}
+
+/** Makes an adapter name the server that the folder has already, if its manifest tells the name. */
+function nameOwnProgram(adapter: string, { folder }: Project, program: ProgramTemplate | undefined): string {
+  const { manifest = "", nameProgram } = program?.ownServer ?? {};
+  const path = join(folder, manifest);
+  if (nameProgram === undefined || !existsSync(path) || !statSync(path).isFile()) return adapter;
+  return nameProgram(adapter, readFileSync(path, "utf8"));
 }
 
 /** Returns what a .gitignore lacks to keep reports and compiled programs out of the repository. */

@@ -104,7 +104,7 @@ function shrinkWatched(
   const { plan, name } = request.subject;
   const progress = new ProgressLine(err);
   const onTry = (tries: number, size: number): void =>
-    progress.show(() => err.say("shrink-progress", { tries: counted("try", tries, err.language), size }));
+    progress.show(() => err.say("shrink-progress", { tries, budget, size }));
   return withWatchedRunner(interrupted, async (run) => {
     // Nothing could end an endless loop on this thread, so the plan runs on a watched one first.
     const first = await run(plan);

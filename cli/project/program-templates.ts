@@ -20,7 +20,13 @@ export interface ProgramTemplate {
   readonly outputs: readonly string[];
   readonly hasDelete: boolean;
   /** A folder that has the file `manifest` has a server already, so it gets only the adapter, and this advice. */
-  readonly ownServer?: { readonly manifest: string; readonly adapt: MessageId; readonly hunt: MessageId };
+  readonly ownServer?: {
+    readonly manifest: string;
+    readonly adapt: MessageId;
+    readonly hunt: MessageId;
+    /** Puts the path of that server into the adapter, given the text of the manifest. */
+    readonly nameProgram?: (adapter: string, manifest: string) => string;
+  };
 }
 
 const GO_FILES: readonly TemplateFile[] = [
@@ -68,8 +74,22 @@ const RUST_SERVER: ProgramTemplate = {
   build: () => "cargo build --release",
   outputs: ["/target"],
   hasDelete: true,
-  ownServer: { manifest: "Cargo.toml", adapt: "init-next-adapt-rust", hunt: "init-next-own-hunt-rust" },
+  ownServer: {
+    manifest: "Cargo.toml",
+    adapt: "init-next-adapt-rust",
+    hunt: "init-next-own-hunt-rust",
+    nameProgram: nameCargoBinary,
+  },
 };
+
+/** Cargo names an executable by its section `[[bin]]`, or else by its package. A workspace's manifest has neither. */
+function nameCargoBinary(adapter: string, manifest: string): string {
+  const sections = manifest.split(/^(?=\[)/m);
+  const nameIn = (header: string): string | undefined =>
+    /^name\s*=\s*["']([\w-]+)["']/m.exec(sections.find((section) => section.startsWith(header)) ?? "")?.[1];
+  const name = nameIn("[[bin]]") ?? nameIn("[package]");
+  return name === undefined ? adapter : adapter.replace("target/release/store", `target/release/${name}`);
+}
 
 const NODE_SERVER: ProgramTemplate = {
   files: [{ name: "store.mjs", from: "node-server/", purpose: "init-program-main" }],

@@ -13,6 +13,12 @@ export function parseSeconds(option: string, given: string): number {
   return duration / SECOND;
 }
 
+/** Formats a limit that a user has given, without rounding it: "100 s", "2 min" or "1 h". */
+export function formatLimit(seconds: number): string {
+  if (seconds < 120 || seconds % 60 !== 0) return `${seconds} s`;
+  return seconds % 3600 === 0 ? `${seconds / 3600} h` : `${seconds / 60} min`;
+}
+
 /**
  * Parses an option's value as a moment of a run, such as "1.5ms".
  *

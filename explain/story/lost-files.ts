@@ -3,6 +3,7 @@ import { checkedMessage } from "../../messages/english.ts";
 import type { StrikeReport } from "../../runs/faults/fault-report.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
+import { withMountedPaths } from "../wording/mounted-path.ts";
 import { messageOf } from "../wording/record-message.ts";
 import { storyMessage, Weight, type Clue } from "./clues.ts";
 import { is, recordsIn, type StoryRecord } from "../facts/events.ts";
@@ -93,7 +94,6 @@ function lossClue(run: ToldRun, [record, ...others]: readonly StoryRecord[], max
 /** Describes a loss. A compiled program reads its files itself, so it gets its own paths, and what it may find there. */
 export function describeLoss({ mountPoint }: Pick<ToldRun, "mountPoint">, loss: StoryRecord): Message {
   if (mountPoint === undefined) return messageOf(loss.data);
-  const locate = (path: string | undefined) => path && mountPoint.replace(/\/$/, "") + path;
-  const message = messageOf({ ...loss.data, path: locate(loss.data.path), former: locate(loss.data.former) });
+  const message = messageOf(withMountedPaths(loss.data, mountPoint));
   return is(loss, "disk-lost-bytes") ? checkedMessage("event-disk-lost-content", message.params) : message;
 }

@@ -7,6 +7,7 @@ import type { Finding } from "../../runs/scenario.ts";
 import { eventAt, storyMessage, Weight, type Clue } from "./clues.ts";
 import { is, recordsIn, type StoryRecord } from "../facts/events.ts";
 import { isDown } from "../facts/outages.ts";
+import { describeStruckCall, isStruckCall } from "./struck-call.ts";
 import type { ToldRun } from "./told-run.ts";
 import { harmShownBy, withEvidence } from "./topic.ts";
 
@@ -120,6 +121,11 @@ function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[]): Clue
   const endsThen = down ? hosts.every((host) => startOf(host)?.time === to) : fault.kind !== "clock-step";
   if (params.lasted > 0 && to < Infinity && endsThen)
     event = storyMessage(down ? "fault-down" : "fault-lasts", params, { event });
+  const call = own.find((each) => each.index > record.index && isStruckCall(each, fault.kind));
+  if (call !== undefined) {
+    const parts = { event, struck: describeStruckCall(run, call) };
+    event = storyMessage("fault-struck", { place: params.place, struckRecord: call.index }, parts);
+  }
   return [{ record, weight: Weight.ESSENTIAL, message: event }];
 }
 

@@ -94,12 +94,35 @@ export function programClues(
   return [
     ...clueAt(findAdapterResult(run, at), Weight.ESSENTIAL),
     ...clueAt(write && findAdapterResult(run, endOf(run, write)), Weight.ESSENTIAL),
+    ...clueAt(write && findCutAfterRestart(run, at, write), Weight.ESSENTIAL),
     ...startClues(run, at, node, write),
     ...errorClues(run, at, node),
     ...lastWordClues(run, at),
     ...(write === undefined ? fileClues(run, lost) : unsyncedAnswerClues(run, at, write, lost)),
     ...lines.reverse().map((record, age) => ({ record, weight: age === 0 ? Weight.IMPORTANT : Weight.HELPFUL })),
   ];
+}
+
+/**
+ * Finds where a restarted node has shortened a file to before the bytes in which it had stored the key of a write, as a
+ * recovery does that takes them for a torn tail.
+ */
+function findCutAfterRestart(run: ToldRun, at: StoryRecord, write: RecordedOperation): StoryRecord | undefined {
+  const { node, key = "", invoked, completed } = write;
+  const own = recordsIn(run, invoked, at.time).filter(({ host }) => host === node);
+  const stored = own
+    .filter((record) => is(record, "file-written"))
+    .find((record) => record.time <= completed && run.contentOf(record)?.keys?.includes(key) === true);
+  if (stored === undefined) return undefined;
+  const { path, position } = stored.data;
+  const later = own.filter(({ index }) => index > stored.index);
+  const cut = later
+    .filter((record) => is(record, "file-truncated"))
+    .find(({ data }) => data.path === path && data.length <= position);
+  if (cut === undefined) return undefined;
+  // A node that serves shortens its log as a matter of course, after a snapshot.
+  const last = later.findLast((record) => record.index < cut.index && is(record, "host-started", "node-ready"));
+  return last !== undefined && is(last, "host-started") ? cut : undefined;
 }
 
 /**

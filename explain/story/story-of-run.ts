@@ -1,6 +1,6 @@
 import { storedDescriber } from "../../runs/describe-stored.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
-import { isSlowProgram } from "../../runs/program-run.ts";
+import { builtFileOf, isSlowProgram } from "../../runs/program-run.ts";
 import { runPlanOn, type RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
@@ -15,7 +15,7 @@ import { InsidesRecorder } from "../facts/insides-recorder.ts";
 import type { StoryTrace } from "../facts/events.ts";
 import { FieldHistory } from "../facts/field-history.ts";
 import { machinesOf } from "../facts/machines.ts";
-import { findingsAlike, recurrenceIn } from "./needed-faults.ts";
+import { recurrenceIn } from "./needed-faults.ts";
 import { addOwnFiles } from "./own-files.ts";
 import type { Story } from "./story.ts";
 import { tellFinding, tellIllustration, tellProtection } from "./tell.ts";
@@ -52,7 +52,8 @@ export async function storyOfRun(
   const story = await tell(run, traced, chosen, runner);
   if (story === undefined) return undefined;
   const hazard = HAZARDS.find(({ column }) => column.name === traced.plan.scenario);
-  return { ...addOwnFiles(run, story, hazard?.id), names: plainNamesOf(story, run) };
+  const isBuilt = builtFileOf(traced.topology) !== undefined;
+  return { ...addOwnFiles(run, story, hazard?.id), names: plainNamesOf(story, run), ...(isBuilt && { isBuilt }) };
 }
 
 async function tell(
@@ -114,10 +115,7 @@ export function toldRunOf(traced: TracedRun, runner: TrialOptions): ToldRun {
       const again = await runAgain({ ...plan, faults: kept.map(({ planned }) => planned) });
       return again && recurrenceIn(again, report, finding);
     },
-    async hasAlike(other, finding) {
-      const again = await runAgain(other);
-      return again === undefined || again.verdict === "failed" ? undefined : findingsAlike(again, finding).length > 0;
-    },
+    runChanged: runAgain,
   };
 }
 

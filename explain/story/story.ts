@@ -69,6 +69,8 @@ export interface Ext4Trial {
   readonly recurs: boolean;
   /** Whether a step of the story has a loss that ext4 rules out. */
   readonly posixOnlyLoss: boolean;
+  /** Present if one of these runs broke a promise with another kind of finding. */
+  readonly failsOtherwise?: true;
 }
 
 /** What happened to the data of a run, or why it broke a promise. It is plain data, which the terminal, JSON, annotations and the page all show. */
@@ -115,6 +117,8 @@ export interface Story {
   readonly build?: "old";
   readonly ext4?: Ext4Trial | undefined;
   readonly names?: readonly PlainName[];
+  /** Present if the design runs a compiled file. No commit holds that, so `--against HEAD` cannot help. */
+  readonly isBuilt?: true;
 }
 
 /** Returns the step in which the harm shows or the data is protected, or else the last one. */

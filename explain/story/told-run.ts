@@ -1,6 +1,7 @@
 import type { SampledRun } from "../facts/find-copies.ts";
 import type { FaultReport } from "../../runs/faults/fault-report.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
+import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { recordsIn, type StoryRecord } from "../facts/events.ts";
 import type { MessageFacts } from "../facts/exchanges.ts";
@@ -23,8 +24,8 @@ export interface ToldRun extends TracedFacts, MessageFacts {
   sampledUntil(event: number): Promise<SampledRun>;
   /** Runs the plan with only these faults. Returns undefined if the events for such runs are used up. */
   recursWith(faults: readonly FaultReport[], finding: Finding): Promise<"same" | "alike" | "no" | undefined>;
-  /** Whether another plan has a finding of the same kind. It shares its budget of events with {@link recursWith}. */
-  hasAlike(plan: Plan, finding: Finding): Promise<boolean | undefined>;
+  /** Runs another plan. It shares its budget of events with {@link recursWith}. */
+  runChanged(plan: Plan): Promise<RunReport | undefined>;
 }
 
 /** Returns the last record up to a time, on one of the hosts if any of them has one. */

@@ -5,6 +5,7 @@ import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
 import { storyMessage } from "./clues.ts";
 import { is, type StoryTrace } from "../facts/events.ts";
 import { lossesAt } from "./lost-files.ts";
+import { findingsAlike } from "./needed-faults.ts";
 import type { Ext4Trial, Story } from "./story.ts";
 import type { ToldRun } from "./told-run.ts";
 
@@ -27,22 +28,30 @@ export async function tryExt4(
   const { records } = run.trace;
   const shown = story.steps.flatMap(({ record }) => records[record] ?? []).filter((each) => is(each, ...FILE_LOSSES));
   if (shown[0] === undefined || !hasStrictFileLoss(run.trace)) return undefined;
-  const posixOnlyLoss = shown.flatMap((step) => lossesAt(run, step)).some(({ data }) => data.withDurableData === true);
+  // On ext4 too, a power loss can bring back the file that a rename has replaced.
+  const posixOnlyLoss = shown
+    .flatMap((step) => lossesAt(run, step))
+    .some(({ data }) => data.withDurableData === true && data.olderIsBack !== true);
   const disks = { ...plan.disks, fileSystem: "ext4" } as const;
-  let [runs, recurs] = [0, false];
+  let runs = 0;
+  let recurs = false;
+  let failsOtherwise = false;
   while (runs < MAX_RUNS && !recurs) {
     // Further runs draw other random numbers only from just before the power loss, so it interrupts the same work.
     const chance = runs === 0 ? {} : { branch: { at: shown[0].time - 1, salt: runs } };
-    const found = await run.hasAlike({ ...plan, disks, ...chance }, finding);
-    if (found === undefined) break;
-    [runs, recurs] = [runs + 1, found];
+    const again = await run.runChanged({ ...plan, disks, ...chance });
+    if (again === undefined || again.verdict === "failed") break;
+    runs++;
+    recurs = findingsAlike(again, finding).length > 0;
+    failsOtherwise ||= !recurs && again.verdict === "violated";
   }
-  return { runs, recurs, posixOnlyLoss };
+  return { runs, recurs, posixOnlyLoss, ...(failsOtherwise && { failsOtherwise }) };
 }
 
 /** Runs without the finding may be luck, so the disk is only blamed for a loss that ext4 rules out. */
-export function describeExt4({ runs, recurs, posixOnlyLoss }: Ext4Trial): Message {
+export function describeExt4({ runs, recurs, posixOnlyLoss, failsOtherwise }: Ext4Trial): Message {
   if (recurs) return storyMessage("note-ext4-too");
+  if (failsOtherwise === true) return storyMessage("note-ext4-otherwise");
   const tried = storyMessage(runs === 0 ? "note-ext4-untried" : "note-ext4-tried", { runs });
   return storyMessage(posixOnlyLoss ? "note-posix-only" : "note-posix-open", {}, { tried });
 }

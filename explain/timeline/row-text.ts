@@ -163,6 +163,7 @@ function formsOf(data: TraceRecord["data"]): string[] {
   )
     return [];
   if (isEvent(data, "fault-began") && (data.fault === "upgrade" || data.fault === "rollback")) return [];
+  if (kind === "open-failed" && eventField(data, "code") === "EISDIR") return [];
   if (isEvent(data, "compaction-finished") && data.outputs === "") return [];
   return [kind];
 }

@@ -2,6 +2,7 @@ import type { TraceEvent } from "../../host/trace.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { FieldChange } from "../facts/field-history.ts";
 import { isHandshake, withoutAbout } from "../wording/message-name.ts";
+import { withMountedPaths } from "../wording/mounted-path.ts";
 
 /**
  * - `input`: something that happened to a machine, such as the arrival of a message or a fault.
@@ -81,6 +82,13 @@ export function actsOf(
   }
   addStates(Infinity, records.length - 1);
   return acts;
+}
+
+/** Gives the calls on a disk the paths by which a program knows its files, which its story uses too. */
+export function withProgramPaths(acts: readonly Act[], mountPoint: string): Act[] {
+  return acts.map((act) =>
+    act.type === "effect" || act.type === "input" ? { ...act, data: withMountedPaths(act.data, mountPoint) } : act,
+  );
 }
 
 function typeOf({ incarnation, data: { kind } }: TraceRecord): ActType {

@@ -74,11 +74,16 @@ function candidatesFor(event: TraceEvent, params: Message["params"]): Message[] 
   if (kind === "fault-began") {
     const { fault } = params;
     if (fault === "upgrade" || fault === "rollback") return [{ id: `event-${fault}-begins`, params }];
+    // Readers take the bare name for a fault of the network.
+    if (fault === "short-transfer") return [{ id: "event-disk-fault-began", params }];
     const step = params["clockStepNs"];
     if (typeof step !== "number") return [{ id: "event-clock-drifts", params }, ...plain];
     const id = step < 0 ? "event-clock-set-back" : "event-clock-set-forward";
     return [{ id, params: { ...params, amount: formatTime(Math.abs(step)) } }];
   }
+  if (kind === "disk-lost-name" && "olderIsBack" in params) return [{ id: "event-disk-lost-to-older", params }];
+  // A compiled program's call succeeds after this error, because the runtime then opens the directory as such.
+  if (kind === "open-failed" && params["code"] === "EISDIR") return [{ id: "event-open-directory", params }, ...plain];
   if (kind === "key-stored") {
     const id = params["value"] === NOTHING ? "trace-key-deleted" : "trace-key-stored";
     return [`${id}-for`, id].map((each) => ({ id: each, params }));

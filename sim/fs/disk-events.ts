@@ -3,7 +3,14 @@ import type { Kernel } from "../kernel.ts";
 /** What a power loss did to one file. These events follow "disk-crashed". */
 export type FileLoss =
   /** `withDurableData` means that the file is gone although some of its data was durable, which ext4 rules out. */
-  | { readonly kind: "disk-lost-name"; readonly path: string; readonly size: number; readonly withDurableData: boolean }
+  | {
+      readonly kind: "disk-lost-name";
+      readonly path: string;
+      readonly size: number;
+      readonly withDurableData: boolean;
+      /** Present if the name still exists, and belongs to an older file again, such as one that a rename had replaced. */
+      readonly olderIsBack?: true;
+    }
   /** Of the `size` bytes that the file had, so many `bytes` are missing or differ. */
   | { readonly kind: "disk-lost-bytes"; readonly path: string; readonly bytes: number; readonly size: number }
   | { readonly kind: "disk-undid-rename"; readonly path: string; readonly former: string }

@@ -23,7 +23,16 @@ export function watchLosses(volume: Volume): () => FileLoss[] {
       if (after.get(path) !== file) {
         const [former] = returned.find(([, other]) => other === file) ?? [];
         if (former !== undefined) losses.push({ kind: "disk-undid-rename", path, former });
-        else losses.push({ kind: "disk-lost-name", path, size, withDurableData: hadDurableData && file.removed });
+        else {
+          const withDurableData = hadDurableData && file.removed;
+          losses.push({
+            kind: "disk-lost-name",
+            path,
+            size,
+            withDurableData,
+            ...(after.has(path) && { olderIsBack: true }),
+          });
+        }
       }
       if (file.removed) continue;
       const bytes = Math.max(0, size - file.size) + countChangedBytes(file, pages);

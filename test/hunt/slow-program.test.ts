@@ -101,7 +101,8 @@ test.each([
 test("a hunt says to build a program again before its repair is checked", async () => {
   const out = textTerminal();
   printHunt(out, (await huntStore(UNSYNCED, 20)).outcome);
-  expect(out.text).toMatch(/build store.wasm again.*\nCheck your repair/);
+  expect(out.text).toMatch(/build store.wasm again[^]*keep a copy.*\nCheck your repair/);
+  expect(out.text).not.toContain("--against HEAD");
 });
 
 test("the story of a slow program costs three runs at the end of a hunt, and three in a replay", async () => {

@@ -7,6 +7,7 @@ import type { StoryRecord } from "../../facts/events.ts";
 import { describeLoss, lossesAt } from "../lost-files.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { findBearing } from "../stopped-messages.ts";
+import { describeStruckCall, isStruckCall } from "../struck-call.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { DOWN, type Evidence, type Proof, type Proofs } from "./evidence.ts";
 
@@ -41,6 +42,12 @@ export const EVENT_PROOFS: Proofs = {
   "story-more-messages": (t) => {
     const [first, ...others] = t.some(t.sources.faults[t.number("place")]?.strike?.messages);
     t.that(first?.packet === t.at.data.number && others.length === t.number("count"));
+  },
+  "story-fault-struck": (t) => {
+    const { planned, strike } = t.some(t.sources.faults[t.number("place")]);
+    const call = t.named("struckRecord");
+    t.that(isStruckCall(call, planned.fault.kind) && t.at.index < call.index && call.time <= t.some(strike).to);
+    t.reads("struck", describeStruckCall(t.sources, call));
   },
   "story-fault-lasts": lasts,
   "story-fault-down": lasts,

@@ -34,6 +34,13 @@ test("a second case of the same seed is saved beside the first, under a name wit
   expect(readdirSync(join(home, "two")).map((name) => name.includes(" "))).toEqual([false, false]);
 });
 
+test("a hunt repeats its time limit as given, and announces no shrinking with --tries 0", async () => {
+  const { out, err } = await answer(`hunt ${VOLATILE} --seed 1 --time 100s --tries 0 --workers 1 --cases ${home}/none`);
+  expect(out).toContain("up to 100 s");
+  expect(err).toContain("Found in run");
+  expect(err).not.toContain("Shrinking");
+});
+
 test("Ctrl-C after a finding still saves it", async () => {
   const interruption = new AbortController();
   const out = textTerminal();

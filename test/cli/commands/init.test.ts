@@ -92,6 +92,17 @@ test("a Rust package gets an adapter for its own server, and no Rust file", asyn
 });
 
 test.each([
+  ['[package]\nname = "kvd"\n', "kvd"],
+  ['[package]\nname = "kvd"\n\n[[bin]]\nname = "kv-server"\n', "kv-server"],
+  ['[workspace]\nmembers = ["kvd"]\n', "store"],
+])("beside the Cargo.toml %j, the adapter names the executable %s", async (manifest, name) => {
+  const folder = newFolder();
+  writeFileSync(join(folder, "Cargo.toml"), manifest);
+  await answer(`init ${folder} --template rust-server`);
+  expect(read(folder, "design.mjs")).toContain(`"./target/release/${name}"`);
+});
+
+test.each([
   ["dist\r\nlogs", "dist\r\nlogs\r\n/out/\r\n"],
   ["out\n", "out\n"],
 ])("the .gitignore %j becomes %j", async (before, after) => {

@@ -4,6 +4,7 @@ import { MILLISECOND } from "../../../host/time.ts";
 import { notesOf } from "../../../explain/story/describe-story.ts";
 import { render } from "../../../messages/render.ts";
 import { storyOfRun } from "../../../explain/story/story-of-run.ts";
+import { describeExt4 } from "../../../explain/story/try-ext4.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { completeScenario } from "../../../scenarios/complete-scenario.ts";
@@ -100,4 +101,63 @@ test("the story of a lost write names the damaged file that held it, and only co
 
 test("if no damaged file held the lost write, the story names one for each power loss", async () => {
   expect((await tellBesideOtherFiles(false)).match(/\/other-.*; the timeline has 5 more/g)).toHaveLength(2);
+});
+
+/** A node replaces a durable file by a rename, and syncs no directory. It cannot start with the older file. */
+function runWithRename(seed: number) {
+  const design = completeTopology({
+    operations: ["read", "write"],
+    place: () => ({ nodes: [{ name: "node-1", mounts: ["local"] }] }),
+    async serve(host) {
+      const fs = host.fs("local");
+      if (host.incarnation === 1) {
+        await writeFile(fs, "/id", text("old"), true);
+        await fs.syncDirectory("/");
+        await writeFile(fs, "/id.tmp", text("newer"), true);
+        await fs.rename("/id.tmp", "/id");
+      }
+      if ((await readText(fs, "/id")) !== "newer") throw new Error("outdated");
+      return () => Promise.resolve({ ok: true });
+    },
+  });
+  const faults = [planned({ kind: "power-loss", keepsNothing: true }, { at: 100, lasts: 10 })];
+  const healing = { after: 300 * MILLISECOND, notBefore: 300 * MILLISECOND, core: 0 };
+  const clients = [clientDoing("client", [write("key", "value")])];
+  return told(planOf(clients, { topology: "./design.mjs", seed, faults, healing }), "node-crashed", design);
+}
+
+test("a file whose name belongs to an older file again is not called gone, and needs no strict disk", async () => {
+  const run = await runWithRename(1);
+  expect(run.text).toContain("/id is an older file again");
+  const story = await storyOfRun(run, run.finding, { drain: new NodeDrain() });
+  expect(story.ext4.posixOnlyLoss).toBe(false);
+});
+
+test("runs on ext4 without the finding do not clear a design, and another finding there counts", () => {
+  const trial = { runs: 1, recurs: false, posixOnlyLoss: false };
+  expect(render(describeExt4(trial))).toMatch(/does not clear the design.*hunt again/);
+  expect(render(describeExt4({ ...trial, failsOtherwise: true }))).toContain("also fails on ext4");
+});
+
+test("the step of a disk's fault names the call and the file that it struck", async () => {
+  const design = completeTopology({
+    operations: ["read", "write"],
+    place: () => ({ nodes: [{ name: "node-1", mounts: ["local"] }] }),
+    async serve(host) {
+      const fs = host.fs("local");
+      return async (operation) => {
+        const path = `/${"key" in operation ? operation.key : ""}`;
+        if (operation.op !== "write") return { ok: true, value: await readText(fs, path).catch(() => null) };
+        await writeFile(fs, path, text(operation.value), true).catch(() => {});
+        return { ok: true };
+      };
+    },
+  });
+  const fault = { kind: "disk-error", code: "EIO", when: "before", perMillion: 1_000_000 } as const;
+  const faults = [planned(fault, { at: 0, lasts: 200 })];
+  const healing = { after: 300 * MILLISECOND, notBefore: 300 * MILLISECOND, core: 0 };
+  const client = clientDoing("client", [write("key", "value")]);
+  const plan = planOf([client], { topology: "./design.mjs", faults, healing, unbounded: true });
+  const run = await told(plan, "lost-write", design);
+  expect(run.text).toMatch(/disk-error begins .*; open of \/key then fails with EIO/);
 });

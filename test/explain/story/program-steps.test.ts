@@ -11,9 +11,10 @@ import { toldRunOf } from "../../../explain/story/story-of-run.ts";
 import { tellFinding } from "../../../explain/story/tell.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
 import { CLIENT_PORT } from "../../../topologies/protocol.ts";
+import { OpenFlag } from "../../../host/file-system.ts";
 import { text, writeFile } from "../../sim/fs/support/world.ts";
 import { findSeed } from "../../support/find-seed.ts";
-import { planOf, textOf, told } from "./told.ts";
+import { planOf, textOf, told, toldWithContents, traceRun } from "./told.ts";
 
 const steps = [
   { wait: 0, operation: { op: "write", key: "k", value: "v", bytes: 8 } },
@@ -137,4 +138,25 @@ test("a power loss of several nodes is told as that of each", () => {
   const [record] = traceOf([["a", "host-lost-power", {}]]) as unknown as ToldRun["trace"]["records"];
   expect(render(eventAt(record))).toBe("a: loses power");
   expect(render(eventAt(record, ["a", "b"]))).toBe("a, b: each loses power");
+});
+
+test("a story shows the recovery that cuts a synced write off its log", async () => {
+  const design = completeTopology({
+    operations: ["read", "write"],
+    async serve(host) {
+      const fs = host.fs("local");
+      if (host.incarnation > 1) await (await fs.open("/wal", OpenFlag.WRITE)).truncate(0);
+      return async (operation) => {
+        if (operation.op !== "write") return { ok: true };
+        await writeFile(fs, "/wal", text(JSON.stringify(operation)), true);
+        await fs.syncDirectory("/");
+        return { ok: true };
+      };
+    },
+  });
+  const clients = [{ name: "c", workload: "register", steps }];
+  const plan = { ...planOf("register", "raft:read-index", 1), topology: "./design.mjs", clients, faults: [powerLoss] };
+  const run = await toldWithContents(await traceRun(plan, "lost-write", design));
+  const compiled = { ...toldRunOf(run, { drain: new NodeDrain() }), isCompiled: true, mountPoint: "/data" };
+  expect(textOf(await tellFinding(compiled, run.finding, undefined, true))).toContain("wal truncated to 0 bytes");
 });
