@@ -1,4 +1,5 @@
 /** The steps of a hunt, shared by `faultline hunt` and "faultline/test", which differ only in where plans run. */
+import { basename } from "node:path";
 import { compareRuns, Search } from "./search.ts";
 import type { Attempt, SearchSummary } from "./search.ts";
 import type { Story } from "../explain/story/story.ts";
@@ -153,7 +154,7 @@ function startTimer(seconds: number): () => boolean {
 }
 
 /** Returns undefined if the hunt was interrupted, or if a run of the survey failed. `search` records that failure. */
-async function scheduleFor({ design, word, run }: HuntRequest, search: Search): Promise<SurveyedSchedule | undefined> {
+async function scheduleFor({ design, run }: HuntRequest, search: Search): Promise<SurveyedSchedule | undefined> {
   const survey = await surveyGuarded(design, run);
   if (survey === undefined) return undefined;
   if ("run" in survey) {
@@ -162,7 +163,11 @@ async function scheduleFor({ design, word, run }: HuntRequest, search: Search): 
   }
   // A model seldom compacts at all, whereas a real engine often has limits that no run reaches.
   if (design.wasiProgram !== undefined && isNeverCleanedUp(survey.storage))
-    warnings.add({ kind: "never-compacted", where: word, key: String(survey.storage.writes) });
+    warnings.add({
+      kind: "never-compacted",
+      where: basename(design.wasiProgram.path),
+      key: String(survey.storage.writes),
+    });
   const { fittingInvariants, breakingPlans = [] } = survey;
   return { ...huntSchedule(design, survey), fittingInvariants, breakingPlans };
 }
