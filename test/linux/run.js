@@ -7,7 +7,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { otherNodes } from "../../tooling/programs/other-nodes.js";
-import { copyProject, followGuide, listGuides } from "../package/manual.js";
+import { copyProject, followGuide, followSteps, listGuides } from "../package/manual.js";
 import { pack } from "../package/tools.js";
 import { runParts } from "../support/run-parts.js";
 import { compareCalls } from "./calls/compare.js";
