@@ -14,9 +14,8 @@ export function defineReadyMade<Operation>(
 }
 
 /**
- * How many leases or times of redelivery the final reads of a key wait before they blame a store.
- * A request of unknown outcome may arrive late, and
- * take the message or the lock once more, and so may a failover restart the timers.
+ * How many leases or times of redelivery the final reads of a key wait before they blame a store. A request of unknown
+ * outcome may arrive late and take the message or the lock once more, and a failover may restart the timers.
  */
 export const GRACE_PERIODS = 3;
 

@@ -28,8 +28,10 @@ const lists: Handler = ({ method, key, body, data }) => {
 
 type Request = Record<string, string>;
 const get = async (path: string, { http }: ServerClient) => JSON.parse((await http("GET", path)).text) as string[];
-const send = async (method: string, path: string, body: unknown, { http }: ServerClient) =>
-  (await http(method, path, String(body))) && { ok: true };
+async function send(method: string, path: string, body: unknown, { http }: ServerClient) {
+  await http(method, path, String(body));
+  return { ok: true };
+}
 
 const QUEUE = {
   workload: queueWorkload({ redelivery: 1e6 }),
@@ -94,20 +96,28 @@ const SET = {
   }),
 };
 
+interface BankRequest {
+  op: string;
+  keys?: string[];
+  from: string;
+  to: string;
+  amount: number;
+}
+
 /** Carries out each operation on accounts in one request. */
 const bank: Handler = ({ body, data }) => {
-  const { op, keys, from, to, amount } = JSON.parse(body);
+  const { op, keys, from, to, amount } = JSON.parse(body) as BankRequest;
   const balance = (key: string) => Number(data.get(key) ?? 0);
   const add = (key: string, delta: number) => data.set(key, String(balance(key) + delta));
   if (op === "transfer" && balance(from) < amount) return "409 null";
   if (op === "transfer") add(from, -amount);
   if (op !== "read-accounts") for (const key of keys ?? [to]) add(key, amount);
-  return `200 ${JSON.stringify(Object.fromEntries((keys ?? []).map((key: string) => [key, balance(key)])))}`;
+  return `200 ${JSON.stringify(Object.fromEntries((keys ?? []).map((key) => [key, balance(key)])))}`;
 };
 
 async function askBank(operation: object, { http }: ServerClient) {
   const { status, text } = await http("POST", "/bank", operation);
-  return status === 409 ? { mismatch: true } : { ok: true, value: JSON.parse(text) };
+  return status === 409 ? { mismatch: true } : { ok: true, value: JSON.parse(text) as unknown };
 }
 
 test("a server can have counters, sets or accounts without any registers", async () => {
