@@ -33,6 +33,7 @@ export type { Load, RateChange, Recovery } from "../runs/load/load.ts";
 export type {
   ClientPlan,
   ClientStep,
+  ClientWorkload,
   HealingPlan,
   Plan,
   PlannedOperation,

@@ -1,5 +1,6 @@
 /** What a user's program reports about its own assertions, in the terms of Antithesis's SDKs. */
 
+/** The kinds of assertions, named as in the SDKs. */
 export const ASSERTION_TYPES = ["Always", "AlwaysOrUnreachable", "Unreachable", "Sometimes", "Reachable"] as const;
 
 /** A program may build its ids from values. Memory must not grow with the length or the number of its runs. */

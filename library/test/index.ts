@@ -44,6 +44,7 @@ export type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 export type { Verdict } from "../../runs/run.ts";
 export type { FailureOptions } from "./failure.ts";
 export type { HuntResult, UnmetAssertion } from "../../hunt/hunt-result.ts";
+export { ASSERTION_TYPES, type Assertion } from "../../topologies/assertion.ts";
 export type { CaseResult, Design, FindingKind, Plan, ScenarioFile };
 
 /** A scenario of Faultline by its name, or your own as an object or by the path of its file. */
