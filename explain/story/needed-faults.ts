@@ -2,6 +2,7 @@ import type { StruckMessage } from "../../runs/faults/effect.ts";
 import type { FaultReport, StrikeReport } from "../../runs/faults/fault-report.ts";
 import { definitionOf } from "../../runs/faults/fault-table.ts";
 import { cutsLink, partitionRules } from "../../runs/faults/network-faults.ts";
+import { propertiesOf } from "../../runs/judge/finding-table.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { eventAt, storyMessage, Weight, type Clue } from "./clues.ts";
@@ -152,12 +153,17 @@ export function recurrenceIn(other: RunReport, report: RunReport, finding: Findi
   return alike.length > 0 ? "alike" : "no";
 }
 
-/** Returns the findings of another run that are of the same kind as this one. */
+/** Returns the findings of another run that are of the same kind as this one, and come from the same check. */
 export function findingsAlike(other: RunReport, finding: Finding): Finding[] {
-  const nameCheck = ({ message: { params } }: Finding): unknown => params["invariant"] ?? params["assertion"];
   return [...other.findings, ...other.data.harms.map(({ evidence }) => evidence.finding)].filter(
     (each) => each.kind === finding.kind && nameCheck(each) === nameCheck(finding),
   );
+}
+
+/** Returns the invariant, assertion or anomaly of a finding. The error of a crash is text, on which no story may depend. */
+function nameCheck({ kind, message }: Finding): unknown {
+  const { distinguishedBy } = propertiesOf(kind);
+  return distinguishedBy === undefined || distinguishedBy === "error" ? undefined : message.params[distinguishedBy];
 }
 
 function identityOf({ operations }: RunReport, { host, operation = -1 }: Finding): string {
