@@ -11,7 +11,7 @@ import type { Plan } from "../runs/plans/plan.ts";
 import type { RunReport } from "../runs/run.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import { formatMessage } from "../host/text/translatable.ts";
-import { fittedScenarios, fitToSurvey } from "../scenarios/fitted.ts";
+import { fitScenario, fittedScenarios } from "../scenarios/fitted.ts";
 import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
 import type { NodeCrash } from "../sim/machine.ts";
 import { findTopology } from "../loading/find-topology.ts";
@@ -23,7 +23,6 @@ import { redirectConsole } from "./shell/user-console.ts";
 import { databases } from "./workers/prepared-databases.ts";
 import { serveSeeds, type Watched } from "./workers/serve-seeds.ts";
 import type { SeedJob, SeedResult, WorkerNote } from "./workers/worker-messages.ts";
-import { fitToWorkload } from "../runs/workloads/fit-plan.ts";
 
 warnings.printWith((warning) => {
   // The main thread has loaded the same files, and has warned of their keys.
@@ -98,9 +97,7 @@ async function drawerOf(
 async function prepareScenario(name: string, topology: string, onEvent: Watched["onPrepare"]): Promise<Scenario> {
   if (name === SWEEP) return new Sweep(findTopology(topology)).survey({ drain: new NodeDrain(), onEvent });
   const scenario = await loadScenario(name);
-  const design = findTopology(topology);
-  if (!fittedScenarios.includes(scenario)) return fitToWorkload(scenario, design);
-  return fitToSurvey(scenario, design, (await surveyOnce(topology, onEvent)).survey);
+  return fitScenario(scenario, findTopology(topology), async () => (await surveyOnce(topology, onEvent)).survey);
 }
 
 async function surveyOnce(topology: string, onEvent: Watched["onPrepare"]): Promise<SurveyWithRun> {

@@ -15,14 +15,13 @@ import type { Scenario } from "../runs/scenario.ts";
 import type { SuiteCase } from "../runs/suite.ts";
 import { drawVariant } from "../runs/plans/variants.ts";
 import type { DesignSurvey } from "../scenarios/design-survey.ts";
-import { fittedScenarios, fitToSurvey } from "../scenarios/fitted.ts";
+import { fitScenario } from "../scenarios/fitted.ts";
 import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
 import { UsageError } from "../terminal/usage-error.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { huntSchedule } from "./schedule.ts";
 import { beginEntry, Search, type Attempt } from "./search.ts";
 import { canRun, isBeyondModel } from "../runs/plans/scenario-fit.ts";
-import { fitToWorkload } from "../runs/workloads/fit-plan.ts";
 
 /** A search knows less about the bug than the variants do, so it gets this many times their number of runs. */
 const SEARCH_FACTOR = 2;
@@ -247,10 +246,7 @@ async function searchScenario(
 async function findScenario(word: string, { design, survey }: RetestContext): Promise<Scenario | undefined> {
   if (word === SWEEP) return new Sweep(design).survey({ drain: new NodeDrain() });
   try {
-    const loaded = await loadScenario(word);
-    const scenario = fittedScenarios.includes(loaded)
-      ? fitToSurvey(loaded, design, await survey())
-      : fitToWorkload(loaded, design);
+    const scenario = await fitScenario(await loadScenario(word), design, survey);
     return canRun(scenario, design) && !isBeyondModel(scenario, design) ? scenario : undefined;
   } catch (error) {
     if (error instanceof UsageError) return undefined;

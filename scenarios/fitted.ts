@@ -3,7 +3,7 @@
 import { tolerates } from "../topologies/fault-model.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { denseFaultsOf } from "./dense-faults/scenario.ts";
-import { surveyDesign, type DesignSurvey, type SurveyedDesign } from "./design-survey.ts";
+import type { DesignSurvey, SurveyedDesign } from "./design-survey.ts";
 import { interruptedReactionsOf } from "./interrupted-reactions.ts";
 import { COMMON_FAULTS, MILLISECOND, SECOND, type Scenario } from "./kit.ts";
 import { busyClientsOf } from "./races/busy-clients.ts";
@@ -12,7 +12,6 @@ import { stalledDiskOf } from "./races/stalled-disk.ts";
 import { repeatedFailoversOf } from "./repeated-failovers/scenario.ts";
 import { rollingUpgradeOf } from "./rolling-upgrade.ts";
 import { storageFaultsOf } from "./storage-faults/scenario.ts";
-import type { SurveyOptions } from "./sweep/survey.ts";
 import { toleratedFaultsOf } from "./tolerated-faults.ts";
 import { fitToWorkload } from "../runs/workloads/fit-plan.ts";
 
@@ -67,8 +66,12 @@ export function fitToSurvey(scenario: Scenario, design: Topology, survey: Design
   return fitToWorkload(FIT_OF_ENTRY.get(scenario)?.(design, survey) ?? scenario, design);
 }
 
-/** Adapts a scenario to a design, and surveys the design if the scenario needs that. */
-export async function fitScenario(scenario: Scenario, design: Topology, options: SurveyOptions): Promise<Scenario> {
+/** Adapts a scenario to a design. A survey takes several runs, so `survey` is called only if the scenario needs it. */
+export async function fitScenario(
+  scenario: Scenario,
+  design: Topology,
+  survey: () => Promise<DesignSurvey>,
+): Promise<Scenario> {
   if (!FIT_OF_ENTRY.has(scenario)) return fitToWorkload(scenario, design);
-  return fitToSurvey(scenario, design, await surveyDesign(design, options));
+  return fitToSurvey(scenario, design, await survey());
 }

@@ -31,6 +31,7 @@ import { runQuickly } from "../../cases/plan-runner.ts";
 import { checkOperations, checkPlans } from "../../loading/check-fit.ts";
 import { isScenarioModule } from "../../loading/scenario-word.ts";
 import { ownDesignNamed, designNamed, registered, scenarioAtOnce, scenarioOf } from "../../loading/subjects.ts";
+import { surveyDesign } from "../../scenarios/design-survey.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import { UsageError, wordsOf } from "../../terminal/usage-error.ts";
 import { huntOnThisThread } from "./hunt.ts";
@@ -184,7 +185,7 @@ async function assertSeeds(given: ScenarioGiven, options: AssertOptions): Promis
   if (typeof given !== "string" || isScenarioModule(given)) checkPlans(scenario.name, scenario, [...designs.values()]);
   for (const [id, design] of designs) {
     checkOperations(scenario.name, scenario, design);
-    const fitted = await fitScenario(scenario, design, { drain: new NodeDrain() });
+    const fitted = await fitScenario(scenario, design, () => surveyDesign(design, { drain: new NodeDrain() }));
     const tally = new Tally();
     for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
       const plan = drawPlan(fitted, id, seed);

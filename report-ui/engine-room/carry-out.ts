@@ -6,6 +6,7 @@ import type { Plan } from "../../runs/plans/plan.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { scenarios, topologyNamed } from "../../scenarios/catalogue.ts";
 import { completeScenario } from "../../scenarios/complete-scenario.ts";
+import { surveyDesign } from "../../scenarios/design-survey.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import { Sweep, SWEEP } from "../../scenarios/sweep/sweep.ts";
 import type { FromEngineRoom, ToEngineRoom } from "./messages.ts";
@@ -52,6 +53,7 @@ export async function planOf(subject: ToEngineRoom["subject"], drain: Drain): Pr
   const scenario = swept === undefined ? scenarios.get(subject.scenario) : await new Sweep(swept).survey({ drain });
   if (scenario === undefined)
     throw new UnknownScenarioError(`there is no scenario '${subject.scenario}' in this build`);
-  const fitted = design === undefined ? scenario : await fitScenario(scenario, design, { drain });
+  const fitted =
+    design === undefined ? scenario : await fitScenario(scenario, design, () => surveyDesign(design, { drain }));
   return drawPlan(fitted, subject.topology, subject.seed);
 }

@@ -8,6 +8,7 @@ import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
+import { surveyDesign } from "../../scenarios/design-survey.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import { completeTopology, type Design } from "../../topologies/design.ts";
 import { defineDesign, MILLISECOND, Mutex, onLocalDisks, openLog, serveMessages } from "../../topologies/index.ts";
@@ -16,7 +17,9 @@ import { findSeed } from "../support/find-seed.ts";
 
 async function fit(given: Design) {
   const design = completeTopology(given);
-  const scenario = await fitScenario(scenarios.get("dense-faults"), design, { drain: new NodeDrain() });
+  const scenario = await fitScenario(scenarios.get("dense-faults"), design, () =>
+    surveyDesign(design, { drain: new NodeDrain() }),
+  );
   const run = async (seed: number) => {
     const plan = parsePlan(drawPlan(scenario, design.id, seed));
     return { design, plan, report: await runOn(design, plan) };

@@ -9,6 +9,7 @@ import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { isBeyondModel } from "../../runs/plans/scenario-fit.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
+import { surveyDesign } from "../../scenarios/design-survey.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import { completeTopology, type Design } from "../../topologies/design.ts";
 import { defineDesign, Mutex, onLocalDisks, OpenFlag, openLog, tolerates } from "../../topologies/index.ts";
@@ -17,7 +18,9 @@ import { runOn } from "../runs/support/scripted.ts";
 /** Runs seeds until a run is wanted, and returns the reports of all runs. */
 async function runUntil(name: string, given: Design, seeds: number, isWanted: (report: RunReport) => boolean) {
   const design = completeTopology(given);
-  const scenario = await fitScenario(scenarios.get(name), design, { drain: new NodeDrain() });
+  const scenario = await fitScenario(scenarios.get(name), design, () =>
+    surveyDesign(design, { drain: new NodeDrain() }),
+  );
   const reports: RunReport[] = [];
   for (let seed = 1; seed <= seeds && !reports.some(isWanted); seed++)
     reports.push(await runOn(design, parsePlan(drawPlan(scenario, design.id, seed))));
@@ -72,7 +75,9 @@ test("a store that hangs after a crash in its first start is healed and judged",
 
 test("storage faults cannot test a design that tolerates no crash", async () => {
   const design = completeTopology({ ...smallStore, faultModel: tolerates("pause", "short-transfer") });
-  const scenario = await fitScenario(scenarios.get("storage-faults"), design, { drain: new NodeDrain() });
+  const scenario = await fitScenario(scenarios.get("storage-faults"), design, () =>
+    surveyDesign(design, { drain: new NodeDrain() }),
+  );
   expect(isBeyondModel(scenario, design)).toBe(true);
 });
 

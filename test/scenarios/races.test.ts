@@ -8,13 +8,14 @@ import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { isBeyondModel } from "../../runs/plans/scenario-fit.ts";
 import type { RunPlanOptions } from "../../runs/run.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
+import { surveyDesign } from "../../scenarios/design-survey.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import { completeTopology, type Design } from "../../topologies/design.ts";
 import { defineDesign, MILLISECOND, Mutex, onLocalDisks, openLog, tolerates } from "../../topologies/index.ts";
 
 async function runFirstSeed(name: string, given: Design, options: Partial<RunPlanOptions> = {}) {
   const design = completeTopology(given);
-  const scenario = await fitScenario(scenarios.get(name), design, thisThread);
+  const scenario = await fitScenario(scenarios.get(name), design, () => surveyDesign(design, thisThread));
   return runQuickly(design, parsePlan(drawPlan(scenario, design.id, 1)), options);
 }
 
@@ -62,14 +63,19 @@ test.each([
         });
     },
   });
-  const scenario = await fitScenario(scenarios.get("stalled-disk"), design, thisThread);
+  const scenario = await fitScenario(scenarios.get("stalled-disk"), design, () => surveyDesign(design, thisThread));
   for (let seed = 1; seed <= 10; seed++)
     expect((await runQuickly(design, drawPlan(scenario, design.id, seed))).verdict).toBe(verdict);
 });
 
 test("a stalled disk cannot test a design that tolerates no power loss", async () => {
   const design = completeTopology({ ...smallStore, faultModel: tolerates("disk-stall") });
-  expect(isBeyondModel(await fitScenario(scenarios.get("stalled-disk"), design, thisThread), design)).toBe(true);
+  expect(
+    isBeyondModel(
+      await fitScenario(scenarios.get("stalled-disk"), design, () => surveyDesign(design, thisThread)),
+      design,
+    ),
+  ).toBe(true);
 });
 
 test("busy clients have reads under way while the store removes a dozen files", async () => {
