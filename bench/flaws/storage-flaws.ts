@@ -44,6 +44,14 @@ export const TUNED_STORAGE_FLAWS: readonly Flaw[] = [
     rule: "Files become obsolete only once the new manifest is written.",
     change: ['await this.writeWhole("MANIFEST.new", manifest);', "try { $& } catch { return; }"],
   },
+  // Its hash put this mistake into the other half, but a mutation that served for tuning turned out to be the same.
+  // https://github.com/facebook/rocksdb/pull/14780
+  {
+    design: "store",
+    name: "recovered-table-unnamed",
+    rule: "Recovery syncs the folder before the manifest names its new table.",
+    change: ['await this.fs.syncDirectory("/"); //', "if (this.log !== undefined) $&"],
+  },
 ];
 
 /** These were kept aside until the scenario for storage was finished. */
@@ -78,12 +86,5 @@ export const UNSEEN_STORAGE_FLAWS: readonly Flaw[] = [
     name: "sequence-reused",
     rule: "After recovery, sequence numbers continue behind those in the log.",
     change: ["this.memtable.at(-1)?.sequence ?? sequence", "sequence"],
-  },
-  // https://github.com/facebook/rocksdb/pull/14780
-  {
-    design: "store",
-    name: "recovered-table-unnamed",
-    rule: "Recovery syncs the folder before the manifest names its new table.",
-    change: ['await this.fs.syncDirectory("/"); //', "if (this.log !== undefined) $&"],
   },
 ];
