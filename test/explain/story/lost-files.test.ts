@@ -139,7 +139,8 @@ test("runs on ext4 without the finding do not clear a design, and another findin
   expect(render(describeExt4({ ...trial, failsOtherwise: true }))).toContain("also fails on ext4");
 });
 
-test("the step of a disk's fault names the call and the file that it struck", async () => {
+/** A node acknowledges a write whatever its disk has answered. */
+function runWithIgnoredFault(fault, kind) {
   const design = completeTopology({
     operations: ["read", "write"],
     place: () => ({ nodes: [{ name: "node-1", mounts: ["local"] }] }),
@@ -153,11 +154,20 @@ test("the step of a disk's fault names the call and the file that it struck", as
       };
     },
   });
-  const fault = { kind: "disk-error", code: "EIO", when: "before", perMillion: 1_000_000 } as const;
   const faults = [planned(fault, { at: 0, lasts: 200 })];
   const healing = { after: 300 * MILLISECOND, notBefore: 300 * MILLISECOND, core: 0 };
-  const client = clientDoing("client", [write("key", "value")]);
+  const client = clientDoing("client-1", [write("key", "value")]);
   const plan = planOf([client], { topology: "./design.mjs", faults, healing, unbounded: true });
-  const run = await told(plan, "lost-write", design);
+  return told(plan, kind, design);
+}
+
+test("the step of a disk's fault names the call and the file that it struck", async () => {
+  const fault = { kind: "disk-error", code: "EIO", when: "before", perMillion: 1_000_000 };
+  const run = await runWithIgnoredFault(fault, "lost-write");
   expect(run.text).toMatch(/disk-error begins .*; open of \/key then fails with EIO/);
+});
+
+test("the step of a short transfer names the disk, and how many bytes the call has moved", async () => {
+  const run = await runWithIgnoredFault({ kind: "short-transfer", perMillion: 1_000_000 }, "foreign-value");
+  expect(run.text).toMatch(/short-transfer begins on the disk.*write of \/key then moves only [1-7] of 8 bytes/);
 });
