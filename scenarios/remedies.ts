@@ -138,6 +138,7 @@ const STRONGEST: ReadonlyMap<string, string> = new Map([
   ["single", "raft:read-index"],
   ["shared-disk", "raft:read-index"],
   ["wal-stream", "raft:read-index"],
+  ["object-store", "raft:read-index"],
   ["raft", "raft:read-index"],
   ["sharded", "sharded:read-index"],
 ]);
