@@ -150,7 +150,8 @@ class NodeCopy {
     if (database && (this.directory === undefined || (hasChanged && database.directory === this.directory))) {
       if (this.directory === undefined) lostBy ??= "restart";
       this.database = this.findInDatabase(database);
-      this.directory = database.directory;
+      // A replica of a shared disk has no directory of its own, and gets one when it takes over.
+      this.directory = database.follows ? undefined : database.directory;
     }
     for (const record of news) lostBy = this.takeEvent(record) ?? lostBy;
     const role = sampleAt(store.members, event)?.value?.role;

@@ -92,6 +92,8 @@ function listRows(
       hidden = record - firstHidden;
     }
     previous = record;
+    // The arrow of this record begins at the row above, so a gap of earlier events would seem to follow its start.
+    if (above !== undefined && merged.get(record) === above.index) hidden = 0;
     if (merged.has(record)) continue;
     const { time, host } = run.at(record);
     const duration = time - (above?.time ?? Infinity);

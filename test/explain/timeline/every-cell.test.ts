@@ -9,8 +9,11 @@ import { planOf } from "../story/told.ts";
 import { recordedPlan } from "../support/recorded.ts";
 import { CELLS, expectTrueSequence, findUntruths, recordCell } from "./true-sequence.ts";
 
-/** One cell of each family of designs. Thorough mode checks all others too. */
-const SAMPLE = ["A2", "D4", "C9", "A11"];
+/**
+ * One cell of each family of designs, one in which a request waits for its connection (A4), and one in which a replica
+ * of the shared disk takes over and stores the write (C3). Thorough mode checks all others too.
+ */
+const SAMPLE = ["A2", "D4", "C9", "A11", "D15", "A4", "C3"];
 const ADDRESSES = [...new Set([...SAMPLE, ...CELLS.map(({ address }) => address)])].slice(
   0,
   plansToTry(SAMPLE.length, CELLS.length),
