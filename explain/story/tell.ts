@@ -321,12 +321,13 @@ function rankClues(clues: readonly Clue[]): Clue[] {
   return sorted.filter((clue, at) => sorted.findIndex((other) => areEqual(clue, other)) === at && !isEcho(clue));
 }
 
-const NO_MACHINE = /^(value|before|shown|old|otherValue|role)$/;
+/** The parameters that name no machine, even without the format of a stored value. */
+const NO_MACHINE = /^(value|shown|old|otherValue|role)$/;
 
 /** Returns the machines that a message names, in the order in which it does. A value such as "writer-3" names none. */
 function machinesIn(message: Message, machines: readonly string[]): string[] {
-  const words = shownValues(message).flatMap(([name, value]) =>
-    NO_MACHINE.test(name) ? [] : value.split(/[^\p{L}\p{N}_-]+/u),
+  const words = shownValues(message).flatMap(([name, value, format]) =>
+    format === "value" || NO_MACHINE.test(name) ? [] : value.split(/[^\p{L}\p{N}_-]+/u),
   );
   return [...new Set(words.filter((word) => machines.includes(word)))];
 }
