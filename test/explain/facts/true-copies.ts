@@ -9,7 +9,9 @@ import { lifelinesAt } from "../../../explain/story/copies/lifelines.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import type { TracedRun } from "../../../explain/story/story-of-run.ts";
 import { filesAt, type OpenedFiles } from "../../../runs/files-at.ts";
+import { buildWorld } from "../../../runs/world.ts";
 import { ownTopologies } from "../../../scenarios/own-topologies.ts";
+import { ObservedTrace } from "../../../sim/trace.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
 import { textOf, type Run } from "../story/told.ts";
 
@@ -38,20 +40,42 @@ function someFile(files: OpenedFiles, matches: (bytes: string) => boolean, folde
     );
 }
 
+function someBytes(content: unknown, matches: (bytes: string) => boolean): boolean {
+  if (content instanceof Uint8Array) return matches(Buffer.from(content).toString("latin1"));
+  return typeof content === "object" && Object.values(content ?? {}).some((part) => someBytes(part, matches));
+}
+
+/** Returns what the object store holds after an event. */
+async function listObjects({ topology, plan }: TracedRun, event: number): Promise<unknown[]> {
+  const { simulation, cluster } = buildWorld(topology, plan, { trace: new ObservedTrace([]) });
+  await simulation.run({ drain: new NodeDrain(), until: () => simulation.kernel.event >= event, deadline: plan.limit });
+  return [...cluster.objects.values()].map(({ value }) => value);
+}
+
+/** Returns for each disk and the object store whether it has a value after an event, and would keep it without power. */
+async function searchStorage(run: TracedRun, value: string, event: number) {
+  const written = listValues(run.report);
+  const matches = (bytes: string): boolean => containsValue(bytes, value, written);
+  const { disks } = await filesAt(run.topology, run.plan, new NodeDrain(), { event });
+  const found = new Map<string, { live: boolean; durable: boolean }>();
+  for (const [host, { live, durable }] of disks)
+    found.set(host, { live: someFile(live, matches), durable: someFile(durable, matches) });
+  if (run.topology.services?.includes("object-store")) {
+    const isUploaded = someBytes(await listObjects(run, event), matches);
+    found.set("object-store", { live: isUploaded, durable: isUploaded });
+  }
+  return found;
+}
+
 /** Checks the lifelines after some events. */
-async function expectTrueLifelines(
-  story: Story,
-  { topology, plan, report, trace: { records } }: TracedRun,
-  events: readonly number[],
-): Promise<void> {
+async function expectTrueLifelines(story: Story, run: TracedRun, events: readonly number[]): Promise<void> {
+  const { plan } = run;
+  const { records } = run.trace;
   const { value, changes } = story.copies as CopyRecord;
-  const written = listValues(report);
   for (const event of events) {
-    const { disks } = await filesAt(topology, plan, new NodeDrain(), { event });
+    const storage = await searchStorage(run, value, event);
     for (const { host, copy, isDown } of lifelinesAt(story, { event })) {
-      const [live, durable] = [disks.get(host).live, disks.get(host).durable].map((files) =>
-        someFile(files, (bytes) => containsValue(bytes, value, written)),
-      );
+      const { live, durable } = storage.get(host);
       const own = records.filter((each) => each.host === host && each.event <= event).map(({ data }) => data.kind);
       // A node deletes the files of a lost copy later, and receives the files of a snapshot before it installs them.
       const mayHaveBytes =
@@ -77,12 +101,9 @@ function listValues({ operations }: TracedRun["report"]): string[] {
 }
 
 /** Returns the nodes whose disks would keep a value if the power failed after an event. */
-async function findDurable(story: Story, { topology, plan, report }: TracedRun, value: string, event: number) {
-  const { disks } = await filesAt(topology, plan, new NodeDrain(), { event });
-  const written = listValues(report);
-  return story.copies.nodes.filter((node) =>
-    someFile(disks.get(node).durable, (bytes) => containsValue(bytes, value, written)),
-  );
+async function findDurable(story: Story, run: TracedRun, value: string, event: number) {
+  const storage = await searchStorage(run, value, event);
+  return story.copies.nodes.filter((node) => storage.get(node).durable);
 }
 
 /** Reads what a safe story says about copies, and compares it with the record, the disks and the history. */

@@ -35,10 +35,12 @@ export function* liesOfStory(run: Recording, story: Story, healedAt = Infinity):
     const lies = [...liesAboutLinks(networkOf(scene, stage, false).links, run, past, healedAt)];
     if (nodes.length !== run.machines.nodes.length) lies.push("a node is missing");
     for (const card of nodes) lies.push(...liesAboutNode(card, past, plain));
-    for (const { text } of nodes.flatMap(({ shapes }) => shapes).filter(({ look }) => /lost|stranded/.test(look))) {
-      showsLoss = true;
-      const isWiped = story.safe && past.some(({ data }) => data.kind === "disk-wiped");
-      if (!(isLoss || isWiped) || text !== written) lies.push(`${text} is crossed out`);
+    for (const { id, shapes } of nodes) {
+      for (const { text } of shapes.filter(({ look }) => /lost|stranded/.test(look))) {
+        showsLoss = true;
+        const isLostHere = story.safe && canLoseCopy(id, write?.input, past);
+        if (!(isLoss || isLostHere) || text !== written) lies.push(`${text} is crossed out`);
+      }
     }
     const marks = marksOf(film, step, words);
     for (const { on, caption = "" } of marks) {
@@ -58,6 +60,16 @@ export function* liesOfStory(run: Recording, story: Story, healedAt = Infinity):
   const stores = run.records.filter(({ data }) => data.kind === "key-stored" && data["value"] === write?.input);
   const isOnlyInService = stores.length > 0 && stores.every(({ data }) => data["database"] === undefined);
   if (isLoss && !showsLoss && !isOnlyInService) yield `${written} is never crossed out`;
+}
+
+/** Whether a node has lost its disk, or has stored a value without a sync and then lost bytes in a power loss. */
+function canLoseCopy(node: string, value: unknown, past: Records): boolean {
+  const own = past.filter(({ host }) => host === node).map(({ data }) => data);
+  if (own.some(({ kind }) => kind === "disk-wiped")) return true;
+  const stored = own.findIndex(
+    (data) => data.kind === "key-stored" && data["value"] === value && data["synced"] !== true,
+  );
+  return stored >= 0 && own.slice(stored).some(({ kind }) => kind === "disk-lost-bytes");
 }
 
 function* liesAboutNode({ id, look, shapes }: Card, past: Records, plain: (real: unknown) => string): Lies {

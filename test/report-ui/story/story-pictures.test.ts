@@ -43,7 +43,10 @@ test.each(cells)("%s under %s: the cell, its story and its pictures agree", SLOW
   const isShared = run.machines.disks.length > 0;
   if (story.safe && isShared) expect(textOf(story)).toMatch(/on the shared disk, synced\n.*write .* ✔/);
   else if (story.safe) await expectTrueProtection(story, traced);
-  const readsOwnFiles = ["compaction", "manifest"].includes(cell.hazard) && !isShared && run.machines.nodes.length > 1;
+  // The nodes of an object store share its manifest and its checkpoints, so no story may say that they share no file.
+  const sharesFiles = isShared || run.machines.nodes.includes("object-store");
+  const readsOwnFiles =
+    ["compaction", "manifest"].includes(cell.hazard) && !sharesFiles && run.machines.nodes.length > 1;
   expect(/each node has its own/i.test(textOf(story))).toBe(readsOwnFiles);
   expect(textOf(story).includes("merely lags")).toBe(readsOwnFiles && harm === "stale-reads");
   expect(story).toMatchObject({ safe: harm === undefined, omitted: [] });
@@ -52,7 +55,10 @@ test.each(cells)("%s under %s: the cell, its story and its pictures agree", SLOW
   expect(story.remedy?.message.id).not.toBe("story-remedy-careful");
   const film = new StoryFilm(run, focusOf(run, story));
   const scenes = story.steps.map(({ record }) => film.at(record));
-  const running = scenes.flatMap(({ nodes }) => nodes).filter(({ power }) => power === "on");
+  // The object store has no database whose values a picture could show.
+  const running = scenes
+    .flatMap(({ nodes }) => nodes)
+    .filter(({ host, power }) => power === "on" && host !== "object-store");
   expect(running.some(({ copies = [] }) => copies.length > 0)).toBe(running.length > 0);
   if (harm === "offline") {
     const [mark] = marksOf(film, openingStep(film), wordsOf(film, "en"));
