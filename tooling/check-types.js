@@ -15,6 +15,7 @@ const PROJECTS = [
   "host/browser/tsconfig.json",
   "report-ui/tsconfig.json",
   "bench/protocols/tsconfig.json",
+  "tsconfig.examples.json",
 ];
 
 /**
