@@ -62,12 +62,12 @@ test("start neither measures a broken design nor recommends another, and offers 
   const { code, out } = await start(design);
   expect(code).toBe(1);
   expect(out).toMatch(/Your design[^]*broke\s+a\s+promise[^]*see a violation/);
-  expect(out).not.toMatch(/Measuring|Choose/);
+  expect(out).not.toMatch(/Measuring|Which replication/);
   expect(out).toContain(`faultline hunt ${design}\n`);
 });
 
 test("start tells what happened to a sound design before it measures it, and then puts it first", SLOW, async () => {
   const { out, err } = await start(project(CHAIN), " --json");
   expect(JSON.parse(out)).toMatchObject({ ended: "complete", measurements: { designs: [{}] } });
-  expect(err).toMatch(/Your design[^]*"wipe"[^]*Measuring[^]*Your design\n.*\n.*\d ms\b[^]*Raft[^]*Choose/);
+  expect(err).toMatch(/Your design[^]*"wipe"[^]*Measuring[^]*Your design\n.*\n.*\d ms\b[^]*Raft[^]*Which replication/);
 });
