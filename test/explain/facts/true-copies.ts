@@ -52,12 +52,17 @@ async function listObjects({ topology, plan }: TracedRun, event: number): Promis
   return [...cluster.objects.values()].map(({ value }) => value);
 }
 
+interface Stored {
+  readonly live: boolean;
+  readonly durable: boolean;
+}
+
 /** Returns for each disk and the object store whether it has a value after an event, and would keep it without power. */
 async function searchStorage(run: TracedRun, value: string, event: number) {
   const written = listValues(run.report);
   const matches = (bytes: string): boolean => containsValue(bytes, value, written);
   const { disks } = await filesAt(run.topology, run.plan, new NodeDrain(), { event });
-  const found = new Map<string, { live: boolean; durable: boolean }>();
+  const found = new Map<string, Stored>();
   for (const [host, { live, durable }] of disks)
     found.set(host, { live: someFile(live, matches), durable: someFile(durable, matches) });
   if (run.topology.services?.includes("object-store")) {
@@ -75,7 +80,7 @@ async function expectTrueLifelines(story: Story, run: TracedRun, events: readonl
   for (const event of events) {
     const storage = await searchStorage(run, value, event);
     for (const { host, copy, isDown } of lifelinesAt(story, { event })) {
-      const { live, durable } = storage.get(host);
+      const { live, durable } = storage.get(host) as Stored;
       const own = records.filter((each) => each.host === host && each.event <= event).map(({ data }) => data.kind);
       // A node deletes the files of a lost copy later, and receives the files of a snapshot before it installs them.
       const mayHaveBytes =

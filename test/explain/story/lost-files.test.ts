@@ -140,7 +140,7 @@ test("runs on ext4 without the finding do not clear a design, and another findin
 });
 
 /** A node acknowledges a write whatever its disk has answered. */
-function runWithIgnoredFault(fault, kind) {
+function runWithIgnoredFault(fault: Parameters<typeof planned>[0], kind: string) {
   const design = completeTopology({
     operations: ["read", "write"],
     place: () => ({ nodes: [{ name: "node-1", mounts: ["local"] }] }),

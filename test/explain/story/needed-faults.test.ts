@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { findingsAlike } from "../../../explain/story/needed-faults.ts";
 
-const findingOf = (kind, params) => ({ kind, message: { params } });
-const runWith = (...findings) => ({ findings, data: { harms: [] } });
+const findingOf = (kind: string, params: object) => ({ kind, message: { params } });
+const runWith = (...findings: object[]) => ({ findings, data: { harms: [] } });
 
 test.each([
   ["workload-violated", "anomaly"],
