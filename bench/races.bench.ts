@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { ExitCode } from "../cli/shell/exit-code.ts";
 import { readOptions, refuse } from "./options.ts";
-import { RACES, SYNC_MANIFEST, type GoFileChange, type PlantedRace } from "./races/races.ts";
+import { LEVELDB_REPAIRS, RACES, type GoFileChange, type PlantedRace } from "./races/races.ts";
 import { timeCommand } from "./time-command.ts";
 import { timeHunt } from "./time-hunt.ts";
 
@@ -60,7 +60,7 @@ function build(program: PlantedRace["program"], race?: PlantedRace): string {
   const folder = join(home, race?.name ?? program);
   cpSync(join("bench/races", program), folder, { recursive: true });
   if (program === "etcd") cpSync("examples/etcd", folder, { recursive: true });
-  if (program === "goleveldb") applyChange(SYNC_MANIFEST, folder);
+  if (program === "goleveldb") for (const repair of LEVELDB_REPAIRS) applyChange(repair, folder);
   if (race !== undefined) applyChange(race, folder);
   const platform = existsSync(join(folder, "platform")) ? ["--platform", "platform"] : [];
   const source = program === "etcd" ? ["go.etcd.io/etcd", "--out", "etcd.wasm"] : ["main.go"];

@@ -20,14 +20,19 @@ const GET_VERSION = "v := db.s.version()";
 const COMMIT = 'db.compactionCommit("memdb", rec)';
 const USE_DISK = 'os.ReadFile("log")\n\tfile.Sync()';
 
-/**
- * Debian's goleveldb switches to a manifest that it has not synced (https://github.com/syndtr/goleveldb/issues/335). A
- * hunt would end at that bug within a few runs, so all builds of goleveldb get this repair.
- */
-export const SYNC_MANIFEST: GoFileChange = {
-  file: `${LEVELDB}/session_util.go`,
-  edits: [["err = s.stor.SetMeta(fd)", "if err = writer.Sync(); err == nil { $& }"]],
-};
+/** A hunt would end at these real bugs of Debian's goleveldb before it finds a planted race, so all builds get the repairs. */
+export const LEVELDB_REPAIRS: readonly GoFileChange[] = [
+  // The library switches to a manifest that it has not synced (https://github.com/syndtr/goleveldb/issues/335).
+  {
+    file: `${LEVELDB}/session_util.go`,
+    edits: [["err = s.stor.SetMeta(fd)", "if err = writer.Sync(); err == nil { $& }"]],
+  },
+  // After a failed sync of the log, the next write gets the same sequence number, and the recovery skips that write.
+  {
+    file: `${LEVELDB}/db_write.go`,
+    edits: [["db.writeJournal(batches, seq, sync); err != nil {", "$& db.addSeq(uint64(batchesLen(batches)))"]],
+  },
+];
 
 export const RACES: readonly PlantedRace[] = [
   {
