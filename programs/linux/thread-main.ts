@@ -5,7 +5,7 @@ import { serveLaunches } from "../process/thread/serve-launches.ts";
 import type { Call, Launch, Reply } from "../process/turns.ts";
 import { ProgramStopped } from "../program.ts";
 import { createCallTable } from "./calls/call-table.ts";
-import { Kernel } from "./kernel/kernel.ts";
+import { LinuxKernel } from "./kernel/kernel.ts";
 import { SharedMemory } from "./kernel/memory/shared-memory.ts";
 import { Scheduler } from "./kernel/scheduler.ts";
 import type { LinuxProgram } from "./linux-program.ts";
@@ -19,12 +19,12 @@ function run(launch: Launch, exchange: Exchange, first: Reply): void {
 
 /** Returns the last call of the program, once its real processes have ended. */
 function execute(guest: Guest<SharedMemory>, launch: Launch<LinuxProgram>): Call {
-  let kernel: Kernel | undefined;
+  let kernel: LinuxKernel | undefined;
   try {
     const { template } = launch.module;
     if (typeof template === "string") throw new ProgramStopped(`was not started, because ${template}`);
     guest.memory.open(template);
-    kernel = new Kernel(guest, launch);
+    kernel = new LinuxKernel(guest, launch);
     kernel.processes.startProgram();
     return { kind: "ended", ...new Scheduler(kernel, createCallTable(kernel)).run() };
   } catch (error) {
@@ -38,7 +38,7 @@ function execute(guest: Guest<SharedMemory>, launch: Launch<LinuxProgram>): Call
 }
 
 /** Returns the stack of the current thread, if the program has started and its process is still there. */
-function locate(kernel: Kernel | undefined): string[] {
+function locate(kernel: LinuxKernel | undefined): string[] {
   const hasStack = kernel !== undefined && kernel.loader.loaded.length > 0 && kernel.thread.slot >= 0;
   return hasStack ? nameFrames(kernel.loader, unwind(kernel.loader, kernel.thread)) : [];
 }

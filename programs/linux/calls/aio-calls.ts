@@ -5,7 +5,7 @@ import { PROT } from "../abi/flags.ts";
 import { getWord, has, packWords } from "../abi/words.ts";
 import { EventCounter } from "../descriptors/counters.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import { PAGE_BYTES } from "../kernel/memory/layout.ts";
 import type { SystemCalls, Task } from "../kernel/task.ts";
 import { readDeadline } from "./time-calls.ts";
@@ -16,7 +16,7 @@ const REQUEST_BYTES = 64;
 const HAS_EVENTFD = 1;
 const RWF_NOWAIT = 8;
 
-export function createAioCalls(kernel: Kernel): SystemCalls {
+export function createAioCalls(kernel: LinuxKernel): SystemCalls {
   /** The events that each context has completed. */
   const contexts = new Map<number, Buffer[]>();
   const findEvents = (context: number): Buffer[] => contexts.get(context) ?? fail("EINVAL");
@@ -60,7 +60,7 @@ export function createAioCalls(kernel: Kernel): SystemCalls {
 }
 
 /** @param at a struct iocb */
-function* submit(kernel: Kernel, at: number, events: Buffer[]): Task {
+function* submit(kernel: LinuxKernel, at: number, events: Buffer[]): Task {
   const request = Buffer.from(kernel.memory.read(at, REQUEST_BYTES));
   const file = kernel.find(request.readInt32LE(20));
   const counter = has(request.readUInt32LE(56), HAS_EVENTFD) ? kernel.find(request.readInt32LE(60)) : undefined;
@@ -78,7 +78,7 @@ function* submit(kernel: Kernel, at: number, events: Buffer[]): Task {
   if (counter instanceof EventCounter) counter.add(1n);
 }
 
-function* perform(kernel: Kernel, file: TreeFile, request: Buffer): Task<number> {
+function* perform(kernel: LinuxKernel, file: TreeFile, request: Buffer): Task<number> {
   const [flags, command] = [request.readUInt32LE(12), request.readUInt16LE(16)];
   const [at, length, position] = [getWord(request, 24), getWord(request, 32), getWord(request, 40)];
   const listVectors = (): Vector[] => (command >= COMMAND.PREADV ? readVectors(kernel, at, length) : [[at, length]]);

@@ -2,7 +2,7 @@
 
 import { numberOfCall } from "../abi/call-names.ts";
 import { fail, refuse } from "../abi/errors.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { SystemCall, SystemCalls } from "../kernel/task.ts";
 import { createAioCalls } from "./aio-calls.ts";
 import { createDescriptorCalls } from "./descriptor-calls.ts";
@@ -31,7 +31,7 @@ const ATTRIBUTE_CALLS = ["get", "set", "list", "remove"].flatMap((verb) =>
   ["", "l", "f"].map((prefix) => `${prefix}${verb}xattr`),
 );
 
-export function createCallTable(kernel: Kernel): ReadonlyMap<number, SystemCall> {
+export function createCallTable(kernel: LinuxKernel): ReadonlyMap<number, SystemCall> {
   const groups = [
     createRefusals,
     createAioCalls,

@@ -8,7 +8,7 @@ import { EventCounter } from "../descriptors/counters.ts";
 import type { Description } from "../descriptors/description.ts";
 import { Pipe, PIPE_CAPACITY } from "../descriptors/pipe.ts";
 import { Socket } from "../descriptors/socket.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { SystemCalls, Task } from "../kernel/task.ts";
 import { controlLock, LOCK_COMMANDS } from "./lock-calls.ts";
 
@@ -30,7 +30,7 @@ const SOCKET_REQUESTS = 0x89;
 const CHANGEABLE = O.APPEND | O.NONBLOCK | O.ASYNC | O.DIRECT;
 const CLOSE_RANGE_CLOEXEC = 4;
 
-export function createDescriptorCalls(kernel: Kernel): SystemCalls {
+export function createDescriptorCalls(kernel: LinuxKernel): SystemCalls {
   const pipe2 = (at: number, flags: number): void => {
     if (has(flags, O.DIRECT)) stopAtGap("made a pipe for packets");
     kernel.memory.writeInts(
@@ -64,7 +64,7 @@ export function createDescriptorCalls(kernel: Kernel): SystemCalls {
   };
 }
 
-function control(kernel: Kernel, fd: number, command: number, value: number): number | void | Task {
+function control(kernel: LinuxKernel, fd: number, command: number, value: number): number | void | Task {
   const { descriptors } = kernel.process;
   const description = kernel.find(fd);
   switch (command) {
@@ -100,7 +100,7 @@ function control(kernel: Kernel, fd: number, command: number, value: number): nu
   }
 }
 
-function* controlDevice(kernel: Kernel, fd: number, request: number, at: number): Task {
+function* controlDevice(kernel: LinuxKernel, fd: number, request: number, at: number): Task {
   const description = kernel.find(fd);
   if (request === IOCTL.FIONBIO) yield* setFlag(description, O.NONBLOCK, kernel.memory.readInt(at) !== 0);
   else if (request === IOCTL.FIOASYNC) yield* setFlag(description, O.ASYNC, kernel.memory.readInt(at) !== 0);
@@ -121,7 +121,7 @@ function setFlag(description: Description, flag: number, isSet: boolean): Task {
   return description.setFlags(isSet ? description.flags | flag : description.flags & ~flag);
 }
 
-function setCloseOnExec({ process }: Kernel, fd: number, isSet: boolean): void {
+function setCloseOnExec({ process }: LinuxKernel, fd: number, isSet: boolean): void {
   if (isSet) process.descriptors.closedOnExec.add(fd);
   else process.descriptors.closedOnExec.delete(fd);
 }

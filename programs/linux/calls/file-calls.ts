@@ -6,13 +6,13 @@ import { FLOCK } from "../abi/flags.ts";
 import { has, int } from "../abi/words.ts";
 import { AssertionFile } from "../descriptors/assertion-file.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { SystemCalls } from "../kernel/task.ts";
 import { changeDirectory, checkOwner, writeFileSystemStatus } from "./path-calls.ts";
 
 const RANGE_FLAGS = 7;
 
-export function createFileCalls(kernel: Kernel): SystemCalls {
+export function createFileCalls(kernel: LinuxKernel): SystemCalls {
   const findFile = (fd: number): TreeFile => {
     const file = kernel.find(fd);
     return file instanceof TreeFile ? file : fail("EINVAL");

@@ -3,14 +3,14 @@
 import { basename } from "node:path";
 import { stopAtGap } from "../abi/errors.ts";
 import { listFunctions } from "../elf/sections.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { SystemCalls } from "../kernel/task.ts";
 
 const RUNTIME_LIBRARY = /^(libc[.-]|libpthread[.-]|ld-musl|libgcc_s[.-]|libunwind[.-])/;
 /** A place may skip one more visit for each `every` that it has reported, so that only busy locks are sampled. */
 const SKIPPED = { every: 16, most: 256, whileAlone: 32 } as const;
 
-export function createHookCalls(kernel: Kernel): SystemCalls {
+export function createHookCalls(kernel: LinuxKernel): SystemCalls {
   const visits = new Map<number, number>();
   return {
     find_function(at) {

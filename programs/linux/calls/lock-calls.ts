@@ -6,14 +6,14 @@ import { getWord, packInts, packWords } from "../abi/words.ts";
 import type { Description } from "../descriptors/description.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
 import { LOCK_TYPE, type RangeLock } from "../kernel/files/range-locks.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Task } from "../kernel/task.ts";
 
 const F = { GETLK: 5, SETLK: 6, SETLKW: 7, OFD_GETLK: 36, OFD_SETLK: 37, OFD_SETLKW: 38 } as const;
 export const LOCK_COMMANDS: readonly number[] = Object.values(F);
 const FLOCK_BYTES = 28;
 
-export function* controlLock(kernel: Kernel, file: Description, command: number, at: number): Task {
+export function* controlLock(kernel: LinuxKernel, file: Description, command: number, at: number): Task {
   if (!(file instanceof TreeFile)) return fail("EINVAL");
   const lock = yield* readLock(kernel, file, command >= F.OFD_GETLK ? file : kernel.process, at);
   if (command === F.GETLK || command === F.OFD_GETLK) {
@@ -27,7 +27,7 @@ export function* controlLock(kernel: Kernel, file: Description, command: number,
   yield* kernel.locks.change(lock, command === F.SETLKW || command === F.OFD_SETLKW);
 }
 
-function* readLock({ memory }: Kernel, file: TreeFile, owner: RangeLock["owner"], at: number): Task<RangeLock> {
+function* readLock({ memory }: LinuxKernel, file: TreeFile, owner: RangeLock["owner"], at: number): Task<RangeLock> {
   const bytes = memory.read(at, FLOCK_BYTES);
   const [type, whence, offset, length] = [
     bytes.readUInt16LE(0),

@@ -6,7 +6,7 @@ import { USER } from "../abi/flags.ts";
 import { int, packInts, packWords } from "../abi/words.ts";
 import { CLOCK } from "../kernel/clocks.ts";
 import { FREE_MEMORY, KERNEL_RELEASE, RESIDENT_KIB } from "../kernel/files/system-texts.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import { readLimits, RESOURCE } from "../kernel/resource-limits.ts";
 import type { SystemCalls } from "../kernel/task.ts";
 import { MACHINE_MEMORY, PROCESSORS } from "../limits.ts";
@@ -33,7 +33,7 @@ const REMEMBERED = [
   { set: PR.SET_THP_DISABLE, get: PR.GET_THP_DISABLE, initial: 0 },
 ];
 
-export function createMachineCalls(kernel: Kernel): SystemCalls {
+export function createMachineCalls(kernel: LinuxKernel): SystemCalls {
   return {
     ...createUserCalls(kernel),
     ...createSchedulingCalls(kernel),
@@ -68,7 +68,7 @@ export function createMachineCalls(kernel: Kernel): SystemCalls {
   };
 }
 
-function createUserCalls(kernel: Kernel): SystemCalls {
+function createUserCalls(kernel: LinuxKernel): SystemCalls {
   const setIds =
     (count: number) =>
     (...ids: number[]): void => {
@@ -102,7 +102,7 @@ function createUserCalls(kernel: Kernel): SystemCalls {
 }
 
 /** Priorities and affinities are remembered, but the seed alone orders the threads. Linux promises no order either. */
-function createSchedulingCalls(kernel: Kernel): SystemCalls {
+function createSchedulingCalls(kernel: LinuxKernel): SystemCalls {
   const settings = new Map<string, number>();
   const keyOf = (name: string, id: number): string => `${name} ${int(id) || kernel.thread.id}`;
   const get = (name: string, id: number, initial = 0): number => settings.get(keyOf(name, id)) ?? initial;
@@ -130,7 +130,7 @@ function createSchedulingCalls(kernel: Kernel): SystemCalls {
   };
 }
 
-function createSettingCalls(kernel: Kernel): SystemCalls {
+function createSettingCalls(kernel: LinuxKernel): SystemCalls {
   const remembered = new Map<number, number>();
   const changeLimits = (given: number, at: number, oldAt: number): void => {
     const { process, memory } = kernel;

@@ -5,7 +5,7 @@ import { MAP, PROT } from "../abi/flags.ts";
 import { has, int } from "../abi/words.ts";
 import { Device, ImageFile } from "../descriptors/system-file.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import { PAGE_BYTES, pageUp } from "../kernel/memory/layout.ts";
 import type { SystemCalls, Task } from "../kernel/task.ts";
 
@@ -26,7 +26,7 @@ interface MapRequest {
   readonly offset: number;
 }
 
-export function createMemoryCalls(kernel: Kernel): SystemCalls {
+export function createMemoryCalls(kernel: LinuxKernel): SystemCalls {
   const shared = kernel.guest.memory;
   return {
     *mmap(address, length, given, flags, fd, offset) {
@@ -74,7 +74,7 @@ export function createMemoryCalls(kernel: Kernel): SystemCalls {
 }
 
 function* mapFile(
-  kernel: Kernel,
+  kernel: LinuxKernel,
   file: TreeFile,
   { fixed, length, protection, isShared, offset }: MapRequest,
 ): Task<number> {

@@ -8,7 +8,7 @@ import { has, int, packWords } from "../abi/words.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
 import { CURRENT_DIRECTORY } from "../kernel/files/files.ts";
 import { readSystemLink } from "../kernel/files/system-files.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import { tolerate, type SystemCall, type SystemCalls, type Task } from "../kernel/task.ts";
 
 const AT = { REMOVEDIR: 0x200, EMPTY_PATH: 0x1000 } as const;
@@ -16,7 +16,7 @@ const EXECUTABLE = { asked: 1, bits: 0o111 } as const;
 const FILE_SYSTEM_TYPE = { local: 0xef53, shared: 0x6969, memory: 0x102_1994 } as const;
 const STATFS = { bytes: 120, blockBytes: 4096, inodes: 1 << 20, longestName: 255 } as const;
 
-export function createPathCalls(kernel: Kernel): SystemCalls {
+export function createPathCalls(kernel: LinuxKernel): SystemCalls {
   const groups = { ...createLookupCalls(kernel), ...createChangingCalls(kernel) };
   const calls: Readonly<Record<keyof typeof groups, SystemCall>> = groups;
   const inCwd =
@@ -51,7 +51,7 @@ export function checkOwner(user: number, group: number): void {
   if ([user, group].some((id) => int(id) !== USER && int(id) !== -1)) fail("EPERM");
 }
 
-export function* writeFileSystemStatus(kernel: Kernel, path: string | undefined, at: number): Task {
+export function* writeFileSystemStatus(kernel: LinuxKernel, path: string | undefined, at: number): Task {
   const { files, launch } = kernel;
   const isOnDisk = path !== undefined && files.isOnDisk(path);
   const { totalBytes, freeBytes } = isOnDisk
@@ -68,12 +68,12 @@ export function* writeFileSystemStatus(kernel: Kernel, path: string | undefined,
   );
 }
 
-export function* changeDirectory(kernel: Kernel, path: string): Task {
+export function* changeDirectory(kernel: LinuxKernel, path: string): Task {
   if ((yield* kernel.files.stat(path)).type !== "directory") fail("ENOTDIR");
   kernel.process.cwd = posix.resolve(path);
 }
 
-function createLookupCalls(kernel: Kernel) {
+function createLookupCalls(kernel: LinuxKernel) {
   const { files } = kernel;
   const stat = (fd: number, at: number, flags: number): Task<FileStatus> => {
     if (!has(flags, AT.EMPTY_PATH) || (at !== 0 && kernel.memory.read(at, 1)[0] !== 0))
@@ -117,7 +117,7 @@ function createLookupCalls(kernel: Kernel) {
   } satisfies SystemCalls;
 }
 
-function createChangingCalls(kernel: Kernel) {
+function createChangingCalls(kernel: LinuxKernel) {
   const { files, unixSockets } = kernel;
   return {
     *mkdirat(fd, at, mode) {

@@ -6,7 +6,7 @@ import { BROKEN, POLL } from "../abi/flags.ts";
 import { has, int, splitRecords } from "../abi/words.ts";
 import { Epoll, EVENT_BYTES } from "../descriptors/epoll.ts";
 import { decodeTime, encodeTime } from "../kernel/clocks.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import { limitOf, RESOURCE } from "../kernel/resource-limits.ts";
 import { NEVER, type Deadline, type SystemCalls, type Task } from "../kernel/task.ts";
 import { readSignalSet } from "./signal-calls.ts";
@@ -17,7 +17,7 @@ const POLLFD_BYTES = 8;
 /** The events that count for each of the three sets of select. */
 const SELECTED = [POLL.IN | BROKEN, POLL.OUT | POLL.ERR, POLL.PRI] as const;
 
-export function createPollCalls(kernel: Kernel): SystemCalls {
+export function createPollCalls(kernel: LinuxKernel): SystemCalls {
   const afterMilliseconds = (timeout: number): Deadline =>
     int(timeout) < 0 ? NEVER : kernel.clocks.after(int(timeout) * MILLISECOND);
   const setMask = (at: number): void => {
@@ -64,17 +64,17 @@ export function createPollCalls(kernel: Kernel): SystemCalls {
   };
 }
 
-function findEpoll(kernel: Kernel, fd: number): Epoll {
+function findEpoll(kernel: LinuxKernel, fd: number): Epoll {
   const epoll = kernel.find(fd);
   return epoll instanceof Epoll ? epoll : fail("EINVAL");
 }
 
-function* awaitEvents(kernel: Kernel, isReady: () => boolean, deadline: Deadline): Task {
+function* awaitEvents(kernel: LinuxKernel, isReady: () => boolean, deadline: Deadline): Task {
   kernel.refusals.noteWork();
   yield* kernel.sleep(isReady, deadline);
 }
 
-function* awaitEpoll(kernel: Kernel, fd: number, at: number, most: number, deadline: Deadline): Task<number> {
+function* awaitEpoll(kernel: LinuxKernel, fd: number, at: number, most: number, deadline: Deadline): Task<number> {
   const epoll = findEpoll(kernel, fd);
   if (most <= 0) fail("EINVAL");
   yield* awaitEvents(kernel, () => epoll.events() !== 0, deadline);
@@ -83,7 +83,7 @@ function* awaitEpoll(kernel: Kernel, fd: number, at: number, most: number, deadl
 
 /** These calls leave the remaining time in their timeout. */
 function* withTimeout(
-  kernel: Kernel,
+  kernel: LinuxKernel,
   at: number,
   unit: number,
   wait: (deadline: Deadline) => Task<number>,
@@ -102,7 +102,7 @@ function* withTimeout(
   }
 }
 
-function* poll(kernel: Kernel, at: number, count: number, deadline: Deadline): Task<number> {
+function* poll(kernel: LinuxKernel, at: number, count: number, deadline: Deadline): Task<number> {
   const { process, memory } = kernel;
   if (count > limitOf(process, RESOURCE.NOFILE)) fail("EINVAL");
   const bytes = memory.read(at, POLLFD_BYTES * count);
@@ -119,7 +119,7 @@ function* poll(kernel: Kernel, at: number, count: number, deadline: Deadline): T
   return entries.filter((entry) => entry.readUInt16LE(6) !== 0).length;
 }
 
-function* select(kernel: Kernel, count: number, places: readonly number[], deadline: Deadline): Task<number> {
+function* select(kernel: LinuxKernel, count: number, places: readonly number[], deadline: Deadline): Task<number> {
   const { process, memory } = kernel;
   if (count < 0) fail("EINVAL");
   const length = 8 * Math.ceil(Math.min(count, limitOf(process, RESOURCE.NOFILE)) / 64);

@@ -3,7 +3,7 @@
 import { fail, stopAtGap } from "../abi/errors.ts";
 import { SIGNAL, SIGNAL_INFO_BYTES } from "../abi/signals.ts";
 import { has, int, packInts } from "../abi/words.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Process } from "../kernel/process.ts";
 import { describeEnd } from "../kernel/processes.ts";
 import { NEVER, type SystemCalls, type Task } from "../kernel/task.ts";
@@ -20,7 +20,7 @@ const DETAILS =
 const WAIT = { NOHANG: 1, EXITED: 4, NOWAIT: 0x100_0000 } as const;
 const ID_TYPE = { ALL: 0, PID: 1, GROUP: 2 } as const;
 
-export function createProcessCalls(kernel: Kernel): SystemCalls {
+export function createProcessCalls(kernel: LinuxKernel): SystemCalls {
   const { processes } = kernel;
   const findProcess = (id: number): Process =>
     int(id) === 0 ? kernel.process : (processes.all.find((each) => each.id === int(id)) ?? fail("ESRCH"));
@@ -76,7 +76,7 @@ function refuseOtherProgram(): never {
 }
 
 function clone(
-  kernel: Kernel,
+  kernel: LinuxKernel,
   flags: number,
   stack: number,
   parentIdAt: number,
@@ -102,7 +102,7 @@ export function isMeant(pid: number, caller: Process, { id, groupId }: Process):
 }
 
 /** Returns undefined if no child has ended and the call must not wait. */
-function* awaitChild(kernel: Kernel, pid: number, options: number): Task<Process | undefined> {
+function* awaitChild(kernel: LinuxKernel, pid: number, options: number): Task<Process | undefined> {
   const { process, processes } = kernel;
   const listChildren = (): Process[] =>
     processes.all.filter((each) => each.parent === process && isMeant(pid, process, each));

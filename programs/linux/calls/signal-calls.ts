@@ -13,7 +13,7 @@ import {
 } from "../abi/signals.ts";
 import { getWord, has, int, packInts, packWords } from "../abi/words.ts";
 import { SignalReader } from "../descriptors/counters.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import { NO_CALL } from "../kernel/process.ts";
 import { popSignalFrame, STACK_STATE, stateOfSignalStack } from "../kernel/signal-frame.ts";
 import type { SystemCalls } from "../kernel/task.ts";
@@ -23,15 +23,15 @@ import { readDeadline } from "./time-calls.ts";
 const HOW = { BLOCK: 0, UNBLOCK: 1, SET: 2 } as const;
 const SMALLEST_STACK = 2048;
 
-export function createSignalCalls(kernel: Kernel): SystemCalls {
+export function createSignalCalls(kernel: LinuxKernel): SystemCalls {
   return { ...createHandlerCalls(kernel), ...createSendingCalls(kernel), ...createWaitingCalls(kernel) };
 }
 
-export function readSignalSet({ memory }: Kernel, at: number): bigint {
+export function readSignalSet({ memory }: LinuxKernel, at: number): bigint {
   return memory.read(at, 8).readBigUInt64LE() & ~UNBLOCKABLE;
 }
 
-function createHandlerCalls(kernel: Kernel): SystemCalls {
+function createHandlerCalls(kernel: LinuxKernel): SystemCalls {
   return {
     rt_sigaction(given, at, oldAt) {
       const { process, memory, signals } = kernel;
@@ -83,7 +83,7 @@ function createHandlerCalls(kernel: Kernel): SystemCalls {
   };
 }
 
-function createSendingCalls(kernel: Kernel): SystemCalls {
+function createSendingCalls(kernel: LinuxKernel): SystemCalls {
   const { processes, signals } = kernel;
   const create = (signal: number, cause: number): SentSignal =>
     createSignalFrom(kernel.process.id, checkSignal(signal), cause);
@@ -111,7 +111,7 @@ function createSendingCalls(kernel: Kernel): SystemCalls {
   };
 }
 
-function createWaitingCalls(kernel: Kernel): SystemCalls {
+function createWaitingCalls(kernel: LinuxKernel): SystemCalls {
   const { signals } = kernel;
   const signalfd4 = (fd: number, at: number, _size: number, flags: number): number => {
     const mask = readSignalSet(kernel, at);

@@ -12,7 +12,7 @@ import { Socket } from "../descriptors/socket.ts";
 import { TcpSocket } from "../descriptors/tcp-socket.ts";
 import { UdpSocket } from "../descriptors/udp-socket.ts";
 import { UnixSocket } from "../descriptors/unix-socket.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { SystemCalls, Task } from "../kernel/task.ts";
 import { readInto, readVectors, writeFrom, type Vector } from "./transfer-calls.ts";
 
@@ -27,7 +27,7 @@ const HEADER = { nameLength: 8, controlLength: 40, flags: 48, sent: 56 } as cons
 /** A control message with descriptors begins with its length, SOL_SOCKET and SCM_RIGHTS. */
 const RIGHTS = { headBytes: 16, kind: packInts(1, 1) } as const;
 
-export function createSocketCalls(kernel: Kernel): SystemCalls {
+export function createSocketCalls(kernel: LinuxKernel): SystemCalls {
   const find = (fd: number): Socket => findSocket(kernel, fd);
   function* accept4(fd: number, at: number, lengthAt: number, flags: number): Task<number> {
     const socket = yield* find(fd).accept(flags & O.NONBLOCK);
@@ -68,7 +68,7 @@ export function createSocketCalls(kernel: Kernel): SystemCalls {
 }
 
 /** Any other family, such as IPv6, fails as in a kernel that was built without it. */
-function createSocket(kernel: Kernel, family: number, flags: number, protocol: number): Socket {
+function createSocket(kernel: LinuxKernel, family: number, flags: number, protocol: number): Socket {
   const type = flags & TYPE_BITS;
   if (family === FAMILY.UNIX) return new UnixSocket(kernel, checkUnixType(type), flags);
   if (family === FAMILY.NETLINK && protocol === PROTOCOL.ROUTE) return new NetlinkSocket(kernel, flags);
@@ -83,23 +83,23 @@ function checkUnixType(flags: number): number {
   return Object.values(SOCKET_TYPE).find((type) => type === (flags & TYPE_BITS)) ?? fail("EINVAL");
 }
 
-function findSocket(kernel: Kernel, fd: number): Socket {
+function findSocket(kernel: LinuxKernel, fd: number): Socket {
   const socket = kernel.find(fd);
   return socket instanceof Socket ? socket : fail("ENOTSOCK");
 }
 
-function readAddress({ memory }: Kernel, at: number, length: number): Buffer {
+function readAddress({ memory }: LinuxKernel, at: number, length: number): Buffer {
   return length >>> 0 > LONGEST_ADDRESS ? fail("EINVAL") : memory.read(at, int(length));
 }
 
 /** Writes as much of a result as there is room for, and then its whole length. */
-function writeSized({ memory }: Kernel, bytes: Buffer = Buffer.alloc(0), at: number, lengthAt: number): void {
+function writeSized({ memory }: LinuxKernel, bytes: Buffer = Buffer.alloc(0), at: number, lengthAt: number): void {
   if (at === 0) return;
   memory.write(at, bytes.subarray(0, memory.readInt(lengthAt)));
   memory.writeInts(lengthAt, bytes.length);
 }
 
-function createMessageCalls(kernel: Kernel): SystemCalls {
+function createMessageCalls(kernel: LinuxKernel): SystemCalls {
   function* receive(fd: number, vectors: readonly Vector[], transfer: Transfer): Task<number> {
     const socket = findSocket(kernel, fd);
     if (has(transfer.flags, MSG.OOB)) fail("EINVAL");
@@ -164,7 +164,7 @@ function createMessageCalls(kernel: Kernel): SystemCalls {
 }
 
 /** Returns the files in the control messages of sendmsg, each with one more reference. */
-function readPassed(kernel: Kernel, control: Buffer): Description[] {
+function readPassed(kernel: LinuxKernel, control: Buffer): Description[] {
   const passed: Description[] = [];
   for (let rest = control; rest.length >= RIGHTS.headBytes;) {
     const length = getWord(rest, 0);

@@ -4,7 +4,7 @@ import { fail, stopAtGap } from "../abi/errors.ts";
 import { has, int } from "../abi/words.ts";
 import { CLOCK } from "../kernel/clocks.ts";
 import { ALL_BITS } from "../kernel/futexes.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { SystemCalls, Task } from "../kernel/task.ts";
 import { readDeadline } from "./time-calls.ts";
 
@@ -20,7 +20,7 @@ const FUTEX = {
 } as const;
 const ARCH = { SET_GS: 0x1001, SET_FS: 0x1002, GET_FS: 0x1003 } as const;
 
-export function createThreadCalls(kernel: Kernel): SystemCalls {
+export function createThreadCalls(kernel: LinuxKernel): SystemCalls {
   return {
     gettid: () => kernel.thread.id,
     set_tid_address(at) {
@@ -49,7 +49,7 @@ export function createThreadCalls(kernel: Kernel): SystemCalls {
 
 /** @param fourth a timeout, or the number of threads to move @param sixth a set of bits, or the value to expect */
 function futex(
-  kernel: Kernel,
+  kernel: LinuxKernel,
   at: number,
   operation: number,
   value: number,

@@ -6,7 +6,7 @@ import { CAUSE, createSignal, SIGNAL } from "../abi/signals.ts";
 import { has, int, packInts, packWords } from "../abi/words.ts";
 import { TimerCounter } from "../descriptors/counters.ts";
 import { CLOCK, decodeTime, encodeTime, Timer } from "../kernel/clocks.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import { NEVER, type Deadline, type SystemCalls, type Task } from "../kernel/task.ts";
 
 const ABSOLUTE = 1;
@@ -17,7 +17,7 @@ const TICK = 10 * MILLISECOND;
 /** A thread that keeps yielding pauses for a time that doubles, so that it costs little to wait for a slow disk. */
 const YIELD = { first: 4 * MICROSECOND, doublings: 8 } as const;
 
-export function createTimeCalls(kernel: Kernel): SystemCalls {
+export function createTimeCalls(kernel: LinuxKernel): SystemCalls {
   const { clocks } = kernel;
   return {
     ...createIntervalTimerCalls(kernel),
@@ -41,7 +41,7 @@ export function createTimeCalls(kernel: Kernel): SystemCalls {
 }
 
 /** Reads a timespec; a null pointer means no timeout. @param clock makes it a time of that clock, and not a duration */
-export function readDeadline({ memory, clocks }: Kernel, at: number, clock?: number): Deadline {
+export function readDeadline({ memory, clocks }: LinuxKernel, at: number, clock?: number): Deadline {
   if (at === 0) return NEVER;
   const time = decodeTime(memory.read(at, 16));
   if (clock === undefined) return clocks.after(Number(time));
@@ -50,11 +50,11 @@ export function readDeadline({ memory, clocks }: Kernel, at: number, clock?: num
   return clocks.at(clock, time);
 }
 
-export function giveWay(kernel: Kernel): Task {
+export function giveWay(kernel: LinuxKernel): Task {
   return kernel.pause(YIELD.first << Math.min(kernel.thread.yields++, YIELD.doublings));
 }
 
-function* sleep(kernel: Kernel, deadline: Deadline, restAt: number): Task {
+function* sleep(kernel: LinuxKernel, deadline: Deadline, restAt: number): Task {
   try {
     if (deadline() > kernel.clocks.now) yield* kernel.sleep(() => false, deadline);
     else yield* giveWay(kernel);
@@ -66,7 +66,7 @@ function* sleep(kernel: Kernel, deadline: Deadline, restAt: number): Task {
 }
 
 /** Writes an itimerspec, or with a `unit` of 1000 nanoseconds an itimerval. */
-function writeSetting({ memory }: Kernel, { interval, remaining }: Timer, at: number, unit = 1): void {
+function writeSetting({ memory }: LinuxKernel, { interval, remaining }: Timer, at: number, unit = 1): void {
   memory.writeIfWanted(
     at,
     Buffer.concat([encodeTime(interval, unit), encodeTime(Math.ceil(remaining / unit) * unit, unit)]),
@@ -74,7 +74,7 @@ function writeSetting({ memory }: Kernel, { interval, remaining }: Timer, at: nu
 }
 
 /** @param clock makes the first expiry a time of that clock, and not a duration */
-function changeSetting(kernel: Kernel, timer: Timer, at: number, oldAt: number, clock?: number, unit = 1): void {
+function changeSetting(kernel: LinuxKernel, timer: Timer, at: number, oldAt: number, clock?: number, unit = 1): void {
   const { memory, clocks } = kernel;
   const bytes = memory.read(at, 32);
   const [interval, first] = [decodeTime(bytes, unit), decodeTime(bytes.subarray(16), unit)];
@@ -83,7 +83,7 @@ function changeSetting(kernel: Kernel, timer: Timer, at: number, oldAt: number, 
   else timer.set(clock === undefined ? clocks.after(Number(first)) : clocks.at(clock, first), Number(interval));
 }
 
-function createIntervalTimerCalls(kernel: Kernel): SystemCalls {
+function createIntervalTimerCalls(kernel: LinuxKernel): SystemCalls {
   const findAlarm = (): Timer => {
     const { process, clocks, signals } = kernel;
     const timer =
@@ -112,7 +112,7 @@ function createIntervalTimerCalls(kernel: Kernel): SystemCalls {
   };
 }
 
-function createTimerCalls(kernel: Kernel): SystemCalls {
+function createTimerCalls(kernel: LinuxKernel): SystemCalls {
   const details = new WeakMap<Timer, { readonly clock: number; overrun: number }>();
   const findTimer = (id: number): Timer =>
     (int(id) < 0 ? undefined : kernel.process.timers.get(int(id))) ?? fail("EINVAL");

@@ -7,7 +7,7 @@ import { createSignalFrom, SIGNAL } from "../abi/signals.ts";
 import { has, int } from "../abi/words.ts";
 import type { Description, Transfer } from "../descriptors/description.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { SystemCalls, Task } from "../kernel/task.ts";
 
 /** An address and a length. */
@@ -17,7 +17,7 @@ const MAX_VECTORS = 1024;
 const RWF = { DSYNC: 2, SYNC: 4 } as const;
 const SENDFILE_BYTES = 1 << 16;
 
-export function createTransferCalls(kernel: Kernel): SystemCalls {
+export function createTransferCalls(kernel: LinuxKernel): SystemCalls {
   const read = (fd: number, vectors: readonly Vector[], position?: number): Task<number> =>
     readInto(kernel, kernel.find(fd), vectors, { flags: 0, position });
   const write = (fd: number, vectors: readonly Vector[], position?: number): Task<number> =>
@@ -52,7 +52,7 @@ export function createTransferCalls(kernel: Kernel): SystemCalls {
   };
 }
 
-export function readVectors({ memory }: Kernel, at: number, given: number): Vector[] {
+export function readVectors({ memory }: LinuxKernel, at: number, given: number): Vector[] {
   const count = int(given);
   if (count < 0 || count > MAX_VECTORS) fail("EINVAL");
   const words = memory.readWords(at, 2 * count);
@@ -61,7 +61,7 @@ export function readVectors({ memory }: Kernel, at: number, given: number): Vect
 
 /** Writes with the flags of pwritev2. Linux answers EOPNOTSUPP for a flag that a file system does not know. */
 export function* writeWithFlags(
-  kernel: Kernel,
+  kernel: LinuxKernel,
   file: Description,
   vectors: readonly Vector[],
   position: number | undefined,
@@ -74,7 +74,7 @@ export function* writeWithFlags(
 }
 
 export function* readInto(
-  kernel: Kernel,
+  kernel: LinuxKernel,
   from: Description,
   vectors: readonly Vector[],
   transfer: Transfer,
@@ -89,7 +89,7 @@ export function* readInto(
 }
 
 export function writeFrom(
-  kernel: Kernel,
+  kernel: LinuxKernel,
   to: Description,
   vectors: readonly Vector[],
   transfer: Transfer,
@@ -104,7 +104,7 @@ export function writeFrom(
   return writeBytes(kernel, to, parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts), transfer);
 }
 
-function* writeBytes(kernel: Kernel, to: Description, bytes: Buffer, transfer: Transfer): Task<number> {
+function* writeBytes(kernel: LinuxKernel, to: Description, bytes: Buffer, transfer: Transfer): Task<number> {
   try {
     return yield* to.write(bytes, transfer);
   } catch (error) {

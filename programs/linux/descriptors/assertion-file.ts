@@ -1,5 +1,5 @@
 import { ASSERTION_FILE } from "../../program.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Task } from "../kernel/task.ts";
 import { Device } from "./system-file.ts";
 
@@ -12,7 +12,7 @@ const PSEUDO_TERMINAL = [136, 0] as const;
  * Unlike a terminal, it can be truncated and synced, without which the SDK for Go gives up.
  */
 export class AssertionFile extends Device {
-  constructor(kernel: Kernel, flags: number) {
+  constructor(kernel: LinuxKernel, flags: number) {
     super(kernel, flags, ASSERTION_FILE, { numbers: PSEUDO_TERMINAL, produce: () => new Uint8Array() });
   }
 

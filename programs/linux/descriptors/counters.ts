@@ -5,7 +5,7 @@ import { O, READABLE, WRITABLE } from "../abi/flags.ts";
 import { CAUSE, SIGNAL, SIGNAL_INFO_BYTES, type SentSignal } from "../abi/signals.ts";
 import { has, packWords } from "../abi/words.ts";
 import { Timer } from "../kernel/clocks.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Thread } from "../kernel/process.ts";
 import { NEVER, type Task } from "../kernel/task.ts";
 import { Description } from "./description.ts";
@@ -18,7 +18,7 @@ export class EventCounter extends Description {
   private readonly isSemaphore: boolean;
   private count: bigint;
 
-  constructor(kernel: Kernel, count: number, flags: number) {
+  constructor(kernel: LinuxKernel, count: number, flags: number) {
     super(kernel, O.RDWR | (flags & O.NONBLOCK));
     this.isSemaphore = has(flags, EFD_SEMAPHORE);
     this.count = BigInt(count);
@@ -59,7 +59,7 @@ export class TimerCounter extends Description {
   readonly timer: Timer;
   expirations = 0;
 
-  constructor(kernel: Kernel, clock: number, flags: number) {
+  constructor(kernel: LinuxKernel, clock: number, flags: number) {
     super(kernel, O.RDWR | (flags & O.NONBLOCK));
     this.clock = clock;
     this.timer = new Timer(kernel.clocks, (count) => {
@@ -90,7 +90,7 @@ export class SignalReader extends Description {
   mask = 0n;
   private thread: Thread;
 
-  constructor(kernel: Kernel, flags: number) {
+  constructor(kernel: LinuxKernel, flags: number) {
     super(kernel, O.RDWR | (flags & O.NONBLOCK));
     this.thread = kernel.thread;
     kernel.signals.readers.add(this);

@@ -4,7 +4,7 @@ import type { DirectoryEntry, FileStatus } from "../abi/file-status.ts";
 import { BROKEN, MSG, O, READABLE, SEEK, WRITABLE } from "../abi/flags.ts";
 import { CAUSE, createSignal, SIGNAL } from "../abi/signals.ts";
 import { has } from "../abi/words.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Process } from "../kernel/process.ts";
 import { NEVER, type Task } from "../kernel/task.ts";
 
@@ -42,10 +42,10 @@ export abstract class Description {
   readonly watchers = new Set<Watcher>();
   /** Whether it has a position. Such a file is always ready, and epoll refuses it. */
   readonly isSeekable: boolean = false;
-  protected readonly kernel: Kernel;
+  protected readonly kernel: LinuxKernel;
   private references = 0;
 
-  constructor(kernel: Kernel, flags: number) {
+  constructor(kernel: LinuxKernel, flags: number) {
     this.kernel = kernel;
     this.flags = flags & ~(O.CREAT | O.EXCL | O.NOCTTY | O.TRUNC | O.CLOEXEC);
   }

@@ -1,7 +1,7 @@
 import { fail } from "../abi/errors.ts";
 import { BROKEN, O, READABLE } from "../abi/flags.ts";
 import { has, packInts } from "../abi/words.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Task } from "../kernel/task.ts";
 import { Description, type Watcher } from "./description.ts";
 
@@ -21,7 +21,7 @@ export class Epoll extends Description {
   private readonly entries = new Set<Entry>();
   private readonly queue = new Set<Entry>();
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: LinuxKernel) {
     super(kernel, O.RDWR);
   }
 

@@ -3,7 +3,7 @@ import { fail, stopAtGap } from "../abi/errors.ts";
 import { READABLE, WRITABLE } from "../abi/flags.ts";
 import { FAMILY, SOCKET_TYPE } from "../abi/socket-address.ts";
 import { has, packInts } from "../abi/words.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Task } from "../kernel/task.ts";
 import { Channel } from "./channel.ts";
 import type { Transfer } from "./description.ts";
@@ -32,7 +32,7 @@ export class NetlinkSocket extends Socket {
   private readonly replies = new Channel(Infinity, true);
   private readonly id: number;
 
-  constructor(kernel: Kernel, flags: number) {
+  constructor(kernel: LinuxKernel, flags: number) {
     super(kernel, FAMILY.NETLINK, SOCKET_TYPE.DGRAM, flags);
     this.id = kernel.process.id;
     this.localAddress = packInts(FAMILY.NETLINK, this.id, 0);

@@ -1,7 +1,7 @@
 import { fail } from "../abi/errors.ts";
 import type { FileStatus } from "../abi/file-status.ts";
 import { O, POLL, READABLE, WRITABLE } from "../abi/flags.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Task } from "../kernel/task.ts";
 import { Channel } from "./channel.ts";
 import { Description, type Transfer } from "./description.ts";
@@ -14,13 +14,13 @@ const PIPE_BUF = 4096;
 export class Pipe extends Description {
   private readonly channel: Channel;
 
-  private constructor(kernel: Kernel, flags: number, channel: Channel) {
+  private constructor(kernel: LinuxKernel, flags: number, channel: Channel) {
     super(kernel, flags);
     this.channel = channel;
   }
 
   /** Returns the end for reading and the end for writing. */
-  static create(kernel: Kernel, flags: number): Description[] {
+  static create(kernel: LinuxKernel, flags: number): Description[] {
     const channel = new Channel(PIPE_CAPACITY);
     channel.reader = new Pipe(kernel, flags | O.RDONLY, channel);
     channel.writer = new Pipe(kernel, flags | O.WRONLY, channel);

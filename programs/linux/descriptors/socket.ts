@@ -3,7 +3,7 @@ import { fail, type Errno } from "../abi/errors.ts";
 import type { FileStatus } from "../abi/file-status.ts";
 import { O, READABLE, WRITABLE } from "../abi/flags.ts";
 import { decodeTime } from "../kernel/clocks.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Task } from "../kernel/task.ts";
 import { Description } from "./description.ts";
 import type { OptionName } from "./socket-options.ts";
@@ -15,7 +15,7 @@ export abstract class Socket extends Description {
   /** The options that the program has set, with the bytes that it gave. */
   readonly options = new Map<OptionName, Buffer>();
 
-  constructor(kernel: Kernel, family: number, type: number, flags: number) {
+  constructor(kernel: LinuxKernel, family: number, type: number, flags: number) {
     super(kernel, O.RDWR | (flags & O.NONBLOCK));
     this.family = family;
     this.type = type;

@@ -3,14 +3,14 @@
 import { STDERR } from "../../process/calls.ts";
 import type { FileStatus } from "../abi/file-status.ts";
 import { O, READABLE, WRITABLE } from "../abi/flags.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Task } from "../kernel/task.ts";
 import { Description } from "./description.ts";
 
 export class StandardInput extends Description {
   private noticed: Buffer | undefined;
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: LinuxKernel) {
     super(kernel, O.RDONLY);
   }
 
@@ -44,7 +44,7 @@ export class StandardInput extends Description {
 export class StandardOutput extends Description {
   private readonly fd: number;
 
-  constructor(kernel: Kernel, fd: number) {
+  constructor(kernel: LinuxKernel, fd: number) {
     super(kernel, O.WRONLY);
     this.fd = fd;
   }

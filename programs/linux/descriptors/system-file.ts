@@ -4,7 +4,7 @@ import { fail } from "../abi/errors.ts";
 import { DEVICE, type DirectoryEntry, type FileStatus } from "../abi/file-status.ts";
 import { O, SEEK } from "../abi/flags.ts";
 import { readRange, type Image } from "../elf/image.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Task } from "../kernel/task.ts";
 import { Description, type Transfer } from "./description.ts";
 
@@ -12,7 +12,7 @@ abstract class SystemFile extends Description {
   override path: string;
   override readonly isSeekable = true;
 
-  constructor(kernel: Kernel, flags: number, path: string) {
+  constructor(kernel: LinuxKernel, flags: number, path: string) {
     super(kernel, flags);
     this.path = path;
   }
@@ -49,7 +49,7 @@ abstract class ReadOnlyFile extends SystemFile {
 export class TextFile extends ReadOnlyFile {
   private readonly content: Buffer;
 
-  constructor(kernel: Kernel, path: string, content: string) {
+  constructor(kernel: LinuxKernel, path: string, content: string) {
     super(kernel, O.RDONLY, path);
     this.content = Buffer.from(content);
   }
@@ -67,7 +67,7 @@ export class TextFile extends ReadOnlyFile {
 export class ImageFile extends ReadOnlyFile {
   readonly image: Image;
 
-  constructor(kernel: Kernel, path: string, image: Image) {
+  constructor(kernel: LinuxKernel, path: string, image: Image) {
     super(kernel, O.RDONLY, path);
     this.image = image;
   }
@@ -88,14 +88,14 @@ export class ImageFile extends ReadOnlyFile {
 export interface DeviceDriver {
   /** Programs check the numbers: daemon(3) fails if /dev/null has others. */
   readonly numbers: readonly [major: number, minor: number];
-  readonly produce: (kernel: Kernel, length: number) => Uint8Array;
+  readonly produce: (kernel: LinuxKernel, length: number) => Uint8Array;
 }
 
 /** A device such as /dev/null, which discards what is written. */
 export class Device extends SystemFile {
   private readonly driver: DeviceDriver;
 
-  constructor(kernel: Kernel, flags: number, path: string, driver: DeviceDriver) {
+  constructor(kernel: LinuxKernel, flags: number, path: string, driver: DeviceDriver) {
     super(kernel, flags, path);
     this.driver = driver;
   }
@@ -121,7 +121,7 @@ export class SystemDirectory extends SystemFile {
   private readonly entries: readonly DirectoryEntry[];
 
   /** @param below the relative paths of all files in it and in its subdirectories */
-  constructor(kernel: Kernel, path: string, below: readonly string[]) {
+  constructor(kernel: LinuxKernel, path: string, below: readonly string[]) {
     super(kernel, O.RDONLY, path);
     const names = new Set([".", "..", ...below.map((each) => each.split("/")[0] as string)]);
     this.entries = [...names].map((name) => ({ name, inode: 1, type: below.includes(name) ? "other" : "directory" }));

@@ -14,7 +14,7 @@ import {
   type InternetAddress,
 } from "../abi/socket-address.ts";
 import { has } from "../abi/words.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import { tolerate, type Task } from "../kernel/task.ts";
 import type { Transfer } from "./description.ts";
 import type { OptionName } from "./socket-options.ts";
@@ -49,7 +49,7 @@ export class TcpSocket extends Socket {
   /** Undefined while the socket is new. Listeners with SO_REUSEPORT share one. */
   private buffer: SocketBuffer | undefined;
 
-  constructor(kernel: Kernel, flags: number) {
+  constructor(kernel: LinuxKernel, flags: number) {
     super(kernel, FAMILY.INET, SOCKET_TYPE.STREAM, flags);
   }
 
@@ -230,7 +230,7 @@ export class TcpSocket extends Socket {
   }
 }
 
-export function checkOwnAddress({ launch }: Kernel, ip: string): void {
+export function checkOwnAddress({ launch }: LinuxKernel, ip: string): void {
   if (!isWildcard(ip) && !isLoopback(ip) && ip !== ipOfHost(launch.hosts, launch.hostName)) fail("EADDRNOTAVAIL");
 }
 

@@ -5,7 +5,7 @@ import type { DirectoryEntry, FileStatus } from "../abi/file-status.ts";
 import { FLOCK, O, SEEK } from "../abi/flags.ts";
 import { has } from "../abi/words.ts";
 import { toDescriptorFlags } from "../kernel/files/open-flags.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Process } from "../kernel/process.ts";
 import { tolerate, waitUninterruptibly, type Task } from "../kernel/task.ts";
 import { Description, type Transfer } from "./description.ts";
@@ -28,7 +28,7 @@ export class TreeFile extends Description {
   private isPositionInUse = false;
   private isClosed = false;
 
-  constructor(kernel: Kernel, handle: number, path: string, flags: number) {
+  constructor(kernel: LinuxKernel, handle: number, path: string, flags: number) {
     super(kernel, flags | O.LARGEFILE);
     this.handle = handle;
     this.path = path;

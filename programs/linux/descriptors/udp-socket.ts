@@ -9,7 +9,7 @@ import {
   SOCKET_TYPE,
   type InternetAddress,
 } from "../abi/socket-address.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Task } from "../kernel/task.ts";
 import type { Transfer } from "./description.ts";
 import { Socket } from "./socket.ts";
@@ -28,7 +28,7 @@ export class UdpSocket extends Socket {
   private peer: InternetAddress | undefined;
   private error: Errno | undefined;
 
-  constructor(kernel: Kernel, flags: number) {
+  constructor(kernel: LinuxKernel, flags: number) {
     super(kernel, FAMILY.INET, SOCKET_TYPE.DGRAM, flags);
   }
 

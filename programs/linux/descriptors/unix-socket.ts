@@ -2,7 +2,7 @@ import { posix } from "node:path";
 import { fail, stopAtGap, type Errno } from "../abi/errors.ts";
 import { POLL, READABLE, WRITABLE } from "../abi/flags.ts";
 import { decodeUnixAddress, encodeUnixAddress, FAMILY, isAbstract, SOCKET_TYPE } from "../abi/socket-address.ts";
-import type { Kernel } from "../kernel/kernel.ts";
+import type { LinuxKernel } from "../kernel/kernel.ts";
 import { tolerate, type Task } from "../kernel/task.ts";
 import { Channel, releaseAll } from "./channel.ts";
 import type { Transfer } from "./description.ts";
@@ -22,14 +22,14 @@ export class UnixSocket extends Socket {
   private backlog: UnixSocket[] | undefined;
   private error: Errno | undefined;
 
-  constructor(kernel: Kernel, type: number, flags: number, creatorId = kernel.process.id) {
+  constructor(kernel: LinuxKernel, type: number, flags: number, creatorId = kernel.process.id) {
     super(kernel, FAMILY.UNIX, type, flags);
     this.creatorId = creatorId;
     this.incoming = new Channel(CAPACITY, type !== SOCKET_TYPE.STREAM);
     this.incoming.reader = this;
   }
 
-  static createPair(kernel: Kernel, type: number, flags: number): UnixSocket[] {
+  static createPair(kernel: LinuxKernel, type: number, flags: number): UnixSocket[] {
     const [one, other] = [new UnixSocket(kernel, type, flags), new UnixSocket(kernel, type, flags)];
     one.join(other);
     return [one, other];

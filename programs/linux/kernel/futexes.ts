@@ -1,6 +1,6 @@
 import { codeOf, fail } from "../abi/errors.ts";
 import { int } from "../abi/words.ts";
-import type { Kernel } from "./kernel.ts";
+import type { LinuxKernel } from "./kernel.ts";
 import type { Process, Thread } from "./process.ts";
 import { NEVER, type Deadline, type Task } from "./task.ts";
 
@@ -16,10 +16,10 @@ interface Waiter {
 
 /** The threads that wait in futex(2), oldest first. */
 export class Futexes {
-  private readonly kernel: Kernel;
+  private readonly kernel: LinuxKernel;
   private readonly waiters = new Set<Waiter>();
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: LinuxKernel) {
     this.kernel = kernel;
   }
 

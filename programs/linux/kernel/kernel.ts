@@ -26,7 +26,7 @@ import { NEVER, type Deadline, type Task } from "./task.ts";
 const TIMER_SLACK = 50 * MICROSECOND;
 
 /** What Linux would know about one machine, from the start of a program to its end. */
-export class Kernel {
+export class LinuxKernel {
   readonly guest: Guest<SharedMemory>;
   readonly launch: Launch<LinuxProgram>;
   /** The choices of the scheduler have a stream of their own, so that a program's random numbers do not shift them. */

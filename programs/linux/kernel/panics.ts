@@ -1,7 +1,7 @@
 import { nameOfSignal } from "../abi/signals.ts";
 import { nameFrames } from "../stack/name-frames.ts";
 import { unwind } from "../stack/unwind.ts";
-import type { Kernel } from "./kernel.ts";
+import type { LinuxKernel } from "./kernel.ts";
 import type { Process, Thread } from "./process.ts";
 
 /**
@@ -24,11 +24,11 @@ interface Panic {
 
 /** Reports the failures that a program survives: a panic of Rust in a thread or task, and the crash of a forked process. */
 export class Panics {
-  private readonly kernel: Kernel;
+  private readonly kernel: LinuxKernel;
   /** The latest panic of each process, until it is known whether the process survives it. */
   private readonly pending = new Map<Process, Panic>();
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: LinuxKernel) {
     this.kernel = kernel;
   }
 

@@ -14,7 +14,7 @@ import { has } from "../abi/words.ts";
 import { StandardOutput } from "../descriptors/standard-streams.ts";
 import { MAX_PROCESSES, MAX_THREADS } from "../limits.ts";
 import { nameFrames } from "../stack/name-frames.ts";
-import type { Kernel } from "./kernel.ts";
+import type { LinuxKernel } from "./kernel.ts";
 import { Process, Thread } from "./process.ts";
 import { NEVER, waitUninterruptibly, type Task } from "./task.ts";
 
@@ -27,12 +27,12 @@ export class Processes {
   readonly threads: Thread[] = [];
   /** Set when the program has ended. */
   ending: Ending | undefined;
-  private readonly kernel: Kernel;
+  private readonly kernel: LinuxKernel;
   /** The process with which the program ends. */
   private main: Process | undefined;
   private lastId = 0;
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: LinuxKernel) {
     this.kernel = kernel;
   }
 

@@ -1,6 +1,6 @@
 import { CallError, DISK_ERRORS } from "../../process/calls.ts";
 import { Refusal, stopAtGap } from "../abi/errors.ts";
-import type { Kernel } from "./kernel.ts";
+import type { LinuxKernel } from "./kernel.ts";
 import type { Thread } from "./process.ts";
 
 /**
@@ -8,11 +8,11 @@ import type { Thread } from "./process.ts";
  * not its bug. The thread that ends the program need not be the refused one, which may have passed its error on.
  */
 export class Refusals {
-  private readonly kernel: Kernel;
+  private readonly kernel: LinuxKernel;
   /** The latest refusal of each thread, with the other threads that have worked since. */
   private readonly recent = new Map<Thread, { readonly refusal: Refusal; readonly workers: WeakSet<Thread> }>();
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: LinuxKernel) {
     this.kernel = kernel;
   }
 

@@ -6,7 +6,7 @@ import { packWords } from "../abi/words.ts";
 import { giveWay } from "../calls/time-calls.ts";
 import { MAX_BUSY_SECONDS, MAX_RESIDENT_GIB } from "../limits.ts";
 import { REPORT, type Report } from "../sealed/protocol.ts";
-import type { Kernel } from "./kernel.ts";
+import type { LinuxKernel } from "./kernel.ts";
 import { NO_CALL, type Thread } from "./process.ts";
 import type { SystemCall, Task } from "./task.ts";
 
@@ -16,11 +16,11 @@ const SCHED_YIELD = numberOfCall("sched_yield");
 
 /** Runs the threads of a machine one at a time, each from one system call to the next, in an order that the seed chooses. */
 export class Scheduler {
-  private readonly kernel: Kernel;
+  private readonly kernel: LinuxKernel;
   private readonly calls: ReadonlyMap<number, SystemCall>;
   private readonly switchGap: number;
 
-  constructor(kernel: Kernel, calls: ReadonlyMap<number, SystemCall>) {
+  constructor(kernel: LinuxKernel, calls: ReadonlyMap<number, SystemCall>) {
     this.kernel = kernel;
     this.calls = calls;
     this.switchGap = kernel.random.scheduler.pick(SWITCH_GAPS);

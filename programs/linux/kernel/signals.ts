@@ -18,7 +18,7 @@ import {
 import { has } from "../abi/words.ts";
 import type { Description } from "../descriptors/description.ts";
 import { unwind } from "../stack/unwind.ts";
-import type { Kernel } from "./kernel.ts";
+import type { LinuxKernel } from "./kernel.ts";
 import type { Process, Thread } from "./process.ts";
 import { pushSignalFrame } from "./signal-frame.ts";
 
@@ -30,9 +30,9 @@ const SYSCALL_BYTES = 2;
 export class Signals {
   /** The descriptions of signalfd. */
   readonly readers = new Set<Description>();
-  private readonly kernel: Kernel;
+  private readonly kernel: LinuxKernel;
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: LinuxKernel) {
     this.kernel = kernel;
   }
 

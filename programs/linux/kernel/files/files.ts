@@ -7,7 +7,7 @@ import { O } from "../../abi/flags.ts";
 import { has, int } from "../../abi/words.ts";
 import type { Description } from "../../descriptors/description.ts";
 import { TreeFile } from "../../descriptors/tree-file.ts";
-import type { Kernel } from "../kernel.ts";
+import type { LinuxKernel } from "../kernel.ts";
 import { tolerate, waitUninterruptibly, type Task } from "../task.ts";
 import { toOpenArguments } from "./open-flags.ts";
 import { isSystemPath, openSystemFile } from "./system-files.ts";
@@ -22,9 +22,9 @@ export class Files {
   /** The simulated disks store no permissions, so these are kept by path. They are not enforced. */
   readonly permissions: Map<string, number>;
   readonly opened = new Set<TreeFile>();
-  private readonly kernel: Kernel;
+  private readonly kernel: LinuxKernel;
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: LinuxKernel) {
     this.kernel = kernel;
     this.permissions = kernel.launch.permissions;
   }

@@ -1,7 +1,7 @@
 import { fail, stopAtGap } from "../../abi/errors.ts";
 import { FLOCK } from "../../abi/flags.ts";
 import type { TreeFile } from "../../descriptors/tree-file.ts";
-import type { Kernel } from "../kernel.ts";
+import type { LinuxKernel } from "../kernel.ts";
 import type { Process } from "../process.ts";
 import { NEVER, type Task } from "../task.ts";
 
@@ -24,11 +24,11 @@ export interface RangeLock {
  * the strongest lock that any process of this machine has.
  */
 export class RangeLocks {
-  private readonly kernel: Kernel;
+  private readonly kernel: LinuxKernel;
   private held: readonly RangeLock[] = [];
   private readonly wanted = new Set<RangeLock>();
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: LinuxKernel) {
     this.kernel = kernel;
   }
 

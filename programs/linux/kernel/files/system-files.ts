@@ -8,7 +8,7 @@ import { has } from "../../abi/words.ts";
 import { AssertionFile } from "../../descriptors/assertion-file.ts";
 import type { Description } from "../../descriptors/description.ts";
 import { Device, ImageFile, SystemDirectory, TextFile, type DeviceDriver } from "../../descriptors/system-file.ts";
-import type { Kernel } from "../kernel.ts";
+import type { LinuxKernel } from "../kernel.ts";
 import { LIBRARY_FOLDER, OWN_FOLDER } from "../memory/loader.ts";
 import { SYSTEM_TEXTS } from "./system-texts.ts";
 
@@ -24,13 +24,13 @@ const DEVICES: Readonly<Record<string, DeviceDriver>> = {
 };
 
 /** Whether a path can only be a system file. */
-export function isSystemPath({ launch }: Kernel, path: string): boolean {
+export function isSystemPath({ launch }: LinuxKernel, path: string): boolean {
   const isWithin = (folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
   return (ROOTS.some(isWithin) && !isWithin(launch.mountPoint)) || LOADER_SETTINGS.includes(path);
 }
 
 /** Returns undefined if there is no such file. */
-export function openSystemFile(kernel: Kernel, given: string, flags: number): Description | undefined {
+export function openSystemFile(kernel: LinuxKernel, given: string, flags: number): Description | undefined {
   const path = toOwnPath(kernel, given);
   const fd = STREAMS.includes(path) ? STREAMS.indexOf(path) : /^\/(?:dev|proc\/self)\/fd\/([012])$/.exec(path)?.[1];
   if (fd !== undefined) return kernel.find(Number(fd));
@@ -45,7 +45,7 @@ export function openSystemFile(kernel: Kernel, given: string, flags: number): De
 }
 
 /** Returns the target of one of the few symbolic links that there are. */
-export function readSystemLink(kernel: Kernel, given: string): string | undefined {
+export function readSystemLink(kernel: LinuxKernel, given: string): string | undefined {
   const path = toOwnPath(kernel, given);
   if (path === "/proc/self/exe") return kernel.loader.programPath;
   if (path === "/proc/self/cwd") return kernel.process.cwd;
@@ -53,11 +53,11 @@ export function readSystemLink(kernel: Kernel, given: string): string | undefine
   return fd === undefined ? undefined : kernel.process.descriptors.get(Number(fd))?.path;
 }
 
-function toOwnPath({ process }: Kernel, path: string): string {
+function toOwnPath({ process }: LinuxKernel, path: string): string {
   return posix.resolve(path).replace(new RegExp(`^/proc/${process.id}(?=/|$)`), "/proc/self");
 }
 
-function openReadOnly(kernel: Kernel, path: string): Description | undefined {
+function openReadOnly(kernel: LinuxKernel, path: string): Description | undefined {
   const { loader, process } = kernel;
   const describe = SYSTEM_TEXTS[path];
   if (describe !== undefined) return new TextFile(kernel, path, describe(kernel));

@@ -5,7 +5,7 @@ import { ipOfHost, LOOPBACK } from "../../../process/sockets/addresses.ts";
 import { USER } from "../../abi/flags.ts";
 import { MACHINE_MEMORY, PROCESSORS } from "../../limits.ts";
 import { CLOCK } from "../clocks.ts";
-import type { Kernel } from "../kernel.ts";
+import type { LinuxKernel } from "../kernel.ts";
 import { LAYOUT, PAGE_BYTES, pageDown, pageUp, STACK_BYTES } from "../memory/layout.ts";
 
 export const KERNEL_RELEASE = "6.1.0";
@@ -20,7 +20,7 @@ const ALL_CORES = `0-${PROCESSORS - 1}`;
 const lines = (...texts: readonly (string | number)[]): string => texts.map((text) => `${text}\n`).join("");
 const zeros = (count: number): string => Array.from({ length: count }, () => 0).join(" ");
 
-export const SYSTEM_TEXTS: Readonly<Record<string, (kernel: Kernel) => string>> = {
+export const SYSTEM_TEXTS: Readonly<Record<string, (kernel: LinuxKernel) => string>> = {
   "/etc/hosts": ({ launch: { hosts } }) =>
     lines(`${LOOPBACK} localhost`, ...hosts.map((name) => `${ipOfHost(hosts, name)} ${name}`)),
   "/etc/hostname": ({ launch }) => lines(launch.hostName),
@@ -88,7 +88,7 @@ export const SYSTEM_TEXTS: Readonly<Record<string, (kernel: Kernel) => string>> 
 };
 
 /** Lists only the program, its libraries and the first stack, which is what pthread_getattr_np and unwinders look for. */
-function listMappings({ loader }: Kernel): string {
+function listMappings({ loader }: LinuxKernel): string {
   const format = (start: number, end: number, flags: number, offset: number, name: string): string => {
     const access = ["r", "w", "x"].map((letter, index) => ((flags & (4 >> index)) === 0 ? "-" : letter)).join("");
     return `${start.toString(16)}-${end.toString(16)} ${access}p ${offset.toString(16).padStart(8, "0")} 00:00 0 ${name}`;

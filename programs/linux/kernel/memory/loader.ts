@@ -5,7 +5,7 @@ import { has, packWords } from "../../abi/words.ts";
 import { PROGRAM_HEADER_BYTES, readRange, type Image, type Segment } from "../../elf/image.ts";
 import { findLibrary } from "../../elf/libraries.ts";
 import { HOOKS } from "../../linux-program.ts";
-import type { Kernel } from "../kernel.ts";
+import type { LinuxKernel } from "../kernel.ts";
 import { LAYOUT, LIBRARY_ROOM, PAGE_BYTES, pageDown, pageUp, STACK_BYTES } from "./layout.ts";
 
 /** Where the program finds itself and its libraries. Their real folders would make a run depend on the machine. */
@@ -33,11 +33,11 @@ export interface LoadedImage {
 /** Does what execve does, but with fixed addresses, seeded random bytes and no vDSO. Also serves the dynamic loader. */
 export class Loader {
   readonly loaded: LoadedImage[] = [];
-  private readonly kernel: Kernel;
+  private readonly kernel: LinuxKernel;
   private readonly openedLater = new Map<string, Image | undefined>();
   private hasStarted = false;
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: LinuxKernel) {
     this.kernel = kernel;
   }
 
