@@ -52,6 +52,14 @@ export interface FileSystemStat {
   readonly freeBytes: number;
 }
 
+/** The modes of `fallocate`. */
+export interface AllocateMode {
+  /** Whether the file keeps its size, although the range ends beyond it. */
+  readonly keepsSize?: boolean;
+  /** Both make the range read as zeros. "punch" frees its space instead of reserving it, and keeps the size. */
+  readonly clears?: "zero" | "punch";
+}
+
 /**
  * An open file. Do not change a buffer that you passed to a call before the call completes; the simulation reports that
  * as an error.
@@ -76,9 +84,16 @@ export interface FileHandle {
   /**
    * Writes `length` bytes of `buffer`, starting at `offset`, to `position`. A gap before it reads as zeros.
    *
+   * @param onPlaced gets the position of the first byte, which an append decides. Only simulated disks call it
    * @returns number of bytes written; may be less than requested: call again for the rest
    */
-  write(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number>;
+  write(
+    buffer: Uint8Array,
+    offset: number,
+    length: number,
+    position: number,
+    onPlaced?: (position: number) => void,
+  ): Promise<number>;
 
   /**
    * Makes the file's data and metadata durable. If it fails, everything written since the last successful sync may be
@@ -89,14 +104,23 @@ export interface FileHandle {
   /** Makes the file's data durable, and the metadata that is needed to read it back (the size). */
   datasync(): Promise<void>;
 
+  /**
+   * Makes only the pages of a range durable, and the size that is needed to read them back, as a write with `O_DSYNC`
+   * does. Only simulated local disks have it.
+   */
+  syncRange?(position: number, length: number): Promise<void>;
+
   /** Shortens the file to `length` bytes, or extends it with zeros, for which no space is reserved. */
   truncate(length: number): Promise<void>;
 
   /** Reserves the space of a range, like `fallocate`. Only simulated local disks have it. */
-  allocate?(position: number, length: number): Promise<void>;
+  allocate?(position: number, length: number, mode?: AllocateMode): Promise<void>;
 
   /** Sets or clears the flag APPEND, like `fcntl`. Only simulated disks have it. */
   setAppend?(appends: boolean): void;
+
+  /** Sets or clears the flag DIRECT, like `fcntl`. Only simulated disks have it. */
+  setDirect?(isDirect: boolean): void;
 
   /**
    * Locks the open file, like `flock`, but never waits. Closing the handle does not release the lock. Only simulated
@@ -178,6 +202,13 @@ export interface FileSystem {
 
   /** Makes a directory's entries durable. Without it, a crash may undo the creation, renaming or removal of a name. */
   syncDirectory(path: string): Promise<void>;
+
+  /**
+   * Makes all files and directories durable, like `syncfs`. Only simulated disks have it.
+   *
+   * @param canFail false for `sync`, which cannot report an error, so that a local disk injects none
+   */
+  syncAll?(canFail: boolean): Promise<void>;
 
   /**
    * Calls `listener` for changes in a directory that this machine makes. Changes by other machines are not reported.

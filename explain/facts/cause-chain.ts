@@ -40,7 +40,7 @@ export function chainBehind(trace: CausalTrace, moment: Moment, endsWith?: (reco
   for (const record of walkBack(trace, moment)) {
     if (record.index > (moment.index ?? Infinity)) continue;
     const later = chain.at(-1);
-    const isAfterDisk = later !== undefined && is(later, "file-synced", "directory-synced");
+    const isAfterDisk = later !== undefined && is(later, "file-synced", "range-synced", "directory-synced");
     const isAfterNetwork = later !== undefined && is(later, "message-delivered");
     if (!isAfterDisk && !isAfterNetwork) waited += (later ?? moment).time - record.time;
     if (waited >= MAX_REACTION) break;

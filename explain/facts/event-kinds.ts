@@ -16,6 +16,7 @@ const OF_FILES: ReadonlySet<string> = new Set<TraceKind>([
   "table-opened",
   "table-missing",
   "file-synced",
+  "range-synced",
   "directory-synced",
   "directory-created",
   "directory-removed",

@@ -56,9 +56,8 @@ export class FileMappings {
     return this.findAll(handle)[0]?.size;
   }
 
-  /** @param position undefined for an append */
-  showWrite(handle: FileHandle, position: number | undefined, bytes: Uint8Array): void {
-    if (bytes.length > 0) for (const each of this.findAll(handle)) this.show(each, position ?? each.size, bytes);
+  showWrite(handle: FileHandle, position: number, bytes: Uint8Array): void {
+    if (bytes.length > 0) for (const each of this.findAll(handle)) this.show(each, position, bytes);
   }
 
   showSize(handle: FileHandle, size: number): void {
@@ -83,6 +82,7 @@ export class FileMappings {
     const end = Math.min(mapping.size, mapping.offset + mapping.length);
     for (let position = mapping.offset; position < end;) {
       const bytes = new Uint8Array(Math.min(end - position, MEBIBYTE));
+      handle.setDirect?.(false);
       const done = await handle.read(bytes, 0, bytes.length, position);
       if (done === 0) return;
       this.show(mapping, position, bytes.subarray(0, done));

@@ -91,6 +91,10 @@ export class FileTree {
     return this.disk.statfs();
   }
 
+  syncAll(canFail: boolean): Promise<void> | undefined {
+    return this.disk.syncAll?.(canFail);
+  }
+
   readdir(path: string): Promise<string[]> {
     const listed = this.route(
       path,

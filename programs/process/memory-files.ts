@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import type { Clock } from "../../host/clock.ts";
 import { FileSystemError, type FileSystemErrorCode } from "../../host/file-system-error.ts";
-import { OpenFlag, type FileHandle, type FileLock, type FileStat } from "../../host/file-system.ts";
+import { OpenFlag, type AllocateMode, type FileHandle, type FileLock, type FileStat } from "../../host/file-system.ts";
 import { FileBytes } from "../../sim/fs/file-bytes.ts";
 import { lockNumberOf, LockTable } from "../../sim/fs/lock-table.ts";
 import { ProgramStopped } from "../program.ts";
@@ -188,11 +188,19 @@ export class MemoryHandle implements FileHandle {
     return Promise.resolve(this.file.bytes?.read(buffer, offset, length, position) ?? 0);
   }
 
-  write(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {
+  write(
+    buffer: Uint8Array,
+    offset: number,
+    length: number,
+    position: number,
+    onPlaced?: (position: number) => void,
+  ): Promise<number> {
     if ((this.flags & OpenFlag.WRITE) === 0) return this.refuse("EBADF", "pwrite");
     const { files, file } = this;
     return promise(() => {
-      files.write(file, buffer.subarray(offset, offset + length), this.appends ? file.stat.size : position);
+      const at = this.appends ? file.stat.size : position;
+      files.write(file, buffer.subarray(offset, offset + length), at);
+      onPlaced?.(at);
       return length;
     });
   }
@@ -210,8 +218,11 @@ export class MemoryHandle implements FileHandle {
     return promise(() => this.files.resize(this.file, length));
   }
 
-  allocate(position: number, length: number): Promise<void> {
-    return this.truncate(Math.max(this.file.stat.size, position + length));
+  allocate(position: number, length: number, { keepsSize, clears }: AllocateMode = {}): Promise<void> {
+    const { size } = this.file.stat;
+    if (clears && position < size)
+      this.files.write(this.file, new Uint8Array(Math.min(length, size - position)), position);
+    return this.truncate(keepsSize === true ? size : Math.max(size, position + length));
   }
 
   setAppend(appends: boolean): void {

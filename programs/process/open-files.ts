@@ -1,6 +1,12 @@
 import { posix } from "node:path";
 import { isFileSystemError } from "../../host/file-system-error.ts";
-import { OpenFlag, type FileHandle, type FileStat, type FileSystemStat } from "../../host/file-system.ts";
+import {
+  OpenFlag,
+  type AllocateMode,
+  type FileHandle,
+  type FileStat,
+  type FileSystemStat,
+} from "../../host/file-system.ts";
 import type { Host } from "../../host/host.ts";
 import type { RandomStream } from "../../host/random.ts";
 import {
@@ -32,11 +38,10 @@ export interface Place {
 export type Stat = Omit<FileStat, "type"> & { readonly type: FileType };
 export type DirectoryEntry = Pick<Stat, "type" | "inode"> & { readonly name: string };
 
-/** The position is undefined after an append, because finding the end of the file would cost a call to the disk. */
 interface File {
   readonly type: "file";
   readonly handle: FileHandle;
-  position: number | undefined;
+  position: number;
 }
 interface Directory {
   readonly type: "directory";
@@ -71,7 +76,7 @@ export class OpenFiles {
   }
 
   async open(place: Place, how: number, rights: number, flags: number): Promise<number> {
-    const opened = await this.openPath(await this.resolve(place), how, rights, flags);
+    const opened = await this.openPath(await this.resolve(place), how, rights);
     let fd = PREOPENED.ROOT + 1;
     while (this.descriptors.has(fd)) fd++;
     this.descriptors.set(fd, { ...opened, flags, rights });
@@ -147,34 +152,36 @@ export class OpenFiles {
 
   setFlags(fd: number, flags: number): void {
     // As on Linux, a descriptor keeps the flags for syncing with which it was opened.
-    const [descriptor, changeable] = [this.find(fd), FD_FLAG.APPEND | FD_FLAG.NONBLOCK];
+    const changeable = FD_FLAG.APPEND | FD_FLAG.NONBLOCK | FD_FLAG.DIRECT;
+    const descriptor = this.find(fd);
     descriptor.flags = (descriptor.flags & ~changeable) | (flags & changeable);
-    if (descriptor.type === "file") descriptor.handle.setAppend?.((flags & FD_FLAG.APPEND) !== 0);
   }
 
   /** Without a position, reads at that of the descriptor and advances it. The same holds for {@link write}. */
   async read(fd: number, length: number, position: number | undefined): Promise<Uint8Array> {
     const file = this.findFile(fd);
-    const from = checkOffset(position ?? (await this.seek(fd, 0, WHENCE.CURRENT)));
+    const from = checkOffset(position ?? file.position);
     const buffer = new Uint8Array(length);
-    const done = await file.handle.read(buffer, 0, length, from);
+    const done = await applyFlags(file.handle, file.flags).read(buffer, 0, length, from);
     if (position === undefined) file.position = from + done;
     return buffer.slice(0, done);
   }
 
-  async write(fd: number, data: Uint8Array, position: number | undefined): Promise<number> {
-    const [file, { flags, rights }] = [this.findFile(fd), this.find(fd)];
+  /** @param addedFlags bits of {@link FD_FLAG} that hold only for this write */
+  async write(fd: number, data: Uint8Array, position: number | undefined, addedFlags = 0): Promise<number> {
+    const file = this.findFile(fd);
+    const { handle, rights } = file;
+    const flags = file.flags | addedFlags;
     const appends = (flags & FD_FLAG.APPEND) !== 0;
-    // A pwrite appends too, but must not move a position that is only known as "the end of the file".
-    if (position !== undefined) await this.seek(fd, 0, WHENCE.CURRENT);
-    const from = appends ? 0 : checkOffset(position ?? (await this.seek(fd, 0, WHENCE.CURRENT)));
-    const done = await this.watchChange(file.handle, file.handle.write(data, 0, data.length, from));
-    this.mappings.showWrite(file.handle, appends ? undefined : from, data.subarray(0, done));
-    if (position === undefined) file.position = appends ? undefined : from + done;
-    // Record the position now: a later read must start after this write, even if another descriptor appends more.
-    if (appends && (rights & RIGHT.READ) !== 0) await this.seek(fd, 0, WHENCE.CURRENT);
-    if ((flags & FD_FLAG.SYNC) !== 0) await file.handle.sync();
-    else if ((flags & FD_FLAG.DSYNC) !== 0) await file.handle.datasync();
+    let from = appends ? 0 : checkOffset(position ?? file.position);
+    const writing = applyFlags(handle, flags).write(data, 0, data.length, from, (placed) => (from = placed));
+    const done = await this.watchChange(handle, writing);
+    if (done === 0) return 0;
+    this.mappings.showWrite(handle, from, data.subarray(0, done));
+    // The result is not needed, but saved cases count this call, and would take another course without it.
+    if (appends && position === undefined && (rights & RIGHT.READ) !== 0) await handle.stat();
+    if ((flags & (FD_FLAG.SYNC | FD_FLAG.DSYNC)) !== 0) await syncRange(handle, from, done);
+    if (position === undefined) file.position = from + done;
     return done;
   }
 
@@ -186,6 +193,15 @@ export class OpenFiles {
     return file.position;
   }
 
+  syncRange(fd: number, position: number, length: number): Promise<void> {
+    const { handle } = this.findFile(fd);
+    return this.watchChange(handle, syncRange(handle, position, length));
+  }
+
+  async syncAll(canFail: boolean): Promise<void> {
+    await this.fs.syncAll(canFail);
+  }
+
   async sync(fd: number, call: "sync" | "datasync"): Promise<void> {
     const descriptor = this.find(fd);
     if (descriptor.type === "stream") throw new CallError("EINVAL");
@@ -195,21 +211,19 @@ export class OpenFiles {
   }
 
   async truncate(fd: number, size: number): Promise<void> {
-    // After an append, the position is only known as "the end of the file". Resolve it before the size changes.
-    await this.seek(fd, 0, WHENCE.CURRENT);
     const { handle } = this.findFile(fd);
     await this.watchChange(handle, handle.truncate(checkOffset(size)));
     this.mappings.showSize(handle, size);
   }
 
-  async allocate(fd: number, position: number, length: number): Promise<void> {
+  async allocate(fd: number, position: number, length: number, mode: AllocateMode = {}): Promise<void> {
     const { handle } = this.findFile(fd);
     if (length <= 0) throw new CallError("EINVAL");
     if ((this.find(fd).rights & RIGHT.WRITE) === 0) throw new CallError("EBADF");
     const end = checkOffset(checkOffset(position) + length);
-    await this.seek(fd, 0, WHENCE.CURRENT);
-    await (handle.allocate?.(position, length) ?? extendWithZeros(handle, end));
-    this.mappings.showSize(handle, Math.max(end, this.mappings.sizeOf(handle) ?? 0));
+    await (handle.allocate?.(position, length, mode) ?? extendWithZeros(handle, end, mode));
+    if (mode.clears !== undefined) await this.reloadMappings(handle);
+    else if (mode.keepsSize !== true) this.mappings.showSize(handle, Math.max(end, this.mappings.sizeOf(handle) ?? 0));
   }
 
   async statOpen(fd: number): Promise<Stat> {
@@ -297,18 +311,15 @@ export class OpenFiles {
     }
   }
 
-  private async openPath(path: string, how: number, rights: number, flags: number): Promise<File | Directory> {
+  private async openPath(path: string, how: number, rights: number): Promise<File | Directory> {
     if ((how & OPEN_FLAG.DIRECTORY) !== 0) {
       await this.requireDirectory(path);
       return { type: "directory", path: posix.resolve(path) };
     }
     const writes = (rights & RIGHT.WRITE) !== 0;
-    const appends = writes && (flags & FD_FLAG.APPEND) !== 0;
     const mode =
       ((rights & RIGHT.READ) !== 0 || !writes ? OpenFlag.READ : 0) |
       (writes ? OpenFlag.WRITE : 0) |
-      (appends ? OpenFlag.APPEND : 0) |
-      ((flags & FD_FLAG.DIRECT) === 0 ? 0 : OpenFlag.DIRECT) |
       ((how & OPEN_FLAG.CREATE) === 0
         ? 0
         : OpenFlag.CREATE | ((how & OPEN_FLAG.EXCLUSIVE) === 0 ? 0 : OpenFlag.EXCLUSIVE)) |
@@ -349,7 +360,7 @@ export class OpenFiles {
     return descriptor;
   }
 
-  private findFile(fd: number): File {
+  private findFile(fd: number): Descriptor & File {
     const descriptor = this.find(fd);
     if (descriptor.type !== "file") throw new CallError(descriptor.type === "stream" ? "ESPIPE" : "EISDIR");
     return descriptor;
@@ -362,12 +373,24 @@ export class OpenFiles {
   }
 }
 
+/** Sets the flags for the next transfer, which may differ from those of the previous one. */
+function applyFlags(handle: FileHandle, flags: number): FileHandle {
+  handle.setAppend?.((flags & FD_FLAG.APPEND) !== 0);
+  handle.setDirect?.((flags & FD_FLAG.DIRECT) !== 0);
+  return handle;
+}
+
+/** A network disk commits whole files. */
+function syncRange(handle: FileHandle, position: number, length: number): Promise<void> {
+  return handle.syncRange?.(position, length) ?? handle.datasync();
+}
+
 /** A network disk cannot reserve space, so glibc writes zeros there. */
-async function extendWithZeros(handle: FileHandle, end: number): Promise<void> {
-  if (end > MAX_WRITTEN) throw new CallError("ENOTSUP");
+async function extendWithZeros(handle: FileHandle, end: number, mode: AllocateMode): Promise<void> {
+  if (end > MAX_WRITTEN || mode.keepsSize === true || mode.clears !== undefined) throw new CallError("ENOTSUP");
   for (let { size } = await handle.stat(); size < end;) {
     const zeros = new Uint8Array(Math.min(end - size, MEBIBYTE));
-    size += await handle.write(zeros, 0, zeros.length, size);
+    size += await applyFlags(handle, 0).write(zeros, 0, zeros.length, size);
   }
 }
 

@@ -33,6 +33,7 @@ export function copyVolume(original: Volume, kernel: Kernel): Volume {
       const file = target as FileInode;
       file.size = inode.size;
       file.holes = inode.holes;
+      file.reservedPages = inode.reservedPages;
       file.freed = inode.freed;
       file.unsynced.copyFrom(inode.unsynced);
     }

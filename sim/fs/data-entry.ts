@@ -6,7 +6,7 @@ import type { Slab } from "./slab.ts";
 export interface DataEntry {
   /** Position of the first byte written; for a truncation, the new length. */
   readonly position: number;
-  /** Number of bytes written; -1 for a truncation. */
+  /** Number of bytes written; -1 for a truncation, and 0 if the sync of a range has left nothing of the entry. */
   readonly length: number;
   /** Holds the written bytes; undefined for a truncation. */
   readonly slab: Slab | undefined;

@@ -37,6 +37,8 @@ export type DiskEvent =
   /** Only for the files that `KernelOptions.tracesWritesTo` selects. */
   | { readonly kind: "file-written"; readonly path: string; readonly position: number; readonly bytes: number }
   | { readonly kind: "file-synced"; readonly path: string; readonly size: number }
+  /** Only a part of the file is durable now, and it has other writes that are not. */
+  | { readonly kind: "range-synced"; readonly path: string; readonly position: number; readonly bytes: number }
   | { readonly kind: "directory-created"; readonly path: string }
   | { readonly kind: "directory-removed"; readonly path: string }
   | { readonly kind: "directory-synced"; readonly path: string }

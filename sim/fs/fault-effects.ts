@@ -1,3 +1,4 @@
+import { DIRECT_ALIGNMENT } from "../../host/file-arguments.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { DataEntry, WriteFate } from "./data-entry.ts";
 import type { DiskEvent } from "./disk-events.ts";
@@ -6,19 +7,26 @@ import type { ActiveFault } from "./disk-faults.ts";
 import type { Damage, DurableImage } from "./durable-image.ts";
 import { Errno } from "./errno.ts";
 import type { DirectoryInode, FileInode } from "./inode.ts";
+import type { ByteRange } from "./page.ts";
 import { pathOfInode } from "./path-of.ts";
 import type { Volume } from "./volume.ts";
 
 /** What a transfer or sync covers, which decides whether a fault would have any effect on it. */
 export type FaultedRange =
-  | { readonly kind: "read" | "write"; readonly file: FileInode; readonly position: number; readonly count: number }
+  | {
+      readonly kind: "read" | "write";
+      readonly file: FileInode;
+      readonly position: number;
+      readonly count: number;
+      readonly direct?: boolean;
+    }
   | { readonly kind: "sync"; readonly unsynced: boolean };
 
 /** Whether a fault would have any effect on a call that covers `range`. */
 export function affects(fault: DiskFault, range: FaultedRange): boolean {
   switch (fault.kind) {
     case "short":
-      return range.kind !== "sync" && range.count > 1;
+      return range.kind !== "sync" && countBlocks(range.count, range.direct) > 1;
     case "lost-write":
     case "misdirected-write":
       return range.kind === "write" && range.count > 0;
@@ -29,6 +37,11 @@ export function affects(fault: DiskFault, range: FaultedRange): boolean {
     default:
       return true;
   }
+}
+
+/** A transfer can be cut between any two bytes, but a direct one only between blocks, so that its rest is aligned. */
+function countBlocks(bytes: number, direct = false): number {
+  return direct ? Math.ceil(bytes / DIRECT_ALIGNMENT) : bytes;
 }
 
 /**
@@ -56,9 +69,16 @@ export class FaultEffects {
   }
 
   /** Returns how many bytes a transfer moves: all that were asked for, unless the fault makes transfers short. */
-  moved(strike: ActiveFault | undefined, call: "pread" | "pwrite", path: string, asked: number): number {
-    if (strike?.rule.fault.kind !== "short" || asked < 2) return asked;
-    const moved = strike.random.between(1, asked - 1);
+  moved(
+    strike: ActiveFault | undefined,
+    call: "pread" | "pwrite",
+    path: string,
+    asked: number,
+    direct = false,
+  ): number {
+    const blocks = countBlocks(asked, direct);
+    if (strike?.rule.fault.kind !== "short" || blocks < 2) return asked;
+    const moved = strike.random.between(1, blocks - 1) * (direct ? DIRECT_ALIGNMENT : 1);
     this.emit({ kind: "transfer-short", call, path, asked, moved });
     return moved;
   }
@@ -97,10 +117,10 @@ export class FaultEffects {
    * @returns whether the sync must do nothing and report success
    * @throws Errno if the fault makes the sync fail
    */
-  sync(strike: ActiveFault | undefined, file: FileInode, path: string, position: number): boolean {
+  sync(strike: ActiveFault | undefined, file: FileInode, path: string, position: number, range?: ByteRange): boolean {
     return this.faultedSync(strike, path, (mode) => {
       const fate = new LostWrite(this.volume, file, path, this.emit);
-      this.volume.misplaceFile(file, position, fate);
+      this.volume.misplaceFile(file, position, fate, range);
       if (mode === "marked-clean") file.lostWrites++;
     });
   }

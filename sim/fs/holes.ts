@@ -5,8 +5,8 @@ interface PageRange {
 }
 
 /**
- * The pages that a truncation has added to a file and that nothing has filled since, in ascending order. They take no
- * space, so a write to them can find the disk full.
+ * The pages that a truncation has added to a file, or that were punched out, and that nothing has filled since, in
+ * ascending order. They take no space, so a write to them can find the disk full.
  */
 export type Holes = readonly PageRange[];
 

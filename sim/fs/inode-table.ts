@@ -5,7 +5,7 @@ import type { DataEntry, WriteFate } from "./data-entry.ts";
 import { DirectoryInode, type AnyInode, type DirectoryOperation, type FileInode } from "./inode.ts";
 import { Errno } from "./errno.ts";
 import { holesOutside } from "./holes.ts";
-import { PAGE_BYTES, pagesOf } from "./page.ts";
+import { PAGE_BYTES, type ByteRange } from "./page.ts";
 import { PageCache } from "./page-cache.ts";
 import { SlabPool } from "./slab.ts";
 
@@ -113,10 +113,11 @@ export abstract class InodeTable {
     return { totalBytes: this.capacity, freeBytes: this.freeBytes };
   }
 
-  protected resize(file: FileInode, size: number, holes = file.holes): void {
+  protected resize(file: FileInode, size: number, holes = file.holes, reserved = file.reservedPages): void {
     const before = file.usedPages;
     file.size = size;
     file.holes = holes;
+    file.reservedPages = reserved;
     this.usedPages += file.usedPages - before;
     if (this.usedPages > this.maxUsedPages) this.maxUsedPages = this.usedPages;
   }
@@ -140,9 +141,9 @@ export abstract class InodeTable {
     for (const { slab } of entries) if (slab !== undefined) this.slabs.release(slab);
   }
 
-  /** Makes a file's data and size durable up to a position in its log. */
-  settleFile(file: FileInode, position: number): void {
-    this.releaseEntries(file.unsynced.settle(position));
+  /** Makes a file's data and size durable up to a position in its log, or only those of a range. */
+  settleFile(file: FileInode, position: number, range?: ByteRange): void {
+    this.releaseEntries(range ? file.unsynced.settleRange(position, range) : file.unsynced.settle(position));
     if (file.unsynced.entries.length === 0) this.dirtyFiles.delete(file);
   }
 
@@ -158,8 +159,9 @@ export abstract class InodeTable {
   }
 
   /** Marks a file's log up to a position as durable, but lets `fate` decide what each write does to the disk. */
-  misplaceFile(file: FileInode, position: number, fate: WriteFate): void {
-    this.releaseEntries(file.unsynced.misplace(position, fate));
+  misplaceFile(file: FileInode, position: number, fate: WriteFate, range?: ByteRange): void {
+    const { unsynced } = file;
+    this.releaseEntries(range ? unsynced.settleRange(position, range, fate) : unsynced.misplace(position, fate));
     if (file.unsynced.entries.length === 0) this.dirtyFiles.delete(file);
   }
 
@@ -172,12 +174,12 @@ export abstract class InodeTable {
   }
 
   /** Makes durable what the sync of a file covers under this crash model. */
-  syncFile(file: FileInode, position: number, order: number): void {
+  syncFile(file: FileInode, position: number, order: number, range?: ByteRange): void {
     // If the file's metadata has changed, ext4 commits its whole journal. Overwriting existing data changes no
     // metadata.
     const commits =
       this.options.crashModel === "ordered" && (file.unsynced.durableSize !== file.size || this.hasPendingName(file));
-    this.settleFile(file, position);
+    this.settleFile(file, position, range);
     if (commits) this.commitJournal(order);
   }
 
@@ -285,7 +287,7 @@ export abstract class InodeTable {
     for (const inode of this.inodes.values()) {
       if (inode.type !== "file") continue;
       // A crash may have undone the truncation that made a hole.
-      inode.holes = holesOutside(inode.holes, pagesOf(inode.size), Infinity);
+      inode.holes = holesOutside(inode.holes, inode.endPage, Infinity);
       this.usedPages += inode.usedPages;
       inode.unsynced.evict();
     }

@@ -38,6 +38,8 @@ export class FileInode extends Inode {
   /** The size in the live image. */
   size = 0;
   holes: Holes = [];
+  /** The page up to which space was reserved, which can lie beyond the size. */
+  reservedPages = 0;
   /** Whether the file's space in the live image is free again, because no name or handle uses it. */
   freed = false;
   /** One byte per page, 1 if the page is cached; undefined if none is. */
@@ -58,9 +60,14 @@ export class FileInode extends Inode {
     this.unsynced = new UnsyncedData(bytes);
   }
 
+  /** The page after the last one that may take space. */
+  get endPage(): number {
+    return Math.max(pagesOf(this.size), this.reservedPages);
+  }
+
   /** The space that the file takes in the live image. */
   get usedPages(): number {
-    return pagesOf(this.size) - countHolePages(this.holes);
+    return this.endPage - countHolePages(this.holes);
   }
 }
 

@@ -1,4 +1,4 @@
-import { OpenFlag, type FileHandle, type FileLock, type FileStat } from "../../host/file-system.ts";
+import { OpenFlag, type AllocateMode, type FileHandle, type FileLock, type FileStat } from "../../host/file-system.ts";
 import type { Duration } from "../../host/time.ts";
 import { never } from "../incarnation.ts";
 import type { DiskCall } from "./disk-fault.ts";
@@ -58,7 +58,13 @@ export class LocalFileHandle implements FileHandle {
     return new ReadCall(mount, this.path, file, buffer, offset, length, position, direct).submit(flushed + delay);
   }
 
-  write(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {
+  write(
+    buffer: Uint8Array,
+    offset: number,
+    length: number,
+    position: number,
+    onPlaced?: (position: number) => void,
+  ): Promise<number> {
     const { mount, file } = this;
     if (!mount.incarnation.alive) return never();
     if (this.closed) return mount.refuse("EBADF", "pwrite", this.path);
@@ -72,7 +78,9 @@ export class LocalFileHandle implements FileHandle {
     }
     const flushed = direct ? this.flushTime(at < 0 ? file.size : position, length) : 0;
     const delay = flushed + (direct ? disk.queue.write(length) : disk.queue.cached(length));
-    const written = new WriteCall(mount, this.path, file, buffer, offset, length, at, direct).submit(delay);
+    const call = new WriteCall(mount, this.path, file, buffer, offset, length, at, direct);
+    call.onPlaced = onPlaced;
+    const written = call.submit(delay);
     if (disk.watched) void written.then(this.announce, () => undefined);
     return written;
   }
@@ -92,6 +100,14 @@ export class LocalFileHandle implements FileHandle {
     return this.sync();
   }
 
+  syncRange(position: number, length: number): Promise<void> {
+    const { mount, file } = this;
+    const range = file.unsynced.findPartialRange(position, length);
+    if (range === undefined || this.closed || !mount.incarnation.alive) return this.sync();
+    const delay = mount.disk.queue.flush(file.unsynced.dirtyWithin(range.from, range.to - range.from));
+    return new SyncCall(mount, this.path, file, this, range).submit(delay);
+  }
+
   truncate(length: number): Promise<void> {
     const { mount, file } = this;
     const valid = Number.isSafeInteger(length) && length >= 0 && (this.flags & OpenFlag.WRITE) !== 0;
@@ -105,17 +121,21 @@ export class LocalFileHandle implements FileHandle {
     });
   }
 
-  allocate(position: number, length: number): Promise<void> {
+  allocate(position: number, length: number, mode?: AllocateMode): Promise<void> {
     const { mount, file, path } = this;
     const valid = position >= 0 && length > 0 && (this.flags & OpenFlag.WRITE) !== 0;
     return this.call("ftruncate", valid, () => {
       const { size } = file;
-      mount.disk.volume.allocate(file, position, length);
+      mount.disk.volume.allocate(file, position, length, mode);
       mount.disk.kernel.fingerprint.mixNumber(file.size);
       if (file.size === size) return;
       mount.report({ kind: "file-truncated", path, length: file.size });
       this.announce();
     });
+  }
+
+  setDirect(isDirect: boolean): void {
+    this.flags = isDirect ? this.flags | OpenFlag.DIRECT : this.flags & ~OpenFlag.DIRECT;
   }
 
   setAppend(appends: boolean): void {

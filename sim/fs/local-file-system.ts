@@ -18,7 +18,8 @@ import { FunctionCall, PromiseResolvers, type UnscheduledCall } from "./local-ca
 import { LocalFileHandle } from "./local-file-handle.ts";
 import { areConsistentFlags } from "../../host/file-arguments.ts";
 import { checkName, parsePath } from "./path.ts";
-import { DirectorySyncCall } from "./sync-call.ts";
+import { pathOfInode } from "./path-of.ts";
+import { DirectorySyncCall, SyncCall } from "./sync-call.ts";
 import { lockNumberOf } from "./lock-table.ts";
 import type { VirtualDisk } from "./virtual-disk.ts";
 import type { NameInDirectory } from "./volume.ts";
@@ -185,6 +186,22 @@ export class LocalFileSystem implements FileSystem {
     const directory = this.knownDirectory(path);
     const clean = directory === undefined || directory.unsynced.length === 0;
     return new DirectorySyncCall(this, path).submit(clean ? queue.cached(0) : queue.flush(4_096));
+  }
+
+  /** Each file and directory has a call of its own, so that faults can aim at it, and a crash can come between two. */
+  async syncAll(canFail: boolean): Promise<void> {
+    if (!this.incarnation.alive) return never();
+    const { queue, volume } = this.disk;
+    const syncs = [...new Set([volume.root, ...volume.dirtyDirectories, ...volume.dirtyFiles])].map((inode) => {
+      const path = inode === volume.root ? "/" : pathOfInode(volume, inode);
+      const isFile = inode.type === "file";
+      const call = isFile
+        ? new SyncCall(this, path, inode, { lostWrites: inode.lostWrites })
+        : new DirectorySyncCall(this, path, inode);
+      call.canFail = canFail;
+      return call.submit(queue.flush(isFile ? inode.unsynced.dirtyBytes : 4_096));
+    });
+    for (const result of await Promise.allSettled(syncs)) if (result.status === "rejected") throw result.reason;
   }
 
   /** @throws FileSystemError ENOENT, ENOTDIR, EINVAL: synchronously, like Node.js */

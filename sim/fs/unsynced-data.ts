@@ -1,7 +1,8 @@
 import { applyToRange, TRUNCATION, type DataEntry, type WriteFate } from "./data-entry.ts";
 import { DurableImage } from "./durable-image.ts";
 import type { FileBytes } from "./file-bytes.ts";
-import { PAGE_BYTES } from "./page.ts";
+import { PAGE_BYTES, pagesOf, type ByteRange } from "./page.ts";
+import { settleRange } from "./settle-range.ts";
 
 /** Reads scan a log of up to this many entries. A longer log gets an index by page. */
 const SCANNED_ENTRIES = 16;
@@ -129,10 +130,34 @@ export class UnsyncedData {
   misplace(position: number, fate: WriteFate): readonly DataEntry[] {
     const settled = this.takeFirst(position - this.base);
     for (const entry of settled) {
-      if (entry.length === TRUNCATION || entry.fate !== undefined) this.durable.apply(entry);
+      if (entry.length <= 0 || entry.fate !== undefined) this.durable.apply(entry);
       else fate.applyTo(this.durable, entry);
     }
     return settled;
+  }
+
+  /** Returns the whole pages that a sync of these bytes writes; undefined if they hold all unsynced writes. */
+  findPartialRange(position: number, length: number): ByteRange | undefined {
+    const from = position - (position % PAGE_BYTES);
+    const to = pagesOf(position + length) * PAGE_BYTES;
+    const isPartial = this.entries.some(
+      (entry) => entry.length > 0 && (entry.position < from || entry.position + entry.length > to),
+    );
+    return isPartial ? { from, to } : undefined;
+  }
+
+  /** Like {@link settle} or {@link misplace}, but only for some pages. Returns the entries whose slabs are free. */
+  settleRange(position: number, range: ByteRange, fate?: WriteFate): readonly DataEntry[] {
+    const covered = this.entries.slice(0, Math.max(0, position - this.base));
+    const remaining = settleRange(covered, this.durable, range, fate);
+    const replaced = covered.filter(({ slab }, index) => slab !== remaining[index]?.slab);
+    for (const [index, { slab }] of remaining.entries())
+      if (slab !== undefined && slab !== covered[index]?.slab) slab.users++;
+    this.entries = remaining.concat(this.entries.slice(covered.length));
+    this.rewrites = this.rewrites.filter(({ from }) => from >= position);
+    this.index = undefined;
+    const firstLeft = this.entries.findIndex(({ length }) => length !== 0);
+    return replaced.concat(this.takeFirst(firstLeft < 0 ? this.entries.length : firstLeft));
   }
 
   /** Called when the file is closed. If the file was truncated to zero since it was last closed, records a rewrite. */

@@ -1,4 +1,4 @@
-import type { FileStat } from "../../host/file-system.ts";
+import type { AllocateMode, FileStat } from "../../host/file-system.ts";
 import { TRUNCATION, type WriteFate } from "./data-entry.ts";
 import { Errno } from "./errno.ts";
 import type { FileBytes } from "./file-bytes.ts";
@@ -279,9 +279,10 @@ export class Volume extends InodeTable {
   /** As on Linux, a file that grows in this way takes no space until it is written. @throws Errno EFBIG */
   truncate(file: FileInode, length: number): void {
     if (length > this.options.maxFileBytes) throw new Errno("EFBIG");
-    const from = pagesOf(file.size);
+    const from = file.endPage;
     const to = pagesOf(length);
-    this.resize(file, length, to > from ? [...file.holes, { from, to }] : holesOutside(file.holes, to, Infinity));
+    if (length <= file.size) this.resize(file, length, holesOutside(file.holes, to, Infinity), 0);
+    else this.resize(file, length, to > from ? [...file.holes, { from, to }] : file.holes);
     file.unsynced.append({
       position: length,
       length: TRUNCATION,
@@ -293,13 +294,34 @@ export class Volume extends InodeTable {
     this.changed(file);
   }
 
-  /** Reserves the space of a range, and extends the file to its end. @throws Errno ENOSPC, EFBIG */
-  allocate(file: FileInode, position: number, length: number): void {
+  /** Does what fallocate(2) does. @throws Errno ENOSPC, EFBIG */
+  allocate(file: FileInode, position: number, length: number, { keepsSize, clears }: AllocateMode = {}): void {
     const end = position + length;
+    if (clears === "punch") return this.punchHole(file, position, end);
     if (end > this.options.maxFileBytes) throw new Errno("EFBIG");
     if (this.roomFor(file, position, length) < length) throw this.full();
-    if (end > file.size) this.truncate(file, end);
-    this.occupy(file, position, length);
+    if (clears === "zero") this.clear(file, position, end);
+    if (end > file.size && keepsSize !== true) this.truncate(file, end);
+    const holes = holesOutside(file.holes, Math.floor(position / PAGE_BYTES), pagesOf(end));
+    this.resize(file, file.size, holes, Math.max(file.reservedPages, end > file.size ? pagesOf(end) : 0));
+  }
+
+  private punchHole(file: FileInode, position: number, end: number): void {
+    this.clear(file, position, end);
+    const from = pagesOf(position);
+    const to = Math.min(Math.floor(end / PAGE_BYTES), pagesOf(file.size));
+    if (from >= to) return;
+    const { holes } = file;
+    this.resize(file, file.size, [...holesOutside(holes, from, Infinity), { from, to }, ...holesOutside(holes, 0, to)]);
+  }
+
+  /** Until a sync, a power loss can bring the old bytes back, as after a write of zeros. */
+  private clear(file: FileInode, position: number, end: number): void {
+    const length = Math.min(end, file.size) - position;
+    if (length <= 0) return;
+    const slab = this.slabs.copy(new Uint8Array(length), 0, length);
+    file.unsynced.append({ position, length, slab, start: this.slabs.start, sizeAfter: file.size, direct: false });
+    this.changed(file);
   }
 
   private occupy(file: FileInode, position: number, length: number): void {
@@ -312,7 +334,7 @@ export class Volume extends InodeTable {
     if (position >= this.options.maxFileBytes) throw new Errno("EFBIG");
     const wanted = Math.min(length, this.options.maxFileBytes - position);
     const first = Math.floor(position / PAGE_BYTES);
-    const end = findEndOfRoom(file.holes, pagesOf(file.size), first, this.freeBytes / PAGE_BYTES);
+    const end = findEndOfRoom(file.holes, file.endPage, first, this.freeBytes / PAGE_BYTES);
     const room = end * PAGE_BYTES - position;
     if (room <= 0) throw this.full();
     if (room < wanted) this.refusals++;

@@ -21,7 +21,7 @@ export const FAILURES = {
     leak: [/uses more than 1 GiB of memory/, STACK],
     system: [/started another program/],
     ipv6: [/failed after it had asked for IPv6/, /socket: Address family not supported/],
-    hole: [/failed after it had asked for fallocate with the mode 3/, STACK],
+    collapse: [/failed after it had asked for fallocate with the mode 8/, STACK],
   },
 };
 

@@ -176,7 +176,7 @@ export class OpenFiles {
       // Such a write is durable when it returns, but a crash during the call can still tear it.
       const { volume, observer } = this.calls;
       observer?.during(count, true);
-      volume.syncFile(inode, inode.unsynced.end, volume.order);
+      volume.syncFile(inode, inode.unsynced.end, volume.order, inode.unsynced.findPartialRange(position, count));
       return count;
     });
   }

@@ -5,6 +5,7 @@ import { fail, refuse } from "../abi/errors.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { SystemCall, SystemCalls } from "../kernel/task.ts";
 import { createAioCalls } from "./aio-calls.ts";
+import { createCopyCalls } from "./copy-calls.ts";
 import { createDescriptorCalls } from "./descriptor-calls.ts";
 import { createFileCalls } from "./file-calls.ts";
 import { createHookCalls } from "./hook-calls.ts";
@@ -22,7 +23,7 @@ import { createTransferCalls } from "./transfer-calls.ts";
 /** Kernels in wide use lack these or are built without them, so libraries expect ENOSYS and fall back. */
 // prettier-ignore
 const OPTIONAL = [
-  "clone3", "rseq", "openat2", "copy_file_range", "membarrier", "pidfd_open", "fchmodat2", "cachestat", "map_shadow_stack",
+  "clone3", "rseq", "openat2", "membarrier", "pidfd_open", "fchmodat2", "cachestat", "map_shadow_stack",
   "get_mempolicy", "set_mempolicy", "mbind", "move_pages", "pkey_alloc", "userfaultfd", "perf_event_open",
   "landlock_create_ruleset", "futex_waitv",
 ];
@@ -35,6 +36,7 @@ export function createCallTable(kernel: LinuxKernel): ReadonlyMap<number, System
   const groups = [
     createRefusals,
     createAioCalls,
+    createCopyCalls,
     createDescriptorCalls,
     createFileCalls,
     createHookCalls,

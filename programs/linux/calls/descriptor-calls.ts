@@ -17,6 +17,8 @@ const F = {
   DUPFD: 0, GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, SETOWN: 8, GETOWN: 9, DUPFD_CLOEXEC: 1030, SETPIPE_SZ: 1031,
   GETPIPE_SZ: 1032, GET_SEALS: 1034, SET_FILE_RW_HINT: 1038,
 } as const;
+/** The commands that work on a descriptor with O_PATH. */
+const PATH_COMMANDS: readonly number[] = [F.DUPFD, F.DUPFD_CLOEXEC, F.GETFD, F.SETFD, F.GETFL];
 const IOCTL = {
   FIONREAD: 0x541b,
   FIONBIO: 0x5421,
@@ -41,7 +43,7 @@ export function createDescriptorCalls(kernel: LinuxKernel): SystemCalls {
   const eventfd2 = (count: number, flags: number): number =>
     kernel.process.descriptors.add(new EventCounter(kernel, count >>> 0, flags), flags);
   function* copyTo(from: number, to: number, flags: number): Task<number> {
-    const description = kernel.find(from);
+    const description = kernel.process.descriptors.findAny(from);
     if (int(from) !== int(to)) yield* kernel.process.descriptors.replace(int(to), description, flags);
     return int(to);
   }
@@ -50,7 +52,7 @@ export function createDescriptorCalls(kernel: LinuxKernel): SystemCalls {
     pipe: (at) => pipe2(at, 0),
     eventfd2,
     eventfd: (count) => eventfd2(count, 0),
-    dup: (fd) => kernel.process.descriptors.add(kernel.find(fd)),
+    dup: (fd) => kernel.process.descriptors.add(kernel.process.descriptors.findAny(fd)),
     dup2: (from, to) => copyTo(from, to, 0),
     dup3: (from, to, flags) => (int(from) === int(to) ? fail("EINVAL") : copyTo(from, to, flags)),
     close: (fd) => kernel.process.descriptors.close(fd),
@@ -66,7 +68,7 @@ export function createDescriptorCalls(kernel: LinuxKernel): SystemCalls {
 
 function control(kernel: LinuxKernel, fd: number, command: number, value: number): number | void | Task {
   const { descriptors } = kernel.process;
-  const description = kernel.find(fd);
+  const description = PATH_COMMANDS.includes(command) ? descriptors.findAny(fd) : descriptors.find(fd);
   switch (command) {
     case F.DUPFD:
     case F.DUPFD_CLOEXEC:

@@ -29,12 +29,12 @@ export function* controlLock(kernel: LinuxKernel, file: Description, command: nu
 
 function* readLock({ memory }: LinuxKernel, file: TreeFile, owner: RangeLock["owner"], at: number): Task<RangeLock> {
   const bytes = memory.read(at, FLOCK_BYTES);
-  const [type, whence, offset, length] = [
-    bytes.readUInt16LE(0),
-    bytes.readUInt16LE(2),
-    getWord(bytes, 8),
-    getWord(bytes, 16),
-  ];
+  const type = bytes.readUInt16LE(0);
+  const whence = bytes.readUInt16LE(2);
+  const offset = getWord(bytes, 8);
+  const length = getWord(bytes, 16);
+  const processId = bytes.readInt32LE(24);
+  if (owner === file && processId !== 0) fail("EINVAL");
   if (type > LOCK_TYPE.NONE || whence > SEEK.END) fail("EINVAL");
   const base =
     whence === SEEK.SET ? 0 : whence === SEEK.CUR ? yield* file.seek(0, SEEK.CUR) : ((yield* file.stat()).size ?? 0);

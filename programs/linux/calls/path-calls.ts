@@ -78,7 +78,9 @@ function createLookupCalls(kernel: LinuxKernel) {
   const stat = (fd: number, at: number, flags: number): Task<FileStatus> => {
     if (!has(flags, AT.EMPTY_PATH) || (at !== 0 && kernel.memory.read(at, 1)[0] !== 0))
       return files.stat(files.readPath(fd, at));
-    return int(fd) === CURRENT_DIRECTORY ? files.stat(kernel.process.cwd) : kernel.find(fd).stat();
+    return int(fd) === CURRENT_DIRECTORY
+      ? files.stat(kernel.process.cwd)
+      : kernel.process.descriptors.findAny(fd).stat();
   };
   return {
     *openat(fd, at, flags, mode) {

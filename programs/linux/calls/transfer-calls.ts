@@ -1,8 +1,9 @@
 /** The calls that read and write. */
 
+import { DIRECT_ALIGNMENT } from "../../../host/file-arguments.ts";
 import { MAX_WRITTEN } from "../../process/limits.ts";
 import { codeOf, fail, refuse } from "../abi/errors.ts";
-import { MSG, SEEK } from "../abi/flags.ts";
+import { MSG, O } from "../abi/flags.ts";
 import { createSignalFrom, SIGNAL } from "../abi/signals.ts";
 import { has, int } from "../abi/words.ts";
 import type { Description, Transfer } from "../descriptors/description.ts";
@@ -14,8 +15,9 @@ import type { SystemCalls, Task } from "../kernel/task.ts";
 export type Vector = readonly [at: number, length: number];
 
 const MAX_VECTORS = 1024;
-const RWF = { DSYNC: 2, SYNC: 4 } as const;
-const SENDFILE_BYTES = 1 << 16;
+const RWF = { HIPRI: 1, DSYNC: 2, SYNC: 4, APPEND: 16 } as const;
+/** RWF_HIPRI is only a hint, and a read ignores the others. */
+const KNOWN_FLAGS = RWF.HIPRI | RWF.DSYNC | RWF.SYNC | RWF.APPEND;
 
 export function createTransferCalls(kernel: LinuxKernel): SystemCalls {
   const read = (fd: number, vectors: readonly Vector[], position?: number): Task<number> =>
@@ -33,22 +35,11 @@ export function createTransferCalls(kernel: LinuxKernel): SystemCalls {
     preadv: (fd, at, count, position) => read(fd, readVectors(kernel, at, count), position),
     pwritev: (fd, at, count, position) => write(fd, readVectors(kernel, at, count), position),
     preadv2: (fd, at, count, position, _upper, flags) =>
-      int(flags) === 0
+      (flags & ~KNOWN_FLAGS) === 0
         ? read(fd, readVectors(kernel, at, count), optional(position))
         : refuse("EOPNOTSUPP", "preadv2 with a flag"),
     pwritev2: (fd, at, count, position, _upper, flags) =>
       writeWithFlags(kernel, kernel.find(fd), readVectors(kernel, at, count), optional(position), int(flags)),
-    *sendfile(toFd, fromFd, offsetAt, count) {
-      const [to, from] = [kernel.find(toFd), kernel.find(fromFd)];
-      if (!from.canRead || !to.canWrite) fail("EBADF");
-      if (!from.isSeekable) fail("EINVAL");
-      const position = offsetAt === 0 ? yield* from.seek(0, SEEK.CUR) : kernel.memory.readWord(offsetAt);
-      const bytes = yield* from.read(Math.min(count, SENDFILE_BYTES), { flags: 0, position });
-      const done = yield* writeBytes(kernel, to, Buffer.from(bytes), { flags: 0 });
-      if (offsetAt === 0) yield* from.seek(position + done, SEEK.SET);
-      else kernel.memory.writeWords(offsetAt, position + done);
-      return done;
-    },
   };
 }
 
@@ -67,10 +58,9 @@ export function* writeWithFlags(
   position: number | undefined,
   flags: number,
 ): Task<number> {
-  if (has(flags, ~(RWF.DSYNC | RWF.SYNC))) refuse("EOPNOTSUPP", `a write with the flags ${flags}`);
-  const done = yield* writeFrom(kernel, file, vectors, { flags: 0, position });
-  if (flags !== 0 && file instanceof TreeFile) yield* file.call("sync", has(flags, RWF.SYNC) ? "sync" : "datasync");
-  return done;
+  if (has(flags, ~KNOWN_FLAGS)) refuse("EOPNOTSUPP", `a write with the flags ${flags}`);
+  const addedFlags = (has(flags, RWF.DSYNC | RWF.SYNC) ? O.DSYNC : 0) | (has(flags, RWF.APPEND) ? O.APPEND : 0);
+  return yield* writeFrom(kernel, file, vectors, { flags: 0, position, addedFlags });
 }
 
 export function* readInto(
@@ -80,6 +70,8 @@ export function* readInto(
   transfer: Transfer,
 ): Task<number> {
   checkTransfer(from, from.canRead, transfer);
+  if (from instanceof TreeFile && isMisaligned(kernel, from, vectors))
+    return (yield* from.readMisaligned(transfer.position)).length;
   const length = sumLengths(vectors);
   let bytes = yield* from.read(length, transfer);
   const wantsAll =
@@ -95,6 +87,7 @@ export function writeFrom(
   transfer: Transfer,
 ): Task<number> {
   checkTransfer(to, to.canWrite, transfer);
+  if (to instanceof TreeFile && isMisaligned(kernel, to, vectors)) fail("EINVAL");
   let room = sumLengths(vectors);
   const parts = vectors.map(([at, length]) => {
     const part = kernel.memory.read(at, Math.min(length, room));
@@ -104,7 +97,7 @@ export function writeFrom(
   return writeBytes(kernel, to, parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts), transfer);
 }
 
-function* writeBytes(kernel: LinuxKernel, to: Description, bytes: Buffer, transfer: Transfer): Task<number> {
+export function* writeBytes(kernel: LinuxKernel, to: Description, bytes: Buffer, transfer: Transfer): Task<number> {
   try {
     return yield* to.write(bytes, transfer);
   } catch (error) {
@@ -135,6 +128,12 @@ function checkTransfer({ isSeekable }: Description, isAllowed: boolean, { positi
   if (position !== undefined && position < 0) fail("EINVAL");
   if (position !== undefined && !isSeekable) fail("ESPIPE");
   if (!isAllowed) fail("EBADF");
+}
+
+/** Checks the buffers of a direct transfer. The disk checks its position. */
+function isMisaligned({ files, launch }: LinuxKernel, file: TreeFile, vectors: readonly Vector[]): boolean {
+  if (!has(file.flags, O.DIRECT) || launch.mount !== "local" || !files.isOnDisk(file.path)) return false;
+  return vectors.some(([at, length]) => length > 0 && (at % DIRECT_ALIGNMENT !== 0 || length % DIRECT_ALIGNMENT !== 0));
 }
 
 /** Linux, too, transfers only a part of a huge request. */

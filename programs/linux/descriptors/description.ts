@@ -14,6 +14,8 @@ export interface Transfer {
   readonly flags: number;
   /** The position of pread and pwrite. */
   readonly position?: number | undefined;
+  /** Bits of {@link O} that hold only for this write. */
+  readonly addedFlags?: number;
   /** The destination of sendto. */
   readonly address?: Buffer | undefined;
   /** The files that travel over a Unix socket, each with one reference. A write takes them out, and a read adds them. */

@@ -29,6 +29,12 @@ export class DescriptorTable {
   }
 
   find(fd: number): Description {
+    const description = this.findAny(fd);
+    return has(description.flags, O.PATH) ? fail("EBADF") : description;
+  }
+
+  /** Also finds a descriptor with O_PATH, which only the few calls that open(2) lists accept. */
+  findAny(fd: number): Description {
     return this.get(fd) ?? fail("EBADF");
   }
 
@@ -67,10 +73,10 @@ export class DescriptorTable {
   }
 }
 
-/** Only close(2) itself reports that closing a file has failed. */
-export function* ignoreFailure(closing: Task): Task {
+/** Runs a task whose failure Linux does not report, such as closing a file by another call than close(2). */
+export function* ignoreFailure(task: Task): Task {
   try {
-    yield* closing;
+    yield* task;
   } catch (error) {
     if (codeOf(error) === undefined) throw error;
   }

@@ -1,6 +1,6 @@
 import { MILLISECOND } from "../../../host/time.ts";
 import type { OpenFiles } from "../../process/open-files.ts";
-import { fail, refuse, stopAtGap } from "../abi/errors.ts";
+import { fail } from "../abi/errors.ts";
 import type { DirectoryEntry, FileStatus } from "../abi/file-status.ts";
 import { FLOCK, O, SEEK } from "../abi/flags.ts";
 import { has } from "../abi/words.ts";
@@ -29,7 +29,7 @@ export class TreeFile extends Description {
   private isClosed = false;
 
   constructor(kernel: LinuxKernel, handle: number, path: string, flags: number) {
-    super(kernel, flags | O.LARGEFILE);
+    super(kernel, has(flags, O.PATH) ? flags : flags | O.LARGEFILE);
     this.handle = handle;
     this.path = path;
     kernel.files.opened.add(this);
@@ -54,14 +54,22 @@ export class TreeFile extends Description {
     }
   }
 
-  override read(length: number, { position }: Transfer): Task<Uint8Array> {
-    const reading = this.call("read", length, position);
-    return position === undefined ? this.usePosition(reading) : reading;
+  override *read(length: number, { position }: Transfer): Task<Uint8Array> {
+    const call = this.call("read", length, position);
+    const reading = position === undefined ? this.usePosition(call) : call;
+    if (!has(this.flags, O.DIRECT)) return yield* reading;
+    return (yield* tolerate("EINVAL", reading)) ?? (yield* this.readMisaligned(position));
   }
 
-  override *write(bytes: Buffer, { position }: Transfer): Task<number> {
+  /** Linux looks for the end of the file first, so a loop of direct reads can end after a part of a block. */
+  *readMisaligned(position: number | undefined): Task<Uint8Array> {
+    const { size } = yield* this.call("statOpen");
+    return (position ?? (yield* this.seek(0, SEEK.CUR))) >= size ? new Uint8Array() : fail("EINVAL");
+  }
+
+  override *write(bytes: Buffer, { position, addedFlags = 0 }: Transfer): Task<number> {
     // Copy the bytes first: a small Buffer is a view of Node's pool, and postMessage would clone the whole pool.
-    const writing = this.call("write", new Uint8Array(bytes), position);
+    const writing = this.call("write", new Uint8Array(bytes), position, toDescriptorFlags(addedFlags));
     const done = yield* position === undefined ? this.usePosition(writing) : writing;
     this.kernel.guest.countWritten(done);
     return done;
@@ -96,11 +104,7 @@ export class TreeFile extends Description {
   }
 
   override *setFlags(flags: number): Task {
-    const changed = flags ^ this.flags;
-    // This is how Linux answers for a file system on which the flag cannot be set.
-    if (has(changed, O.DIRECT) && has(flags, O.DIRECT)) refuse("EINVAL", "O_DIRECT on an open file");
-    if (has(changed, O.DIRECT)) stopAtGap("cleared O_DIRECT on an open file", "configure it not to use direct I/O");
-    if (has(changed, O.APPEND)) yield* this.call("setFlags", toDescriptorFlags(flags));
+    if (has(flags ^ this.flags, O.APPEND | O.DIRECT)) yield* this.call("setFlags", toDescriptorFlags(flags));
     this.flags = flags;
   }
 
@@ -131,7 +135,8 @@ export class TreeFile extends Description {
 
   /** Closing any descriptor of a file releases the locks that the process has on it. */
   override *release(process?: Process): Task {
-    if (process !== undefined) yield* ignoreFailure(this.kernel.locks.release(process, this));
+    if (process !== undefined && !has(this.flags, O.PATH))
+      yield* ignoreFailure(this.kernel.locks.release(process, this));
     yield* super.release();
   }
 

@@ -91,7 +91,7 @@ export class HostedFiles extends OpenFiles {
       const count = device.perform(() => handle.write(buffer, 0, buffer.length, position));
       device.hasMetError ||= count < buffer.length;
       stamp(inode);
-      if (syncsWrites(flags)) device.perform(() => handle.sync());
+      if (syncsWrites(flags)) device.perform(() => handle.syncRange(position, count));
       return count;
     });
   }

@@ -64,7 +64,13 @@ export class SharedFileHandle implements FileHandle {
     });
   }
 
-  write(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {
+  write(
+    buffer: Uint8Array,
+    offset: number,
+    length: number,
+    position: number,
+    onPlaced?: (position: number) => void,
+  ): Promise<number> {
     const { mount, cached, path } = this;
     const { client, incarnation } = mount;
     const direct = (this.flags & OpenFlag.DIRECT) !== 0;
@@ -92,6 +98,7 @@ export class SharedFileHandle implements FileHandle {
         if (!sameBytes(slab, 0, buffer, offset, length)) throw new BufferInFlightError(path, at, length);
         client.watchers.announce(this.directory, { type: "change", name: this.name });
         client.parts.kernel.fingerprint.mixBytes(bytes);
+        onPlaced?.(at);
         return length;
       };
     });
@@ -119,6 +126,10 @@ export class SharedFileHandle implements FileHandle {
       await mount.client.data.truncate(cached, length, caller);
       return () => undefined;
     });
+  }
+
+  setDirect(isDirect: boolean): void {
+    this.flags = isDirect ? this.flags | OpenFlag.DIRECT : this.flags & ~OpenFlag.DIRECT;
   }
 
   setAppend(appends: boolean): void {

@@ -173,6 +173,16 @@ export class SharedFileSystem implements FileSystem {
     });
   }
 
+  syncAll(canFail: boolean): Promise<void> {
+    return this.perform("fsync", "/", undefined, async (caller) => {
+      const { cache, data } = this.client;
+      const inodes = [...cache.all()];
+      for (const cached of inodes) await data.writeBack(cached, caller);
+      if (canFail) for (const cached of inodes) data.takeFailure(cached);
+      return () => undefined;
+    });
+  }
+
   /** Reports only changes made through this machine. Uses the machine's cached names to find the directory. */
   watch(path: string, listener: (event: WatchEvent) => void): Watcher {
     if (!this.incarnation.alive) return { close: () => undefined };

@@ -26,7 +26,7 @@ static void apply_entry(const char *how, volatile int *entry) {
   if (!strcmp(how, "io_uring") && syscall(SYS_io_uring_setup, 8, (char[120]){0}) < 0) perror("io_uring_setup");
   if (!strcmp(how, "mapping")) mmap(NULL, 4096, PROT_WRITE, MAP_SHARED, open("table", O_RDWR | O_CREAT, 0600), 0);
   if (!strcmp(how, "ipv6") && socket(AF_INET6, SOCK_STREAM, 0) < 0) perror("socket");
-  if (!strcmp(how, "hole") && fallocate(open("table", O_RDWR | O_CREAT, 0600), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, 1) < 0) abort();
+  if (!strcmp(how, "collapse") && fallocate(open("table", O_RDWR | O_CREAT, 0600), 8 /* FALLOC_FL_COLLAPSE_RANGE */, 0, 4096) < 0) abort();
 }
 
 static void replay_log(const char *how) { apply_entry(how, NULL); }

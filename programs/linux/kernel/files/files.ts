@@ -47,7 +47,10 @@ export class Files {
     const name = kernel.memory.readText(at);
     if (name === "") fail("ENOENT");
     const isInCwd = name.startsWith("/") || int(directory) === CURRENT_DIRECTORY;
-    const path = posix.resolve(isInCwd ? kernel.process.cwd : (kernel.find(directory).path ?? fail("ENOTDIR")), name);
+    const path = posix.resolve(
+      isInCwd ? kernel.process.cwd : (kernel.process.descriptors.findAny(directory).path ?? fail("ENOTDIR")),
+      name,
+    );
     return name.endsWith("/") ? posix.join(path, "/") : path;
   }
 
@@ -61,7 +64,8 @@ export class Files {
     return { fd: PREOPENED.ROOT, path: path.slice(1) || "." };
   }
 
-  *open(path: string, flags: number, permissions = 0o666): Task<Description> {
+  *open(path: string, given: number, permissions = 0o666): Task<Description> {
+    const flags = has(given, O.PATH) ? given & (O.PATH | O.DIRECTORY | O.NOFOLLOW) : given;
     if (has(flags, O.TMPFILE)) refuse("EOPNOTSUPP", "O_TMPFILE");
     if (this.kernel.unixSockets.has(path)) fail("ENXIO");
     // The adapter's files come first, so that it can give a node its own /etc/hosts.
@@ -120,6 +124,8 @@ export class Files {
 
   private *openInTree(path: string, flags: number, permissions: number): Task<TreeFile> {
     const { kernel } = this;
+    if (has(flags, O.DIRECTORY) && has(flags, O.ACCMODE))
+      fail((yield* this.stat(path)).type === "directory" ? "EISDIR" : "ENOTDIR");
     const mode = permissions & ~kernel.process.umask;
     if (has(flags, O.CREAT)) this.preparePermissions(path, mode);
     const handle = yield* this.call("open", this.placeOf(path), ...toOpenArguments(flags));

@@ -22,7 +22,9 @@ const RIGHTS = [RIGHT.READ, RIGHT.WRITE, RIGHT.READ | RIGHT.WRITE];
 
 /** Returns the arguments of `open` that follow the place. */
 export function toOpenArguments(flags: number): [how: number, rights: number, flags: number] {
-  return [translate(flags, OPEN_FLAGS), RIGHTS[flags & O.ACCMODE] ?? fail("EINVAL"), toDescriptorFlags(flags)];
+  // Linux also truncates a file that is opened only for reading.
+  const rights = (RIGHTS[flags & O.ACCMODE] ?? fail("EINVAL")) | (has(flags, O.TRUNC) ? RIGHT.WRITE : 0);
+  return [translate(flags, OPEN_FLAGS), rights, toDescriptorFlags(flags)];
 }
 
 export function toDescriptorFlags(flags: number): number {
