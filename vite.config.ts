@@ -27,7 +27,6 @@ export default defineConfig({
       input: Object.fromEntries([
         ...entries.map((name): [string, string] => [name, join(root, "cli", `${name}.ts`)]),
         ["wasi-thread", join(root, "programs/wasi/thread/main.ts")],
-        ["linux-thread", join(root, "programs/linux/thread-main.ts")],
         // The module hooks load this by its path.
         ["typescript", join(root, "loading/typescript.ts")],
         ...Object.entries(ES_MODULES).map(([name, source]): [string, string] => [name, join(root, source)]),

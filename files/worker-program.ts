@@ -13,8 +13,5 @@ export const recordProgram = new URL("./record-program.js", import.meta.url);
 /** The bundled program of the threads that run WASI programs. */
 export const wasiThreadProgram = new URL("./wasi-thread.js", import.meta.url);
 
-/** The bundled program of the threads that run Linux programs. */
-export const linuxThreadProgram = new URL("./linux-thread.js", import.meta.url);
-
 /** The bundled module that reads TypeScript. The library, whose folder is beside the command line's, uses it too. */
 export const typeScriptModule = new URL("../cli/typescript.js", import.meta.url);

@@ -1,5 +1,6 @@
 /** Refuses the functions of Node through which simulated code would reach the real machine. */
 import { syncBuiltinESMExports } from "node:module";
+import { isOwnTransfer } from "../../host/nodejs/own-transfers.ts";
 import { nodeBinding } from "../../programs/node/patches/patches.ts";
 import type { Kernel } from "../../sim/kernel.ts";
 import { StrictModeError } from "../../sim/strict-mode.ts";
@@ -99,7 +100,7 @@ function refuse(object: object, name: string, label: string, reason: string): ()
     task?.incarnation.fail(task, error);
     throw error;
   }
-  return replaceMethod(object, name, handle, () => running?.guard.active === true);
+  return replaceMethod(object, name, handle, () => running?.guard.active === true && !isOwnTransfer());
 }
 
 /** Names the function of Node that the user's code called; undefined if the caller is Faultline or Node's loader. */

@@ -1,6 +1,7 @@
-/** What the simulator passes to the threads that run a Linux program. All of it is plain data. */
+/** A Linux program in the form in which the kernel starts it. */
 
 import type { Image } from "./elf/image.ts";
+import type { SealedProcess } from "./sealed/sealed-process.ts";
 
 /** A program and the libraries with which it starts. */
 export interface LinkedProgram {
@@ -13,19 +14,9 @@ export interface LinkedProgram {
   readonly libraryFolders: readonly string[];
 }
 
-/** How to reach a sealed process of the real machine. */
-export interface SealedAddress {
-  readonly pid: number;
-  /** Its descriptors for the two pipes. */
-  readonly orders: number;
-  readonly reports: number;
-  /** The address of its table of threads. */
-  readonly threads: number;
-}
-
 export interface LinuxProgram extends LinkedProgram {
   /** The process that is forked for each start of a node, or the reason why there is none. */
-  readonly template: SealedAddress | string;
+  readonly template: SealedProcess | string;
   /** The files that sealed processes hold open, as descriptors 3, 4 and so on. */
   readonly heldPaths: readonly string[];
 }

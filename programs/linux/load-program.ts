@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { contentHash } from "../../files/content-hash.ts";
-import { linuxThreadProgram } from "../../files/worker-program.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
-import { openThreads } from "../process/thread-launcher.ts";
+import { createLauncher } from "../process/launcher.ts";
 import type { Launcher, Placement, Program } from "../program.ts";
 import { hasChanged, readImage, type Image } from "./elf/image.ts";
 import { linkProgram } from "./elf/libraries.ts";
+import { KernelRunner } from "./kernel-runner.ts";
 import { HOOKS, type LinkedProgram, type LinuxProgram } from "./linux-program.ts";
 import { buildShim } from "./sealed/build-shim.ts";
 import { startSupervisor } from "./sealed/supervisor.ts";
@@ -51,18 +51,9 @@ async function open(
     const template =
       changed === undefined ? supervisor.template : `${changed.path} has changed meanwhile; repeat the command`;
     const module: LinuxProgram = { ...program, template, heldPaths };
-    const threads = await openThreads(
-      { entry: linuxThreadProgram, module, isDiskAlsoRoot: false, hasOwnTimeout: true },
-      placement,
-      ownNodes,
-    );
-    return {
-      ...threads,
-      async close() {
-        await supervisor.close();
-        await threads.close();
-      },
-    };
+    const runners = new Map(ownNodes.map((node) => [node, new KernelRunner()]));
+    const launcher = createLauncher({ module, isDiskAlsoRoot: false }, placement, runners);
+    return { ...launcher, close: () => launcher.close().finally(() => supervisor.close()) };
   } catch (error) {
     await supervisor.close();
     throw error;

@@ -14,19 +14,16 @@ import { CallError, DISK_ERRORS } from "./calls.ts";
 import { FileTree, type TreeLayout } from "./file-tree.ts";
 import { MAX_PRINTED, MEBIBYTE } from "./limits.ts";
 import { OpenFiles } from "./open-files.ts";
-import type { ProgramThread } from "./program-thread.ts";
 import type { DirectConnection } from "./sockets/direct-connection.ts";
 import { OpenSockets } from "./sockets/open-sockets.ts";
-import type { Call, FileCall, Launch, Notice, Order, Result } from "./turns.ts";
+import type { Call, FileCall, Launch, Notice, Order, Reply, Request, Result, Runner } from "./turns.ts";
 
-/** The thread on which a process runs, and what that thread needs apart from the arguments. */
+/** The runner of a process, and what it needs apart from the arguments. */
 export interface Setting
   extends
     Pick<Launch, "module" | "mount" | "mountPoint" | "hosts" | "permissions">,
     Pick<TreeLayout, "isDiskAlsoRoot"> {
-  readonly thread: ProgramThread;
-  /** Whether the front end stops a program that computes forever. */
-  readonly hasOwnTimeout: boolean;
+  readonly runner: Runner;
 }
 
 /** A program may ask to sleep for centuries, which a timer cannot hold. It goes back to sleep if it wakes early. */
@@ -76,7 +73,7 @@ export class GuestProcess implements ProgramProcess {
   async run({ args, env, files }: ProgramArguments): Promise<Ending> {
     const { host } = this;
     const { clock } = host;
-    const { thread, isDiskAlsoRoot, hasOwnTimeout, ...setting } = this.setting;
+    const { runner, isDiskAlsoRoot, ...setting } = this.setting;
     const { hosts, mountPoint } = setting;
     const { sent, received, wroteAssertions } = this.listener;
     const tree = new FileTree(this.disk, clock, { mountPoint, files, isDiskAlsoRoot, wroteAssertions });
@@ -90,30 +87,51 @@ export class GuestProcess implements ProgramProcess {
     };
     const sockets = new OpenSockets({ host, sent, received, notify: (notice) => this.notify(notice) }, hosts);
     this.sockets = sockets;
+    const answerAtOnce = (request: Request): Reply => {
+      this.takeRequest(request, sockets);
+      return this.createReply(this.answer(request.call, sockets));
+    };
     for (let result: Result = { start }; ;) {
-      if (this.failure !== undefined) throw this.failure;
-      const notices = this.notices.splice(0).filter((notice) => this.isWanted(notice));
-      const reply = { monotonic: clock.monotonic(), wall: clock.wall(), stdin: this.stdin, notices, ...result };
-      this.stdin = "";
-      const { call, orders, stdout, stderr } = thread.resume(start.module, reply, hasOwnTimeout);
-      // These come first, so that a program which had to be stopped still tells of a broken assertion.
-      for (const order of orders) if (order.kind === "assertions") wroteAssertions?.(order.bytes);
-      if (call.kind === "stopped" && call.frames === undefined) throw new ProgramStopped(call.reason);
-      this.emitLines("stderr", call.kind === "ended" ? `${stderr}\n` : stderr);
-      this.emitLines("stdout", stdout);
-      if (call.kind === "stopped") throw new ProgramStopped(call.reason, call.frames);
-      for (const order of orders) {
-        if (order.kind === "file") void this.performOrder(order);
-        else if (order.kind === "permissions") setting.permissions.set(order.path, order.mode);
-        else if (order.kind !== "assertions") sockets.perform(order);
-      }
+      const request = runner.resume(start.module, this.createReply(result), answerAtOnce);
+      this.takeRequest(request, sockets);
+      const { call } = request;
       if (call.kind === "ended") return call;
       if (call.kind === "wait") result = await this.wait(call.until, call.forInput);
-      else if (call.kind === "flush") result = {};
       else if (call.kind === "file") result = await this.callFiles(call);
-      else if (call.kind === "recovered") result = { value: this.listener.recovered?.(call) };
-      else result = call.kind === "random" ? this.drawBytes(call.length) : openSocket(sockets, call);
+      else result = this.answer(call, sockets);
     }
+  }
+
+  private createReply(result: Result): Reply {
+    if (this.failure !== undefined) throw this.failure;
+    const { clock } = this.host;
+    const notices = this.notices.splice(0).filter((notice) => this.isWanted(notice));
+    const reply = { monotonic: clock.monotonic(), wall: clock.wall(), stdin: this.stdin, notices, ...result };
+    this.stdin = "";
+    return reply;
+  }
+
+  /** Carries out what travels with a call. @throws ProgramStopped */
+  private takeRequest({ call, orders, stdout, stderr }: Request, sockets: OpenSockets): void {
+    // These come first, so that a program which had to be stopped still tells of a broken assertion.
+    for (const order of orders) if (order.kind === "assertions") this.listener.wroteAssertions?.(order.bytes);
+    if (call.kind === "stopped" && call.frames === undefined) throw new ProgramStopped(call.reason);
+    this.emitLines("stderr", call.kind === "ended" ? `${stderr}\n` : stderr);
+    this.emitLines("stdout", stdout);
+    if (call.kind === "stopped") throw new ProgramStopped(call.reason, call.frames);
+    for (const order of orders) {
+      if (order.kind === "file") void this.performOrder(order);
+      else if (order.kind === "permissions") this.setting.permissions.set(order.path, order.mode);
+      else if (order.kind !== "assertions") sockets.perform(order);
+    }
+  }
+
+  /** Answers a call that takes no simulated time. */
+  private answer(call: Call, sockets: OpenSockets): Result {
+    if (call.kind === "random") return this.drawBytes(call.length);
+    if (call.kind === "listen" || call.kind === "connect") return openSocket(sockets, call);
+    if (call.kind === "recovered") this.listener.recovered?.(call);
+    return {};
   }
 
   private notify(notice: Notice): void {

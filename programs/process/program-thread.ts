@@ -5,7 +5,7 @@ import { readUsage } from "../../host/nodejs/processor-time.ts";
 import { describeHang, readTimeoutFactor, TIMEOUT_FACTOR, Watchdog } from "../../host/nodejs/watchdog.ts";
 import { ProgramStopped } from "../program.ts";
 import { MAX_BUSY_SECONDS, MAX_BUSY_SECONDS_AGAIN } from "./limits.ts";
-import { TURN, type Reply, type Request, type ThreadData } from "./turns.ts";
+import { TURN, type Reply, type Request, type Runner, type ThreadData } from "./turns.ts";
 
 /** A run replaces `Atomics.wait` by a function that throws, so the original is taken before any run. */
 const sleep = Atomics.wait.bind(Atomics);
@@ -15,7 +15,7 @@ const idle: ProgramThread[] = [];
 const hungBefore = new WeakSet<object>();
 
 /** The simulator's end of a thread on which one node's program runs. */
-export class ProgramThread {
+export class ProgramThread implements Runner {
   private readonly channel = new MessageChannel();
   private readonly turn = new Int32Array(new SharedArrayBuffer(4));
   private readonly worker: Worker;
@@ -58,18 +58,13 @@ export class ProgramThread {
     else idle.push(this);
   }
 
-  /**
-   * Lets the program run until its next request, and blocks in the meantime.
-   *
-   * @param hasOwnTimeout whether the front end stops an endless loop itself
-   * @throws ProgramStopped
-   */
-  resume(module: object, reply: Reply, hasOwnTimeout: boolean): Request {
+  /** Blocks until the program makes its next request. */
+  resume(module: object, reply: Reply): Request {
     const { turn, channel } = this;
     channel.port1.postMessage(reply);
     Atomics.store(turn, 0, TURN.PROGRAM);
     Atomics.notify(turn, 0);
-    const seconds = hasOwnTimeout ? Infinity : hungBefore.has(module) ? MAX_BUSY_SECONDS_AGAIN : MAX_BUSY_SECONDS;
+    const seconds = hungBefore.has(module) ? MAX_BUSY_SECONDS_AGAIN : MAX_BUSY_SECONDS;
     const watchdog = new Watchdog(1_000 * seconds * this.timeoutFactor, () => readUsage(this.name));
     while (Atomics.load(turn, 0) === TURN.PROGRAM) {
       if (sleep(turn, 0, TURN.PROGRAM, watchdog.interval) !== "timed-out" || isDebugged()) continue;

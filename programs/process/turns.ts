@@ -1,5 +1,5 @@
 /**
- * What the simulator and a program's thread say to each other. They take turns: one sleeps while the other runs, so the
+ * What the simulator and a program's runner say to each other. They take turns: one waits while the other runs, so the
  * scheduling of real threads cannot change a run.
  */
 
@@ -36,7 +36,7 @@ export type Call =
 
 /**
  * After this many bytes of a socket, the program waits for the notice "room", and the simulator for the order "drained".
- * That carries TCP's backpressure across the two threads.
+ * That carries TCP's backpressure from one to the other.
  */
 export const SOCKET_WINDOW = 1 << 16;
 
@@ -110,4 +110,20 @@ export interface Reply extends Result {
   readonly wall: number;
   readonly stdin: string;
   readonly notices: readonly Notice[];
+}
+
+/** Gives the turn to the simulator, and returns its reply. */
+export type Exchange = (request: Request) => Reply;
+
+/** Runs the program of one node, on a thread of its own or on the simulator's. */
+export interface Runner {
+  /**
+   * Lets the program run, and returns its next request.
+   *
+   * @param answer may be used instead for the requests that take no simulated time
+   * @throws ProgramStopped
+   */
+  resume(module: object, reply: Reply, answer: Exchange): Request;
+  /** Called after the run. */
+  release(): void | Promise<void>;
 }

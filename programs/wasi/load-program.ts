@@ -4,7 +4,8 @@ import { contentHash } from "../../files/content-hash.ts";
 import { wasiThreadProgram } from "../../files/worker-program.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
 import { MAX_MEMORY, MEBIBYTE } from "../process/limits.ts";
-import { openThreads } from "../process/thread-launcher.ts";
+import { createLauncher } from "../process/launcher.ts";
+import { ProgramThread } from "../process/program-thread.ts";
 import type { Program } from "../program.ts";
 import { EXTENSION_MODULE, WASI_MODULE } from "./abi.ts";
 import { decodeNumber, encodeNumber, listSections } from "./sections.ts";
@@ -48,12 +49,10 @@ export function loadWasiProgram(path: string): Program {
     hasSockets,
     interleaves: hasSockets,
     findChangedSource: () => record && findChangedSource(realpathSync(path), record),
-    open: (placement, ownNodes) =>
-      openThreads(
-        { entry: wasiThreadProgram, module, isDiskAlsoRoot: true, hasOwnTimeout: false },
-        placement,
-        ownNodes,
-      ),
+    async open(placement, ownNodes) {
+      const threads = ownNodes.map(async (node) => [node, await ProgramThread.acquire(wasiThreadProgram)] as const);
+      return createLauncher({ module, isDiskAlsoRoot: true }, placement, new Map(await Promise.all(threads)));
+    },
   };
 }
 

@@ -23,7 +23,6 @@ const ENTRIES = [
   ...Object.values(ES_MODULES),
   "loading/typescript.ts",
   "programs/wasi/thread/main.ts",
-  "programs/linux/thread-main.ts",
   ...["worker", "crash-worker", "check-program", "record-program"].map((name) => `cli/${name}.ts`),
 ];
 

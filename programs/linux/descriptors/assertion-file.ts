@@ -19,8 +19,7 @@ export class AssertionFile extends Device {
   override *write(bytes: Buffer): Task<number> {
     const { guest } = this.kernel;
     guest.countWritten(bytes.length);
-    // Copy the bytes first: a small Buffer is a view of Node's pool, and postMessage would clone the whole pool.
-    guest.orders.push({ kind: "assertions", bytes: new Uint8Array(bytes) });
+    guest.orders.push({ kind: "assertions", bytes });
     return bytes.length;
   }
 }

@@ -1,48 +1,51 @@
-import { ProgramStopped, type Ending } from "../../program.ts";
-import { nameOfCall, numberOfCall } from "../abi/call-names.ts";
-import { codeOf, numberOfError, stopAtGap } from "../abi/errors.ts";
-import { createSignal } from "../abi/signals.ts";
-import { packWords } from "../abi/words.ts";
-import { giveWay } from "../calls/time-calls.ts";
-import { MAX_BUSY_SECONDS, MAX_RESIDENT_GIB } from "../limits.ts";
-import { REPORT, type Report } from "../sealed/protocol.ts";
+import type { Reply, Request } from "../../process/turns.ts";
+import type { Ending } from "../../program.ts";
+import type { Report } from "../sealed/protocol.ts";
+import type { Dispatcher } from "./dispatcher.ts";
 import type { LinuxKernel } from "./kernel.ts";
-import { NO_CALL, type Thread } from "./process.ts";
-import type { SystemCall, Task } from "./task.ts";
+import type { Thread } from "./process.ts";
 
 /** A thread that could continue after a system call is set aside at one in so many. The seed picks one. */
 const SWITCH_GAPS = [1, 2, 8, 32];
-const SCHED_YIELD = numberOfCall("sched_yield");
 
 /** Runs the threads of a machine one at a time, each from one system call to the next, in an order that the seed chooses. */
 export class Scheduler {
   private readonly kernel: LinuxKernel;
-  private readonly calls: ReadonlyMap<number, SystemCall>;
+  private readonly dispatcher: Dispatcher;
   private readonly switchGap: number;
 
-  constructor(kernel: LinuxKernel, calls: ReadonlyMap<number, SystemCall>) {
+  constructor(kernel: LinuxKernel, dispatcher: Dispatcher) {
     this.kernel = kernel;
-    this.calls = calls;
+    this.dispatcher = dispatcher;
     this.switchGap = kernel.random.scheduler.pick(SWITCH_GAPS);
   }
 
-  /** @throws ProgramStopped */
-  run(): Ending {
+  /** Runs the program to its end, and yields whenever simulated time must pass. @throws ProgramStopped */
+  *run(): Generator<Request, Ending, Reply> {
     const { kernel } = this;
-    const { processes } = kernel;
+    const { processes, guest } = kernel;
     while (processes.ending === undefined) {
-      const thread = this.choose();
-      kernel.thread = thread;
-      if (thread.task === undefined) this.enterProgram(thread);
-      if (thread.task !== undefined) this.advance(thread, thread.task);
-      processes.removeIfEnded(thread);
+      const chosen = this.choose();
+      if (typeof chosen === "number") {
+        guest.accept(yield guest.createRequest({ kind: "wait", until: chosen, forInput: true }));
+        guest.noteWait(chosen);
+        continue;
+      }
+      kernel.thread = chosen;
+      const report = chosen.task === undefined ? this.enterProgram(chosen) : undefined;
+      // Otherwise a thread that never waits would stop the time for the whole cluster.
+      const wait = report === undefined || kernel.loader.isStarting ? undefined : guest.notePoll();
+      if (wait !== undefined) guest.accept(yield guest.createRequest(wait));
+      if (report !== undefined) this.dispatcher.begin(chosen, report);
+      if (chosen.task !== undefined) this.dispatcher.advance(chosen, chosen.task);
+      processes.removeIfEnded(chosen);
     }
     return processes.ending;
   }
 
-  /** Lets the simulated time pass until some thread can run. */
-  private choose(): Thread {
-    const { thread: last, guest, clocks, processes, random, stdin } = this.kernel;
+  /** Returns the next thread, or the time until which none can run. */
+  private choose(): Thread | number {
+    const { thread: last, clocks, processes, random, stdin } = this.kernel;
     for (;;) {
       const nextTimer = clocks.fireTimers();
       stdin.noticeInput();
@@ -54,10 +57,7 @@ export class Scheduler {
       if (ready.length > 0) return ready.length === 1 ? (ready[0] as Thread) : random.scheduler.pick(ready);
       // The reply to a report may bring input, so the threads are looked at again.
       if (this.kernel.panics.reportSurvived()) continue;
-      guest.wait(
-        threads.reduce((first, { wait }) => Math.min(first, wait?.deadline() ?? Infinity), nextTimer),
-        true,
-      );
+      return threads.reduce((first, { wait }) => Math.min(first, wait?.deadline() ?? Infinity), nextTimer);
     }
   }
 
@@ -67,68 +67,16 @@ export class Scheduler {
     return wait.isInterruptible && this.kernel.signals.isDue(thread);
   }
 
-  private enterProgram(thread: Thread): void {
+  /** Runs a thread until it traps. Returns undefined if a signal has ended it instead. */
+  private enterProgram(thread: Thread): Report | undefined {
     const { guest, signals } = this.kernel;
     signals.deliver(thread);
-    if (thread.isEnding) return;
+    if (thread.isEnding) return undefined;
     const report = thread.process.sealed.resume(thread.slot, thread.result, guest);
     guest.now = Math.max(guest.now, report.now);
     thread.result = undefined;
     thread.ip = report.ip;
     guest.countCall();
-    // Otherwise a thread that never waits would stop the time for the whole cluster.
-    if (!this.kernel.loader.isStarting) guest.countPoll();
-    if (report.kind === REPORT.CALL) this.beginCall(thread, report);
-    else this.takeTrap(thread, report);
+    return report;
   }
-
-  private beginCall(thread: Thread, { subject, args }: Report): void {
-    thread.call = subject;
-    if (subject !== SCHED_YIELD) thread.yields = 0;
-    const call = this.calls.get(subject) ?? stopAtGap(`made the system call ${nameOfCall(subject)}`);
-    try {
-      const result = call(...args);
-      if (typeof result === "object") thread.task = result;
-      else finish(thread, result ?? 0);
-    } catch (error) {
-      this.failCall(thread, error);
-    }
-  }
-
-  private advance(thread: Thread, task: Task<number | void>): void {
-    try {
-      const step = task.next();
-      if (step.done === true) finish(thread, step.value ?? 0);
-      else thread.wait = step.value;
-    } catch (error) {
-      this.failCall(thread, error);
-    }
-  }
-
-  private failCall(thread: Thread, error: unknown): void {
-    const code = codeOf(error);
-    if (code === undefined) throw error;
-    this.kernel.refusals.noteFailure(error);
-    finish(thread, -numberOfError(code));
-  }
-
-  private takeTrap(thread: Thread, { kind, subject, args: [cause = 0, address = 0] }: Report): void {
-    const { kernel } = this;
-    if (kind === REPORT.FAULT) return kernel.signals.force(thread, createSignal(subject, cause, packWords(address)));
-    if (kind === REPORT.SPIN) {
-      thread.call = NO_CALL;
-      thread.task = giveWay(kernel);
-      return;
-    }
-    throw new ProgramStopped(
-      kind === REPORT.BUSY
-        ? `computed for ${MAX_BUSY_SECONDS} s without a system call; look for an endless loop or a spin lock`
-        : `uses more than ${MAX_RESIDENT_GIB} GiB of memory; look for a leak, or shrink its caches`,
-    );
-  }
-}
-
-function finish(thread: Thread, result: number): void {
-  thread.task = thread.wait = undefined;
-  thread.result = thread.call === NO_CALL ? undefined : result;
 }

@@ -1,4 +1,4 @@
-import { readSync, writeSync } from "node:fs";
+import { readOwn, writeOwn, type OwnTransfer } from "../../../host/nodejs/own-transfers.ts";
 import { fail } from "../abi/errors.ts";
 import { getWord, packInts, packWords } from "../abi/words.ts";
 import { PAGE_BYTES } from "../kernel/memory/layout.ts";
@@ -16,13 +16,13 @@ export class ProcessMemory {
 
   read(at: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
-    this.transfer(readSync, at, bytes);
+    this.transfer(readOwn, at, bytes);
     return bytes;
   }
 
   /** Returns the number of bytes. */
   write(at: number, bytes: Uint8Array): number {
-    this.transfer(writeSync, at, bytes);
+    this.transfer(writeOwn, at, bytes);
     return bytes.length;
   }
 
@@ -63,14 +63,10 @@ export class ProcessMemory {
     return bytes.toString("utf8", 0, bytes.indexOf(0));
   }
 
-  private transfer(
-    call: (fd: number, bytes: Uint8Array, offset: number, length: number, at: number) => number,
-    at: number,
-    bytes: Uint8Array,
-  ): void {
+  private transfer(call: OwnTransfer, at: number, bytes: Uint8Array): void {
     let done = 0;
     try {
-      if (bytes.length > 0 && at >= PAGE_BYTES) done = call(this.fd, bytes, 0, bytes.length, at);
+      if (bytes.length > 0 && at >= PAGE_BYTES) done = call(this.fd, bytes, at);
     } catch {
       // The kernel answers EIO for an address without memory.
     }

@@ -1,13 +1,22 @@
 /** The messages between the simulator and shim/traps.c. Each is ten words of 64 bits. */
 
 import { getWord, setWord } from "../abi/words.ts";
-import type { SealedAddress } from "../linux-program.ts";
 
 export const ORDER = { RESUME: 0, FORK: 1, PERFORM: 2, END: 3 } as const;
 export const REPORT = { CALL: 0, DONE: 1, FAULT: 2, SPIN: 3, BUSY: 4, FULL: 5 } as const;
 export const REPORT_BYTES = 80;
 
 const FIRST_VALUE = 24;
+
+/** How to reach a sealed process of the real machine. */
+export interface SealedAddress {
+  readonly pid: number;
+  /** Its descriptors for the two pipes. */
+  readonly orders: number;
+  readonly reports: number;
+  /** The address of its table of threads. */
+  readonly threads: number;
+}
 
 export interface Report {
   readonly kind: number;

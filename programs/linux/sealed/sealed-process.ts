@@ -1,10 +1,19 @@
-import { closeSync, constants, fstatSync, openSync, readSync, writeSync } from "node:fs";
+import { closeSync, constants, fstatSync, openSync } from "node:fs";
 import { getSystemErrorName } from "node:util";
+import { readOwn, writeOwn } from "../../../host/nodejs/own-transfers.ts";
 import { ProgramStopped } from "../../program.ts";
 import { numberOfCall } from "../abi/call-names.ts";
-import type { SealedAddress } from "../linux-program.ts";
 import { ProcessMemory } from "./process-memory.ts";
-import { decodeAddress, decodeReport, encodeOrder, ORDER, REPORT_BYTES, type Clocks, type Report } from "./protocol.ts";
+import {
+  decodeAddress,
+  decodeReport,
+  encodeOrder,
+  ORDER,
+  REPORT_BYTES,
+  type Clocks,
+  type Report,
+  type SealedAddress,
+} from "./protocol.ts";
 import { Registers, THREAD_BYTES } from "./registers.ts";
 
 /** The calls that the simulator makes through the shim. shim/seal.c allows each of them. */
@@ -12,10 +21,18 @@ type RealCall = "mmap" | "munmap" | "mprotect" | "madvise" | "memfd_create" | "f
 
 const LOST = "has lost its real process, which was killed from outside or has broken its seal";
 
+/** A sparse file in real memory, which a sealed process and its later children can map. */
+export interface MemoryFile {
+  /** Its descriptor in those processes. */
+  readonly fd: number;
+  write(offset: number, bytes: Uint8Array): void;
+  close(): void;
+}
+
 /** A sealed process of the real machine. It runs only during {@link resume}, and otherwise waits for orders. */
 export class SealedProcess {
-  readonly address: SealedAddress;
   readonly memory: ProcessMemory;
+  private readonly address: SealedAddress;
   private readonly message = Buffer.alloc(REPORT_BYTES);
   private readonly fds: { readonly orders: number; readonly reports: number; readonly memory: number };
 
@@ -23,9 +40,10 @@ export class SealedProcess {
     const folder = `/proc/${address.pid}`;
     this.address = address;
     this.fds = {
+      // This comes first, because it is the one that a machine may forbid.
+      memory: openSync(`${folder}/mem`, "r+"),
       orders: openPipe(`${folder}/fd/${address.orders}`, constants.O_WRONLY),
       reports: openPipe(`${folder}/fd/${address.reports}`, constants.O_RDONLY),
-      memory: openSync(`${folder}/mem`, "r+"),
     };
     this.memory = new ProcessMemory(this.fds.memory);
   }
@@ -46,8 +64,12 @@ export class SealedProcess {
     throw new ProgramStopped(`got no real process (${getSystemErrorName(address.pid)}); use fewer --workers`);
   }
 
-  addressOfSlot(slot: number): number {
-    return this.address.threads + slot * THREAD_BYTES;
+  createMemoryFile(size: number): MemoryFile {
+    // The name is the empty string in the second slot of the table of threads, which an empty process never uses.
+    const fd = this.perform("memfd_create", this.addressOfSlot(1), 0);
+    this.perform("ftruncate", fd, size);
+    const ownFd = openSync(`/proc/${this.address.pid}/fd/${fd}`, "r+");
+    return { fd, write: (offset, bytes) => void writeOwn(ownFd, bytes, offset), close: () => closeSync(ownFd) };
   }
 
   readRegisters(slot: number): Registers {
@@ -60,25 +82,23 @@ export class SealedProcess {
 
   end(): void {
     this.send(ORDER.END, []);
-    this.detach();
+    for (const fd of Object.values(this.fds)) closeSync(fd);
   }
 
-  /** Lets go of the process without ending it. */
-  detach(): void {
-    for (const fd of Object.values(this.fds)) closeSync(fd);
+  private addressOfSlot(slot: number): number {
+    return this.address.threads + slot * THREAD_BYTES;
   }
 
   private ask(kind: number, values: readonly number[], clocks?: Clocks): Report {
     this.send(kind, values, clocks);
-    if (readSync(this.fds.reports, this.message, 0, REPORT_BYTES, null) === REPORT_BYTES)
-      return decodeReport(this.message);
+    if (readOwn(this.fds.reports, this.message, null) === REPORT_BYTES) return decodeReport(this.message);
     throw new ProgramStopped(LOST);
   }
 
   private send(kind: number, values: readonly number[], clocks?: Clocks): void {
     encodeOrder(this.message, kind, values, clocks);
     try {
-      writeSync(this.fds.orders, this.message, 0, REPORT_BYTES);
+      writeOwn(this.fds.orders, this.message, null);
     } catch (error) {
       // The process has ended, which reading its report shows.
       if ((error as NodeJS.ErrnoException).code !== "EPIPE") throw error;

@@ -1,13 +1,12 @@
 import { spawn } from "node:child_process";
-import { closeSync, openSync } from "node:fs";
 import { buffer, text } from "node:stream/consumers";
-import type { SealedAddress } from "../linux-program.ts";
-import { decodeAddress, decodeReport, REPORT_BYTES } from "./protocol.ts";
+import { decodeAddress, decodeReport, REPORT_BYTES, type SealedAddress } from "./protocol.ts";
+import { SealedProcess } from "./sealed-process.ts";
 
 /** The process of shim/supervisor.c, which is the parent of all sealed processes of a run. */
 export interface Supervisor {
   /** The first sealed process, or the reason why there is none. */
-  readonly template: SealedAddress | string;
+  readonly template: SealedProcess | string;
   /** Resolves when no process of the run is left. They also end if this thread or process does. */
   close(): Promise<void>;
 }
@@ -25,11 +24,13 @@ export async function startSupervisor(path: string, heldPaths: readonly string[]
     });
   });
   const [greeting, complaint] = await Promise.all([buffer(child.stdout), text(child.stderr)]);
+  const template = greeting.length === REPORT_BYTES ? attach(decodeAddress(decodeReport(greeting))) : undefined;
   const close = (): Promise<void> => {
+    if (typeof template === "object") template.end();
     child.stdin.destroy();
     return ended;
   };
-  if (greeting.length === REPORT_BYTES) return { template: checkAccess(decodeAddress(decodeReport(greeting))), close };
+  if (template !== undefined) return { template, close };
   await close();
   const reason = complaint.trim() || "a system call was forbidden";
   return {
@@ -38,10 +39,9 @@ export async function startSupervisor(path: string, heldPaths: readonly string[]
   };
 }
 
-function checkAccess(address: SealedAddress): SealedAddress | string {
+function attach(address: SealedAddress): SealedProcess | string {
   try {
-    closeSync(openSync(`/proc/${address.pid}/mem`, "r+"));
-    return address;
+    return new SealedProcess(address);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     return `the memory of its process cannot be reached (${code}); mount /proc, and set kernel.yama.ptrace_scope to 0 or 1`;

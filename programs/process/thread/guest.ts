@@ -4,7 +4,7 @@ import { NamedStream } from "../../../sim/random.ts";
 import { ProgramStopped } from "../../program.ts";
 import { CallError, FIRST_TICKET, STDOUT } from "../calls.ts";
 import { MAX_CALLS, MAX_PRINTED, MAX_WRITTEN, MEBIBYTE } from "../limits.ts";
-import type { Call, FileCall, Notice, Order, Reply, Request, Result } from "../turns.ts";
+import type { Call, Exchange, FileCall, Notice, Order, Reply, Request, Result } from "../turns.ts";
 import { scatter, sumLengths } from "./buffers.ts";
 import { Pauses } from "./pauses.ts";
 import { SocketBuffers } from "./socket-buffers.ts";
@@ -15,9 +15,6 @@ export interface GuestMemory {
   clear(address: number, length: number): void;
 }
 
-/** Gives the turn to the simulator, and returns its reply. */
-export type Exchange = (request: Request) => Reply;
-
 /** A program that polls in a loop would stop the simulated time, so this many polls take a millisecond. */
 const POLLS_PER_MILLISECOND = 1000;
 
@@ -25,7 +22,7 @@ const POLLS_PER_MILLISECOND = 1000;
 const IN_PROGRESS = new CallError("EINPROGRESS");
 
 /**
- * A running program as its thread sees it: its memory, clocks and standard streams, and what counts towards its limits.
+ * A running program as its runner sees it: its memory, clocks and standard streams, and what counts towards its limits.
  */
 export class Guest<Memory extends GuestMemory = GuestMemory> {
   readonly memory: Memory;
@@ -56,12 +53,17 @@ export class Guest<Memory extends GuestMemory = GuestMemory> {
 
   /** Gives the turn to the simulator, and returns the result of the call. @throws CallError */
   ask(call: Call): unknown {
-    const { stdout, stderr } = this;
-    const reply = this.exchange({ call, orders: this.orders, stdout: stdout.text, stderr: stderr.text });
-    this.orders.length = 0;
-    stdout.text = stderr.text = "";
+    const reply = this.exchange(this.createRequest(call));
     this.accept(reply);
     return unwrap(reply);
+  }
+
+  /** Hands over what the program has ordered and printed since the previous request. */
+  createRequest(call: Call): Request {
+    const { stdout, stderr } = this;
+    const request = { call, orders: this.orders.splice(0), stdout: stdout.text, stderr: stderr.text };
+    stdout.text = stderr.text = "";
+    return request;
   }
 
   /** Runs a call that throws EINPROGRESS instead of waiting. The program repeats it when the ticket is ready. */
@@ -109,6 +111,11 @@ export class Guest<Memory extends GuestMemory = GuestMemory> {
 
   wait(until: number, forInput: boolean): void {
     this.ask({ kind: "wait", until, forInput });
+    this.noteWait(until);
+  }
+
+  /** Call this after a wait during which nothing of the program could run. */
+  noteWait(until: number): void {
     this.pauses?.noteWait();
     this.polls = 0;
     // Waiting for the disk does not count, or an endless loop of writes would never be stopped.
@@ -157,25 +164,31 @@ export class Guest<Memory extends GuestMemory = GuestMemory> {
   }
 
   countPoll(): void {
-    if (++this.polls % POLLS_PER_MILLISECOND !== 0) return;
+    const wait = this.notePoll();
+    if (wait !== undefined) this.ask(wait);
+  }
+
+  /** Returns the wait that is due after this poll, if any. */
+  notePoll(): Call | undefined {
+    if (++this.polls % POLLS_PER_MILLISECOND !== 0) return undefined;
     // A thread may spin until another has its answer from a stalled disk. Growing steps keep that within MAX_CALLS.
     const forInput = this.ordered.size > 0;
     const steps = forInput ? this.polls / POLLS_PER_MILLISECOND : 1;
-    this.ask({ kind: "wait", until: this.now + steps * MILLISECOND, forInput });
+    return { kind: "wait", until: this.now + steps * MILLISECOND, forInput };
   }
 
-  private resetCounts(): void {
-    this.polls = 0;
-    this.used = { calls: 0, printed: 0, written: 0 };
-  }
-
-  private accept({ monotonic, wall, stdin, notices }: Reply): void {
+  accept({ monotonic, wall, stdin, notices }: Reply): void {
     for (const notice of notices) this.take(notice);
     this.now = Math.max(this.now, monotonic);
     // The host's wall clock is rounded to microseconds, which must not look like a clock that steps back.
     const offset = BigInt(Math.floor(wall)) * 1000n - BigInt(monotonic);
     if (offset > this.wallOffset || offset < this.wallOffset - 1000n) this.wallOffset = offset;
     if (stdin !== "") this.input = Buffer.concat([this.input, Buffer.from(stdin)]);
+  }
+
+  private resetCounts(): void {
+    this.polls = 0;
+    this.used = { calls: 0, printed: 0, written: 0 };
   }
 
   private take(notice: Notice): void {

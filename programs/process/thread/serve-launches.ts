@@ -2,8 +2,7 @@
 
 import { parentPort, receiveMessageOnPort, workerData } from "node:worker_threads";
 import { nameThisThread } from "../../../host/nodejs/processor-time.ts";
-import { TURN, type Launch, type Reply, type Request, type ThreadData } from "../turns.ts";
-import type { Exchange } from "./guest.ts";
+import { TURN, type Exchange, type Launch, type Reply, type Request, type ThreadData } from "../turns.ts";
 
 const { port, turn } = workerData as ThreadData;
 

@@ -2,9 +2,9 @@
 
 import { CallError } from "../../process/calls.ts";
 import { MAX_MEMORY } from "../../process/limits.ts";
-import { Guest, type Exchange } from "../../process/thread/guest.ts";
+import { Guest } from "../../process/thread/guest.ts";
 import { serveLaunches } from "../../process/thread/serve-launches.ts";
-import type { Launch, Reply } from "../../process/turns.ts";
+import type { Exchange, Launch, Reply } from "../../process/turns.ts";
 import { readTrapStack } from "../../program-stack.ts";
 import { ProgramStopped } from "../../program.ts";
 import { ERRNO, EXTENSION_MODULE, WASI_MODULE } from "../abi.ts";

@@ -6,5 +6,4 @@ export const crashWorkerProgram = bundled("crash-worker");
 export const checkProgram = bundled("check-program");
 export const recordProgram = bundled("record-program");
 export const wasiThreadProgram = bundled("wasi-thread");
-export const linuxThreadProgram = bundled("linux-thread");
 export const typeScriptModule = bundled("typescript");

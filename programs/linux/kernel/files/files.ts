@@ -26,7 +26,7 @@ export class Files {
 
   constructor(kernel: LinuxKernel) {
     this.kernel = kernel;
-    this.permissions = kernel.launch.permissions;
+    this.permissions = new Map(kernel.launch.permissions);
   }
 
   /** Calls a method of OpenFiles in the simulator. Other threads run in the meantime. */

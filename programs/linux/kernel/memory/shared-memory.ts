@@ -1,9 +1,7 @@
-import { closeSync, openSync, writeSync } from "node:fs";
 import type { GuestMemory } from "../../../process/thread/guest.ts";
 import { fail } from "../../abi/errors.ts";
 import { MAP } from "../../abi/flags.ts";
-import type { SealedAddress } from "../../linux-program.ts";
-import { SealedProcess } from "../../sealed/sealed-process.ts";
+import type { MemoryFile, SealedProcess } from "../../sealed/sealed-process.ts";
 import type { Process } from "../process.ts";
 import { LAYOUT, pageUp } from "./layout.ts";
 
@@ -28,43 +26,38 @@ export interface SharedMapping {
  * machine inherit, so that a forked child sees each change. For the simulator, an address is an offset in that file.
  */
 export class SharedMemory implements GuestMemory {
-  /** An empty process that holds the file, its descriptor there, and this thread's descriptor. */
-  private opened: { readonly holder: SealedProcess; readonly fd: number; readonly ownFd: number } | undefined;
+  /** An empty process that holds the file. */
+  private readonly holder: SealedProcess;
+  private readonly file: MemoryFile;
   private readonly mappings = new Set<SharedMapping>();
   /** The offsets of lock files by their inodes. */
   private readonly lockFiles = new Map<number, number>();
   private used = 0;
 
+  constructor(template: SealedProcess) {
+    this.holder = template.fork();
+    this.file = this.holder.createMemoryFile(SIZE);
+  }
+
   get hasLockFiles(): boolean {
     return this.lockFiles.size > 0;
   }
 
-  open(templateAddress: SealedAddress): void {
-    const template = new SealedProcess(templateAddress);
-    const holder = template.fork();
-    template.detach();
-    // The name is the empty string in the second slot of the table of threads, which this process never uses.
-    const fd = holder.perform("memfd_create", holder.addressOfSlot(1), 0);
-    holder.perform("ftruncate", fd, SIZE);
-    this.opened = { holder, fd, ownFd: openSync(`/proc/${holder.address.pid}/fd/${fd}`, "r+") };
-  }
-
   close(): void {
-    if (this.opened === undefined) return;
-    this.opened.holder.end();
-    closeSync(this.opened.ownFd);
+    this.holder.end();
+    this.file.close();
   }
 
   forkEmptyProcess(): SealedProcess {
-    return this.file.holder.fork();
+    return this.holder.fork();
   }
 
   copy(offset: number, bytes: Uint8Array): void {
-    writeSync(this.file.ownFd, bytes, 0, bytes.length, offset);
+    this.file.write(offset, bytes);
   }
 
   clear(offset: number, length: number): void {
-    this.file.holder.perform("fallocate", this.file.fd, PUNCH_HOLE, offset, length);
+    this.holder.perform("fallocate", this.file.fd, PUNCH_HOLE, offset, length);
   }
 
   /** Returns the offset of fresh memory. Offsets are never used twice. */
@@ -123,10 +116,5 @@ export class SharedMemory implements GuestMemory {
       else if (kind === "anonymous") this.clear(offset, length);
     }
     return unused;
-  }
-
-  private get file(): NonNullable<SharedMemory["opened"]> {
-    if (this.opened === undefined) throw new Error("the shared memory is not open");
-    return this.opened;
   }
 }

@@ -1,0 +1,81 @@
+import { ProgramStopped } from "../../program.ts";
+import { nameOfCall, numberOfCall } from "../abi/call-names.ts";
+import { codeOf, numberOfError, stopAtGap } from "../abi/errors.ts";
+import { createSignal } from "../abi/signals.ts";
+import { packWords } from "../abi/words.ts";
+import { giveWay } from "../calls/time-calls.ts";
+import { MAX_BUSY_SECONDS, MAX_RESIDENT_GIB } from "../limits.ts";
+import { REPORT, type Report } from "../sealed/protocol.ts";
+import type { LinuxKernel } from "./kernel.ts";
+import { NO_CALL, type Thread } from "./process.ts";
+import type { SystemCall, Task } from "./task.ts";
+
+const SCHED_YIELD = numberOfCall("sched_yield");
+
+/** Serves what a thread has trapped for: a system call, a fault, or a limit of the shim. */
+export class Dispatcher {
+  private readonly kernel: LinuxKernel;
+  private readonly calls: ReadonlyMap<number, SystemCall>;
+
+  constructor(kernel: LinuxKernel, calls: ReadonlyMap<number, SystemCall>) {
+    this.kernel = kernel;
+    this.calls = calls;
+  }
+
+  /** Gives the thread its result, or a task if it may have to wait. @throws ProgramStopped */
+  begin(thread: Thread, report: Report): void {
+    if (report.kind === REPORT.CALL) this.beginCall(thread, report);
+    else this.takeTrap(thread, report);
+  }
+
+  /** Continues a task until it waits or ends. @throws ProgramStopped */
+  advance(thread: Thread, task: Task<number | void>): void {
+    try {
+      const step = task.next();
+      if (step.done === true) finish(thread, step.value ?? 0);
+      else thread.wait = step.value;
+    } catch (error) {
+      this.failCall(thread, error);
+    }
+  }
+
+  private beginCall(thread: Thread, { subject, args }: Report): void {
+    thread.call = subject;
+    if (subject !== SCHED_YIELD) thread.yields = 0;
+    const call = this.calls.get(subject) ?? stopAtGap(`made the system call ${nameOfCall(subject)}`);
+    try {
+      const result = call(...args);
+      if (typeof result === "object") thread.task = result;
+      else finish(thread, result ?? 0);
+    } catch (error) {
+      this.failCall(thread, error);
+    }
+  }
+
+  private failCall(thread: Thread, error: unknown): void {
+    const code = codeOf(error);
+    if (code === undefined) throw error;
+    this.kernel.refusals.noteFailure(error);
+    finish(thread, -numberOfError(code));
+  }
+
+  private takeTrap(thread: Thread, { kind, subject, args: [cause = 0, address = 0] }: Report): void {
+    const { kernel } = this;
+    if (kind === REPORT.FAULT) return kernel.signals.force(thread, createSignal(subject, cause, packWords(address)));
+    if (kind === REPORT.SPIN) {
+      thread.call = NO_CALL;
+      thread.task = giveWay(kernel);
+      return;
+    }
+    throw new ProgramStopped(
+      kind === REPORT.BUSY
+        ? `computed for ${MAX_BUSY_SECONDS} s without a system call; look for an endless loop or a spin lock`
+        : `uses more than ${MAX_RESIDENT_GIB} GiB of memory; look for a leak, or shrink its caches`,
+    );
+  }
+}
+
+function finish(thread: Thread, result: number): void {
+  thread.task = thread.wait = undefined;
+  thread.result = thread.call === NO_CALL ? undefined : result;
+}
