@@ -51,6 +51,12 @@ export function numberOfError(code: Errno): number {
   return ERRNO[code];
 }
 
+/** Of two names for one number, this returns the one that Linux's own headers define first. */
+export function nameOfError(number: number): string {
+  if (number === ERRNO.EOPNOTSUPP) return "EOPNOTSUPP";
+  return Object.entries(ERRNO).find(([, each]) => each === number)?.[0] ?? `error ${number}`;
+}
+
 /** Returns the code with which a call has failed; undefined for any other exception. */
 export function codeOf(error: unknown): Errno | undefined {
   return error instanceof Failure || error instanceof CallError ? error.code : undefined;
