@@ -2,7 +2,7 @@
 
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 import { isReadOnly, keysOf } from "../../topologies/operation.ts";
-import type { DesignSurvey } from "../design-survey.ts";
+import { promotionOf, type DesignSurvey } from "../design-survey.ts";
 import type { ClientPlan, ClientStep, RandomStream } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";
 import type { DenseCourse } from "./course.ts";
@@ -17,12 +17,12 @@ const READERS = 2;
  */
 export function drawFollowerReaders(
   random: RandomStream,
-  { nodes }: DesignSurvey,
+  survey: DesignSurvey,
   others: readonly ClientPlan[],
-  { pace }: DenseCourse,
+  { pace, end }: DenseCourse,
 ): ClientPlan[] {
   const [first] = others;
-  if (nodes === 1 || first === undefined || first.workload === "custom" || !random.chance(1, 3)) return [];
+  if (survey.nodes === 1 || first === undefined || first.workload === "custom" || !random.chance(1, 3)) return [];
   const { workload } = first;
   const { read } = keyedOperations(workload, 0);
   const changes = others
@@ -34,9 +34,11 @@ export function drawFollowerReaders(
     // One reader stays with one node. The other changes nodes, and must never see older data than before.
     const drawTarget = (): NonNullable<ClientStep["target"]> =>
       place === 0 ? { role: "replica", choice: 0 } : { role: "replica", choice: random.below(60), fresh: "session" };
+    // A client that never asks the primary takes the first node for it, and would never read there as at a follower.
+    const aim = place > 0 && promotionOf(survey) !== undefined && ({ aim: { node: "primary", until: end } } as const);
     const steps = changes.map(({ at = 0, operation }): ClientStep => {
       const [key = ""] = keysOf(operation);
-      return { wait: 0, at: at + drawPercent(random, pace, 0, 40), operation: read(key), target: drawTarget() };
+      return { wait: 0, at: at + drawPercent(random, pace, 0, 40), operation: read(key), target: drawTarget(), ...aim };
     });
     return {
       name: `follower-reader-${place + 1}`,

@@ -156,6 +156,15 @@ test("followers answer reads while faults strike", async () => {
   expect(report.verdict).toBe("holds");
 });
 
+test("after a failover, the first node answers reads as a follower too", async () => {
+  const isAtFirstNode = ({ by, outcome, role, node }: RecordedOperation) =>
+    by === "client" && outcome === "ok" && role === "replica" && node === "node-1";
+  const { report } = await findSeed((await fit(topologies.get("raft:read-index"))).run, (run) =>
+    run.report.operations.some(isAtFirstNode),
+  );
+  expect(report.verdict).toBe("holds");
+});
+
 test("a writer on an object store loses all disks at the end of some runs, and its last reads come from the store", async () => {
   const { report } = await findSeed((await fit(topologies.get("object-store:writer"))).run, (run) =>
     run.report.faults.some(({ planned, strike }) => planned.fault.kind === "wipe" && strike?.hosts.length === 2),
