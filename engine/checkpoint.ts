@@ -5,6 +5,7 @@ import type { DatabaseContext } from "./parts.ts";
 import { CheckpointTargetError, CorruptionError } from "./base/errors.ts";
 import { copyFile, exists, removeDirectory } from "./base/file-io.ts";
 import { logName, manifestName, parentPath, parseFileName } from "./base/file-names.ts";
+import { ENGINE_MARKS } from "./marks.ts";
 import { ownFiles } from "./own-files.ts";
 import { encodeVersionEdit } from "./version/version-edit.ts";
 import { snapshotEdit, type VersionState } from "./version/version-state.ts";
@@ -111,6 +112,7 @@ export class Checkpoint {
         if (typeof end === "number" && reader.offset !== end) {
           throw new CorruptionError(name, reader.offset, `it should go on to offset ${end}`);
         }
+        if (reader.tornAt !== undefined) context.reached(ENGINE_MARKS.tornLog);
         // Without this sync, the checkpoint can lose its last writes although the database has them.
         await writer.sync();
       } finally {

@@ -4,6 +4,7 @@ import type { CheckpointContent } from "./checkpoint.ts";
 import type { DatabaseContext } from "./parts.ts";
 import { CorruptionError, LogMissingError, ManifestUnavailableError } from "./base/errors.ts";
 import { logName, logNumbers, manifestName, parseFileName } from "./base/file-names.ts";
+import { ENGINE_MARKS } from "./marks.ts";
 import { listLogs, refuseForeignDirectory } from "./own-files.ts";
 import { ManifestReader } from "./version/manifest-reader.ts";
 import type { VersionState } from "./version/version-state.ts";
@@ -75,6 +76,7 @@ export class ForeignCheckpoint {
       const reader = new ManifestReader(context.parts.LogReader, handle, number, "torn");
       await reader.read();
       if (reader.state.versionNumber === 0) throw new ManifestUnavailableError(reader.name, "it has no whole edit");
+      if (reader.tornAt !== undefined) context.reached(ENGINE_MARKS.tornManifest);
       return reader.state;
     } finally {
       await handle.close();
