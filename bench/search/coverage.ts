@@ -12,10 +12,12 @@ type Marks = Readonly<Record<string, Mark>>;
 /** Only a reader of another node's files can meet a manifest that is still being written. */
 const { incompleteManifest, ...OF_EVERY_ENGINE } = ENGINE_MARKS;
 
-/** The main mode of each design, with the coverage points of its own code and of the engine. */
+/** The main modes of each design, with the coverage points of its own code and of the engine. */
 export const BUILT_IN_DESIGNS: ReadonlyMap<string, readonly Marks[]> = new Map<string, readonly Marks[]>([
   ["shared-disk:careful", [SHARED_DISK_MARKS, OF_EVERY_ENGINE, { incompleteManifest }]],
   ["wal-stream:semi", [WAL_STREAM_MARKS, OF_EVERY_ENGINE]],
+  // Only an asynchronous primary applies changes that it may have to undo.
+  ["wal-stream:async", [WAL_STREAM_MARKS, OF_EVERY_ENGINE]],
   ["raft:read-index", [RAFT_MARKS, OF_EVERY_ENGINE]],
   ["sharded:read-index", [SHARDED_MARKS, OF_EVERY_ENGINE]],
   ["object-store:writer", [WRITER_MARKS, OF_EVERY_ENGINE]],

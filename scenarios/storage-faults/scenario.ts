@@ -4,6 +4,7 @@ import { defineScenario, drawCluster, hold, machines, type Scenario } from "../k
 import { storageClients } from "./clients.ts";
 import { StorageFaults } from "./faults.ts";
 import { drawStorageCourse } from "./rounds.ts";
+import { canTearWrites, drawTornWrites, planTornCourse } from "./torn-writes.ts";
 
 /**
  * Most bugs of storage engines need a crash or an error at one of the few calls of a flush, a compaction or a recovery.
@@ -18,8 +19,9 @@ export function storageFaultsOf(design: SurveyedDesign, survey: DesignSurvey): S
 
     plan(random) {
       const limits = random("limits");
-      const course = drawStorageCourse(random("course"), survey);
-      const engine = limits.chance(1, 2) ? SMALL_ENGINE : drawCluster(limits).cluster.engine;
+      const tears = canTearWrites(survey, design.faultModel) && random("torn-writes").chance(1, 3);
+      const course = tears ? planTornCourse(survey) : drawStorageCourse(random("course"), survey);
+      const engine = tears || limits.chance(1, 2) ? SMALL_ENGINE : drawCluster(limits).cluster.engine;
       // Clients fall behind while nodes are down. The healing begins earlier if they are done.
       const after = 2 * course.end;
       return {
@@ -27,7 +29,9 @@ export function storageFaultsOf(design: SurveyedDesign, survey: DesignSurvey): S
         ...machines("nvme"),
         cluster: { replicas: 2, engine, settings: SURVEYED.settings },
         clients: storageClients(random("clients"), design, survey, course),
-        ...new StorageFaults(random("faults"), survey, design.faultModel, course).draw(),
+        ...(tears
+          ? { faults: drawTornWrites(random("faults"), survey, course) }
+          : new StorageFaults(random("faults"), survey, design.faultModel, course).draw()),
         onCall: SURVEYED.onCall,
         healing: { after, core: limits.below(60) },
         limit: after + DEFAULT_LIMIT,

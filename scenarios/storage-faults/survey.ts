@@ -19,6 +19,8 @@ interface StorageSurveySettings {
   readonly valueBytes: number;
   /** The shortest time for which a node stays down after a crash. */
   readonly downtime: Duration;
+  /** Whether the nodes of a cluster have a shared disk. Default false. */
+  readonly isShared?: boolean;
 }
 
 export interface StorageSurvey extends StorageSurveySettings {
@@ -64,8 +66,9 @@ export async function surveyStorage(
   isSlow: boolean,
   run: RunSurvey,
 ): Promise<StorageSurvey> {
-  const downtime = sharedDisk === undefined ? MILLISECOND : DOWNTIME_WITH_SHARED_DISK;
-  if (nodes.length > 1) return observeCalls(workload, { ...FOR_CLUSTER, downtime }, run);
+  const isShared = sharedDisk !== undefined;
+  const downtime = isShared ? DOWNTIME_WITH_SHARED_DISK : MILLISECOND;
+  if (nodes.length > 1) return observeCalls(workload, { ...FOR_CLUSTER, downtime, isShared }, run);
   const long = isSlow ? await observeUnlessBriefSuffices(workload, downtime, run) : undefined;
   if (long !== undefined) return long;
   const brief = await observeCalls(workload, { ...FOR_ONE_NODE, downtime }, run);

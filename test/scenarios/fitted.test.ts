@@ -2,13 +2,14 @@
 import { expect, test } from "vitest";
 import smallStore from "../../bench/flaws/small-store.ts";
 import failover from "../../cli/project/templates/designs/failover.ts";
+import { ENGINE_MARKS } from "../../engine/marks.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { isBeyondModel } from "../../runs/plans/scenario-fit.ts";
-import { scenarios } from "../../scenarios/catalogue.ts";
+import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { surveyDesign } from "../../scenarios/design-survey.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import { completeTopology, type Design } from "../../topologies/design.ts";
@@ -61,6 +62,12 @@ test("a correct store keeps its data while every kind of storage fault strikes i
   expect(new Set(reports.flatMap(listFired).map(({ planned }) => planned.fault.kind))).toEqual(
     new Set(["kill", "power-loss", "disk-full", "disk-error", "sync-failure", "short-transfer", "clock-step"]),
   );
+});
+
+test.each(["wal-stream:semi", "shared-disk:careful"])("a crash tears a manifest of %s, which recovers", async (id) => {
+  const isTorn = ({ marks }: RunReport) => marks.includes(ENGINE_MARKS.tornManifest.name);
+  const reports = await runUntil("storage-faults", topologies.get(id), 30, isTorn);
+  expect(reports.find(isTorn)?.verdict).toBe("holds");
 });
 
 test("a store that ignores disk errors loses a write, although it does not claim to tolerate them", async () => {
