@@ -142,7 +142,7 @@ const ABOUT_ENGINE: ReadonlySet<string> = new Set(["compaction-race", "stale-man
 /** Returns why a scenario cannot test a design; undefined if it can. */
 export function whyUntried(scenario: Scenario, design: Topology, opensEngine: boolean): UntriedReason | undefined {
   if (ABOUT_ENGINE.has(scenario.name) && !opensEngine) return "no-engine";
-  if (scenario.name === "operator-actions" && !hasSafeActions(design)) return "not-possible";
+  if (scenario.needsActions === true && !hasSafeActions(design)) return "not-possible";
   if (!canRun(scenario, design)) return "not-possible";
   return isBeyondModel(scenario, design) ? "beyond-model" : undefined;
 }
@@ -162,8 +162,9 @@ function fitTurns(table: TurnTable, design: Topology, survey: DesignSurvey): Sce
 
 /** Returns the turns of the scenarios that suite `careful` has for a design, and that no other table lists. */
 function takeFromSuite(design: Topology): TurnTable {
+  const mode = modeOf(design.id);
   const names = careful.entries
-    .filter(({ topologies = [] }) => topologies.includes(modeOf(design.id)))
+    .filter(({ topologies = [] }) => topologies.includes(mode))
     .map(({ scenario }) => scenario)
     .filter((name) => !Object.hasOwn(TURNS, name) && !Object.hasOwn(RACE_TURNS, name));
   return Object.fromEntries(

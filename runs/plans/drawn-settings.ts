@@ -75,7 +75,10 @@ export function withUsualSettings(plan: Plan, undone: readonly DrawnSettings[]):
     const others = Object.entries(cluster[place] ?? {}).filter(([name]) => !names.includes(name));
     cluster = { ...cluster, [place]: Object.fromEntries(others) };
   }
-  const kept = drawnSettings.filter((drawn) => !undone.includes(drawn));
+  const kept = drawnSettings.flatMap((drawn) => {
+    const names = drawn.names.filter((name) => Object.hasOwn(cluster[drawn.in] ?? {}, name));
+    return names.length === 0 ? [] : { ...drawn, names };
+  });
   return { ...rest, cluster, ...(kept.length > 0 && { drawnSettings: kept }) };
 }
 

@@ -187,6 +187,7 @@ export function testedBy({
     if (outcome === "ok") attempts.succeeded++;
     else if (error !== undefined) errors.set(error, (errors.get(error) ?? 0) + 1);
   }
+  const performed = listPerformedActions(faults);
   return addTested(NOTHING_TESTED, {
     promises: promises.map((row) =>
       !hasStored && row.status === "judged" && OF_STORAGE.has(row.property) ? { ...row, status: "not-stored" } : row,
@@ -215,7 +216,7 @@ export function testedBy({
       messages: [...sentKinds].map((kind) => messageCount(kind, faults)),
       actions: topology.actions.map(({ name }) => ({
         name,
-        count: Number(listPerformedActions(faults).includes(name)),
+        count: Number(performed.includes(name)),
       })),
     }),
   });

@@ -4,7 +4,7 @@ import type { Step } from "../../runs/faults/trigger.ts";
 import { toleratesKind, type FaultModel } from "../../topologies/fault-model.ts";
 import type { DesignSurvey } from "../design-survey.ts";
 import { ALL_NODES, drawFaultOf, type Fault, type FaultSubject, type PlannedFault, type RandomStream } from "../kit.ts";
-import { ALL, strike } from "../schedules/schedule.ts";
+import { ALL, pickTolerated, strike } from "../schedules/schedule.ts";
 import { nodeAt, type CompetingCourse, type Contest } from "./course.ts";
 import { sortMessages, type MessageKinds } from "./message-kinds.ts";
 
@@ -134,7 +134,7 @@ export class ContestMachineFaults {
 
   /** Returns one of the faults that the design tolerates, or none. */
   private oneOf(faults: readonly Fault[]): Fault[] {
-    const tolerated = faults.filter(({ kind }) => toleratesKind(this.model, kind));
-    return tolerated.length === 0 ? [] : [this.random.pick(tolerated)];
+    const fault = pickTolerated(this.random, this.model, faults);
+    return fault === undefined ? [] : [fault];
   }
 }

@@ -1,12 +1,12 @@
 /** Draws the crashes, pauses and partitions of scenario `dense-faults`. */
 
 import type { Step } from "../../runs/faults/trigger.ts";
-import { listDrawnKinds, toleratesKind, type FaultModel } from "../../topologies/fault-model.ts";
+import { listDrawnKinds, type FaultModel } from "../../topologies/fault-model.ts";
 import { promotionOf, type DesignSurvey } from "../design-survey.ts";
 import { ALL_NODES, drawFaultOf, MILLISECOND } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";
-import { ALL, anyOf, BETWEEN, FROM_NODES, PRIMARY, strike } from "../schedules/schedule.ts";
+import { ALL, anyOf, BETWEEN, FROM_NODES, pickTolerated, PRIMARY, strike } from "../schedules/schedule.ts";
 import type { DenseCourse } from "./course.ts";
 import { isUsualMessage } from "./messages.ts";
 
@@ -147,8 +147,7 @@ export class DenseOutages {
       { on: other, fault: BRIDGE, lasts: this.percent(100, 300) },
       { on: { ...on, and: other }, fault: BETWEEN, lasts: this.percent(50, 300) },
     ];
-    const tolerated = outages.filter(({ fault }) => toleratesKind(this.model, fault.kind));
-    return random.pick(tolerated.length > 0 ? tolerated : outages);
+    return pickTolerated(random, this.model, outages) ?? random.pick(outages);
   }
 
   private drawRestart(on: FaultSubject): Outage {
@@ -161,8 +160,7 @@ export class DenseOutages {
 
   /** The run withholds a fault that the design does not tolerate, so a kill takes its place. */
   private oneOf(faults: readonly Fault[]): Fault {
-    const tolerated = faults.filter((fault) => toleratesKind(this.model, fault.kind));
-    return tolerated.length > 0 ? this.random.pick(tolerated) : { kind: "kill" };
+    return pickTolerated(this.random, this.model, faults) ?? { kind: "kill" };
   }
 
   private percent(least: number, most: number): Duration {

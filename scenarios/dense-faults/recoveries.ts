@@ -8,7 +8,7 @@ import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
 import { ALL_NODES } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";
-import { anyOf, FROM_NODES, PRIMARY, strike } from "../schedules/schedule.ts";
+import { anyOf, FROM_NODES, pickTolerated, PRIMARY, strike } from "../schedules/schedule.ts";
 import type { DenseCourse } from "./course.ts";
 
 /** After these faults, a node goes on with the memory that it had before. */
@@ -126,8 +126,7 @@ export class InterruptedRecoveries {
 
   /** If the design tolerates none of the faults, the run withholds the one that is drawn. */
   private pickTolerated(faults: readonly Fault[]): Fault {
-    const tolerated = faults.filter(({ kind }) => toleratesKind(this.design.faultModel, kind));
-    return this.random.pick(tolerated.length > 0 ? tolerated : faults);
+    return pickTolerated(this.random, this.design.faultModel, faults) ?? this.random.pick(faults);
   }
 
   private percent(least: number, most: number): Duration {

@@ -1,11 +1,11 @@
 /** Draws what operators do in scenario `operator-actions`, and the faults that strike meanwhile. */
 
-import { toleratesKind, type FaultModel } from "../../topologies/fault-model.ts";
+import type { FaultModel } from "../../topologies/fault-model.ts";
 import { paceOfFailover, type DesignSurvey } from "../design-survey.ts";
 import { ALL_NODES } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";
-import { anyOf, FROM_NODES, strike } from "../schedules/schedule.ts";
+import { anyOf, FROM_NODES, pickTolerated, strike } from "../schedules/schedule.ts";
 
 /** About how many messages and syncs follow each other in an action of several steps. */
 const HOPS_OF_ACTION = 24;
@@ -73,11 +73,10 @@ function drawFailure(
   const pace = paceOfFailover(survey);
   const from = at + random.between(-HOPS_OF_ACTION / 4, HOPS_OF_ACTION) * hop + random.below(hop);
   const on = random.pick([subject ?? ALL_NODES, anyOf(random, "primary"), anyOf(random, "node")]);
-  const failures = [
+  return pickTolerated(random, model, [
     // After a restart of all nodes, only what was stored remains of the action.
     ...CRASHES.map((crash) => strike(from, survey.storage.downtime, ALL_NODES, crash)),
     ...CRASHES.map((crash) => strike(from, survey.storage.downtime, on, crash)),
     ...OUTAGES.map((outage) => strike(from, drawPercent(random, pace, 50, 250), on, outage)),
-  ].filter(({ fault }) => toleratesKind(model, fault.kind));
-  return failures.length === 0 ? undefined : random.pick(failures);
+  ]);
 }

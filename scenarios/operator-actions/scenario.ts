@@ -29,6 +29,7 @@ export function operatorActionsOf(design: SurveyedDesign, survey: DesignSurvey):
       "sharded:read-index",
       "object-store:backup",
     ),
+    needsActions: true,
     createsSteps: true,
 
     plan(random) {

@@ -1,5 +1,6 @@
 import type { ClientPlan, ClusterConfig, ClusterSettings, Duration, RandomStream } from "../kit.ts";
 import type { Fault, FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
+import { toleratesKind, type FaultModel } from "../../topologies/fault-model.ts";
 
 /** What a schedule must know about the designs on which a scenario runs. */
 export interface ScheduleContext {
@@ -56,6 +57,18 @@ export function strike(at: Duration, lasts: Duration, on: FaultSubject, fault: F
 /** Draws one of the hosts with a role. */
 export function anyOf(random: RandomStream, role: FaultSubject["role"]): FaultSubject {
   return { role, choice: random.below(ALL) };
+}
+
+/** Draws one of the choices whose fault a design tolerates; undefined if there is none. */
+export function pickTolerated<Choice extends Fault | { readonly fault: Fault }>(
+  random: RandomStream,
+  model: FaultModel,
+  choices: readonly Choice[],
+): Choice | undefined {
+  const tolerated = choices.filter((choice: Fault | { readonly fault: Fault }) =>
+    toleratesKind(model, "kind" in choice ? choice.kind : choice.fault.kind),
+  );
+  return tolerated.length === 0 ? undefined : random.pick(tolerated);
 }
 
 /** Draws a fault after which the other nodes hear nothing from a node. */

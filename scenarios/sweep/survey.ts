@@ -8,6 +8,7 @@ import type { FaultSubject } from "../../runs/faults/fault.ts";
 import { PLAN_SCHEMA, type Plan } from "../../runs/plans/plan.ts";
 import { runPlanOn, type RunPlanOptions } from "../../runs/run.ts";
 import type { Topology } from "../../topologies/topology.ts";
+import { listSafeActions } from "../operator-actions/scenario.ts";
 import { WARM_UP } from "./probes.ts";
 import { calmEnd, sweepPlan, type Occasion, type SeenKind } from "./sweep-plan.ts";
 
@@ -66,8 +67,7 @@ export async function surveyPairs(topology: Topology, options: SurveyOptions): P
   };
   add(undefined, await survey(topology, undefined, options), []);
   const others: [Occasion, Surveyed][] = [];
-  for (const { name: action, losesData } of topology.actions) {
-    if (losesData === true) continue;
+  for (const action of listSafeActions(topology)) {
     const first = pairs.length;
     for (const on of [...SUBJECTS, ...FURTHER_SUBJECTS]) {
       if (pairs.length > first && FURTHER_SUBJECTS.includes(on)) break;

@@ -1,3 +1,4 @@
+import { modeOf } from "../family.ts";
 import { UnknownModeError } from "../unknown-mode.ts";
 
 /**
@@ -108,7 +109,7 @@ export function parseSwitches(name: string): Switches {
 
 /** Returns the name of the base that differs least from a mode. */
 export function baseOf(switches: Switches): string {
-  return formatSwitches(switches).split("+")[0] as string;
+  return modeOf(formatSwitches(switches));
 }
 
 /** Returns the shortest name for these switches, relative to the base that differs least from them. */

@@ -10,6 +10,7 @@ import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { modesOf, type Suite } from "../../../runs/suite.ts";
+import { modeOf } from "../../../topologies/family.ts";
 import type { Topology } from "../../../topologies/topology.ts";
 import { PLANTS } from "../../topologies/raft/core/support/plants.ts";
 
@@ -39,7 +40,7 @@ const QUICK: ReadonlySet<string> = new Set([
 const quick = (group: readonly PlantedDesignBug[]): PlantedDesignBug[] => group.filter(({ id }) => QUICK.has(id));
 
 function soundOf({ topology, healthy }: PlantedDesignBug): Topology | undefined {
-  return healthy ?? topologies.get(topology.id.slice(0, topology.id.indexOf("+")));
+  return healthy ?? topologies.get(modeOf(topology.id));
 }
 
 /** What suite ci runs, with more seeds. */
