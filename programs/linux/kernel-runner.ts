@@ -5,6 +5,7 @@ import { createCallTable } from "./calls/call-table.ts";
 import { Dispatcher } from "./kernel/dispatcher.ts";
 import { LinuxKernel } from "./kernel/kernel.ts";
 import { SharedMemory } from "./kernel/memory/shared-memory.ts";
+import type { Thread } from "./kernel/process.ts";
 import { Scheduler } from "./kernel/scheduler.ts";
 import type { LinuxProgram } from "./linux-program.ts";
 import { nameFrames } from "./stack/name-frames.ts";
@@ -47,7 +48,7 @@ function* execute(launch: Launch<LinuxProgram>, first: Reply, answer: Exchange):
     return guest.createRequest({ kind: "ended", ...ending });
   } catch (error) {
     if (error instanceof SimulatorError) throw error.cause;
-    const call = describeStop(error, kernel);
+    const call = describeStop(error, kernel?.thread);
     return guest?.createRequest(call) ?? { call, orders: [], stdout: "", stderr: "" };
   } finally {
     kernel?.processes.endAll();
@@ -65,11 +66,10 @@ function markErrors(answer: Exchange): Exchange {
   };
 }
 
-function describeStop(error: unknown, kernel: LinuxKernel | undefined): Call {
+function describeStop(error: unknown, thread: Thread | undefined): Call {
   // A crash of the program is no exception here, so any other error is ours, and must not count as a finding.
   if (!(error instanceof ProgramStopped))
     return { kind: "stopped", reason: `has met a bug of Faultline: ${String(error)}` };
-  const hasStack = kernel !== undefined && kernel.loader.loaded.length > 0 && kernel.thread.slot >= 0;
-  const frames = hasStack ? nameFrames(kernel.loader, unwind(kernel.loader, kernel.thread)) : [];
+  const frames = thread === undefined || thread.slot < 0 ? [] : nameFrames(thread.process, unwind(thread));
   return { kind: "stopped", reason: error.message, frames };
 }

@@ -21,16 +21,11 @@ export function createAioCalls(kernel: LinuxKernel): SystemCalls {
   const contexts = new Map<number, Buffer[]>();
   const findEvents = (context: number): Buffer[] => contexts.get(context) ?? fail("EINVAL");
   return {
-    io_setup(_size, at) {
+    *io_setup(_size, at) {
       // libaio looks for a ring at this address. It finds zeros, and then calls io_getevents.
-      const shared = kernel.guest.memory;
-      const page = {
-        kind: "anonymous",
-        length: PAGE_BYTES,
-        offset: shared.reserve(PAGE_BYTES),
-        isShared: false,
-      } as const;
-      const context = shared.map(kernel.process, page, PROT.READ);
+      const page = kernel.guest.memory.createAnonymous(PAGE_BYTES);
+      const request = { length: PAGE_BYTES, protection: PROT.READ, isShared: false };
+      const context = yield* kernel.process.addressSpace.map(page, request);
       kernel.memory.writeWords(at, context);
       contexts.set(context, []);
     },

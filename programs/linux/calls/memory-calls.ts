@@ -6,7 +6,9 @@ import { has, int } from "../abi/words.ts";
 import { Device, ImageFile } from "../descriptors/system-file.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
+import type { MapRequest } from "../kernel/memory/address-space.ts";
 import { PAGE_BYTES, pageUp } from "../kernel/memory/layout.ts";
+import type { Backing } from "../kernel/memory/shared-memory.ts";
 import type { SystemCalls, Task } from "../kernel/task.ts";
 
 /**
@@ -17,52 +19,36 @@ const LOCK_FILES = /(\/lock\.mdb|-lock|-shm)$/;
 
 const MADV_NORMAL = 0;
 
-interface MapRequest {
-  /** Undefined if the kernel may choose the address. */
-  readonly fixed: number | undefined;
-  readonly length: number;
-  readonly protection: number;
-  readonly isShared: boolean;
-  readonly offset: number;
-}
-
 export function createMemoryCalls(kernel: LinuxKernel): SystemCalls {
-  const shared = kernel.guest.memory;
   return {
-    *mmap(address, length, given, flags, fd, offset) {
+    *mmap(address, length, protection, flags, fd, offset) {
       if (length <= 0 || offset < 0 || offset % PAGE_BYTES !== 0 || !has(flags, MAP.SHARED | MAP.PRIVATE))
         fail("EINVAL");
       if (has(flags, MAP.FIXED_NOREPLACE)) stopAtGap("mapped a file or shared memory with MAP_FIXED_NOREPLACE");
-      const [fixed, protection, isShared] = [
-        has(flags, MAP.FIXED) ? address : undefined,
-        int(given),
-        has(flags, MAP.SHARED),
-      ];
+      const fixed = has(flags, MAP.FIXED) ? address : undefined;
+      const request = { fixed, length, protection: int(protection), isShared: has(flags, MAP.SHARED) };
+      const { addressSpace } = kernel.process;
       const file = has(flags, MAP.ANONYMOUS) ? undefined : kernel.find(fd);
       if (file === undefined || (file instanceof Device && file.path === "/dev/zero"))
-        return shared.map(
-          kernel.process,
-          { kind: "anonymous", length, offset: shared.reserve(length), isShared },
-          protection,
-          fixed,
-        );
-      if (!file.canRead || (isShared && has(protection, PROT.WRITE) && !file.canWrite)) fail("EACCES");
-      if (file instanceof ImageFile) return kernel.loader.mapImage(file.image, fixed, length, protection, offset);
-      return file instanceof TreeFile
-        ? yield* mapFile(kernel, file, { fixed, length, protection, isShared, offset })
-        : fail("ENODEV");
+        return yield* addressSpace.map(kernel.guest.memory.createAnonymous(length), request);
+      const isChanging = request.isShared && has(protection, PROT.WRITE);
+      if (!file.canRead || (isChanging && !file.canWrite)) fail("EACCES");
+      if (file instanceof ImageFile) return kernel.loader.mapImage(file.image, fixed, length, int(protection), offset);
+      if (!(file instanceof TreeFile)) fail("ENODEV");
+      const backing = yield* isChanging
+        ? shareLockTable(kernel, file, offset)
+        : copyFile(kernel, file, offset, request);
+      return yield* addressSpace.map(backing, request);
     },
     *munmap(address, length) {
-      const { process, files } = kernel;
-      const result = process.sealed.perform("munmap", address, length);
-      if (result === 0)
-        for (const offset of shared.release(process, address, address + pageUp(length)))
-          yield* files.call("unmap", offset);
+      const { sealed, addressSpace } = kernel.process;
+      const result = sealed.perform("munmap", address, length);
+      if (result === 0) yield* addressSpace.forget(address, address + pageUp(length));
       return result;
     },
     mprotect(address, length, protection) {
-      const mapping = shared.find(address);
-      if (mapping?.kind === "copy" && mapping.isShared && has(protection, PROT.WRITE)) refuseWritableMapping("a file");
+      for (const { backing, isShared } of kernel.process.addressSpace.list(address, address + length))
+        if (backing.kind === "copy" && isShared && has(protection, PROT.WRITE)) refuseWritableMapping("a file");
       return kernel.process.sealed.perform("mprotect", address, length, int(protection));
     },
     mremap: () => stopAtGap("called mremap on a file or on shared memory"),
@@ -73,25 +59,16 @@ export function createMemoryCalls(kernel: LinuxKernel): SystemCalls {
   };
 }
 
-function* mapFile(
-  kernel: LinuxKernel,
-  file: TreeFile,
-  { fixed, length, protection, isShared, offset }: MapRequest,
-): Task<number> {
-  const shared = kernel.guest.memory;
-  if (isShared && has(protection, PROT.WRITE)) {
-    if (!LOCK_FILES.test(file.path)) refuseWritableMapping(file.path);
-    const start = shared.reserveLockFile(yield* file.findInode());
-    return shared.map(
-      kernel.process,
-      { kind: "lock file", length, offset: start + offset, isShared },
-      protection,
-      fixed,
-    );
-  }
-  const address = shared.reserve(length);
-  yield* file.call("map", { address, offset, length });
-  return shared.map(kernel.process, { kind: "copy", length, offset: address, isShared }, protection, fixed);
+function* copyFile(kernel: LinuxKernel, file: TreeFile, position: number, { length }: MapRequest): Task<Backing> {
+  const offset = kernel.guest.memory.reserve(length);
+  yield* file.call("map", { address: offset, offset: position, length });
+  return { kind: "copy", offset, users: 0, release: () => kernel.files.call("unmap", offset) };
+}
+
+function* shareLockTable(kernel: LinuxKernel, file: TreeFile, position: number): Task<Backing> {
+  if (!LOCK_FILES.test(file.path)) refuseWritableMapping(file.path);
+  const offset = kernel.guest.memory.reserveLockFile(yield* file.findInode()) + position;
+  return { kind: "lock table", offset, users: 0, *release() {} };
 }
 
 function refuseWritableMapping(name: string): never {

@@ -86,7 +86,7 @@ export class Futexes {
   }
 
   private keyOf(process: Process, at: number): string {
-    const shared = this.kernel.guest.memory.findOffset(at);
+    const shared = process.addressSpace.findSharedOffset(at);
     return shared === undefined ? `${process.id} ${at}` : `shared ${shared}`;
   }
 }

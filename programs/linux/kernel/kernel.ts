@@ -13,7 +13,7 @@ import { Clocks } from "./clocks.ts";
 import { Files } from "./files/files.ts";
 import { RangeLocks } from "./files/range-locks.ts";
 import { Futexes } from "./futexes.ts";
-import { Loader } from "./memory/loader.ts";
+import type { Loader } from "./memory/loader.ts";
 import type { SharedMemory } from "./memory/shared-memory.ts";
 import { Panics } from "./panics.ts";
 import type { Process, Thread } from "./process.ts";
@@ -33,7 +33,6 @@ export class LinuxKernel {
   readonly random: Readonly<Record<"scheduler" | "program", NamedStream>>;
   readonly clocks: Clocks;
   readonly files: Files;
-  readonly loader: Loader;
   readonly processes = new Processes(this);
   readonly signals = new Signals(this);
   readonly futexes = new Futexes(this);
@@ -54,11 +53,14 @@ export class LinuxKernel {
     this.random = { scheduler: new NamedStream(`scheduler ${seed}`), program: new NamedStream(`program ${seed}`) };
     this.clocks = new Clocks(guest);
     this.files = new Files(this);
-    this.loader = new Loader(this);
   }
 
   get process(): Process {
     return this.thread.process;
+  }
+
+  get loader(): Loader {
+    return this.thread.process.addressSpace.loader;
   }
 
   get memory(): ProcessMemory {

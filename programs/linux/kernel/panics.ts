@@ -34,23 +34,23 @@ export class Panics {
 
   /** Takes what the current thread writes to its standard error. */
   noteOutput(bytes: Buffer): void {
-    const { thread, process, loader } = this.kernel;
+    const { thread, process } = this.kernel;
     const at = bytes.indexOf(RUST_PANIC);
     const panic = this.pending.get(process);
     if (panic?.isUnwinding === true) return;
     if (at >= 0) {
       const text = bytes.toString("utf8", at + RUST_PANIC.length);
-      this.pending.set(process, { thread, stack: unwind(loader, thread), text });
+      this.pending.set(process, { thread, stack: unwind(thread), text });
     } else if (panic?.thread === thread && panic.text.length < LONGEST_TEXT) panic.text += bytes.toString();
   }
 
   /** Call this when the current thread begins to unwind a panic. */
   noteUnwinding(): void {
-    const { thread, process, loader, refusals } = this.kernel;
+    const { thread, process, refusals } = this.kernel;
     refusals.stopIfRecent();
     const known = this.pending.get(process);
     if (known?.isUnwinding === true) return;
-    const panic = known?.thread === thread ? known : { thread, stack: unwind(loader, thread), text: "" };
+    const panic = known?.thread === thread ? known : { thread, stack: unwind(thread), text: "" };
     this.pending.set(process, { ...panic, isUnwinding: true });
   }
 
@@ -66,8 +66,9 @@ export class Panics {
     const { pending, kernel } = this;
     if (pending.size === 0 || kernel.processes.threads.some(({ wait }) => wait?.isInterruptible === false))
       return false;
-    for (const { stack, text, isUnwinding = false } of pending.values())
-      if (isUnwinding) this.report(PLACE_AND_MESSAGE.exec(text)?.[0].replaceAll("\n", " ") ?? "a panic of Rust", stack);
+    for (const [process, { stack, text, isUnwinding = false }] of pending)
+      if (isUnwinding)
+        this.report(process, PLACE_AND_MESSAGE.exec(text)?.[0].replaceAll("\n", " ") ?? "a panic of Rust", stack);
     pending.clear();
     return true;
   }
@@ -77,11 +78,10 @@ export class Panics {
     this.kernel.refusals.stopIfRecent();
     const stack = this.findStack(process) ?? process.crashStack ?? [];
     this.pending.delete(process);
-    this.report(`${nameOfSignal(signal)} in a forked process`, stack);
+    this.report(process, `${nameOfSignal(signal)} in a forked process`, stack);
   }
 
-  private report(error: string, stack: readonly number[]): void {
-    const { guest, loader } = this.kernel;
-    guest.ask({ kind: "recovered", error, frames: nameFrames(loader, stack) });
+  private report(process: Process, error: string, stack: readonly number[]): void {
+    this.kernel.guest.ask({ kind: "recovered", error, frames: nameFrames(process, stack) });
   }
 }

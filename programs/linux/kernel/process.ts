@@ -5,6 +5,7 @@ import { DescriptorTable } from "../descriptors/descriptor-table.ts";
 import type { Registers } from "../sealed/registers.ts";
 import type { SealedProcess } from "../sealed/sealed-process.ts";
 import type { Timer } from "./clocks.ts";
+import type { AddressSpace } from "./memory/address-space.ts";
 import type { Task, Wait } from "./task.ts";
 
 const DEFAULT_ACTION: SignalAction = { handler: HANDLER.DEFAULT, flags: 0, restorer: 0, mask: 0n };
@@ -14,7 +15,7 @@ export const NO_CALL = -1;
 
 export class Process {
   readonly id: number;
-  readonly sealed: SealedProcess;
+  readonly addressSpace: AddressSpace;
   readonly descriptors: DescriptorTable;
   readonly threads: Thread[] = [];
   readonly actions: Map<number, SignalAction>;
@@ -39,9 +40,9 @@ export class Process {
   /** The stack at the signal of a crash that a handler is dealing with. */
   crashStack: readonly number[] | undefined;
 
-  constructor(id: number, sealed: SealedProcess, parent?: Process) {
+  constructor(id: number, addressSpace: AddressSpace, parent?: Process) {
     this.id = id;
-    this.sealed = sealed;
+    this.addressSpace = addressSpace;
     this.parent = parent;
     this.descriptors = new DescriptorTable(this, parent?.descriptors);
     this.actions = new Map(parent?.actions);
@@ -50,6 +51,10 @@ export class Process {
     this.sessionId = parent?.sessionId ?? 1;
     this.cwd = parent?.cwd ?? "/";
     this.umask = parent?.umask ?? 0o022;
+  }
+
+  get sealed(): SealedProcess {
+    return this.addressSpace.sealed;
   }
 
   actionOf(signal: number): SignalAction {

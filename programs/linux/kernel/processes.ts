@@ -15,6 +15,8 @@ import { StandardOutput } from "../descriptors/standard-streams.ts";
 import { MAX_PROCESSES, MAX_THREADS } from "../limits.ts";
 import { nameFrames } from "../stack/name-frames.ts";
 import type { LinuxKernel } from "./kernel.ts";
+import { AddressSpace } from "./memory/address-space.ts";
+import { Loader } from "./memory/loader.ts";
 import { Process, Thread } from "./process.ts";
 import { NEVER, waitUninterruptibly, type Task } from "./task.ts";
 
@@ -43,14 +45,16 @@ export class Processes {
   startProgram(): void {
     const { kernel } = this;
     this.lastId = kernel.random.program.between(...FIRST_IDS);
-    const process = new Process(this.lastId, kernel.guest.memory.forkEmptyProcess());
+    const shared = kernel.guest.memory;
+    const loader = new Loader(kernel, kernel.launch.module);
+    const process = new Process(this.lastId, new AddressSpace(shared.forkEmptyProcess(), loader, shared));
     this.all.push((this.main = process));
     process.cwd = kernel.launch.mountPoint;
     kernel.thread = this.addThread(process.id, process, 0);
-    kernel.thread.name = kernel.loader.programName;
+    kernel.thread.name = loader.programName;
     for (const stream of [kernel.stdin, new StandardOutput(kernel, 1), new StandardOutput(kernel, 2)])
       process.descriptors.add(stream);
-    kernel.loader.loadProgram();
+    loader.loadProgram();
   }
 
   /** Adds a copy of the current thread to its process. */
@@ -65,12 +69,11 @@ export class Processes {
 
   /** Copies the current process with its current thread. The copy is a real process, but is scheduled like a thread. */
   fork(): Thread {
-    const { process, thread, guest } = this.kernel;
+    const { process, thread } = this.kernel;
     if (this.living.length >= MAX_PROCESSES)
       throw new ProgramStopped(`started more than ${MAX_PROCESSES} processes; configure fewer`);
-    const child = new Process(++this.lastId, process.sealed.fork(), process);
+    const child = new Process(++this.lastId, process.addressSpace.fork(), process);
     this.all.push(child);
-    guest.memory.inherit(process, child);
     const copy = this.copyThread(child.id, child, thread.slot);
     return Object.assign(copy, { signalStack: thread.signalStack, savedFloats: new Map(thread.savedFloats) });
   }
@@ -140,15 +143,15 @@ export class Processes {
     const { crashStack } = process;
     const panicStack = this.kernel.panics.findStack(process);
     const stack = signal === SIGNAL.SIGABRT ? (panicStack ?? crashStack) : (crashStack ?? panicStack);
-    const frames = status === 0 || stack === undefined ? [] : nameFrames(this.kernel.loader, stack);
+    const frames = status === 0 || stack === undefined ? [] : nameFrames(process, stack);
     this.ending = signal === 0 ? { status: status >> 8, frames } : { signal: nameOfSignal(signal), frames };
   }
 
   private *cleanUp(process: Process): Task {
-    const { signals, guest } = this.kernel;
+    const { signals } = this.kernel;
     yield* waitUninterruptibly(() => process.threads.length === 0);
     yield* process.descriptors.closeRange(0, Infinity);
-    for (const address of guest.memory.release(process, 0, Infinity)) yield* this.kernel.files.call("unmap", address);
+    yield* process.addressSpace.forget(0, Infinity);
     process.sealed.end();
     process.isZombie = true;
     for (const child of this.all.filter(({ parent }) => parent === process)) {

@@ -104,7 +104,7 @@ export class Signals {
     const action = process.actionOf(signal);
     if (isIgnored(process, signal)) return;
     // A handler often prints a report and then raises the signal again, from a place that says nothing.
-    if (isIn(CRASHING, signal)) process.crashStack ??= unwind(this.kernel.loader, thread);
+    if (isIn(CRASHING, signal)) process.crashStack ??= unwind(thread);
     if (action.handler !== HANDLER.DEFAULT) this.callHandler(thread, sent, action);
     else if (isIn(STOPPING, signal)) stopAtGap(`stopped a process with ${nameOfSignal(signal)}`);
     else this.kernel.processes.end(process, signal);

@@ -5,7 +5,7 @@ import { basename } from "node:path";
 import { keepOwnFrames } from "../../program-stack.ts";
 import type { Image } from "../elf/image.ts";
 import { listFunctions } from "../elf/sections.ts";
-import type { Loader } from "../kernel/memory/loader.ts";
+import type { Process } from "../kernel/process.ts";
 
 /** The libraries and sources that start a program or carry out a crash. They would hide the program's own functions. */
 const RUNTIME_LIBRARY = /^(libc[.-]|libpthread[.-]|libstdc\+\+|libc\+\+|libgcc_s|libstd-|ld-|faultline-)/;
@@ -18,7 +18,8 @@ const MAX_SECONDS = 5;
 const known = new Map<string, readonly string[]>();
 
 /** Returns the innermost functions of the program, each with its line if the file has debugging information. */
-export function nameFrames(loader: Loader, stack: readonly number[]): string[] {
+export function nameFrames(process: Process, stack: readonly number[]): string[] {
+  const { loader } = process.addressSpace;
   const places = stack.flatMap((address) => {
     const loaded = loader.findLoaded(address);
     const isOwn = loaded !== undefined && !RUNTIME_LIBRARY.test(basename(loader.pathOf(loaded.image)));

@@ -2,7 +2,6 @@
 
 import { codeOf } from "../abi/errors.ts";
 import { findSection } from "../elf/sections.ts";
-import type { Loader } from "../kernel/memory/loader.ts";
 import type { Thread } from "../kernel/process.ts";
 import { findFrameRule, type FrameRule } from "./frame-rules.ts";
 
@@ -27,7 +26,8 @@ const WITH_FRAME_POINTER: FrameRule = {
 const AT_ENTRY: FrameRule = { register: RSP, offset: 8, saved: new Map([[RIP, -8]]) };
 
 /** Returns the address of the current instruction, and an address within each call that has led there. */
-export function unwind(loader: Loader, thread: Thread): number[] {
+export function unwind(thread: Thread): number[] {
+  const { loader } = thread.process.addressSpace;
   const { memory } = thread.process.sealed;
   const stack: number[] = [];
   try {

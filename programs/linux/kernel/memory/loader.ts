@@ -4,7 +4,7 @@ import { MAP, PROT, USER } from "../../abi/flags.ts";
 import { has, packWords } from "../../abi/words.ts";
 import { PROGRAM_HEADER_BYTES, readRange, type Image, type Segment } from "../../elf/image.ts";
 import { findLibrary } from "../../elf/libraries.ts";
-import { HOOKS } from "../../linux-program.ts";
+import { HOOKS, type LinuxProgram } from "../../linux-program.ts";
 import type { LinuxKernel } from "../kernel.ts";
 import { LAYOUT, LIBRARY_ROOM, PAGE_BYTES, pageDown, pageUp, STACK_BYTES } from "./layout.ts";
 
@@ -32,18 +32,20 @@ export interface LoadedImage {
 
 /** Does what execve does, but with fixed addresses, seeded random bytes and no vDSO. Also serves the dynamic loader. */
 export class Loader {
+  readonly program: LinuxProgram;
   readonly loaded: LoadedImage[] = [];
   private readonly kernel: LinuxKernel;
   private readonly openedLater = new Map<string, Image | undefined>();
   private hasStarted = false;
 
-  constructor(kernel: LinuxKernel) {
+  constructor(kernel: LinuxKernel, program: LinuxProgram) {
     this.kernel = kernel;
+    this.program = program;
   }
 
   /** Some programs, such as Redis, decide by this name what to be. */
   get programName(): string {
-    return basename(this.kernel.launch.module.executable.path);
+    return basename(this.program.executable.path);
   }
 
   get programPath(): string {
@@ -58,13 +60,21 @@ export class Loader {
 
   /** Whether the dynamic loader of glibc is still searching, with a number of calls that depends on the processor. */
   get isStarting(): boolean {
-    this.hasStarted ||= !this.isCalling || this.kernel.launch.module.interpreter?.path.includes("musl") === true;
+    this.hasStarted ||= !this.isCalling || this.program.interpreter?.path.includes("musl") === true;
     return !this.hasStarted;
   }
 
+  /** Returns the loader of a forked process, which from now on loads libraries of its own. */
+  fork(): Loader {
+    const copy = new Loader(this.kernel, this.program);
+    copy.loaded.push(...this.loaded);
+    copy.hasStarted = this.hasStarted;
+    return copy;
+  }
+
   loadProgram(): void {
-    const { launch, thread } = this.kernel;
-    const { executable, interpreter } = launch.module;
+    const { thread } = this.kernel;
+    const { executable, interpreter } = this.program;
     const bias = this.loadImage(executable, LAYOUT.program);
     const interpreterBias = interpreter === undefined ? 0 : this.loadImage(interpreter, LAYOUT.interpreter);
     const rip = interpreter === undefined ? bias + executable.entry : interpreterBias + interpreter.entry;
@@ -74,7 +84,7 @@ export class Loader {
 
   /** Returns the real file behind a path. These are the only real files that a program can read. */
   findImage(path: string): Image | undefined {
-    const { executable, libraries, libraryFolders } = this.kernel.launch.module;
+    const { executable, libraries, libraryFolders } = this.program;
     if (path === this.programPath) return executable;
     const name = posix.dirname(path) === LIBRARY_FOLDER ? posix.basename(path) : path;
     if (libraries.has(name) || !this.isCalling) return libraries.get(name);
@@ -86,7 +96,7 @@ export class Loader {
 
   /** Returns the path under which the program finds an image. */
   pathOf(image: Image): string {
-    const { executable, libraries } = this.kernel.launch.module;
+    const { executable, libraries } = this.program;
     const name = image === libraries.get(HOOKS) ? HOOKS : basename(image.path);
     return image === executable ? this.programPath : `${LIBRARY_FOLDER}/${name}`;
   }
@@ -96,7 +106,7 @@ export class Loader {
     const address = fixed ?? LAYOUT.libraries + this.loaded.length * LIBRARY_ROOM;
     if (fixed === undefined) this.loaded.push({ image, bias: address - pageDown(image.segments[0]?.address ?? 0) });
     const { sealed } = this.kernel.process;
-    const held = this.kernel.launch.module.heldPaths.indexOf(image.path);
+    const held = this.program.heldPaths.indexOf(image.path);
     if (held >= 0)
       return sealed.perform("mmap", address, length, protection, MAP.PRIVATE | MAP.FIXED, FIRST_HELD_FD + held, offset);
     this.mapZeros(address, length, PROT.READ | PROT.WRITE);
@@ -116,8 +126,10 @@ export class Loader {
     const bias = image.isRelocatable ? start : 0;
     for (const segment of image.segments) {
       const { offset, fileBytes, memoryBytes } = segment;
-      const [address, protection] = [bias + segment.address, protectionOf(segment)];
-      const [first, fileEnd] = [pageDown(address), address + fileBytes];
+      const address = bias + segment.address;
+      const protection = protectionOf(segment);
+      const first = pageDown(address);
+      const fileEnd = address + fileBytes;
       if (memoryBytes > fileBytes) this.mapZeros(first, address + memoryBytes - first, protection);
       if (fileBytes === 0) continue;
       checkMapped(this.mapImage(image, first, fileEnd - first, protection, pageDown(offset)));
@@ -135,14 +147,20 @@ export class Loader {
   /** Returns the stack pointer. */
   private fillStack(bias: number, interpreterBias: number): number {
     const { launch, memory } = this.kernel;
-    const { entry, segments, headersOffset, headerCount } = launch.module.executable;
-    const [args, env] = [[this.programPath, ...launch.args.slice(1)], this.listVariables()];
+    const { entry, segments, headersOffset, headerCount } = this.program.executable;
+    const args = [this.programPath, ...launch.args.slice(1)];
+    const env = this.listVariables();
     const strings = [...args, ...env, this.programPath, "x86_64"].map((text) => Buffer.from(`${text}\0`));
     const all = Buffer.concat([...strings, this.kernel.drawBytes(16)]);
     const room = STRING_ROOM * Math.ceil(Math.max(all.length, 8 * strings.length + PAGE_BYTES) / STRING_ROOM);
     let next = LAYOUT.stackEnd - room;
-    const pointers = strings.map(({ length }) => (next += length) - length);
-    const [argPointers, envPointers] = [pointers.splice(0, args.length), pointers.splice(0, env.length)];
+    const pointers: number[] = [];
+    for (const { length } of strings) {
+      pointers.push(next);
+      next += length;
+    }
+    const argPointers = pointers.splice(0, args.length);
+    const envPointers = pointers.splice(0, env.length);
     const { address, offset } = segments[0] as Segment;
     const auxiliary = {
       [AT.PHDR]: bias + address - offset + headersOffset,
@@ -169,8 +187,8 @@ export class Loader {
 
   /** The adapter's variables, with our library and its folder at the start of the dynamic loader's two lists. */
   private listVariables(): string[] {
-    const { env, module } = this.kernel.launch;
-    if (module.interpreter === undefined) return [...env];
+    const { env } = this.kernel.launch;
+    if (this.program.interpreter === undefined) return [...env];
     const ours = Object.entries({ "LD_PRELOAD=": `${LIBRARY_FOLDER}/${HOOKS}`, "LD_LIBRARY_PATH=": LIBRARY_FOLDER });
     const extended = ours.map(([start, first]) => {
       const given = env
