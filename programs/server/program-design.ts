@@ -9,7 +9,14 @@ import { MessageError, text } from "../../terminal/usage-error.ts";
 import { defaultPromises, LEADERLESS_ROLES, ROLES, type Design } from "../../topologies/design.ts";
 import { COMMON_FAULTS, tolerates, type FaultKind } from "../../topologies/fault-model.ts";
 import { resolveSettings, type SettingValue } from "../../topologies/settings.ts";
-import type { ClusterConfig, OtherProgram, ProgramRun, RoleRule, SharedMount } from "../../topologies/topology.ts";
+import type {
+  ClusterConfig,
+  CompiledProgram,
+  OtherProgram,
+  ProgramRun,
+  RoleRule,
+  SharedMount,
+} from "../../topologies/topology.ts";
 import type { Program } from "../program.ts";
 import { CLIENT_ID } from "./maelstrom/protocol.ts";
 import type { ClusterSettings } from "./program-cluster.ts";
@@ -48,6 +55,8 @@ interface ProgramDriver {
   /** The built-in operations that the program knows, or its own workload. */
   readonly work: Pick<Design, "operations" | "workload">;
   readonly nameMessage: MessageNamer;
+  /** What the runs of a server try in addition to those of any program. */
+  readonly traits?: Pick<CompiledProgram, "dropsPages">;
   readonly createRun: (settings: ClusterSettings, config: ClusterConfig, values: SettingsOfRun) => ProgramRun;
 }
 
@@ -102,7 +111,7 @@ const OPTIONAL_ROLES = ROLES.map((rule, index): RoleRule => ({
 export function createProgramDesign(
   program: Program,
   options: CompiledOptions,
-  { work, nameMessage, createRun }: ProgramDriver,
+  { work, nameMessage, createRun, traits }: ProgramDriver,
   others: OtherPrograms = {},
 ): Design {
   const { nodes, disk = "local", mount = {}, mountPoint = "/data", clients = "any", oldBuild, ...fields } = options;
@@ -169,6 +178,7 @@ export function createProgramDesign(
       unsupportedFaults,
       others: describeOthers(others),
       upgrade: others.upgradeFrom && { canRollBack },
+      ...traits,
       open,
     },
     place: (config) => ({

@@ -15,6 +15,7 @@ export type Excuse = "nothing" | "outage" | "progress" | "harm";
 /** Whether a fault went beyond the fault model, and a node could not have protected the data by stopping. */
 export function excusesHarm(report: FaultReport): boolean {
   const { fault } = report.planned;
+  if (report.testsOnlyData === true) return false;
   return excusesAnything(report) && definitionOf(fault.kind).isCleanFailure?.(fault) !== true;
 }
 
@@ -22,6 +23,8 @@ export function excuseOf(faults: readonly FaultReport[], model: FaultModel): Exc
   const beyond = faults.filter(excusesAnything);
   if (beyond.length === 0) return "nothing";
   if (beyond.some(excusesHarm)) return "harm";
+  // Dropped pages leave a hole in a file, on which a careful server refuses to start.
+  if (beyond.some(({ testsOnlyData }) => testsOnlyData)) return "progress";
   return beyond.every(failsDiskCalls) && toleratesRestarts(model) ? "outage" : "progress";
 }
 

@@ -61,6 +61,8 @@ export interface StrikeContext {
   readonly healed: (from: string, to: string) => boolean;
   /** Whether a fault of another kind could strike the same hosts now. */
   readonly tolerates: (kind: FaultKind) => boolean;
+  /** See `FaultReport.testsOnlyData`. */
+  readonly testsOnlyData: boolean;
   /** Returns a new name for the machine of a program that does not belong to the cluster. */
   readonly newForeignHost: () => string;
   /** Returns the builds of a node that a fault with `startsBuild` strikes. */

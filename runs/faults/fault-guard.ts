@@ -67,6 +67,11 @@ export class FaultGuard {
     return this.allows(fault, population.nodes);
   }
 
+  /** Whether a fault strikes although the fault model lacks it, and the nodes must then keep their data but need not serve. */
+  testsOnlyData(fault: Fault): boolean {
+    return this.world.meetsDroppedPages === true && fault.kind === "sync-failure" && fault.mode === "marked-clean";
+  }
+
   /** Records the state of all nodes before a fault stops some of them: their state counts until they return. */
   beforeStrike(): void {
     this.nodes.sample(this.world.population.states());

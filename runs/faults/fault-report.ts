@@ -32,6 +32,8 @@ export interface FaultReport {
   readonly strike: StrikeReport | undefined;
   /** Whether it struck beyond the fault model. */
   readonly beyond: boolean;
+  /** Whether the nodes had to keep their data all the same. They were free to stop, even for good. */
+  readonly testsOnlyData?: true;
 }
 
 /** How many faults of a class were planned, and how many made a difference. */

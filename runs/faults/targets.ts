@@ -28,6 +28,8 @@ export interface TargetCluster {
   readonly reportsRecovery?: boolean;
   /** The kinds of faults that cannot strike the program which the nodes run. Default none. */
   readonly unsupportedFaults?: readonly FaultKind[] | undefined;
+  /** See dropped-pages.ts. Default false. */
+  readonly meetsDroppedPages?: boolean;
   /** The nodes that can be upgraded, by host. Default none. */
   readonly builds?: ReadonlyMap<string, NodeBuilds> | undefined;
   /** What an operator can do to the cluster, by name. */

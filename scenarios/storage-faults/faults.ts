@@ -24,6 +24,7 @@ type DueTime = Pick<PlannedFault, "at" | "fromStart" | "afterPrevious">;
 
 const ALWAYS = 1_000_000;
 const PARTIAL_WRITES: Fault = { kind: "short-transfer", perMillion: ALWAYS };
+const DROPPED_PAGES: Fault = { kind: "sync-failure", mode: "marked-clean", perMillion: ALWAYS, times: 1 };
 const ALL_CLIENTS: FaultSubject = { ...ALL_NODES, role: "client" };
 const CRASHES = ["kill", "power-loss", "power-loss"] as const;
 /** A crash matters most beside a call that changes the disk. Calls that are not listed have the weight 1. */
@@ -81,6 +82,29 @@ export class StorageFaults {
     }
     this.addCrash({ at: course.lastCrash });
     return { faults: random.chance(1, 2) ? aimAtMount(faults, "shared") : faults, unbounded: this.errorsInFour > 0 };
+  }
+
+  /**
+   * Lets one sync of each round drop its pages. That excuses a server which does not start again, and would hide such a
+   * bug after any other fault, so these plans try nothing else.
+   */
+  drawDroppedPages(): Pick<Plan, "faults"> {
+    const { random, course } = this;
+    for (const round of course.rounds) {
+      const { at, writes } = round;
+      const syncs = this.expectCalls(round).filter(({ call }) => call === "fsync");
+      const aim: CallAim = syncs.length > 0 ? this.drawAim(syncs, {}) : { call: "fsync", nth: 1 };
+      this.add({ at }, 2 * course.period, DROPPED_PAGES, this.triggerAt(aim, "begins"));
+      // The next append may write the same page again. But only later writes show a log that goes on behind a hole.
+      if (random.chance(2, 3)) this.addPowerLossOnReliance(at);
+      else this.addPowerLoss(at + writes * course.period + course.patience);
+    }
+    this.addPowerLoss(course.lastCrash);
+    return { faults: this.faults };
+  }
+
+  private addPowerLoss(at: Duration): void {
+    this.add({ at }, this.survey.downtime, { kind: "power-loss" });
   }
 
   private strikeFirstStart(): void {

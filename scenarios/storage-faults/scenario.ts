@@ -1,6 +1,7 @@
+import { meetsDroppedPages } from "../../runs/faults/dropped-pages.ts";
 import { DEFAULT_LIMIT } from "../define-scenario.ts";
 import { SMALL_ENGINE, SURVEYED, type DesignSurvey, type SurveyedDesign } from "../design-survey.ts";
-import { defineScenario, drawCluster, hold, machines, type Scenario } from "../kit.ts";
+import { defineScenario, drawCluster, hold, machines, type Plan, type Scenario } from "../kit.ts";
 import { storageClients } from "./clients.ts";
 import { StorageFaults } from "./faults.ts";
 import { drawStorageCourse } from "./rounds.ts";
@@ -19,23 +20,32 @@ export function storageFaultsOf(design: SurveyedDesign, survey: DesignSurvey): S
 
     plan(random) {
       const limits = random("limits");
-      const tears = canTearWrites(survey, design.faultModel) && random("torn-writes").chance(1, 3);
+      const dropsPages = triesDroppedPages(design) && random("dropped-pages").chance(1, 4);
+      const tears = !dropsPages && canTearWrites(survey, design.faultModel) && random("torn-writes").chance(1, 3);
       const course = tears ? planTornCourse(survey) : drawStorageCourse(random("course"), survey);
       const engine = tears || limits.chance(1, 2) ? SMALL_ENGINE : drawCluster(limits).cluster.engine;
       // Clients fall behind while nodes are down. The healing begins earlier if they are done.
       const after = 2 * course.end;
+      const drawFaults = (): Pick<Plan, "faults" | "unbounded"> => {
+        if (tears) return { faults: drawTornWrites(random("faults"), survey, course) };
+        const faults = new StorageFaults(random("faults"), survey, design.faultModel, course);
+        return dropsPages ? faults.drawDroppedPages() : faults.draw();
+      };
       return {
         // The course is paced by the survey, so it needs the same machines.
         ...machines("nvme"),
         cluster: { replicas: 2, engine, settings: SURVEYED.settings },
         clients: storageClients(random("clients"), design, survey, course),
-        ...(tears
-          ? { faults: drawTornWrites(random("faults"), survey, course) }
-          : new StorageFaults(random("faults"), survey, design.faultModel, course).draw()),
+        ...drawFaults(),
         onCall: SURVEYED.onCall,
         healing: { after, core: limits.below(60) },
         limit: after + DEFAULT_LIMIT,
       };
     },
   });
+}
+
+function triesDroppedPages(design: SurveyedDesign): boolean {
+  if (design.wasiProgram?.dropsPages !== true) return false;
+  return meetsDroppedPages(design) || design.faultModel.within.get("sync-failure") === "any";
 }

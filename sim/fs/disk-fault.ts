@@ -45,6 +45,11 @@ export interface ShortTransferFault {
 export interface SyncFailureFault {
   readonly kind: "sync-failure";
   readonly mode: "stays-dirty" | "marked-clean" | "reported-once";
+  /**
+   * Whether a process can protect its data by ending. The cache then evicts the pages that were marked clean, so the next
+   * process reads what the disk has. The changes of a directory stay dirty. Default false.
+   */
+  readonly evictsAtExit?: boolean;
   /** Default "EIO". */
   readonly code?: FileSystemErrorCode;
 }

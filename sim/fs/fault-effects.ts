@@ -2,7 +2,7 @@ import { DIRECT_ALIGNMENT } from "../../host/file-arguments.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { DataEntry, WriteFate } from "./data-entry.ts";
 import type { DiskEvent } from "./disk-events.ts";
-import type { DiskFault } from "./disk-fault.ts";
+import type { DiskFault, SyncFailureFault } from "./disk-fault.ts";
 import type { ActiveFault } from "./disk-faults.ts";
 import type { Damage, DurableImage } from "./durable-image.ts";
 import { Errno } from "./errno.ts";
@@ -118,10 +118,11 @@ export class FaultEffects {
    * @throws Errno if the fault makes the sync fail
    */
   sync(strike: ActiveFault | undefined, file: FileInode, path: string, position: number, range?: ByteRange): boolean {
-    return this.faultedSync(strike, path, (mode) => {
+    return this.faultedSync(strike, path, ({ mode, evictsAtExit }) => {
       const fate = new LostWrite(this.volume, file, path, this.emit);
       this.volume.misplaceFile(file, position, fate, range);
       if (mode === "marked-clean") file.lostWrites++;
+      if (evictsAtExit === true) this.volume.cache.dropAtExit(file);
     });
   }
 
@@ -131,8 +132,8 @@ export class FaultEffects {
    * @param order the sync covers the metadata operations before this number
    */
   syncDirectory(strike: ActiveFault | undefined, directory: DirectoryInode, path: string, order: number): boolean {
-    return this.faultedSync(strike, path, () => {
-      this.volume.misplaceDirectory(directory, order);
+    return this.faultedSync(strike, path, ({ evictsAtExit }) => {
+      if (evictsAtExit !== true) this.volume.misplaceDirectory(directory, order);
     });
   }
 
@@ -153,7 +154,11 @@ export class FaultEffects {
     this.emit({ kind: "damage-read", path, position: damage.position, damage: damage.kind });
   }
 
-  private faultedSync(strike: ActiveFault | undefined, path: string, markClean: (mode: string) => void): boolean {
+  private faultedSync(
+    strike: ActiveFault | undefined,
+    path: string,
+    markClean: (fault: SyncFailureFault) => void,
+  ): boolean {
     const fault = strike?.rule.fault;
     if (fault?.kind === "lying-sync") {
       this.emit({ kind: "sync-lied", path });
@@ -161,7 +166,7 @@ export class FaultEffects {
     }
     if (fault?.kind !== "sync-failure") return false;
     const { mode, code = "EIO" } = fault;
-    if (mode !== "stays-dirty") markClean(mode);
+    if (mode !== "stays-dirty") markClean(fault);
     this.emit({ kind: "sync-failed", path, code, mode });
     throw new Errno(code);
   }

@@ -8,6 +8,7 @@ import { PAGE_BYTES } from "./page.ts";
 export class PageCache {
   private readonly capacity: number;
   private readonly files = new Set<FileInode>();
+  private readonly droppedAtExit = new Set<FileInode>();
   private used = 0;
 
   constructor(bytes: number) {
@@ -59,6 +60,17 @@ export class PageCache {
     this.used -= file.residentPages;
     file.residentPages = 0;
     file.resident = undefined;
+  }
+
+  /** Drops the pages of a file at the next call of {@link noteExit}. */
+  dropAtExit(file: FileInode): void {
+    this.droppedAtExit.add(file);
+  }
+
+  /** Call when a process that used the disk has ended. */
+  noteExit(): void {
+    for (const file of this.droppedAtExit) this.drop(file);
+    this.droppedAtExit.clear();
   }
 
   /** Empties the cache, as a power loss does. */

@@ -139,6 +139,7 @@ export class VirtualDisk implements MountableDisk {
     this.watchers.removeOf(incarnation);
     this.mounts.get(incarnation)?.end();
     this.mounts.delete(incarnation);
+    this.volume.cache.noteExit();
   }
 
   powerLost(host: string, keepsNothing = false): void {

@@ -121,6 +121,11 @@ export interface StartOptions extends CompiledOptions {
   readonly leads?: (line: string) => boolean | undefined;
   /** Whether values lose their padding, for a server that takes only a few dozen bytes. Default false. */
   readonly shortValues?: boolean;
+  /**
+   * What a failed fsync may do with its pages. With "marked-clean" (the default), they may never reach the disk, as on
+   * Linux. With "stays-dirty", the next fsync always writes them.
+   */
+  readonly failedSync?: "marked-clean" | "stays-dirty";
 }
 
 /** The options of {@link serverDesign} with a workload, which needs a method for each of its operations. */

@@ -1,0 +1,58 @@
+// @module-tag slow
+import { expect, test } from "vitest";
+import type { ServerOptions } from "../../../../programs/server/index.ts";
+import type { Fault } from "../../../../runs/faults/fault.ts";
+import { COMMON_FAULTS, tolerates } from "../../../../topologies/fault-model.ts";
+import { designOf, fault, run, SAVE, storeSource } from "../../node/hosted/support.ts";
+
+const DROP: Fault = { kind: "sync-failure", mode: "marked-clean", perMillion: 1_000_000, times: 1 };
+const POWER_LOSS = fault(300, 10, { kind: "power-loss" });
+const RETRIES = "fs.writeFileSync(log, line); try { fs.fsyncSync(log); } catch { fs.fsyncSync(log); } answer();";
+const HAS_HOLE = 'fs.readFileSync("/data/log").includes(0)';
+
+/** Fails the sync of the first write, and cuts the power after the last. */
+function dropPages(store: Parameters<typeof storeSource>[0], options: Partial<ServerOptions> = {}) {
+  const faults = [fault(5, 10, DROP), POWER_LOSS];
+  return run(designOf(storeSource(store), options), faults, 1, undefined, { unbounded: false });
+}
+
+test("a server that repeats a failed sync loses an acknowledged write", async () => {
+  expect((await dropPages({ save: RETRIES })).kinds).toContain("lost-write");
+});
+
+test.each<Partial<ServerOptions>>([{ failedSync: "stays-dirty" }, { faultModel: tolerates("kill") }])(
+  "with %o, no pages are dropped",
+  async (options) => {
+    const { verdict, faults } = await dropPages({ save: RETRIES }, options);
+    expect([verdict, faults[0]?.fate]).toEqual(["holds", "withheld"]);
+  },
+);
+
+test.each([
+  ["stop", {}],
+  ["write the data again", { save: `try { ${SAVE.synchronous} } catch { ${SAVE.synchronous} }` }],
+  ["refuse to start on the hole", { start: `if (${HAS_HOLE}) process.exit(1)` }],
+])("a server may %s", async (_reaction, store) => {
+  const { verdict, faults } = await dropPages(store);
+  expect([verdict, faults[0]?.fate]).toEqual(["holds", "fired"]);
+});
+
+test("the cache hides the hole from a restarted server only if its fault model has the fault", async () => {
+  const store = { start: `console.log(${HAS_HOLE} ? "hole" : "whole")` };
+  const listStarts = async (options = {}) =>
+    (await dropPages(store, options)).log.filter((line) => /^w?hole$/.test(line));
+  expect(await listStarts()).toEqual(["whole", "hole", "hole"]);
+  expect(await listStarts({ faultModel: tolerates(...COMMON_FAULTS, "sync-failure") })).toEqual([
+    "whole",
+    "whole",
+    "hole",
+  ]);
+});
+
+test("a server that stops on the failed sync of its folder keeps its new log", async () => {
+  const { verdict, faults } = await run(designOf(storeSource()), [
+    { ...fault(0, 50, DROP), fromStart: true },
+    POWER_LOSS,
+  ]);
+  expect([verdict, faults[0]?.fate]).toEqual(["holds", "fired"]);
+});
