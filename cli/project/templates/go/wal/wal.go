@@ -6,19 +6,18 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
-	"io"
 	"os"
 	"path/filepath"
 )
 
 type Log[Record any] struct{ file *os.File }
 
-// Open passes each whole record to replay, and cuts off what a crash has torn.
+// Open passes each whole record to replay, and replaces the log by a copy of those records.
 func Open[Record any](path string, replay func(Record)) Log[Record] {
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o644)
-	must(err)
-	content, err := io.ReadAll(file)
-	must(err)
+	content, err := os.ReadFile(path)
+	if !os.IsNotExist(err) {
+		must(err)
+	}
 	whole := 0
 	for _, line := range bytes.SplitAfter(content, []byte("\n")) {
 		text, _, _ := bytes.Cut(line, []byte("\t"))
@@ -30,9 +29,13 @@ func Open[Record any](path string, replay func(Record)) Log[Record] {
 		replay(record)
 		whole += len(line)
 	}
-	must(file.Truncate(int64(whole)))
-	// After a kill, the replayed records may still be only in the page cache.
+	// After a failed sync, the replayed records may be only in the page cache, and no later sync would write them.
+	file, err := os.Create(path + ".new")
+	must(err)
+	_, err = file.Write(content[:whole])
+	must(err)
 	must(file.Sync())
+	must(os.Rename(file.Name(), path))
 	// A new file survives a power loss only if its folder is synced too.
 	folder, err := os.Open(filepath.Dir(path))
 	must(err)

@@ -1,6 +1,6 @@
 //! A write-ahead log, in which each record is a line of text behind its checksum.
-use std::fs::File;
-use std::io::{Read, Result, Write};
+use std::fs::{self, File};
+use std::io::{ErrorKind, Result, Write};
 use std::path::Path;
 
 pub struct Log {
@@ -8,27 +8,30 @@ pub struct Log {
 }
 
 impl Log {
-    /// Passes each whole record to `replay`, and cuts off what a crash has torn.
+    /// Passes each whole record to `replay`, and replaces the log by a copy of those records.
     pub fn open(folder: &Path, mut replay: impl FnMut(&str)) -> Result<Log> {
         let path = folder.join("wal");
-        let mut file = File::options().create(true).read(true).append(true).open(path)?;
-        let mut content = Vec::new();
-        file.read_to_end(&mut content)?;
+        let content = match fs::read(&path) {
+            Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
+            result => result?,
+        };
         let mut whole = 0;
         for line in content.split_inclusive(|&byte| byte == b'\n') {
             match decode(line) {
                 Some(record) => replay(record),
                 None => break,
             }
-            whole += line.len() as u64;
+            whole += line.len();
         }
-        file.set_len(whole)?;
-        let log = Log { file };
-        // After a kill, the replayed records may still be only in the page cache.
-        log.sync()?;
+        // After a failed sync, the replayed records may be only in the page cache, and no later sync would write them.
+        let copy = folder.join("wal.new");
+        let mut file = File::create(&copy)?;
+        file.write_all(&content[..whole])?;
+        file.sync_all()?;
+        fs::rename(copy, path)?;
         // A new file survives a power loss only if its folder is synced too.
         File::open(folder)?.sync_all()?;
-        Ok(log)
+        Ok(Log { file })
     }
 
     pub fn append(&mut self, record: &str) -> Result<()> {
