@@ -13,7 +13,20 @@ import { fitToWorkload } from "./workloads/fit-plan.ts";
  */
 export function fitToDesign(scenario: Scenario, design: Topology, wasEngineOpened = false): Scenario {
   const fitted = fitToWorkload(withoutBuiltInTuning(scenario, design), design);
-  return withDrawnSettings(fitted, design, design.opensEngine ?? wasEngineOpened);
+  return withDrawnSettings(withKeptConnections(fitted, design), design, design.opensEngine ?? wasEngineOpened);
+}
+
+/** Real clients keep their connections, which also saves many system calls. The other plans test accepting and closing. */
+function withKeptConnections(scenario: Scenario, { wasiProgram }: Topology): Scenario {
+  if (scenario.drawsSettings !== true || wasiProgram?.keepsConnections !== true) return scenario;
+  return {
+    ...scenario,
+    plan(random, seed) {
+      const plan = scenario.plan(random, seed);
+      if (random("kept-connections").chance(1, 8)) return plan;
+      return { ...plan, cluster: { keepsConnections: true, ...plan.cluster } };
+    },
+  };
 }
 
 function withoutBuiltInTuning(scenario: Scenario, design: Topology): Scenario {

@@ -56,7 +56,7 @@ interface ProgramDriver {
   readonly work: Pick<Design, "operations" | "workload">;
   readonly nameMessage: MessageNamer;
   /** What the runs of a server try in addition to those of any program. */
-  readonly traits?: Pick<CompiledProgram, "dropsPages">;
+  readonly traits?: Pick<CompiledProgram, "dropsPages" | "keepsConnections">;
   readonly createRun: (settings: ClusterSettings, config: ClusterConfig, values: SettingsOfRun) => ProgramRun;
 }
 

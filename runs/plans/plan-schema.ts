@@ -180,6 +180,7 @@ export const planSchema = v.strictObject({
     replicas: v.pipe(natural, v.maxValue(MAX_REPLICAS)),
     engine,
     settings: v.exactOptional(v.record(name, v.union([v.boolean(), v.number(), text]))),
+    keepsConnections: v.exactOptional(v.boolean()),
     trial: v.exactOptional(v.picklist([1, 2])),
     build: v.exactOptional(v.picklist(["old", "new"])),
   }),

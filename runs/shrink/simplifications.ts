@@ -25,6 +25,8 @@ export function* coarseSimplifications(plan: Plan): Generator<Plan> {
       yield { ...plan, cluster: { ...plan.cluster, replicas: plan.cluster.replicas - 1 } };
     }
   }
+  const { keepsConnections, ...reconnecting } = plan.cluster;
+  if (keepsConnections === true) yield { ...plan, cluster: reconnecting };
   const { healing, ...unhealed } = plan;
   if (healing !== undefined) yield unhealed;
   if (healing?.calmSteps !== undefined) {

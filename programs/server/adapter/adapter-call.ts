@@ -12,8 +12,17 @@ import { ProgramStopped, type ByteChannel } from "../../program.ts";
 import { excerpt } from "../maelstrom/protocol.ts";
 import type { HttpReply, RedisReply, RedisWord, ServerClient, ServerConnection } from "./adapter.ts";
 import { ByteStream, NoReplyError } from "./byte-stream.ts";
-import { createRequest, decodeReply, encodeRequest, readReply, redirectRequest, type HttpRequest } from "./http.ts";
-import { encodeCommand, readRedisReply } from "./redis.ts";
+import type { BorrowedChannel, ConnectionPool, Protocol } from "./connection-pool.ts";
+import {
+  createRequest,
+  decodeReply,
+  encodeRequest,
+  finishExchange,
+  readReply,
+  redirectRequest,
+  type HttpRequest,
+} from "./http.ts";
+import { encodeCommand, isStateless, readRedisReply } from "./redis.ts";
 
 const MAX_REDIRECTS = 10;
 const HTTP_PORT = 80;
@@ -37,6 +46,8 @@ export interface ServerAccess {
   readonly callId: number;
   /** Connects within the machine. Returns undefined if nothing listens. */
   readonly connect: (port: number) => ByteChannel | undefined;
+  /** Takes the place of `connect` if connections are kept. */
+  readonly pool?: ConnectionPool | undefined;
 }
 
 /** Returns the error that ends a run without a verdict, because of a mistake in the adapter's `method`. */
@@ -84,15 +95,23 @@ function classifyRedisReply({ error }: RedisReply): ClassifiedReply {
   return { kind: "error", serverError: { name: error.replace(/ .*/s, ""), isBusy: BUSY_ERROR.test(error) } };
 }
 
+function quoteMessage(head: string, bytes: Buffer): string {
+  return excerpt(`${head} ${firstBytes(bytes)}`.replaceAll(/\s+/g, " ").replaceAll(/\.{4,}/g, "…"), 160);
+}
+
 /** One call of an adapter's method, with the connections that it opens. */
 export class AdapterCall {
+  /** Whether a request got no reply after a connection was reused. The server may have closed it just then. */
+  hasReuseFailed = false;
   /** The replies in HTTP and in Redis's protocol, without redirects and those that only prepare a connection. */
   private readonly replies: ClassifiedReply[] = [];
   /** The reply to the latest request, in any protocol. Undefined while it may still come. */
   private latest: ClassifiedReply | undefined;
   private readonly access: ServerAccess;
   private readonly timeout: Duration;
-  private readonly channels: ByteChannel[] = [];
+  private readonly channels: BorrowedChannel[] = [];
+  /** Releases the connection of `redis`, if it is as good as new. */
+  private releaseRedis: (() => void) | undefined;
   /** The nodes whose servers have replied with more than a redirect. */
   private readonly answering = new Set<string | undefined>();
   /** What servers have sent since the latest request. */
@@ -138,8 +157,8 @@ export class AdapterCall {
     let own: Promise<ServerConnection> | undefined;
     const client: ServerClient = {
       http: (...request) => this.fetch(...request),
-      connect: (address) => this.connect(address),
-      redis: (...words) => this.watchRequest((own ??= this.connect()).then((server) => server.redis(...words))),
+      connect: (address) => this.connect("raw", address),
+      redis: (...words) => this.watchRequest((own ??= this.connect("redis")).then((server) => server.redis(...words))),
       callId: this.access.callId,
     };
     let result: unknown;
@@ -159,6 +178,7 @@ export class AdapterCall {
     } finally {
       this.isOver = true;
       timer?.cancel();
+      if (this.openRequests === 0) this.releaseRedis?.();
       for (const channel of this.channels) channel.close();
     }
     if (this.openRequests > 0 && this.answer === "")
@@ -205,22 +225,32 @@ export class AdapterCall {
     return this.watchRequest(this.exchange(request, MAX_REDIRECTS));
   }
 
-  private async connect(address?: string): Promise<ServerConnection> {
+  private async connect(protocol: Protocol, address?: string): Promise<ServerConnection> {
     const url = this.resolve(address === undefined ? "/" : `//${address}`);
     let isRaw = true;
-    const stream = new ByteStream(await this.open(url), (direction, bytes) => {
+    let isReusable = protocol === "redis";
+    const channel = await this.open(url, protocol);
+    const stream = new ByteStream(channel, (direction, bytes) => {
       if (direction === "received") this.answering.add(this.findNode(url));
       if (isRaw) this.note(url, direction, "", bytes);
       else if (direction === "received") this.received.push(bytes);
     });
+    if (isReusable)
+      this.releaseRedis = () => {
+        if (isReusable && stream.isIdle) channel.release?.();
+      };
     const send = async (words: readonly RedisWord[]): Promise<RedisReply> => {
       const command = encodeCommand(words);
+      const staysReusable = isReusable && isStateless(words);
+      isReusable = false;
       isRaw = false;
       this.note(url, "sent", words.map((word) => (word instanceof Uint8Array ? "…" : word)).join(" "));
       await stream.write(command);
       const reply = await readRedisReply(stream);
       isRaw = true;
       const { value, error } = reply;
+      // Servers close the connection after some errors.
+      isReusable = staysReusable && error === undefined;
       this.note(url, "received", error === undefined ? JSON.stringify(value) : `-${error}`);
       this.code = error === undefined ? "unclassified" : BUSY_ERROR.test(error) ? "unavailable" : "redis-error";
       if (error !== undefined || !PREPARING_COMMAND.test(String(words[0]))) this.addReply(classifyRedisReply(reply));
@@ -241,18 +271,25 @@ export class AdapterCall {
     const reply = exchange.finally(() => this.openRequests--);
     // If the adapter forgets to wait, `run` says so. An unhandled rejection would end the run before that.
     reply.catch((error: unknown) => {
-      if (error instanceof NoReplyError) this.latest = MISSING_REPLY;
+      if (!(error instanceof NoReplyError)) return;
+      this.latest = MISSING_REPLY;
+      this.hasReuseFailed = !this.isOver && this.channels.some(({ isReused }) => isReused);
     });
     return reply;
   }
 
   private async exchange(request: HttpRequest, redirects: number): Promise<HttpReply> {
     const { method, url } = request;
-    const stream = new ByteStream(await this.open(url));
+    const channel = await this.open(url, "http");
+    const stream = new ByteStream(channel);
     const place = this.findNode(url) === this.access.host.name ? "" : url.origin;
     this.note(url, "sent", `${method} ${place}${url.pathname}${url.search}`, request.body);
-    await stream.write(encodeRequest(request));
-    const sent = await readReply(stream, method);
+    await stream.write(encodeRequest(request, channel.release !== undefined));
+    const { isPersistent, ...sent } = await readReply(stream, method);
+    if (channel.release !== undefined) {
+      if (isPersistent && finishExchange(stream, request, sent)) channel.release();
+      else channel.close();
+    }
     const next = redirects > 0 ? redirectRequest(request, sent) : undefined;
     // Nobody reads the body of a redirect that is followed, so damage to it does not matter.
     const reply = next === undefined ? decodeReply(sent) : sent;
@@ -284,14 +321,15 @@ export class AdapterCall {
     return nodes.find((node) => hostname === node.toLowerCase() || hostname === ipOfHost(nodes, node));
   }
 
-  private async open(url: URL): Promise<ByteChannel> {
-    const { host, connect } = this.access;
+  private async open(url: URL, protocol: Protocol): Promise<BorrowedChannel> {
+    const { host, connect, pool } = this.access;
     const node = this.findNode(url);
     if (node === undefined) throw new NoReplyError(`${url.hostname} is no node`);
     const port = Number(url.port || HTTP_PORT);
-    let channel: ByteChannel | undefined;
+    let channel: BorrowedChannel | undefined;
     try {
-      channel = node === host.name ? connect(port) : await host.net.connect({ host: node, port });
+      if (node !== host.name) channel = await host.net.connect({ host: node, port });
+      else channel = pool === undefined ? connect(port) : pool.borrow(port, protocol);
     } catch (error) {
       if (!isNetworkError(error)) throw error;
     }
@@ -303,11 +341,13 @@ export class AdapterCall {
   }
 
   private note(url: URL, direction: "sent" | "received", head: string, bytes: Buffer = Buffer.alloc(0)): void {
-    const text = excerpt(`${head} ${firstBytes(bytes)}`.replaceAll(/\s+/g, " ").replaceAll(/\.{4,}/g, "…"), 160);
+    const text = quoteMessage(head, bytes);
     if (direction === "sent") [this.request, this.received] = [text, []];
     else this.received.push(bytes);
     this.latest = direction === "sent" ? undefined : { kind: "other" };
-    this.answer = direction === "sent" ? "" : text;
+    if (direction === "sent") this.answer = "";
+    // A reply in the adapter's own protocol has no head, and may come in several pieces.
+    else this.answer = head === "" ? quoteMessage("", Buffer.concat(this.received)) || "an empty line" : text;
     // The network traces what goes to another node.
     if (this.findNode(url) !== this.access.host.name) return;
     const request = excerpt(this.request?.split(" ", 2).join(" ") ?? "SYN", 60);

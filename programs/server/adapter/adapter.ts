@@ -59,7 +59,7 @@ export interface ServerConnection {
   redis(...words: readonly RedisWord[]): Promise<RedisReply>;
 }
 
-/** Reaches the server on the node that a client has asked. Its connections are closed when the operation ends. */
+/** Reaches the server on the node that a client has asked. No state of a connection outlasts the operation. */
 export interface ServerClient {
   /**
    * Sends a request, and follows redirects. `target` is a path, or a URL such as "http://n1:8080/join" for another node
@@ -121,6 +121,8 @@ export interface StartOptions extends CompiledOptions {
   readonly leads?: (line: string) => boolean | undefined;
   /** Whether values lose their padding, for a server that takes only a few dozen bytes. Default false. */
   readonly shortValues?: boolean;
+  /** Whether `http` and `redis` may keep their connections for later calls, as they do in most runs. Default true. */
+  readonly keepsConnections?: boolean;
   /**
    * What a failed fsync may do with its pages. With "marked-clean" (the default), they may never reach the disk, as on
    * Linux. With "stays-dirty", the next fsync always writes them.

@@ -21,6 +21,11 @@ export class ByteStream implements Omit<ServerConnection, "redis"> {
     this.onData = onData;
   }
 
+  /** Whether the connection is open, and all that has arrived was read. */
+  get isIdle(): boolean {
+    return !this.hasEnded && this.unread.length === 0;
+  }
+
   write(data: string | Uint8Array): Promise<void> {
     const bytes = Buffer.from(data);
     if (bytes.length === 0) return Promise.resolve();
@@ -47,6 +52,13 @@ export class ByteStream implements Omit<ServerConnection, "redis"> {
       throw new TypeError(`cannot read ${previewValue(count)} bytes`);
     while (count === undefined ? !this.hasEnded : this.unread.length < count) await this.receive();
     return this.take(count ?? this.unread.length);
+  }
+
+  /** Drops a text if it has arrived and comes next. Returns whether it did. */
+  skip(text: string): boolean {
+    const isNext = this.unread.indexOf(text) === 0;
+    if (isNext) this.take(Buffer.byteLength(text));
+    return isNext;
   }
 
   private async receive(): Promise<void> {

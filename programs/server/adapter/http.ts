@@ -11,6 +11,11 @@ export interface HttpRequest {
   readonly body: Buffer;
 }
 
+interface ReceivedReply extends HttpReply {
+  /** Whether the server leaves the connection open. */
+  readonly isPersistent: boolean;
+}
+
 const WITHOUT_BODY = [204, 304];
 const SEE_OTHER = 303;
 /** Stores also use 301 and 302 to name their leader, so these keep the method and the body, unlike in a browser. */
@@ -29,15 +34,17 @@ export function createRequest(
   return { method, url, headers, body: Buffer.from(isForm ? body.toString() : JSON.stringify(body)) };
 }
 
-export function encodeRequest({ method, url, headers, body }: HttpRequest): Buffer {
-  const fields = { host: url.host, connection: "close", "content-length": body.length, ...headers };
+export function encodeRequest({ method, url, headers, body }: HttpRequest, keepsAlive = false): Buffer {
+  const connection = keepsAlive ? "keep-alive" : "close";
+  const fields = { host: url.host, connection, "content-length": body.length, ...headers };
   const lines = Object.entries(fields).map(([name, value]) => `${name}: ${value}\r\n`);
   return Buffer.concat([Buffer.from(`${method} ${url.pathname}${url.search} HTTP/1.1\r\n${lines.join("")}\r\n`), body]);
 }
 
 /** Returns the reply with its body as it was sent. @throws NoReplyError if the reply is cut off, or is not HTTP */
-export async function readReply(stream: ByteStream, method: string): Promise<HttpReply> {
-  const status = Number(extract(await stream.readLine(), /^HTTP\/1\.[01] (\d{3})/));
+export async function readReply(stream: ByteStream, method: string): Promise<ReceivedReply> {
+  const statusLine = await stream.readLine();
+  const status = Number(extract(statusLine, /^HTTP\/1\.[01] (\d{3})/));
   const headers: Record<string, string> = {};
   for (let line = await stream.readLine(); line !== ""; line = await stream.readLine()) {
     const name = extract(line, /^([^:]+):/).toLowerCase();
@@ -45,8 +52,18 @@ export async function readReply(stream: ByteStream, method: string): Promise<Htt
     headers[name] = Object.hasOwn(headers, name) ? `${headers[name]}, ${value}` : value;
   }
   if (status < 200) return readReply(stream, method);
-  const bytes = method === "HEAD" || WITHOUT_BODY.includes(status) ? Buffer.alloc(0) : await readBody(stream, headers);
-  return { status, headers, text: bytes.toString(), bytes };
+  const bytes = hasBody(method, status) ? await readBody(stream, headers) : Buffer.alloc(0);
+  const isPersistent = statusLine.startsWith("HTTP/1.1") && !asksToClose(headers);
+  return { status, headers, text: bytes.toString(), bytes, isPersistent };
+}
+
+/**
+ * Reads the line that ends a chunked reply, and returns whether the connection can carry another request. It waits for
+ * nothing, because the reply is already whole.
+ */
+export function finishExchange(stream: ByteStream, request: HttpRequest, reply: HttpReply): boolean {
+  const hasChunks = hasBody(request.method, reply.status) && isChunked(reply.headers);
+  return (!hasChunks || stream.skip("\r\n")) && stream.isIdle && !asksToClose(request.headers);
 }
 
 /** Returns a reply with its body decoded, and with the headers that were sent. @throws NoReplyError if it is damaged */
@@ -69,7 +86,7 @@ export function redirectRequest(
 }
 
 async function readBody(stream: ByteStream, headers: HttpReply["headers"]): Promise<Buffer> {
-  if (headers["transfer-encoding"]?.toLowerCase() !== "chunked") {
+  if (!isChunked(headers)) {
     const length = headers["content-length"];
     return stream.readBytes(length === undefined ? undefined : Number(extract(length, /^(\d+)$/)));
   }
@@ -80,6 +97,18 @@ async function readBody(stream: ByteStream, headers: HttpReply["headers"]): Prom
     chunks.push(await stream.readBytes(size));
     await stream.readLine();
   }
+}
+
+function hasBody(method: string, status: number): boolean {
+  return method !== "HEAD" && !WITHOUT_BODY.includes(status);
+}
+
+function isChunked(headers: HttpReply["headers"]): boolean {
+  return headers["transfer-encoding"]?.toLowerCase() === "chunked";
+}
+
+function asksToClose({ connection = "" }: HttpReply["headers"]): boolean {
+  return /\bclose\b/i.test(connection);
 }
 
 function extract(line: string, pattern: RegExp): string {

@@ -7,6 +7,22 @@ const LINE_END = Buffer.from("\r\n");
 /** A verbatim string begins with its format, such as "txt:". */
 const FORMAT_LENGTH = 4;
 
+/** Common commands that leave no state on their connection. Any other may, as SELECT, WATCH or a server's own do. */
+const STATELESS_COMMANDS: ReadonlySet<string> = new Set(
+  [
+    "GET SET SETNX GETSET GETDEL MGET MSET APPEND INCR INCRBY DECR DECRBY",
+    "DEL UNLINK EXISTS EXPIRE PEXPIRE KEYS SCAN",
+    "LPUSH RPUSH LPOP RPOP LMOVE LREM LRANGE",
+    "SADD SREM SMEMBERS ZADD ZREM ZRANGE ZRANGEBYLEX",
+    "HGET HSET HDEL HGETALL HINCRBY XADD XACK XRANGE XREAD XREADGROUP",
+    "EVAL EVALSHA FCALL WAIT WAITAOF PING INFO ROLE",
+  ].flatMap((names) => names.split(" ")),
+);
+
+export function isStateless([command]: readonly RedisWord[]): boolean {
+  return STATELESS_COMMANDS.has(String(command).toUpperCase());
+}
+
 /** @throws TypeError if the words are no command */
 export function encodeCommand(words: readonly RedisWord[]): Buffer {
   const isWord = (word: unknown): boolean => ["string", "number"].includes(typeof word) || word instanceof Uint8Array;

@@ -1,4 +1,5 @@
 import type { Host } from "../../../host/host.ts";
+import type { ClusterConfig } from "../../../topologies/topology.ts";
 import { ProgramCluster, type ClusterSettings } from "../program-cluster.ts";
 import type { SettingsOfRun } from "../program-design.ts";
 import type { StartOptions } from "./adapter.ts";
@@ -16,6 +17,7 @@ export class ServerCluster extends ProgramCluster {
   /** The entry of each operation that the adapter has a method for. */
   readonly methods: MethodTable;
   readonly settingValues: SettingsOfRun;
+  readonly keepsConnections: boolean;
   readonly trial: AdapterTrial;
   /** The keys that the trial of this run may write. */
   readonly trialKeys: readonly string[];
@@ -32,12 +34,13 @@ export class ServerCluster extends ProgramCluster {
     adapter: StartOptions,
     methods: MethodTable,
     settingValues: SettingsOfRun,
-    trialVersion?: number,
+    { trial: trialVersion, keepsConnections = false }: ClusterConfig,
   ) {
     super(settings);
     this.adapter = adapter;
     this.methods = methods;
     this.settingValues = settingValues;
+    this.keepsConnections = keepsConnections && adapter.keepsConnections !== false;
     this.files = new Map(settings.nodes.map((node) => [node, new GivenFiles()]));
     this.trial = new AdapterTrial(methods);
     // The further changes of the trial are those of registers.

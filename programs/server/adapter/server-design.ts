@@ -18,6 +18,7 @@ const ADAPTER_RULES = {
   ...PROGRAM_RULES,
   joins: [v.boolean(), "true or false"],
   shortValues: [v.boolean(), "true or false"],
+  keepsConnections: [v.boolean(), "true or false"],
   failedSync: [v.picklist(["marked-clean", "stays-dirty"]), '"marked-clean" or "stays-dirty"'],
   setup: METHOD,
   leads: METHOD,
@@ -65,7 +66,7 @@ export function designOfServer(program: Program, adapter: StartOptions, others: 
   for (const { hasSockets, path } of [program, others.upgradeFrom ?? [], ...(others.ofNodes?.values() ?? [])].flat())
     if (!hasSockets) throw new MessageError(text("wasi-no-sockets", { path }));
   const { methods, work } = findMethods(adapter);
-  const { disk = "local", failedSync = "marked-clean" } = adapter;
+  const { disk = "local", failedSync = "marked-clean", keepsConnections = true } = adapter;
   const common = Object.fromEntries(
     Object.entries(adapter).filter(([option]) => Object.hasOwn(COMMON_RULES, option) && !(option in ADAPTER_RULES)),
   );
@@ -75,8 +76,8 @@ export function designOfServer(program: Program, adapter: StartOptions, others: 
     {
       work,
       nameMessage: nameServerMessage,
-      traits: { dropsPages: disk === "local" && failedSync === "marked-clean" },
-      createRun: (settings, { trial }, values) => new ServerCluster(settings, adapter, methods, values, trial),
+      traits: { dropsPages: disk === "local" && failedSync === "marked-clean", keepsConnections },
+      createRun: (settings, config, values) => new ServerCluster(settings, adapter, methods, values, config),
     },
     others,
   );

@@ -2,7 +2,7 @@ import * as v from "valibot";
 import { MILLISECOND, MINUTE, SECOND, type Duration } from "../../../host/time.ts";
 import { warnings } from "../../../host/warnings.ts";
 import { REQUEST_TIMEOUT } from "../../../topologies/cluster-client.ts";
-import type { ClientOperation } from "../../../topologies/operation.ts";
+import { isReadOnly, type ClientOperation } from "../../../topologies/operation.ts";
 import { previewValue } from "../../../topologies/preview-value.ts";
 import { CLIENT_PORT, type ClientReply } from "../../../topologies/protocol.ts";
 import { failed } from "../../../topologies/refusal.ts";
@@ -13,6 +13,7 @@ import { ProgramNode } from "../program-node.ts";
 import { AdapterCall, blameAdapter, blameThrow } from "./adapter-call.ts";
 import { decodeResult } from "./adapter-result.ts";
 import type { StartingNode } from "./adapter.ts";
+import { ConnectionPool } from "./connection-pool.ts";
 import { FILES_RULE, type GivenFiles } from "./given-files.ts";
 import type { ServerCluster } from "./server-cluster.ts";
 import { TrialOfChanges } from "./trial-changes.ts";
@@ -41,10 +42,14 @@ export const START_RULES = { port: PORT_RULE, args: COMMON_RULES.args, env: COMM
 export class ServerNode extends ProgramNode<ServerCluster> {
   /** Undefined before the start, and for a node without a port. */
   private port: number | undefined;
+  /** Undefined unless the plan keeps connections. The start and the trial keep none. */
+  private pool: ConnectionPool | undefined;
 
   async run(): Promise<void> {
     await this.stopOnMisuse(this.start());
     this.shared.started.add(this.host.name);
+    if (this.shared.keepsConnections)
+      this.pool = new ConnectionPool(this.host.clock, (port) => this.process.connect(port));
     await this.serve((operation, client) => this.answer(operation, client));
   }
 
@@ -219,6 +224,11 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     const result = await call.run(op, (client) =>
       Reflect.apply(Reflect.get(adapter, op) as () => unknown, adapter, [given, client]),
     );
+    if (call.hasReuseFailed) {
+      // A server may close each connection without saying so. A change may have happened, so only a read is repeated.
+      this.pool?.stop();
+      if (isReadOnly(operation)) return this.execute(operation, this.createCall(OPERATION_TIMEOUT), askedBy);
+    }
     const reply = decodeResult(op, method, result, call);
     noteReply(reply);
     if (askedBy !== undefined) {
@@ -239,11 +249,11 @@ export class ServerNode extends ProgramNode<ServerCluster> {
   }
 
   private createCall(timeout: Duration): AdapterCall {
-    const { host, process } = this;
+    const { host, process, pool } = this;
     const { settings } = this.shared;
     const callId = ++this.shared.calls;
     return new AdapterCall(
-      { host, nodes: settings.nodes, port: this.port, callId, connect: (port) => process.connect(port) },
+      { host, nodes: settings.nodes, port: this.port, callId, pool, connect: (port) => process.connect(port) },
       timeout,
     );
   }
