@@ -5,7 +5,7 @@ import type { Story } from "../explain/story/story.ts";
 import { build } from "../files/build.ts";
 import { isScenarioModule } from "../loading/scenario-word.ts";
 import { placeOfCrash } from "../loading/thrown-at.ts";
-import { CASE_SCHEMA, LATEST_TRIAL, showsOf, withTrial, type Case } from "../runs/plans/case.ts";
+import { CASE_SCHEMA, LATEST_RULES, showsOf, withRules, type Case } from "../runs/plans/case.ts";
 import { identityOf, isSameFinding, type FindingIdentity } from "../runs/judge/finding-identity.ts";
 import type { JudgedHarm } from "../runs/judge/data-outcome.ts";
 import type { Plan } from "../runs/plans/plan.ts";
@@ -114,7 +114,7 @@ export function caseOfRun(run: CaseRun): Case {
     ...(isScenarioModule(scenarioWord) && { scenarioFile: scenarioWord }),
     ...(idleFaults.length > 0 && { idleFaults }),
     fingerprint,
-    plan: { ...(design.wasiProgram ? withTrial(plan, LATEST_TRIAL) : plan), topology: designWord },
+    plan: { ...(design.wasiProgram ? withRules(plan, LATEST_RULES) : plan), topology: designWord },
   };
 }
 

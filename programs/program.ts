@@ -51,6 +51,8 @@ export interface Placement {
   readonly mount: "local" | "shared";
   /** The folder in which the program sees that disk. */
   readonly mountPoint: string;
+  /** See `ClusterConfig.timeWait`. */
+  readonly timeWait?: boolean | undefined;
 }
 
 /** Starts the processes of a program during one run. */

@@ -124,6 +124,8 @@ int main(int count, char **args) {
   address.sin_family = AF_INET;
   address.sin_port = htons(atoi(args[3]));
   int listener = socket(AF_INET, SOCK_STREAM, 0);
+  int on = 1;
+  setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   if (bind(listener, reinterpret_cast<sockaddr *>(&address), sizeof address) != 0 || listen(listener, 64) != 0) {
     perror("cannot listen");
     return 1;

@@ -14,14 +14,14 @@ export function createLauncher(
   placement: Placement,
   runners: ReadonlyMap<string, Runner>,
 ): Launcher {
-  const { nodes, mount, mountPoint } = placement;
+  const { nodes, mount, mountPoint, timeWait = true } = placement;
   const permissionsOfDisks = permissionsOfRuns.get(placement) ?? nodes.map(() => new Map<string, number>());
   permissionsOfRuns.set(placement, permissionsOfDisks);
   return {
     createProcess(host, listener) {
       const runner = runners.get(host.name) as Runner;
       const permissions = permissionsOfDisks[mount === "shared" ? 0 : nodes.indexOf(host.name)] as Map<string, number>;
-      const setting = { ...frontEnd, runner, mount, mountPoint, hosts: nodes, permissions };
+      const setting = { ...frontEnd, runner, timeWait, mount, mountPoint, hosts: nodes, permissions };
       return new GuestProcess(host, host.fs(mount), listener, setting);
     },
     async close() {

@@ -24,6 +24,7 @@ export interface Setting
     Pick<Launch, "module" | "mount" | "mountPoint" | "hosts" | "permissions">,
     Pick<TreeLayout, "isDiskAlsoRoot"> {
   readonly runner: Runner;
+  readonly timeWait: boolean;
 }
 
 /** A program may ask to sleep for centuries, which a timer cannot hold. It goes back to sleep if it wakes early. */
@@ -130,6 +131,7 @@ export class GuestProcess implements ProgramProcess {
   private answer(call: Call, sockets: OpenSockets): Result {
     if (call.kind === "random") return this.drawBytes(call.length);
     if (call.kind === "listen" || call.kind === "connect") return openSocket(sockets, call);
+    if (call.kind === "held-ports" && this.setting.timeWait) return { value: sockets.heldPorts };
     if (call.kind === "recovered") this.listener.recovered?.(call);
     return {};
   }

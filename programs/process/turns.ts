@@ -30,6 +30,8 @@ export type Call =
   | { readonly kind: "flush" }
   | FileCall
   | { readonly kind: "listen" | "connect"; readonly ip: string; readonly port: number }
+  /** Returns the machine's `HeldPorts`, if the run has them. They cannot travel to another thread. */
+  | { readonly kind: "held-ports" }
   | ({ readonly kind: "recovered" } & HandlerPanic)
   | ({ readonly kind: "ended" } & Ending)
   | { readonly kind: "stopped"; readonly reason: string; readonly frames?: readonly string[] | undefined };

@@ -141,7 +141,7 @@ export function createProgramDesign(
   async function open(config: ClusterConfig): Promise<ProgramRun> {
     const ids = listNodes(config);
     const primary = clients === "first" || ids.length === 1 ? ids[0] : undefined;
-    const placement = { nodes: ids, mount: mounted, mountPoint } as const;
+    const placement = { nodes: ids, mount: mounted, mountPoint, timeWait: config.timeWait } as const;
     const values = resolveSettings(config, fields.settings ?? {});
     const programs = new RunPrograms(program, others);
     try {

@@ -8,8 +8,13 @@ import { identityOf, isSameFinding, MAX_DETAIL_LENGTH, type FindingIdentity } fr
 
 /** Format version of {@link Case}. */
 export const CASE_SCHEMA = 1;
-/** The version of the trial with which the run of a server begins if its plan names none. */
-export const LATEST_TRIAL = 2;
+
+/** The rules for programs that have changed between releases. A case names them, so that it keeps its finding. */
+type ProgramRules = Required<Pick<Plan["cluster"], "trial" | "timeWait">>;
+/** The rules of a plan that names none. */
+export const LATEST_RULES: ProgramRules = { trial: 2, timeWait: true };
+/** The rules of the releases that did not name them yet. */
+const FIRST_RULES: ProgramRules = { trial: 1, timeWait: false };
 
 /**
  * A plan worth keeping, and what it shows. After a change of the code, a seed may draw another plan, but a case
@@ -76,13 +81,12 @@ export function parseCase(input: unknown): Case {
     throw new PlanShapeError(`not a case: ${describeIssue(issue)}`, mismatchOf(issue));
   }
   const plan = parsePlan(result.output.plan);
-  // Releases up to 1.1.0 had the first version of the trial, and did not name it.
-  return { ...result.output, plan: result.output.program === undefined ? plan : withTrial(plan, 1) };
+  return { ...result.output, plan: result.output.program === undefined ? plan : withRules(plan, FIRST_RULES) };
 }
 
-/** Returns a plan that names the version of a server's trial. It keeps the version that it has. */
-export function withTrial(plan: Plan, trial: NonNullable<Plan["cluster"]["trial"]>): Plan {
-  return { ...plan, cluster: { ...plan.cluster, trial: plan.cluster.trial ?? trial } };
+/** Returns a plan that names the rules for its program. It keeps those that it has. */
+export function withRules(plan: Plan, rules: ProgramRules): Plan {
+  return { ...plan, cluster: { ...rules, ...plan.cluster } };
 }
 
 /** Returns the finding of a run for which a case was saved; undefined if the run does not have it. */

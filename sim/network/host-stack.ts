@@ -10,6 +10,7 @@ import type { SimulatedConnection } from "./connection.ts";
 import type { ConnectionOptions } from "./connection-options.ts";
 import { SimulatedDatagramSocket } from "./datagram-socket.ts";
 import type { Fabric } from "./fabric.ts";
+import { HeldPorts } from "./held-ports.ts";
 import type { Link } from "./link.ts";
 import { SimulatedListener } from "./listener.ts";
 import type { NetworkTraceEvent } from "./network-events.ts";
@@ -35,6 +36,7 @@ export class HostStack {
   readonly datagramSockets = new Map<number, SimulatedDatagramSocket>();
   readonly listeners = new Map<number, SimulatedListener>();
   readonly connections = new Set<SimulatedConnection>();
+  readonly heldPorts: HeldPorts;
   /** The memory for copies of the messages that connections send. */
   readonly copies = new Slab();
   /** A shared promise, returned by calls that complete immediately. */
@@ -57,6 +59,7 @@ export class HostStack {
     this.name = name;
     this.processor = processor;
     this.kernel = fabric.kernel;
+    this.heldPorts = new HeldPorts(fabric.kernel);
     this.fabric = fabric;
     this.options = options;
     this.datagramBuffer = datagramBuffer;
@@ -106,6 +109,7 @@ export class HostStack {
   ended(incarnation: Incarnation, how: IncarnationEnded): void {
     this.datagramSockets.clear();
     this.listeners.clear();
+    this.heldPorts.closeAll();
     if (how === "power-loss") {
       this.powerLost();
       return;
@@ -116,6 +120,7 @@ export class HostStack {
   /** Silences the machine until it is attached again. This includes connections left by earlier incarnations. */
   powerLost(): void {
     this.powered = false;
+    this.heldPorts.clear();
     for (const connection of [...this.connections]) connection.vanish();
   }
 

@@ -14,6 +14,7 @@ import { Requests, type RequestHost } from "../../host/requests.ts";
 import { EventKind } from "../event-kind.ts";
 import { never, type Incarnation } from "../incarnation.ts";
 import { Handshake } from "./handshake.ts";
+import type { HeldPorts } from "./held-ports.ts";
 import type { HostStack } from "./host-stack.ts";
 
 /** The network as seen by one incarnation. After the incarnation has ended, its calls have no effect. */
@@ -33,6 +34,11 @@ export class NodeNetwork implements Network {
     this.incarnation = incarnation;
     this.requests = new Requests(node, this);
     host.retireConnection = (connection) => this.requests.retire(connection);
+  }
+
+  /** Only native programs use these, because Node and Go set SO_REUSEADDR on every listener. */
+  get heldPorts(): HeldPorts {
+    return this.host.heldPorts;
   }
 
   bind(port: number): DatagramSocket {

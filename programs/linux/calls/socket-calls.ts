@@ -51,7 +51,8 @@ export function createSocketCalls(kernel: LinuxKernel): SystemCalls {
     shutdown: (fd, how) =>
       how >>> 0 > SHUT.BOTH ? fail("EINVAL") : find(fd).shutdown(int(how) !== SHUT.WRITE, int(how) !== SHUT.READ),
     getsockname: (fd, at, lengthAt) => writeSized(kernel, find(fd).localAddress, at, lengthAt),
-    getpeername: (fd, at, lengthAt) => writeSized(kernel, find(fd).peerAddress ?? fail("ENOTCONN"), at, lengthAt),
+    getpeername: (fd, at, lengthAt) =>
+      find(fd).isConnected ? writeSized(kernel, find(fd).peerAddress, at, lengthAt) : fail("ENOTCONN"),
     setsockopt: (fd, level, name, at, length) =>
       setOption(find(fd), int(level), int(name), kernel.memory.read(at, Math.min(length >>> 0, LONGEST_OPTION))),
     getsockopt(fd, level, name, at, lengthAt) {

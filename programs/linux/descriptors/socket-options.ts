@@ -7,6 +7,7 @@ import { packInts } from "../abi/words.ts";
 import type { Socket } from "./socket.ts";
 
 const [IP, SOCKET, TCP, UDP, IPV6] = [0, 1, 6, 17, 41];
+const MICROSECONDS_PER_SECOND = 1_000_000n;
 const INT = packInts(0);
 const BUFFER_BYTES = packInts(212_992);
 
@@ -67,6 +68,8 @@ export function setOption(socket: Socket, level: number, number: number, value: 
   const name = findName(socket, level, number);
   const { length } = SETTABLE[name][2];
   if (value.length < length) fail("EINVAL");
+  const isTime = name === "SO_RCVTIMEO" || name === "SO_SNDTIMEO";
+  if (isTime && value.readBigUInt64LE(8) >= MICROSECONDS_PER_SECOND) fail("EDOM");
   // socket(7) says that Linux doubles these two.
   const isDoubled = name === "SO_SNDBUF" || name === "SO_RCVBUF";
   socket.setOption(

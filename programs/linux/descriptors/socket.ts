@@ -28,6 +28,10 @@ export abstract class Socket extends Description {
   /** Undefined if the socket is not connected. */
   abstract get peerAddress(): Buffer | undefined;
 
+  get isConnected(): boolean {
+    return this.peerAddress !== undefined;
+  }
+
   abstract bind(address: Buffer): Task;
 
   abstract connect(address: Buffer): Task;
@@ -67,8 +71,10 @@ export abstract class Socket extends Description {
     return this.block(WRITABLE, flags, this.timeoutOf("SO_SNDTIMEO"));
   }
 
-  private timeoutOf(name: OptionName): Duration {
+  protected timeoutOf(name: OptionName): Duration {
     const given = this.options.get(name);
-    return (given === undefined ? 0 : Number(decodeTime(given, 1000))) || Infinity;
+    if (given === undefined) return Infinity;
+    // With a negative time, Linux does not wait at all.
+    return given.readBigInt64LE() < 0n ? 0 : Number(decodeTime(given, 1000)) || Infinity;
   }
 }

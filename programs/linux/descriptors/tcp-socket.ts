@@ -1,4 +1,5 @@
 import { SECOND } from "../../../host/time.ts";
+import type { HeldPort, PortHolder } from "../../../sim/network/held-ports.ts";
 import { ipOfHost, isLoopback, isWildcard } from "../../process/sockets/addresses.ts";
 import type { SocketBuffer } from "../../process/thread/socket-buffers.ts";
 import type { SocketNotice, SocketOption } from "../../process/turns.ts";
@@ -26,7 +27,7 @@ const FIRST_FREE_PORT = 32_768;
 /** The options that the simulated connection needs, each with its name there and a function that reads its value. */
 const CARRIED: Partial<Record<OptionName, readonly [SocketOption, (value: Buffer) => number]>> = {
   SO_KEEPALIVE: ["keepAlive", (value) => value.readInt32LE()],
-  SO_LINGER: ["linger", (value) => (value.readInt32LE() === 0 ? -1 : value.readInt32LE(4))],
+  SO_LINGER: ["linger", readLinger],
   TCP_KEEPIDLE: ["idle", (value) => value.readInt32LE() * SECOND],
   TCP_KEEPINTVL: ["interval", (value) => value.readInt32LE() * SECOND],
   TCP_KEEPCNT: ["count", (value) => value.readInt32LE()],
@@ -42,10 +43,11 @@ const EVENTS_OF_NOTICE: Readonly<Record<SocketNotice["kind"], number>> = {
 };
 
 /** A TCP socket on the simulated network. ../../process/sockets/ has its other half. */
-export class TcpSocket extends Socket {
+export class TcpSocket extends Socket implements PortHolder {
   private state: "new" | "listening" | "connecting" | "connected" = "new";
   private bound: InternetAddress | undefined;
   private isPortChosen = false;
+  private hasShutDownFirst = false;
   /** Undefined while the socket is new. Listeners with SO_REUSEPORT share one. */
   private buffer: SocketBuffer | undefined;
 
@@ -58,13 +60,30 @@ export class TcpSocket extends Socket {
   }
 
   get localAddress(): Buffer {
-    const local = this.isListening ? "" : (this.buffer?.local ?? "");
-    return encodeInternetAddress(local === "" ? (this.bound ?? ANY) : parseInternetAddress(local));
+    return encodeInternetAddress(this.heldPort);
   }
 
   get peerAddress(): Buffer | undefined {
     const { peer = "" } = this.buffer ?? {};
     return peer === "" ? undefined : encodeInternetAddress(parseInternetAddress(peer));
+  }
+
+  override get isConnected(): boolean {
+    return super.isConnected && this.buffer?.isDisconnected === false;
+  }
+
+  get heldPort(): HeldPort {
+    const local = this.isListening ? "" : (this.buffer?.local ?? "");
+    const address = local === "" ? (this.bound ?? ANY) : parseInternetAddress(local);
+    return { ...address, reusesAddress: this.isSet("SO_REUSEADDR"), reusesPort: this.isSet("SO_REUSEPORT") };
+  }
+
+  /** Only the side that sends the first FIN waits, and a reset ends a connection at once. */
+  get entersTimeWait(): boolean {
+    const { isBroken, hasPeerEnded, unreadBytes } = this.buffer as SocketBuffer;
+    if (hasPeerEnded) return this.hasShutDownFirst;
+    const linger = this.options.get("SO_LINGER");
+    return !isBroken && unreadBytes === 0 && (linger === undefined || readLinger(linger) !== 0);
   }
 
   override events(): number {
@@ -78,7 +97,9 @@ export class TcpSocket extends Socket {
     const { ip, port } = decodeInternetAddress(address);
     if (this.bound !== undefined || this.state !== "new") fail("EINVAL");
     checkOwnAddress(this.kernel, ip);
-    if (this.findRivals({ ip, port }).some((rival) => !this.mayShareWith(rival))) fail("EADDRINUSE");
+    if (this.findRivals({ ip, port }).some((rival) => !this.mayShareWith(rival.heldPort, rival.isListening)))
+      fail("EADDRINUSE");
+    if (this.findHeld({ ip, port }).some((held) => !this.mayShareWith(held, false))) fail("EADDRINUSE");
     this.bound = { ip, port: port === 0 ? this.findFreePort() : port };
     this.isPortChosen = port !== 0;
     this.kernel.tcpSockets.add(this);
@@ -90,7 +111,9 @@ export class TcpSocket extends Socket {
     if (this.state !== "new") fail("EINVAL");
     const bound = (this.bound ??= { ...ANY, port: this.findFreePort() });
     tcpSockets.add(this);
-    const sibling = this.findRivals(bound).find((rival) => rival.isListening && this.mayShareWith(rival));
+    const sibling = this.findRivals(bound).find(
+      (rival) => rival.isListening && this.mayShareWith(rival.heldPort, true),
+    );
     const buffer = sibling?.buffer ?? guest.sockets.add((guest.ask({ kind: "listen", ...bound }) as { fd: number }).fd);
     buffer.onNotice = () => {
       for (const socket of tcpSockets) if (socket.buffer === buffer) socket.wake(READABLE);
@@ -107,6 +130,7 @@ export class TcpSocket extends Socket {
     const socket = new TcpSocket(kernel, flags);
     socket.attach(fd, "connected");
     for (const [name, value] of this.options) socket.setOption(name, value);
+    kernel.heldPorts?.add(socket);
     return socket;
   }
 
@@ -135,14 +159,19 @@ export class TcpSocket extends Socket {
     return this.isListening ? fail("EINVAL") : (this.buffer?.unreadBytes ?? 0);
   }
 
-  override *read(length: number, { flags }: Transfer): Task<Uint8Array> {
+  override *read(length: number, transfer: Transfer): Task<Uint8Array> {
+    const { flags } = transfer;
     this.kernel.refusals.noteWork();
     const buffer = this.findStream("ENOTCONN");
     if (length === 0) return new Uint8Array();
     yield* this.awaitReadable(flags);
-    if (has(flags, MSG.PEEK) && buffer.unreadBytes > 0) return buffer.peek(length);
-    const bytes = Buffer.allocUnsafe(Math.min(length, buffer.unreadBytes));
-    return bytes.subarray(0, unwrap(buffer.read(bytes)));
+    // The caller collects the pieces of any other read with MSG_WAITALL.
+    if (has(flags, MSG.WAITALL) && has(flags, MSG.PEEK | MSG.TRUNC)) yield* this.awaitBytes(buffer, length, flags);
+    const bytes = has(flags, MSG.PEEK) && buffer.unreadBytes > 0 ? buffer.peek(length) : takeBytes(buffer, length);
+    if (!has(flags, MSG.TRUNC)) return bytes;
+    // tcp(7) says that this flag discards the bytes.
+    transfer.wholeLength = bytes.length;
+    return new Uint8Array();
   }
 
   override write(bytes: Buffer, { flags }: Transfer): Task<number> {
@@ -153,7 +182,12 @@ export class TcpSocket extends Socket {
   shutdown(reading: boolean, writing: boolean): void {
     // Programs shut a listener down to wake the thread that waits in accept.
     if (this.isListening && reading) this.detach();
-    else if (!this.isListening) this.findStream("ENOTCONN").shutdown(reading, writing);
+    else if (!this.isListening) {
+      const buffer = this.findStream("ENOTCONN");
+      if (buffer.isDisconnected) fail("ENOTCONN");
+      this.hasShutDownFirst ||= writing && !buffer.hasPeerEnded;
+      buffer.shutdown(reading, writing);
+    }
     this.wake(EVENTS_OF_NOTICE.end | POLL.HUP);
   }
 
@@ -167,8 +201,21 @@ export class TcpSocket extends Socket {
   }
 
   protected override *close(): Task {
+    this.kernel.heldPorts?.close(this);
     this.detach();
     this.kernel.tcpSockets.delete(this);
+  }
+
+  /** The end of the stream, the socket's timeout or a signal ends the wait early. */
+  private *awaitBytes(buffer: SocketBuffer, length: number, flags: number): Task {
+    if (has(this.flags, O.NONBLOCK) || has(flags, MSG.DONTWAIT)) return;
+    const deadline = this.kernel.clocks.after(this.timeoutOf("SO_RCVTIMEO"));
+    while (buffer.unreadBytes < length && !buffer.hasEnded) {
+      const before = buffer.unreadBytes;
+      const hasChanged = (): boolean => buffer.unreadBytes !== before || buffer.hasEnded;
+      buffer.openWindow();
+      if ((yield* tolerate("EINTR", this.kernel.sleep(hasChanged, deadline))) !== true) return;
+    }
   }
 
   private *writeSome(buffer: SocketBuffer, bytes: Buffer, flags: number, isFirstPiece: boolean): Task<number> {
@@ -212,26 +259,42 @@ export class TcpSocket extends Socket {
     return (this.isListening ? undefined : this.buffer) ?? fail(failure);
   }
 
-  private findRivals({ ip, port }: InternetAddress): TcpSocket[] {
-    const overlaps = (other: InternetAddress): boolean =>
-      other.port === port && (other.ip === ip || isWildcard(other.ip) || isWildcard(ip));
-    return [...this.kernel.tcpSockets].filter((socket) => socket !== this && overlaps(socket.bound ?? ANY));
+  private findRivals(address: InternetAddress): TcpSocket[] {
+    return [...this.kernel.tcpSockets].filter((socket) => socket !== this && overlaps(address, socket.bound ?? ANY));
   }
 
-  private mayShareWith(rival: TcpSocket): boolean {
-    const haveBoth = (name: OptionName): boolean => this.isSet(name) && rival.isSet(name);
-    return haveBoth("SO_REUSEPORT") || (haveBoth("SO_REUSEADDR") && !rival.isListening);
+  private findHeld(address: InternetAddress): HeldPort[] {
+    return this.kernel.heldPorts?.list().filter((held) => overlaps(address, held)) ?? [];
+  }
+
+  private mayShareWith(rival: HeldPort, isListening: boolean): boolean {
+    const { reusesAddress, reusesPort } = this.heldPort;
+    return (reusesPort && rival.reusesPort) || (reusesAddress && rival.reusesAddress && !isListening);
   }
 
   private findFreePort(): number {
     let port = FIRST_FREE_PORT;
-    while (this.findRivals({ ...ANY, port }).length > 0) port++;
+    while (this.findRivals({ ...ANY, port }).length > 0 || this.findHeld({ ...ANY, port }).length > 0) port++;
     return port;
   }
 }
 
 export function checkOwnAddress({ launch }: LinuxKernel, ip: string): void {
   if (!isWildcard(ip) && !isLoopback(ip) && ip !== ipOfHost(launch.hosts, launch.hostName)) fail("EADDRNOTAVAIL");
+}
+
+function overlaps(one: InternetAddress, other: InternetAddress): boolean {
+  return one.port === other.port && (one.ip === other.ip || isWildcard(one.ip) || isWildcard(other.ip));
+}
+
+/** Returns the seconds of a struct linger, or -1 if it is off. */
+function readLinger(value: Buffer): number {
+  return value.readInt32LE() === 0 ? -1 : value.readInt32LE(4);
+}
+
+function takeBytes(buffer: SocketBuffer, length: number): Uint8Array {
+  const bytes = Buffer.allocUnsafe(Math.min(length, buffer.unreadBytes));
+  return bytes.subarray(0, unwrap(buffer.read(bytes)));
 }
 
 function unwrap(result: number | Errno): number {

@@ -1,4 +1,5 @@
 import { MICROSECOND, type Duration } from "../../../host/time.ts";
+import type { HeldPorts } from "../../../sim/network/held-ports.ts";
 import { NamedStream } from "../../../sim/random.ts";
 import type { Guest } from "../../process/thread/guest.ts";
 import type { Launch } from "../../process/turns.ts";
@@ -40,6 +41,7 @@ export class LinuxKernel {
   readonly refusals = new Refusals(this);
   readonly panics = new Panics(this);
   readonly stdin = new StandardInput(this);
+  readonly heldPorts: HeldPorts | undefined;
   /** The sockets that are bound. */
   readonly tcpSockets = new Set<TcpSocket>();
   readonly unixSockets = new Map<string, UnixSocket>();
@@ -51,6 +53,7 @@ export class LinuxKernel {
     this.guest = guest;
     this.launch = launch;
     this.random = { scheduler: new NamedStream(`scheduler ${seed}`), program: new NamedStream(`program ${seed}`) };
+    this.heldPorts = guest.ask({ kind: "held-ports" }) as HeldPorts | undefined;
     this.clocks = new Clocks(guest);
     this.files = new Files(this);
   }

@@ -2,7 +2,9 @@
 import { isNetworkError } from "../../../host/network-error.ts";
 import { warnings } from "../../../host/warnings.ts";
 import type { SimulatedConnection } from "../../../sim/network/connection.ts";
+import type { HeldPorts } from "../../../sim/network/held-ports.ts";
 import type { SimulatedListener } from "../../../sim/network/listener.ts";
+import type { NodeNetwork } from "../../../sim/network/node-network.ts";
 import { CallError, FIRST_SOCKET } from "../calls.ts";
 import type { SocketOrder } from "../turns.ts";
 import { formatAddress, ipOfHost, isLoopback, isWildcard, LOOPBACK } from "./addresses.ts";
@@ -38,6 +40,10 @@ export class OpenSockets {
 
   get ports(): number[] {
     return [...this.openPorts.keys()];
+  }
+
+  get heldPorts(): HeldPorts {
+    return (this.owner.host.net as NodeNetwork).heldPorts;
   }
 
   isOpen(fd: number): boolean {

@@ -10,6 +10,8 @@ export class SocketBuffer {
   readonly backlog: number[] = [];
   readonly fd: number;
   hasEnded = false;
+  /** Whether the peer's FIN has arrived. A reset or a shutdown for reading also ends the stream. */
+  hasPeerEnded = false;
   canWrite = true;
   isBroken = false;
   /** As in Linux, only one call reports why a connection broke. Later reads see its end, and later writes EPIPE. */
@@ -28,6 +30,11 @@ export class SocketBuffer {
 
   get isReadable(): boolean {
     return this.hasEnded || this.unread.length > 0 || this.backlog.length > 0;
+  }
+
+  /** Whether the connection is broken, or both sides have sent their FIN. */
+  get isDisconnected(): boolean {
+    return this.isBroken || (this.hasPeerEnded && !this.canWrite);
   }
 
   get unreadBytes(): number {
@@ -52,9 +59,11 @@ export class SocketBuffer {
       this.peer = notice.peer;
     } else if (notice.kind === "accepted") this.backlog.push(notice.accepted);
     else if (notice.kind === "room") this.room = SOCKET_WINDOW;
-    else if (notice.kind === "end") this.hasEnded = true;
-    else if (!this.isBroken) {
-      if (!this.hasEnded) this.error = notice.error;
+    else if (notice.kind === "end") {
+      this.hasEnded = true;
+      this.hasPeerEnded ||= !this.isBroken;
+    } else if (!this.isBroken) {
+      if (!this.isDisconnected) this.error = this.hasPeerEnded ? "EPIPE" : notice.error;
       this.isBroken = true;
       this.hasEnded = true;
       this.canWrite = false;
@@ -70,6 +79,7 @@ export class SocketBuffer {
   /** Returns the number of bytes, or an error. The same holds for {@link write}. */
   read(buffer: Uint8Array): number | ErrorCode {
     const { unread } = this;
+    if (unread.length === 0 && this.hasPeerEnded) return 0;
     if (unread.length === 0) return this.hasEnded ? (this.takeError() ?? 0) : "EAGAIN";
     let done = 0;
     while (done < buffer.length && unread.length > 0) {
@@ -79,11 +89,14 @@ export class SocketBuffer {
       if (count < next.length) unread.unshift(next.subarray(count));
       done += count;
     }
-    if (this.isFull && unread.length === 0) {
-      this.isFull = false;
-      this.orders.push({ kind: "drained", fd: this.fd });
-    }
+    if (unread.length === 0) this.openWindow();
     return done;
+  }
+
+  /** Lets the simulator pass on more data. */
+  openWindow(): void {
+    if (this.isFull) this.orders.push({ kind: "drained", fd: this.fd });
+    this.isFull = false;
   }
 
   write(buffer: Uint8Array): number | ErrorCode {

@@ -65,6 +65,7 @@ static void *serve(void *connection) {
 int main(int count, char **args) {
   struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(8080), .sin_addr = {htonl(INADDR_LOOPBACK)}};
   int listener = socket(AF_INET, SOCK_STREAM, 0);
+  setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
   has_race = count > 1 && !strcmp(args[1], "race");
   folder = open(".", O_RDONLY);
   if (fsync(folder) || bind(listener, (struct sockaddr *)&address, sizeof address) || listen(listener, 64)) return 1;
