@@ -9,6 +9,7 @@ export type FileSystemErrorCode =
   | "EINVAL"
   | "EIO"
   | "EISDIR"
+  | "ELOOP"
   | "EMFILE"
   | "EMLINK"
   | "ENAMETOOLONG"

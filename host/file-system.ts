@@ -204,13 +204,6 @@ export interface FileSystem {
   syncDirectory(path: string): Promise<void>;
 
   /**
-   * Makes all files and directories durable, like `syncfs`. Only simulated disks have it.
-   *
-   * @param canFail false for `sync`, which cannot report an error, so that a local disk injects none
-   */
-  syncAll?(canFail: boolean): Promise<void>;
-
-  /**
    * Calls `listener` for changes in a directory that this machine makes. Changes by other machines are not reported.
    */
   watch(path: string, listener: (event: WatchEvent) => void): Watcher;

@@ -11,6 +11,7 @@ const KNOWN: Readonly<Record<FileSystemErrorCode, true>> = {
   EINVAL: true,
   EIO: true,
   EISDIR: true,
+  ELOOP: true,
   EMFILE: true,
   EMLINK: true,
   ENAMETOOLONG: true,
@@ -32,7 +33,6 @@ const KNOWN: Readonly<Record<FileSystemErrorCode, true>> = {
 /** Codes of other systems, and the code that requires the same reaction from a caller. */
 const NEAREST: Readonly<Record<string, FileSystemErrorCode>> = {
   EDQUOT: "ENOSPC",
-  ELOOP: "EINVAL",
   ENFILE: "EMFILE",
   ENOSYS: "ENOTSUP",
   EOPNOTSUPP: "ENOTSUP",

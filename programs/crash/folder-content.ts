@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { msg, type Translatable } from "../../host/text/translatable.ts";
 import type { DirectoryInode, FileInode } from "../../sim/fs/inode.ts";
 import type { Volume } from "../../sim/fs/volume.ts";
-import { attributesOf } from "./disk/attributes.ts";
+import { targetOf } from "../files/resolve-path.ts";
 import { FOLDER, ROOT } from "./disk/root.ts";
 
 /** Returns the name to show for a path: the part below the test's folder. */
@@ -39,8 +39,8 @@ export function hashOfContent(volume: Volume): string {
   const hash = createHash("sha1");
   const walk = (folder: DirectoryInode, path: string): void => {
     for (const [name, { inode }] of [...folder.entries].sort(([a], [b]) => (a < b ? -1 : 1))) {
-      const { mode, isLink } = attributesOf(inode);
-      hash.update(`${path}/${name}\0${mode} ${isLink} ${inode.type === "file" ? inode.size : -1}\0`);
+      const isLink = targetOf(inode) !== undefined;
+      hash.update(`${path}/${name}\0${inode.mode} ${isLink} ${inode.type === "file" ? inode.size : -1}\0`);
       if (inode.type === "file") hash.update(contentOf(volume, inode));
       else walk(inode, `${path}/${name}`);
     }

@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { msg, type Translatable } from "../../host/text/translatable.ts";
 import type { Volume } from "../../sim/fs/volume.ts";
+import { isWithin } from "../files/resolve-path.ts";
 import type { Baseline } from "./baseline.ts";
 import { explained, type CrashTestError, type Line } from "./crash-test-error.ts";
 import { isNumbered, onlyReads } from "./disk/disk-call.ts";
-import { isWithin, ROOT } from "./disk/root.ts";
+import { ROOT } from "./disk/root.ts";
 import { codeOf, isSimulatedError } from "./disk/system-error.ts";
 import { nativeCode } from "./escapes.ts";
 import { filesOf } from "./folder-content.ts";

@@ -2,20 +2,23 @@ import { posix } from "node:path";
 import { foldersUp } from "../../files/folders-up.ts";
 import type { Clock } from "../../host/clock.ts";
 import { FileSystemError, isFileSystemError } from "../../host/file-system-error.ts";
-import {
-  OpenFlag,
-  type FileHandle,
-  type FileStat,
-  type FileSystem,
-  type FileSystemStat,
-} from "../../host/file-system.ts";
-import { isWithin } from "../crash/disk/root.ts";
+import { OpenFlag, type FileHandle, type FileStat, type FileSystem } from "../../host/file-system.ts";
+import { Errno } from "../../sim/fs/errno.ts";
+import type { AnyInode, NewFile } from "../../sim/fs/inode.ts";
+import { requireSimulated, type SimulatedFileSystem } from "../../sim/fs/simulated-file-system.ts";
+import { MemoryTree } from "../files/memory-tree.ts";
+import { MountTable, type MountedFiles } from "../files/mount-table.ts";
+import { TEMPORARY_FOLDER } from "../files/outside-disk.ts";
+import { isWithin, resolvePath } from "../files/resolve-path.ts";
 import { ASSERTION_FILE, type ProcessListener, type ProgramArguments } from "../program.ts";
-import { MemoryFiles, NULL_DEVICE, promise } from "./memory-files.ts";
-import { OutsideDiskWarning, TEMPORARY_FOLDER } from "./outside-disk.ts";
+import { CallError } from "./calls.ts";
 
-/** The files that store nothing, wherever the disk is mounted. */
-const DEVICES: ReadonlySet<string> = new Set([NULL_DEVICE, ASSERTION_FILE]);
+/** An inode, and the resolved path at which it was last seen. */
+export interface TreeEntry {
+  path: string;
+  /** Undefined if no mount has it. */
+  readonly inode?: AnyInode | undefined;
+}
 
 export interface TreeLayout extends Pick<ProgramArguments, "files"> {
   readonly mountPoint: string;
@@ -28,145 +31,127 @@ export interface TreeLayout extends Pick<ProgramArguments, "files"> {
 }
 
 /**
- * All files that one process sees, by their absolute paths. The disk lies at the mount point, and everything else is in
- * memory. A given file within the mount point covers that name of the disk, like a file that is mounted into a container.
+ * All files that a compiled program sees. The disk lies at the mount point, and everything else is in memory. A given
+ * file within the mount point covers that name of the disk, like a file that is mounted into a container.
  *
- * Calls for the disk are passed on without an `await`, which would change the order of events in saved cases.
+ * Each call takes a path from {@link resolve}, and becomes one call of its mount. It is passed on without an `await`,
+ * which would change the order of events in saved cases.
  */
 export class FileTree {
   readonly mountPoint: string;
-  private readonly disk: FileSystem;
-  private readonly memory: MemoryFiles;
-  private readonly layout: TreeLayout;
-  /** The names in "/" that lead to given files. */
-  private readonly givenInRoot: ReadonlySet<string | undefined>;
-  /** The folders of the disk that lead to given files, each after its parent. */
-  private readonly givenFolders: readonly string[];
-  private readonly warning: OutsideDiskWarning;
+  readonly disk: SimulatedFileSystem;
+  readonly mounts = new MountTable();
+  /** The paths within the disk that given files cover. */
+  private readonly covered: readonly string[];
 
-  constructor(disk: FileSystem, clock: Pick<Clock, "wall">, layout: TreeLayout) {
-    this.mountPoint = layout.mountPoint;
-    this.disk = disk;
-    this.memory = new MemoryFiles(clock, layout.files, [TEMPORARY_FOLDER, layout.mountPoint]);
-    this.memory.addSink(ASSERTION_FILE, (bytes) => layout.wroteAssertions?.(bytes));
-    this.layout = layout;
-    this.warning = new OutsideDiskWarning(layout.files);
-    const outside = [...layout.files.keys()].filter((path) => !isWithin(path, layout.mountPoint));
-    this.givenInRoot = new Set(outside.map((path) => path.split("/")[1]));
-    const parents = [...layout.files.keys()].flatMap(listParents).filter((path) => isWithin(path, layout.mountPoint));
-    this.givenFolders = parents.map((path) => this.toDisk(path)).filter((path) => path !== "/");
-  }
-
-  /** Returns the path below the mount point for a file of the disk that has two paths, and any other path as it is. */
-  normalize(path: string): string {
-    const { mountPoint } = this;
-    const isOwnName = isWithin(path, mountPoint) || DEVICES.has(path) || this.givenInRoot.has(path.split("/")[1]);
-    return isOwnName || !this.layout.isDiskAlsoRoot ? path : posix.join(mountPoint, path.slice(1));
-  }
-
-  /** Whether ".." leads nowhere from a directory. */
-  isTop(path: string): boolean {
-    return path === "/" || (this.layout.isDiskAlsoRoot && path === this.mountPoint);
-  }
-
-  open(path: string, flags: number): Promise<FileHandle> {
-    return this.route(
-      path,
-      (onDisk) => this.disk.open(onDisk, flags),
-      (inMemory) => this.openInMemory(inMemory, flags),
-      (flags & OpenFlag.CREATE) !== 0,
-    );
-  }
-
-  stat(path: string): Promise<FileStat> {
-    return this.route(
-      path,
-      (onDisk) => this.disk.stat(onDisk),
-      (inMemory) => this.memory.stat(inMemory),
-    );
-  }
-
-  /** Describes the disk. */
-  statfs(): Promise<FileSystemStat> {
-    return this.disk.statfs();
-  }
-
-  syncAll(canFail: boolean): Promise<void> | undefined {
-    return this.disk.syncAll?.(canFail);
-  }
-
-  readdir(path: string): Promise<string[]> {
-    const listed = this.route(
-      path,
-      (onDisk) => this.disk.readdir(onDisk),
-      (inMemory) => this.memory.readdir(inMemory),
-    );
-    const folder = this.normalize(posix.resolve(path));
-    const given = [...this.layout.files.keys()]
-      .flatMap((each) => [...listParents(each), each])
-      .filter((each) => posix.dirname(each) === folder);
-    if (given.length === 0 || this.findOnDisk(path) === undefined) return listed;
-    return listed.then((names) => [...new Set([...names, ...given.map((each) => posix.basename(each))])].sort());
-  }
-
-  syncDirectory(path: string): Promise<void> {
-    return this.route(
-      path,
-      (onDisk) => this.disk.syncDirectory(onDisk),
-      () => undefined,
-    );
-  }
-
-  change(call: "mkdir" | "rmdir" | "unlink", path: string): Promise<void> {
-    if (call !== "mkdir" && this.isMounted(path)) return Promise.reject(new FileSystemError("EBUSY", call, path));
-    return this.route(
-      path,
-      (onDisk) => this.disk[call](onDisk),
-      (inMemory) => this.memory[call](inMemory),
-      call === "mkdir",
-    );
-  }
-
-  move(call: "rename" | "link", from: string, to: string): Promise<void> {
-    const [source, destination] = [this.findOnDisk(from), this.findOnDisk(to)];
-    if (source !== undefined && destination !== undefined)
-      return this.callDisk(destination, () => this.disk[call](source, destination), true);
-    if (this.isMounted(from) || this.isMounted(to)) return Promise.reject(new FileSystemError("EBUSY", call, from, to));
-    if (source !== destination) return Promise.reject(new FileSystemError("EXDEV", call, from, to));
-    return promise(() => this.memory[call](posix.resolve(from), posix.resolve(to)));
-  }
-
-  private openInMemory(path: string, flags: number): FileHandle {
-    const handle = this.memory.open(path, flags);
-    if ((flags & OpenFlag.WRITE) !== 0 && !DEVICES.has(path)) this.warning.noteWrite(path);
-    return handle;
-  }
-
-  private route<Value>(
-    path: string,
-    useDisk: (path: string) => Promise<Value>,
-    useMemory: (path: string) => Value,
-    creates = false,
-  ): Promise<Value> {
-    const onDisk = this.findOnDisk(path);
-    return onDisk === undefined
-      ? promise(() => useMemory(posix.resolve(path)))
-      : this.callDisk(onDisk, useDisk, creates);
+  constructor(fs: FileSystem, clock: Pick<Clock, "wall">, layout: TreeLayout) {
+    const { mountPoint, files: given, isDiskAlsoRoot } = layout;
+    const { mounts } = this;
+    this.mountPoint = mountPoint;
+    this.disk = requireSimulated(fs);
+    const { kernel, slabs } = this.disk.volume;
+    const devices = { [ASSERTION_FILE]: (bytes: Uint8Array) => layout.wroteAssertions?.(bytes) };
+    const memory = new MemoryTree({ kernel, slabs, readClock: () => clock.wall() }, { mountPoint, given, devices });
+    mounts.mount("/", isDiskAlsoRoot ? this.disk : memory);
+    mounts.mount(mountPoint, this.disk);
+    this.covered = [...given.keys()].flatMap((path) => (isWithin(path, mountPoint) ? mounts.locate(path).path : []));
+    if (isDiskAlsoRoot) {
+      for (const path of this.covered) mounts.mount(path, memory, posix.join(mountPoint, path));
+      for (const path of given.keys()) if (!isWithin(path, mountPoint)) mounts.uncover(memory, listParents(path));
+    }
+    mounts.uncover(memory, memory.fixedPaths);
   }
 
   /**
-   * The folders of given files are created when a call misses them. So is /tmp if it is on the disk, but only for a call that
-   * creates something in it: a program may have a file or folder of its own with the name "tmp", and look for that.
+   * The result keeps a final slash, with which a mount accepts only a directory.
+   *
+   * @param start the directory in which a relative path begins
+   * @param follow whether to follow a symbolic link at the end
    */
-  private callDisk<Value>(path: string, call: (path: string) => Promise<Value>, creates: boolean): Promise<Value> {
-    const folders = this.givenFolders.filter((folder) => isWithin(path, folder));
-    const hasTemporary = this.layout.isDiskAlsoRoot || this.mountPoint === "/";
-    if (hasTemporary && creates && posix.dirname(path) === TEMPORARY_FOLDER) folders.push(TEMPORARY_FOLDER);
-    if (folders.length === 0) return call(path);
-    return call(path).catch(async (error: unknown) => {
+  resolve(start: TreeEntry, given: string, follow: boolean): TreeEntry {
+    const isAbsolute = given.startsWith("/");
+    if (given === "" || (!isAbsolute && start.inode?.links === 0)) throw new CallError("ENOENT");
+    try {
+      const absolute = isAbsolute ? given : `${this.pathOf(start)}/${given}`;
+      const { path, inode, wantsFolder } = resolvePath(this.mounts, absolute, follow);
+      return { path: wantsFolder ? posix.join(path, "/") : path, inode };
+    } catch (error) {
+      throw error instanceof Errno ? new CallError(error.code) : error;
+    }
+  }
+
+  /** Returns the present path of what may have been renamed, or the last one of what has been removed. */
+  pathOf(entry: TreeEntry): string {
+    const { inode, path } = entry;
+    if (inode !== undefined && inode.links > 0 && !this.mounts.isAt(inode, path))
+      entry.path = this.mounts.findPath(inode) ?? path;
+    return entry.path;
+  }
+
+  isOnDisk(path: string): boolean {
+    return this.mounts.locate(path).files === this.disk;
+  }
+
+  open(path: string, flags: number, created?: NewFile): Promise<FileHandle> {
+    return this.route(path, (files, within) => files.open(within, flags, created), (flags & OpenFlag.CREATE) !== 0);
+  }
+
+  stat(path: string): Promise<FileStat> {
+    return this.route(path, (files, within) => files.stat(within));
+  }
+
+  readdir(path: string): Promise<string[]> {
+    return this.route(path, (files, within) => {
+      const listed = files.readdir(within);
+      const given = this.covered
+        .flatMap((each) => [...listParents(each), each])
+        .filter((each) => posix.dirname(each) === within);
+      if (given.length === 0 || files !== this.disk) return listed;
+      return listed.then((names) => [...new Set([...names, ...given.map((each) => posix.basename(each))])].sort());
+    });
+  }
+
+  syncDirectory(path: string): Promise<void> {
+    return this.route(path, (files, within) => files.syncDirectory(within));
+  }
+
+  /** @param mode of a new directory */
+  change(call: "mkdir" | "rmdir" | "unlink", path: string, mode?: number): Promise<void> {
+    if (call === "mkdir") return this.route(path, (files, within) => files.mkdir(within, mode), true);
+    if (this.isBusy(path)) return Promise.reject(new FileSystemError("EBUSY", call, path));
+    return this.route(path, (files, within) => files[call](within));
+  }
+
+  move(call: "rename" | "link", from: string, to: string): Promise<void> {
+    const source = this.mounts.locate(from);
+    if (this.isBusy(from) || this.isBusy(to)) return Promise.reject(new FileSystemError("EBUSY", call, from, to));
+    if (source.files !== this.mounts.locate(to).files)
+      return Promise.reject(new FileSystemError("EXDEV", call, from, to));
+    return this.route(to, (files, within) => files[call](source.path, within), true);
+  }
+
+  /** The disk itself answers for its root. */
+  private isBusy(path: string): boolean {
+    return this.mounts.isMountPoint(posix.resolve(path)) && !this.isOnDisk(path);
+  }
+
+  /**
+   * The folders of given files are created on the disk when a call misses them. So is /tmp if it is there, but only for a
+   * call that creates something in it: a program may have a file or folder of its own with the name "tmp", and look for that.
+   */
+  private route<Value>(
+    absolute: string,
+    call: (files: MountedFiles, path: string) => Promise<Value>,
+    creates = false,
+  ): Promise<Value> {
+    const { files, path } = this.mounts.locate(absolute);
+    const folders = this.covered.flatMap(listParents).filter((folder) => isWithin(path, folder));
+    if (creates && posix.dirname(path) === TEMPORARY_FOLDER && this.isOnDisk("/")) folders.push(TEMPORARY_FOLDER);
+    if (folders.length === 0 || files !== this.disk) return call(files, path);
+    return call(files, path).catch(async (error: unknown) => {
       if (!isFileSystemError(error, "ENOENT")) throw error;
       for (const folder of folders) await this.provideFolder(folder);
-      return await call(path);
+      return await call(files, path);
     });
   }
 
@@ -178,22 +163,6 @@ export class FileTree {
     } catch (error) {
       if (!isFileSystemError(error, "EEXIST")) throw error;
     }
-  }
-
-  /** Returns the path within the disk; undefined for a file in memory. */
-  private findOnDisk(path: string): string | undefined {
-    const normal = this.normalize(path);
-    if (!isWithin(normal, this.mountPoint) || this.isMounted(normal)) return undefined;
-    return this.toDisk(normal);
-  }
-
-  private toDisk(path: string): string {
-    return posix.join("/", path.slice(this.mountPoint.length));
-  }
-
-  /** Whether a single file in memory is fixed to this name. */
-  private isMounted(path: string): boolean {
-    return DEVICES.has(path) || (this.layout.files.has(path) && isWithin(path, this.mountPoint));
   }
 }
 

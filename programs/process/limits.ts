@@ -12,8 +12,6 @@ export const MAX_BUSY_SECONDS_AGAIN = 1;
 export const MAX_MEMORY = 512 * MEBIBYTE;
 /** How much of a file one mapping can show. The mapping itself may be longer. */
 export const MAX_MAPPED = 64 * MEBIBYTE;
-/** The size of a file that does not lie on the disk. */
-export const MAX_MEMORY_FILE = 64 * MEBIBYTE;
 
 /** The counters for the next three limits are reset whenever the program sleeps or receives input. */
 export const MAX_CALLS = 500_000;

@@ -9,6 +9,8 @@ import {
 } from "../../host/file-system.ts";
 import type { Host } from "../../host/host.ts";
 import type { RandomStream } from "../../host/random.ts";
+import type { NewFile } from "../../sim/fs/inode.ts";
+import { isWithin } from "../files/resolve-path.ts";
 import {
   CallError,
   FD_FLAG,
@@ -24,35 +26,30 @@ import {
 } from "./calls.ts";
 import { FileLocks } from "./file-locks.ts";
 import { FileMappings, type MappedRange } from "./file-mappings.ts";
-import type { FileTree } from "./file-tree.ts";
+import type { FileTree, TreeEntry } from "./file-tree.ts";
 import { MAX_WRITTEN, MEBIBYTE } from "./limits.ts";
-import { MemoryHandle } from "./memory-files.ts";
 import type { Notice } from "./turns.ts";
 
-/** A path relative to an open directory. */
-export interface Place {
-  readonly fd: number;
-  readonly path: string;
-}
+/** A path relative to an open directory, as in WASI, or one that the tree has resolved. */
+export type Place = { readonly fd: number; readonly path: string } | string;
 
 export type Stat = Omit<FileStat, "type"> & { readonly type: FileType };
 export type DirectoryEntry = Pick<Stat, "type" | "inode"> & { readonly name: string };
 
-interface File {
+interface File extends TreeEntry {
   readonly type: "file";
   readonly handle: FileHandle;
   position: number;
 }
-interface Directory {
+interface Directory extends TreeEntry {
   readonly type: "directory";
-  path: string;
   entries?: DirectoryEntry[];
 }
 type Descriptor = (File | Directory | { readonly type: "stream" }) & { flags: number; readonly rights: number };
 
 /** The descriptors of one program on a simulated file system. Methods throw a CallError or a FileSystemError. */
 export class OpenFiles {
-  private readonly fs: FileTree;
+  private readonly tree: FileTree;
   private readonly descriptors = new Map<number, Descriptor>();
   private readonly random: RandomStream;
   private readonly ranks = new Map<string, number>();
@@ -62,21 +59,21 @@ export class OpenFiles {
   private isMountPointKnown: boolean;
 
   /** @param notify gets the changes of mapped memory */
-  constructor(fs: FileTree, host: Pick<Host, "clock" | "incarnation" | "random">, notify: (notice: Notice) => void) {
+  constructor(tree: FileTree, host: Pick<Host, "clock" | "incarnation" | "random">, notify: (notice: Notice) => void) {
     this.isMountPointKnown = host.incarnation > 1;
     this.random = host.random("order of listings");
     this.locks = new FileLocks(host.clock, false);
     this.recordLocks = new FileLocks(host.clock, true);
     this.mappings = new FileMappings(notify);
-    this.fs = fs;
+    this.tree = tree;
     const usual = { flags: 0, rights: RIGHT.ALL };
     for (const fd of [STDIN, STDOUT, STDERR]) this.descriptors.set(fd, { ...usual, type: "stream" });
-    this.descriptors.set(PREOPENED.MOUNT_POINT, { ...usual, type: "directory", path: fs.mountPoint });
+    this.descriptors.set(PREOPENED.MOUNT_POINT, { ...usual, type: "directory", path: tree.mountPoint });
     this.descriptors.set(PREOPENED.ROOT, { ...usual, type: "directory", path: "/" });
   }
 
-  async open(place: Place, how: number, rights: number, flags: number): Promise<number> {
-    const opened = await this.openPath(await this.resolve(place), how, rights);
+  async open(place: Place, how: number, rights: number, flags: number, created?: NewFile): Promise<number> {
+    const opened = await this.openPath(this.resolve(place, (how & OPEN_FLAG.EXCLUSIVE) === 0), how, rights, created);
     let fd = PREOPENED.ROOT + 1;
     while (this.descriptors.has(fd)) fd++;
     this.descriptors.set(fd, { ...opened, flags, rights });
@@ -142,7 +139,7 @@ export class OpenFiles {
 
   isOnDisk(fd: number): boolean {
     const descriptor = this.descriptors.get(fd);
-    return descriptor?.type === "file" && !(descriptor.handle instanceof MemoryHandle);
+    return descriptor?.type === "file" && this.tree.isOnDisk(descriptor.path);
   }
 
   describe(fd: number): Pick<Descriptor, "type" | "flags" | "rights"> {
@@ -199,15 +196,14 @@ export class OpenFiles {
   }
 
   async syncAll(canFail: boolean): Promise<void> {
-    await this.fs.syncAll(canFail);
+    await this.tree.disk.syncAll(canFail);
   }
 
   async sync(fd: number, call: "sync" | "datasync"): Promise<void> {
     const descriptor = this.find(fd);
     if (descriptor.type === "stream") throw new CallError("EINVAL");
-    await (descriptor.type === "file"
-      ? this.watchChange(descriptor.handle, descriptor.handle[call]())
-      : this.fs.syncDirectory(descriptor.path));
+    if (descriptor.type === "file") await this.watchChange(descriptor.handle, descriptor.handle[call]());
+    else if (descriptor.inode?.links !== 0) await this.tree.syncDirectory(this.tree.pathOf(descriptor));
   }
 
   async truncate(fd: number, size: number): Promise<void> {
@@ -229,7 +225,12 @@ export class OpenFiles {
   async statOpen(fd: number): Promise<Stat> {
     const descriptor = this.find(fd);
     if (descriptor.type === "stream") return { type: "stream", size: 0, inode: 0, links: 1, modified: 0 };
-    if (descriptor.type === "directory") return await this.fs.stat(descriptor.path);
+    if (descriptor.type === "directory") {
+      const { inode } = descriptor;
+      return inode?.links === 0
+        ? this.tree.disk.volume.stat(inode)
+        : await this.tree.stat(this.tree.pathOf(descriptor));
+    }
     const stat = await descriptor.handle.stat();
     if (stat.size !== (this.mappings.sizeOf(descriptor.handle) ?? stat.size))
       await this.reloadMappings(descriptor.handle);
@@ -241,41 +242,36 @@ export class OpenFiles {
    */
   async list(fd: number, first: number): Promise<DirectoryEntry[]> {
     const directory = this.findDirectory(fd);
+    if (directory.inode?.links === 0) throw new CallError("ENOENT");
     if (first === 0 || directory.entries === undefined) {
-      const names = [".", "..", ...this.orderNames(await this.fs.readdir(directory.path))];
+      const names = [".", "..", ...this.orderNames(await this.tree.readdir(this.tree.pathOf(directory)))];
       directory.entries = await Promise.all(names.map((name) => this.describeEntry(directory, name)));
     }
     return directory.entries.slice(first);
   }
 
   async stat(place: Place): Promise<Stat> {
-    return await this.fs.stat(await this.resolve(place));
+    return await this.tree.stat(this.resolve(place, true));
   }
 
   statfs(): Promise<FileSystemStat> {
-    return this.fs.statfs();
+    return this.tree.disk.statfs();
   }
 
-  async change(call: "mkdir" | "rmdir" | "unlink", place: Place): Promise<void> {
-    const isFirstUse = place.fd === PREOPENED.MOUNT_POINT && !this.isMountPointKnown;
-    const path = await this.resolve(place);
+  async change(call: "mkdir" | "rmdir" | "unlink", place: Place, mode?: number): Promise<void> {
+    const isFirstUse = typeof place !== "string" && place.fd === PREOPENED.MOUNT_POINT && !this.isMountPointKnown;
+    const path = this.resolve(place);
     // For C and Rust, the relative path "data" is the mount point. A new store expects that it can create that folder.
-    if (call === "mkdir" && posix.resolve(path) === this.fs.mountPoint && isFirstUse) return;
-    await this.fs.change(call, path);
+    if (call === "mkdir" && posix.resolve(path) === this.tree.mountPoint && isFirstUse) return;
+    await this.tree.change(call, path, mode);
   }
 
   async link(existing: Place, created: Place): Promise<void> {
-    await this.fs.move("link", await this.resolve(existing), await this.resolve(created));
+    await this.tree.move("link", this.resolve(existing), this.resolve(created));
   }
 
   async rename(source: Place, destination: Place): Promise<void> {
-    const from = await this.resolve(source);
-    const to = await this.resolve(destination);
-    await this.fs.move("rename", from, to);
-    const moved = posix.join(from, "/");
-    for (const each of this.descriptors.values())
-      if (each.type === "directory" && `${each.path}/`.startsWith(moved))
-        each.path = posix.resolve(to, each.path.slice(moved.length));
+    await this.tree.move("rename", this.resolve(source), this.resolve(destination));
   }
 
   /** A failed call may have had any part of its effect, which mappings must show. */
@@ -303,7 +299,9 @@ export class OpenFiles {
 
   private async describeEntry({ path }: Directory, name: string): Promise<DirectoryEntry> {
     try {
-      return { ...(await this.fs.stat(name === ".." && this.fs.isTop(path) ? path : posix.join(path, name))), name };
+      // In WASI, nothing lies above the disk.
+      const isTop = name === ".." && path === this.tree.mountPoint && this.tree.isOnDisk("/");
+      return { ...(await this.tree.stat(isTop ? path : posix.join(path, name))), name };
     } catch (error) {
       if (!isFileSystemError(error)) throw error;
       // Another machine may just have deleted the file. Its name was listed, and some libraries would skip inode 0.
@@ -311,10 +309,10 @@ export class OpenFiles {
     }
   }
 
-  private async openPath(path: string, how: number, rights: number): Promise<File | Directory> {
+  private async openPath(path: string, how: number, rights: number, created?: NewFile): Promise<File | Directory> {
     if ((how & OPEN_FLAG.DIRECTORY) !== 0) {
-      await this.requireDirectory(path);
-      return { type: "directory", path: posix.resolve(path) };
+      if ((await this.tree.stat(path)).type !== "directory") throw new CallError("ENOTDIR");
+      return this.openDirectory(path);
     }
     const writes = (rights & RIGHT.WRITE) !== 0;
     const mode =
@@ -325,33 +323,28 @@ export class OpenFiles {
         : OpenFlag.CREATE | ((how & OPEN_FLAG.EXCLUSIVE) === 0 ? 0 : OpenFlag.EXCLUSIVE)) |
       ((how & OPEN_FLAG.TRUNCATE) === 0 ? 0 : OpenFlag.TRUNCATE);
     try {
-      return { type: "file", handle: await this.fs.open(path, mode), position: 0 };
+      const handle = await this.tree.open(path, mode, created);
+      return { type: "file", handle, position: 0, path, inode: this.tree.mounts.findInode(handle.inode ?? 0) };
     } catch (error) {
-      if (isFileSystemError(error, "EISDIR") && mode === OpenFlag.READ)
-        return { type: "directory", path: posix.resolve(path) };
+      if (isFileSystemError(error, "EISDIR") && mode === OpenFlag.READ) return this.openDirectory(path);
       throw error;
     }
   }
 
-  /** Returns the absolute path. It keeps a final slash, with which the disk accepts only a directory. */
-  private async resolve({ fd, path }: Place): Promise<string> {
-    const start = this.findDirectory(fd).path;
-    if (path === "") throw new CallError("ENOENT");
-    if (path.startsWith("/")) throw new CallError("ENOTCAPABLE");
-    this.isMountPointKnown ||= fd === PREOPENED.MOUNT_POINT;
-    let reached = start;
-    for (const name of path.split("/")) {
-      if (name === ".." && this.fs.isTop(reached)) throw new CallError("ENOTCAPABLE");
-      // Joining removes these two names, so the disk would not notice that what precedes them is no directory.
-      if ((name === "." || name === "..") && reached !== start) await this.requireDirectory(reached);
-      reached = posix.join(reached, name);
-    }
-    reached = this.fs.normalize(reached);
-    return path.endsWith("/") ? posix.join(reached, "/") : reached;
+  private openDirectory(path: string): Directory {
+    return { type: "directory", ...this.tree.resolve({ path }, posix.resolve(path), false) };
   }
 
-  private async requireDirectory(path: string): Promise<void> {
-    if ((await this.fs.stat(path)).type !== "directory") throw new CallError("ENOTDIR");
+  private resolve(place: Place, follow = false): string {
+    if (typeof place === "string") return place;
+    const { fd, path } = place;
+    const start = this.findDirectory(fd);
+    const resolved = this.tree.resolve(start, path, follow).path;
+    // WASI lets no path leave its preopened directory.
+    const fromTop = posix.join(".", this.tree.mounts.locate(start.path).path, path);
+    if (path.startsWith("/") || isWithin(fromTop, "..")) throw new CallError("ENOTCAPABLE");
+    this.isMountPointKnown ||= fd === PREOPENED.MOUNT_POINT;
+    return resolved;
   }
 
   private find(fd: number): Descriptor {

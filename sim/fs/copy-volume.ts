@@ -24,6 +24,8 @@ export function copyVolume(original: Volume, kernel: Kernel): Volume {
     target.links = inode.links;
     target.durableLinks = inode.durableLinks;
     target.modified = inode.modified;
+    target.accessed = inode.accessed;
+    target.mode = inode.mode;
     target.change = inode.change;
     target.attributes = inode.attributes;
     copy.inodes.set(target.number, target);
@@ -32,6 +34,8 @@ export function copyVolume(original: Volume, kernel: Kernel): Volume {
     } else {
       const file = target as FileInode;
       file.size = inode.size;
+      file.target = inode.target;
+      file.isSocket = inode.isSocket;
       file.holes = inode.holes;
       file.reservedPages = inode.reservedPages;
       file.freed = inode.freed;

@@ -63,6 +63,7 @@ const CODES: readonly FileSystemErrorCode[] = [
   "ESTALE",
   "ETIMEDOUT",
   "EXDEV",
+  "ELOOP",
 ];
 
 const NUMBERS: ReadonlyMap<string, number> = new Map(CODES.map((code, index) => [code, index + 1]));

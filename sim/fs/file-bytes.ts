@@ -14,6 +14,12 @@ export class FileBytes {
   /** Whether another file uses the same array, so that this one must copy it before writing. */
   private shared = false;
 
+  static from(content: Uint8Array): FileBytes {
+    const bytes = new FileBytes();
+    bytes.write(content, 0, content.length, 0);
+    return bytes;
+  }
+
   /** Returns a new file with the first `length` bytes of this one. */
   copy(length: number): FileBytes {
     const copied = new FileBytes();

@@ -39,6 +39,8 @@ export interface VolumeOptions {
   readonly cacheBytes: number;
   /** Maximum file size. Exceeding it causes EFBIG. */
   readonly maxFileBytes: number;
+  /** The number of the root, after which those of the other inodes follow. Default: 1. */
+  readonly firstInode?: number;
 }
 
 /**
@@ -63,7 +65,7 @@ export abstract class InodeTable {
   onDirty: () => void = () => undefined;
   /** Returns the time for a changed file, or undefined for the true time. */
   readClock: () => WallTime | undefined = () => undefined;
-  protected nextInode = 2;
+  protected nextInode: number;
   protected nextOrder = 0;
   private usedPages = 0;
   private maxUsedPages = 0;
@@ -75,10 +77,11 @@ export abstract class InodeTable {
     this.capacity = options.capacity;
     this.slabs = slabs;
     this.cache = new PageCache(options.cacheBytes);
-    this.root = new DirectoryInode(1, undefined);
+    this.nextInode = options.firstInode ?? 1;
+    this.root = new DirectoryInode(this.nextInode++, undefined);
     this.root.links = 1;
     this.root.durableLinks = 1;
-    this.inodes.set(1, this.root);
+    this.inodes.set(this.root.number, this.root);
   }
 
   /** Counts a call that fails because the disk is full, and returns its error. */

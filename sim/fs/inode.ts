@@ -14,6 +14,10 @@ export abstract class Inode {
   durableLinks = 0;
   /** Microseconds since the Unix epoch. */
   modified = 0;
+  /** The time of access that a program has set. Reads do not change it, as with the mount option `noatime`. */
+  accessed: number | undefined;
+  /** The permissions. The volume does not enforce them. */
+  mode: number;
   /** The number of changes so far. Remote caches compare it to detect a change. */
   change = 0;
   /** The kernel event of the last change. */
@@ -21,17 +25,22 @@ export abstract class Inode {
   /** Whether the inode is unused: it has no name, no handle and nothing durable. */
   removed = false;
   /**
-   * What the volume's user keeps with the inode, such as permissions. Copies of the volume share it: never change it.
+   * What the volume's user keeps with the inode, such as its owner. Copies of the volume share it: never change it.
    */
   attributes: object | undefined;
 
-  constructor(number: number) {
+  constructor(number: number, mode: number) {
+    this.mode = mode;
     this.number = number;
   }
 }
 
 export class FileInode extends Inode {
   readonly type = "file";
+  /** Set if the inode is a symbolic link. The volume follows none; see programs/files/resolve-path.ts. */
+  target: string | undefined;
+  /** Whether a Unix socket was bound to it. The inode outlives the socket. */
+  isSocket = false;
   /** The content of the durable image. */
   readonly bytes: FileBytes;
   readonly unsynced: UnsyncedData;
@@ -55,7 +64,7 @@ export class FileInode extends Inode {
   lostWrites = 0;
 
   constructor(number: number, bytes = new FileBytes()) {
-    super(number);
+    super(number, 0o644);
     this.bytes = bytes;
     this.unsynced = new UnsyncedData(bytes);
   }
@@ -70,6 +79,9 @@ export class FileInode extends Inode {
     return this.endPage - countHolePages(this.holes);
   }
 }
+
+/** What a file has from its creation on, so that no crash leaves its name without it. */
+export type NewFile = Readonly<Partial<Pick<FileInode, "mode" | "target" | "isSocket">>>;
 
 /** A name in a directory, and the kernel event that put it there. */
 export interface DirectoryEntry {
@@ -112,7 +124,7 @@ export class DirectoryInode extends Inode {
   readonly vanished = new Map<string, number>();
 
   constructor(number: number, parent: DirectoryInode | undefined) {
-    super(number);
+    super(number, 0o755);
     this.parent = parent ?? this;
   }
 }

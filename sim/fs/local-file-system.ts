@@ -4,7 +4,6 @@ import {
   type FileHandle,
   type FileLock,
   type FileStat,
-  type FileSystem,
   type FileSystemStat,
   type Watcher,
   type WatchEvent,
@@ -13,16 +12,17 @@ import { never, type Incarnation } from "../incarnation.ts";
 import type { DiskCall } from "./disk-fault.ts";
 import { traceDisk, type DiskEvent } from "./disk-events.ts";
 import { Errno, withContext } from "./errno.ts";
-import type { DirectoryInode, FileInode } from "./inode.ts";
+import type { DirectoryInode, FileInode, NewFile } from "./inode.ts";
 import { FunctionCall, PromiseResolvers, type UnscheduledCall } from "./local-call.ts";
 import { LocalFileHandle } from "./local-file-handle.ts";
 import { areConsistentFlags } from "../../host/file-arguments.ts";
 import { checkName, parsePath } from "./path.ts";
 import { pathOfInode } from "./path-of.ts";
+import type { SimulatedFileSystem } from "./simulated-file-system.ts";
 import { DirectorySyncCall, SyncCall } from "./sync-call.ts";
 import { lockNumberOf } from "./lock-table.ts";
 import type { VirtualDisk } from "./virtual-disk.ts";
-import type { NameInDirectory } from "./volume.ts";
+import type { NameInDirectory, Volume } from "./volume.ts";
 
 class LocalLock implements FileLock {
   held = true;
@@ -49,7 +49,7 @@ class LocalLock implements FileLock {
 }
 
 /** The view that one incarnation of a node has of a virtual disk. */
-export class LocalFileSystem implements FileSystem {
+export class LocalFileSystem implements SimulatedFileSystem {
   readonly disk: VirtualDisk;
   readonly incarnation: Incarnation;
   readonly handles = new Set<LocalFileHandle>();
@@ -63,6 +63,10 @@ export class LocalFileSystem implements FileSystem {
   constructor(disk: VirtualDisk, incarnation: Incarnation) {
     this.disk = disk;
     this.incarnation = incarnation;
+  }
+
+  get volume(): Volume {
+    return this.disk.volume;
   }
 
   /**
@@ -81,12 +85,12 @@ export class LocalFileSystem implements FileSystem {
     return taken as UnscheduledCall<T>;
   }
 
-  open(path: string, flags: number): Promise<FileHandle> {
+  open(path: string, flags: number, fields?: NewFile): Promise<FileHandle> {
     return this.metadata("open", path, undefined, () => {
       if (!areConsistentFlags(flags)) throw new Errno("EINVAL");
       const { volume } = this.disk;
       const place = volume.resolveParent(path);
-      const file = this.openFile(place, path, flags);
+      const file = this.openFile(place, path, flags, fields);
       volume.hold(file);
       const handle = new LocalFileHandle(this, path, place.directory, place.name, file, flags);
       this.handles.add(handle);
@@ -144,12 +148,12 @@ export class LocalFileSystem implements FileSystem {
     });
   }
 
-  mkdir(path: string): Promise<void> {
+  mkdir(path: string, mode?: number): Promise<void> {
     return this.metadata("mkdir", path, undefined, () => {
       const { volume } = this.disk;
       const place = volume.resolveParent(path);
       if (place.name === "") throw new Errno("EEXIST");
-      volume.mkdir(place.directory, place.name);
+      volume.mkdir(place.directory, place.name, mode);
       this.report({ kind: "directory-created", path });
     });
   }
@@ -279,7 +283,7 @@ export class LocalFileSystem implements FileSystem {
     }
   }
 
-  private openFile(place: NameInDirectory, path: string, flags: number): FileInode {
+  private openFile(place: NameInDirectory, path: string, flags: number, fields?: NewFile): FileInode {
     const { kernel, volume } = this.disk;
     const { directory, name } = place;
     const entry = name === "" ? undefined : directory.entries.get(name);
@@ -288,7 +292,7 @@ export class LocalFileSystem implements FileSystem {
     if (creates && place.trailingSlash) throw new Errno("EISDIR");
     if (found === undefined) {
       if (!creates) volume.lookup(directory, name);
-      const created = volume.create(directory, name);
+      const created = volume.create(directory, name, fields);
       this.report({ kind: "file-created", path });
       return created;
     }

@@ -1,9 +1,10 @@
 import type { AllocateMode, FileStat } from "../../host/file-system.ts";
+import { encodeUtf8 } from "../../host/utf8.ts";
 import { TRUNCATION, type WriteFate } from "./data-entry.ts";
 import { Errno } from "./errno.ts";
-import type { FileBytes } from "./file-bytes.ts";
+import { FileBytes } from "./file-bytes.ts";
 import { findEndOfRoom, holesOutside } from "./holes.ts";
-import { DirectoryInode, FileInode, type AnyInode, type DirectoryOperation } from "./inode.ts";
+import { DirectoryInode, FileInode, type AnyInode, type DirectoryOperation, type NewFile } from "./inode.ts";
 import { InodeTable, rememberLatest } from "./inode-table.ts";
 import { PAGE_BYTES, pagesOf } from "./page.ts";
 import { checkName, parsePath } from "./path.ts";
@@ -73,9 +74,14 @@ export class Volume extends InodeTable {
   }
 
   /** @throws Errno EEXIST, ENOSPC, ENOENT if the directory itself was removed */
-  create(directory: DirectoryInode, name: string): FileInode {
+  create(directory: DirectoryInode, name: string, fields?: NewFile): FileInode {
+    if (fields?.target !== undefined) {
+      // A file system keeps a short link in its inode, which reaches the disk with the name.
+      const text = encodeUtf8(fields.target);
+      return Object.assign(this.createFrom(directory, name, FileBytes.from(text), text.length), fields);
+    }
     this.checkNew(directory, name);
-    const file = new FileInode(this.nextInode++);
+    const file = Object.assign(new FileInode(this.nextInode++), fields);
     this.inodes.set(file.number, file);
     this.touch(file);
     this.enter(directory, name, file, "link", undefined, -1);
@@ -101,9 +107,10 @@ export class Volume extends InodeTable {
   }
 
   /** @throws Errno EEXIST, ENOSPC, ENOENT */
-  mkdir(directory: DirectoryInode, name: string): DirectoryInode {
+  mkdir(directory: DirectoryInode, name: string, mode?: number): DirectoryInode {
     this.checkNew(directory, name);
     const made = new DirectoryInode(this.nextInode++, directory);
+    made.mode = mode ?? made.mode;
     this.inodes.set(made.number, made);
     this.touch(made);
     this.enter(directory, name, made, "link", undefined, -1);

@@ -2,16 +2,11 @@ import { crashChoices } from "../../../sim/fs/crash-choice.ts";
 import type { AnyInode } from "../../../sim/fs/inode.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";
 
-/** What a file has besides its content and its names. */
+/** What Node tells of a file beyond what its inode has. */
 export interface Attributes {
-  /** The permissions, without the bits of the file's type. */
-  readonly mode: number;
-  /** Whether the file stands for a symbolic link: it then holds the path that the link leads to. */
-  readonly isLink: boolean;
   readonly uid: number;
   readonly gid: number;
   /** Milliseconds since the Unix epoch. */
-  readonly accessed: number;
   readonly changed: number;
   readonly born: number;
   /** The unsynced chmod calls, oldest first: the previous mode, and the call's order among directory changes. */
@@ -30,16 +25,9 @@ export function masked(mode: number): number {
   return mode & ~process.umask() & 0o7777;
 }
 
-export function newAttributes(mode: number, isLink = false): Attributes {
-  const now = Date.now();
-  return { mode, isLink, uid: USER, gid: GROUP, accessed: now, changed: now, born: now, unsyncedModes: [] };
-}
-
-/** The attributes of a volume's root, which is the only inode that no system call has created. */
-const OF_ROOT = newAttributes(0o755);
-
-export function attributesOf(inode: AnyInode): Attributes {
-  return (inode.attributes as Attributes | undefined) ?? OF_ROOT;
+export function attributesOf({ attributes, modified }: AnyInode): Attributes {
+  const born = modified / 1_000;
+  return (attributes as Attributes | undefined) ?? { uid: USER, gid: GROUP, changed: born, born, unsyncedModes: [] };
 }
 
 export function setAttributes(inode: AnyInode, changes: Partial<Attributes>): void {
@@ -50,7 +38,7 @@ export function setAttributes(inode: AnyInode, changes: Partial<Attributes>): vo
  * Whether the user who runs the test, and owns all files, has these permissions. Root needs none, except to run a file.
  */
 export function permits(inode: AnyInode, access: number): boolean {
-  const { mode } = attributesOf(inode);
+  const { mode } = inode;
   if (USER !== 0) return ((mode >> 6) & access) === access;
   return inode.type === "directory" || (access & Access.ENTER) === 0 || (mode & 0o111) !== 0;
 }
@@ -74,8 +62,8 @@ export function modesAfterPowerLoss(volume: Volume, state: readonly number[]): R
   };
   return new Map(
     [...volume.inodes.values()].map((inode) => {
-      const { mode, unsyncedModes } = attributesOf(inode);
-      return [inode, unsyncedModes.find(({ order }) => order > (kept ??= lastKept()))?.before ?? mode];
+      const { unsyncedModes } = attributesOf(inode);
+      return [inode, unsyncedModes.find(({ order }) => order > (kept ??= lastKept()))?.before ?? inode.mode];
     }),
   );
 }

@@ -7,7 +7,7 @@ import { Kernel } from "../../../sim/kernel.ts";
 export interface DiskContext {
   readonly kernel: Kernel;
   readonly slabs: SlabPool;
-  /** Limits at how many places a long write is cut; see `pageCuts` in open-files.ts. */
+  /** Limits at how many places a long write is cut; see `pageCuts` in descriptors.ts. */
   readonly cutBudget: number;
   /** Whether `cutBudget` was too small to try a crash at every point of some long write. */
   hasSampledCuts: boolean;

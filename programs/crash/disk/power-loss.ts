@@ -1,8 +1,8 @@
 import { applyCrash, settleEverything } from "../../../sim/fs/crash.ts";
 import { crashChoices } from "../../../sim/fs/crash-choice.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";
+import { resolvePath } from "../../files/resolve-path.ts";
 import { attributesOf, modesAfterPowerLoss, setAttributes, settleModes } from "./attributes.ts";
-import { findPlace } from "./find-place.ts";
 import { TEMPORARY } from "./root.ts";
 import type { SimulatedDisk } from "./simulated-disk.ts";
 
@@ -23,11 +23,10 @@ export function withFolders(disk: SimulatedDisk, paths: readonly string[]): Simu
  * @param state the option for each of the volume's `crashChoices`. If an option is missing, the change is lost.
  */
 export function afterPowerLoss(volume: Volume, state: readonly number[]): Volume {
-  for (const [inode, mode] of modesAfterPowerLoss(volume, state)) {
-    if (attributesOf(inode).unsyncedModes.length > 0) setAttributes(inode, { mode, unsyncedModes: [] });
-  }
+  for (const [inode, mode] of modesAfterPowerLoss(volume, state)) inode.mode = mode;
+  settleModes(volume.inodes.values());
   applyCrash(volume, crashChoices(volume), state);
-  const { inode: temporary } = findPlace(volume, TEMPORARY, true);
+  const { inode: temporary } = resolvePath(volume, TEMPORARY, true);
   if (temporary?.type === "directory") {
     temporary.entries.clear();
     temporary.durable.clear();

@@ -28,8 +28,3 @@ export const FOLDER = `${ROOT}/folder`;
 
 /** New files in this folder are simulated too, as a file system of their own that a power loss empties. */
 export const TEMPORARY = resolve(tmpdir());
-
-/** Whether a path is a folder, or lies below it. */
-export function isWithin(path: string, folder: string): boolean {
-  return path === folder || path.startsWith(folder === "/" ? folder : `${folder}/`);
-}

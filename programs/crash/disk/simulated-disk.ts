@@ -1,15 +1,15 @@
 import type { Stats } from "node:fs";
-import { FileBytes } from "../../../sim/fs/file-bytes.ts";
+import { Errno } from "../../../sim/fs/errno.ts";
 import type { AnyInode } from "../../../sim/fs/inode.ts";
 import { checkName } from "../../../sim/fs/path.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";
-import { Access, attributesOf, masked, newAttributes, permits, setAttributes } from "./attributes.ts";
-import { inodeAt, targetOf, type ResolvedPath } from "./find-place.ts";
-import { OpenFiles } from "./open-files.ts";
-import { isWithin, ROOT } from "./root.ts";
+import { inodeAt, isDots, isWithin, targetOf, type ResolvedPath } from "../../files/resolve-path.ts";
+import { Access, attributesOf, masked, permits, setAttributes } from "./attributes.ts";
+import { Descriptors } from "./descriptors.ts";
+import { ROOT } from "./root.ts";
 import { statsOf } from "./stats.ts";
 import { stamp, SystemCalls } from "./system-calls.ts";
-import { isSimulatedError, Refusal, systemCall } from "./system-error.ts";
+import { isSimulatedError, systemCall } from "./system-error.ts";
 
 /** A file or folder: its path, or its number if it is open. */
 export type Target = string | number;
@@ -18,7 +18,7 @@ const withLinks = new WeakSet<object>();
 
 /** The files that a library works on. Each method is one system call, and fails like Linux's. Paths are absolute. */
 export class SimulatedDisk extends SystemCalls {
-  readonly files: OpenFiles = new OpenFiles(this);
+  readonly files: Descriptors = new Descriptors(this);
   /**
    * How many other calls may run during an asynchronous call. Later calls thus overtake a sync that is not awaited, and
    * the sync of a directory overtakes such a rename.
@@ -50,7 +50,7 @@ export class SimulatedDisk extends SystemCalls {
 
   access(target: string, access: number): void {
     this.on(target, "access", ({ inode }) => {
-      if (!permits(inode, access)) throw new Refusal("EACCES");
+      if (!permits(inode, access)) throw new Errno("EACCES");
     });
   }
 
@@ -64,16 +64,17 @@ export class SimulatedDisk extends SystemCalls {
 
   readlink(target: string): string {
     return this.on(target, "readlink", ({ inode }) => {
-      if (inode.type === "directory" || !attributesOf(inode).isLink) throw new Refusal("EINVAL");
-      return targetOf(this.volumeOf(inode), inode);
+      const leadsTo = targetOf(inode);
+      if (leadsTo === undefined) throw new Errno("EINVAL");
+      return leadsTo;
     });
   }
 
   /** Lists a folder, sorted by name as libuv does. */
   list(target: string, syscall = "scandir"): (readonly [name: string, inode: AnyInode])[] {
     return this.on(target, syscall, ({ inode, path }) => {
-      if (inode.type === "file") throw new Refusal("ENOTDIR");
-      if (!permits(inode, Access.READ)) throw new Refusal("EACCES");
+      if (inode.type === "file") throw new Errno("ENOTDIR");
+      if (!permits(inode, Access.READ)) throw new Errno("EACCES");
       return this.perform({ kind: "list", path }, () =>
         [...inode.entries].map(([name, entry]) => [name, entry.inode] as const).sort(([a], [b]) => (a < b ? -1 : 1)),
       );
@@ -84,12 +85,14 @@ export class SimulatedDisk extends SystemCalls {
 
   chmod(target: Target, syscall: string, wanted: number): void {
     this.on(target, syscall, ({ inode, path }) => {
-      const { mode: before, unsyncedModes } = attributesOf(inode);
+      const before = inode.mode;
+      const { unsyncedModes } = attributesOf(inode);
       const mode = wanted & 0o7777;
       if (mode === before) return;
       this.perform({ kind: "chmod", path, mode }, () => {
         const change = { before, order: this.volumeOf(inode).order };
-        setAttributes(inode, { mode, changed: Date.now(), unsyncedModes: [...unsyncedModes, change] });
+        inode.mode = mode;
+        setAttributes(inode, { changed: Date.now(), unsyncedModes: [...unsyncedModes, change] });
       });
     });
   }
@@ -104,8 +107,9 @@ export class SimulatedDisk extends SystemCalls {
   /** Times are milliseconds since the Unix epoch. */
   utimes(target: Target, syscall: string, accessed: number, modified: number): void {
     this.on(target, syscall, ({ inode }) => {
+      setAttributes(inode, { changed: Date.now() });
       inode.modified = modified * 1_000;
-      setAttributes(inode, { accessed, changed: Date.now() });
+      inode.accessed = accessed * 1_000;
     });
   }
 
@@ -115,11 +119,11 @@ export class SimulatedDisk extends SystemCalls {
     systemCall("rename", [from, to], () => {
       const source = this.resolve(from, false);
       const target = this.resolve(to, false);
-      if (this.deviceOf(source.path) !== this.deviceOf(target.path)) throw new Refusal("EXDEV");
-      if (isDots(source) || isDots(target)) throw new Refusal("EBUSY");
+      if (this.deviceOf(source.path) !== this.deviceOf(target.path)) throw new Errno("EXDEV");
+      if (isDots(source.name) || isDots(target.name)) throw new Errno("EBUSY");
       if (source.inode !== undefined) checkName(target.name);
       const inode = inodeAt(source);
-      if (target.wantsFolder && inode.type === "file") throw new Refusal("ENOTDIR");
+      if (target.wantsFolder && inode.type === "file") throw new Errno("ENOTDIR");
       if (inode === target.inode) return;
       this.mayChange(source, target);
       this.perform({ kind: "rename", path: source.path, to: target.path }, () => {
@@ -134,8 +138,8 @@ export class SimulatedDisk extends SystemCalls {
       const source = this.resolve(existing, existing.endsWith("/"));
       const inode = inodeAt(source);
       const target = this.newPlace(created, false);
-      if (this.deviceOf(source.path) !== this.deviceOf(target.path)) throw new Refusal("EXDEV");
-      if (inode.type === "directory") throw new Refusal("EPERM");
+      if (this.deviceOf(source.path) !== this.deviceOf(target.path)) throw new Errno("EXDEV");
+      if (inode.type === "directory") throw new Errno("EPERM");
       this.perform({ kind: "link", path: source.path, to: target.path }, () => {
         this.volumeOf(inode).link(inode, target.directory, target.name);
         stamp(target.directory);
@@ -146,15 +150,10 @@ export class SimulatedDisk extends SystemCalls {
   /** @param leadsTo the content of the link, which need not be the path of a file */
   symlink(leadsTo: string, created: string): void {
     systemCall("symlink", [leadsTo, created], () => {
-      if (leadsTo === "") throw new Refusal("ENOENT");
+      if (leadsTo === "") throw new Errno("ENOENT");
       const { directory, name, path } = this.newPlace(created, false);
       this.perform({ kind: "symlink", path: leadsTo, to: path }, () => {
-        // A file system keeps a short link in its inode, which reaches the disk with the name.
-        const text = Buffer.from(leadsTo);
-        const bytes = new FileBytes();
-        bytes.write(text, 0, text.length, 0);
-        const link = this.volumeOf(directory).createFrom(directory, name, bytes, text.length);
-        link.attributes = newAttributes(0o777, true);
+        const link = this.volumeOf(directory).create(directory, name, { mode: 0o777, target: leadsTo });
         withLinks.add(this.volume);
         stamp(link, directory);
       });
@@ -166,7 +165,7 @@ export class SimulatedDisk extends SystemCalls {
       const place = this.resolve(removed, false);
       const { type } = inodeAt(place);
       this.mayChange(place);
-      if (type === "directory") throw new Refusal("EISDIR");
+      if (type === "directory") throw new Errno("EISDIR");
       this.perform({ kind: "unlink", path: place.path }, () => {
         this.volumeOf(place.directory).unlink(place.directory, place.name);
         stamp(place.directory);
@@ -178,8 +177,7 @@ export class SimulatedDisk extends SystemCalls {
     systemCall(syscall, [created], () => {
       const { directory, name, path } = this.newPlace(created, true);
       this.perform({ kind: "mkdir", path }, () => {
-        const folder = this.volumeOf(directory).mkdir(directory, name);
-        folder.attributes = newAttributes(masked(mode));
+        const folder = this.volumeOf(directory).mkdir(directory, name, masked(mode));
         stamp(folder, directory);
       });
     });
@@ -188,11 +186,11 @@ export class SimulatedDisk extends SystemCalls {
   rmdir(removed: string): void {
     systemCall("rmdir", [removed], () => {
       const place = this.resolve(removed, false);
-      if (isDots(place)) throw new Refusal(place.name === "." ? "EINVAL" : "ENOTEMPTY");
+      if (isDots(place.name)) throw new Errno(place.name === "." ? "EINVAL" : "ENOTEMPTY");
       const inode = inodeAt(place);
       this.mayChange(place);
-      if (inode.type === "file") throw new Refusal("ENOTDIR");
-      if (inode.entries.size > 0) throw new Refusal("ENOTEMPTY");
+      if (inode.type === "file") throw new Errno("ENOTDIR");
+      if (inode.entries.size > 0) throw new Errno("ENOTEMPTY");
       this.perform({ kind: "rmdir", path: place.path }, () => {
         this.volumeOf(place.directory).rmdir(place.directory, place.name);
         stamp(place.directory);
@@ -222,17 +220,13 @@ export class SimulatedDisk extends SystemCalls {
   private newPlace(path: string, isFolder: boolean): ResolvedPath {
     const place = this.resolve(path, false);
     checkName(place.name);
-    if (place.inode !== undefined) throw new Refusal("EEXIST");
-    if (place.wantsFolder && !isFolder) throw new Refusal("ENOENT");
+    if (place.inode !== undefined) throw new Errno("EEXIST");
+    if (place.wantsFolder && !isFolder) throw new Errno("ENOENT");
     this.mayChange(place);
     return place;
   }
 
   private mayChange(...places: readonly ResolvedPath[]): void {
-    if (!places.every(({ directory }) => permits(directory, Access.WRITE))) throw new Refusal("EACCES");
+    if (!places.every(({ directory }) => permits(directory, Access.WRITE))) throw new Errno("EACCES");
   }
-}
-
-function isDots({ name }: ResolvedPath): boolean {
-  return name === "." || name === "..";
 }

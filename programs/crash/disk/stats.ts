@@ -1,6 +1,7 @@
 import fs, { constants, type Dirent, type Stats } from "node:fs";
 import type { AnyInode } from "../../../sim/fs/inode.ts";
 import { PAGE_BYTES, pagesOf } from "../../../sim/fs/page.ts";
+import { targetOf } from "../../files/resolve-path.ts";
 import { attributesOf } from "./attributes.ts";
 
 /** Take the prototypes from real results: Node does not export BigIntStats, and has deprecated `new Stats()`. */
@@ -11,11 +12,11 @@ const SECTORS_A_PAGE = 8;
 
 /** Returns what `fs.stat` does. @param inode undefined for the zeros that `fs.watchFile` reports for a missing file */
 export function statsOf(inode: AnyInode | undefined, device: number, bigint = false): Stats {
-  const { mode = 0, uid = 0, gid = 0, accessed = 0, changed = 0, born = 0 } = inode ? attributesOf(inode) : {};
+  const { uid = 0, gid = 0, changed = 0, born = 0 } = inode ? attributesOf(inode) : {};
   const size = inode?.type === "directory" ? PAGE_BYTES : (inode?.size ?? 0);
   const numbers = {
     dev: device,
-    mode: inode === undefined ? 0 : mode | typeOf(inode),
+    mode: inode === undefined ? 0 : inode.mode | typeOf(inode),
     nlink: inode === undefined ? 0 : linksOf(inode),
     uid,
     gid,
@@ -27,6 +28,7 @@ export function statsOf(inode: AnyInode | undefined, device: number, bigint = fa
   };
   const stats = Object.create(bigint ? BIG : PLAIN) as Record<string, unknown>;
   for (const [name, value] of Object.entries(numbers)) stats[name] = bigint ? BigInt(value) : value;
+  const accessed = inode?.accessed === undefined ? born : inode.accessed / 1_000;
   const times = { atime: accessed, mtime: (inode?.modified ?? 0) / 1_000, ctime: changed, birthtime: born };
   for (const [name, time] of Object.entries(times)) {
     stats[`${name}Ms`] = bigint ? BigInt(Math.floor(time)) : time;
@@ -39,7 +41,7 @@ export function statsOf(inode: AnyInode | undefined, device: number, bigint = fa
 
 function typeOf(inode: AnyInode): number {
   if (inode.type === "directory") return constants.S_IFDIR;
-  return attributesOf(inode).isLink ? constants.S_IFLNK : constants.S_IFREG;
+  return inode.target === undefined ? constants.S_IFREG : constants.S_IFLNK;
 }
 
 /** Returns the link count. A folder's count includes its own "." and the ".." of each subfolder. */
@@ -53,6 +55,6 @@ const ENTRY_TYPES = { file: 1, directory: 2, link: 3 } as const;
 
 /** Returns what `fs.readdir` does for one name with the option `withFileTypes`. */
 export function direntOf(name: string | Buffer, inode: AnyInode, parent: string): Dirent {
-  const type = ENTRY_TYPES[attributesOf(inode).isLink ? "link" : inode.type];
+  const type = ENTRY_TYPES[targetOf(inode) === undefined ? inode.type : "link"];
   return Reflect.construct(fs.Dirent, [name, type, parent]) as Dirent;
 }

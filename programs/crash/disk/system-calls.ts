@@ -1,10 +1,10 @@
 import { copyVolume } from "../../../sim/fs/copy-volume.ts";
+import { Errno } from "../../../sim/fs/errno.ts";
 import type { AnyInode } from "../../../sim/fs/inode.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";
-import { setAttributes } from "./attributes.ts";
+import { resolvePath, type NameTree, type ResolvedPath } from "../../files/resolve-path.ts";
+import { Access, permits, setAttributes } from "./attributes.ts";
 import { onlyReads, type DiskCall, type InjectedFault } from "./disk-call.ts";
-import { findPlace, type ResolvedPath } from "./find-place.ts";
-import { Refusal } from "./system-error.ts";
 import type { DiskContext } from "./disk-context.ts";
 
 /** Follows the calls that a program makes, and may let them fail. */
@@ -26,9 +26,11 @@ export class SystemCalls {
   readonly watchers = new Set<(call: DiskCall) => void>();
   /** The number of calls so far that may have changed what a crash would leave on the disk. */
   changes = 0;
+  private readonly tree: NameTree;
 
   /** @param volume the content, which the disk takes over */
-  constructor(world: DiskContext, volume: Volume) {
+  constructor(world: DiskContext, volume: Volume, tree: NameTree = volume) {
+    this.tree = tree;
     this.world = world;
     this.volume = volume;
   }
@@ -40,7 +42,9 @@ export class SystemCalls {
 
   /** @param follow whether to follow a symbolic link at the end of the path */
   resolve(path: string, follow: boolean): ResolvedPath {
-    return findPlace(this.volume, path, follow);
+    const place = resolvePath(this.tree, path, follow, (directory) => permits(directory, Access.ENTER));
+    if (place.error !== undefined) throw new Errno(place.error);
+    return place;
   }
 
   /** Returns the volume that has an inode. A subclass may have several. */
@@ -60,7 +64,7 @@ export class SystemCalls {
       failed?.();
       if (failed !== undefined) this.changes++;
       this.observer?.after(call, strike);
-      throw new Refusal(strike.error);
+      throw new Errno(strike.error);
     }
     const result = action(strike?.most ?? Infinity);
     const changes = !onlyReads(call) && call.kind !== "close";

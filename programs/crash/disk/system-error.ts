@@ -35,23 +35,12 @@ export function codeOf(error: unknown): string | undefined {
   return typeof error.code === "string" ? error.code : undefined;
 }
 
-/** Why a system call fails, thrown by code that knows neither the call's name nor its paths. */
-export class Refusal extends Error {
-  override readonly name = "Refusal";
-  readonly code: string;
-
-  constructor(code: string) {
-    super(code);
-    this.code = code;
-  }
-}
-
-/** Performs a system call, and converts its refusal into Node's error. @param paths as the program passed them */
+/** Performs a system call, and converts its {@link Errno} into Node's error. @param paths as the program passed them */
 export function systemCall<T>(syscall: string, paths: readonly string[], action: () => T): T {
   try {
     return action();
   } catch (error) {
-    if (error instanceof Refusal || error instanceof Errno) throw systemError(error.code, syscall, ...paths);
+    if (error instanceof Errno) throw systemError(error.code, syscall, ...paths);
     throw error;
   }
 }

@@ -5,7 +5,7 @@ import type { FileInode } from "../../../sim/fs/inode.ts";
 import { pathOfInode } from "../../../sim/fs/path-of.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";
 import type { Piece } from "../crash-test-error.ts";
-import { attributesOf, modesAfterPowerLoss } from "../disk/attributes.ts";
+import { modesAfterPowerLoss } from "../disk/attributes.ts";
 import { contentOf, nameOf } from "../folder-content.ts";
 
 /** The unsynced changes that a power loss undid, and those that had reached the disk, one line each. */
@@ -28,7 +28,7 @@ export function remainsOf(before: Volume, after: Volume, state: readonly number[
     if (difference !== undefined) lost.push(msg`${nameOf(pathOfInode(before, file))}: ${difference}`);
   }
   for (const [inode, mode] of modesAfterPowerLoss(before, state)) {
-    if (mode === attributesOf(inode).mode) continue;
+    if (mode === inode.mode) continue;
     lost.push(msg`${nameOf(pathOfInode(before, inode))}: ${msg`still has the mode ${mode.toString(8)}`}`);
   }
   crashChoices(before).forEach((choice, at) => {

@@ -1,6 +1,6 @@
 import fs from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { isWithin } from "../disk/root.ts";
+import { isWithin } from "../../files/resolve-path.ts";
 import { nodeError } from "../disk/system-error.ts";
 import { makeFolders } from "./folders.ts";
 import type { Context, Sequence } from "./sequence.ts";

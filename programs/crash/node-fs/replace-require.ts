@@ -1,6 +1,7 @@
 import Module, { createRequire } from "node:module";
 import { dirname, isAbsolute, resolve } from "node:path";
-import { isWithin, ROOT } from "../disk/root.ts";
+import { isWithin } from "../../files/resolve-path.ts";
+import { ROOT } from "../disk/root.ts";
 import { replace } from "./replace.ts";
 import { callingOrLatestProcess, type SimulatedProcess } from "./scope.ts";
 

@@ -1,7 +1,8 @@
 import fs from "node:fs";
 import { isAbsolute, relative, resolve } from "node:path";
-import { MIN_DESCRIPTOR } from "../disk/open-files.ts";
-import { isWithin, ROOT, TEMPORARY } from "../disk/root.ts";
+import { isWithin } from "../../files/resolve-path.ts";
+import { MIN_DESCRIPTOR } from "../disk/descriptors.ts";
+import { ROOT, TEMPORARY } from "../disk/root.ts";
 import { pathOf } from "./arguments.ts";
 import { comesFromTools } from "./call-site.ts";
 import { SimulatedFileHandle } from "./file-handle.ts";

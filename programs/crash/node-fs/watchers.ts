@@ -1,8 +1,8 @@
 import { EventEmitter, on } from "node:events";
 import fs, { type Stats } from "node:fs";
 import { basename, dirname, relative } from "node:path";
+import { isWithin } from "../../files/resolve-path.ts";
 import type { DiskCall } from "../disk/disk-call.ts";
-import { isWithin } from "../disk/root.ts";
 import type { SimulatedDisk } from "../disk/simulated-disk.ts";
 import { statsOf } from "../disk/stats.ts";
 import { checkSignal, encoded, optionsOf } from "./arguments.ts";

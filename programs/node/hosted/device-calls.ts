@@ -2,9 +2,9 @@ import { isFileSystemError } from "../../../host/file-system-error.ts";
 import type { RandomStream } from "../../../host/random.ts";
 import { MICROSECOND, type Duration } from "../../../host/time.ts";
 import { EventKind } from "../../../sim/event-kind.ts";
+import { Errno } from "../../../sim/fs/errno.ts";
 import type { UnscheduledCall } from "../../../sim/fs/local-call.ts";
 import type { LocalFileSystem } from "../../../sim/fs/local-file-system.ts";
-import { Refusal } from "../../crash/disk/system-error.ts";
 
 /** How long a call takes to reach a thread of Node's pool, and its result to come back. */
 const POOL = { min: 10 * MICROSECOND, max: 100 * MICROSECOND } as const;
@@ -51,7 +51,7 @@ export class DeviceCalls {
     if (!this.isAlive) throw new Error("the process has ended");
   }
 
-  /** Performs the call that `start` makes on the mount or on one of its handles. @throws Refusal */
+  /** Performs the call that `start` makes on the mount or on one of its handles. @throws Errno */
   perform<T>(start: () => Promise<T>): T {
     return this.begin(start)();
   }
@@ -103,7 +103,7 @@ export class DeviceCalls {
     } catch (error) {
       if (!isFileSystemError(error)) throw error;
       this.hasMetError ||= DISK_ERRORS.includes(error.code);
-      throw new Refusal(error.code);
+      throw new Errno(error.code);
     }
     this.takeStep(call, "ends");
     return result;

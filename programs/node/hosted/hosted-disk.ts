@@ -1,19 +1,19 @@
 import type { Stats } from "node:fs";
-import { basename, dirname, normalize, resolve } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import type { DiskEvent } from "../../../sim/fs/disk-events.ts";
 import type { DiskCall as DeviceCall } from "../../../sim/fs/disk-fault.ts";
+import { Errno } from "../../../sim/fs/errno.ts";
 import type { AnyInode } from "../../../sim/fs/inode.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";
-import { newAttributes } from "../../crash/disk/attributes.ts";
 import type { DiskCall } from "../../crash/disk/disk-call.ts";
-import { findPlace, inodeAt, type NameTree, type ResolvedPath } from "../../crash/disk/find-place.ts";
-import { isWithin } from "../../crash/disk/root.ts";
 import { SimulatedDisk, type Target } from "../../crash/disk/simulated-disk.ts";
-import { Refusal, systemCall } from "../../crash/disk/system-error.ts";
-import { TEMPORARY_FOLDER } from "../../process/outside-disk.ts";
+import { systemCall } from "../../crash/disk/system-error.ts";
+import type { MemoryTree } from "../../files/memory-tree.ts";
+import { MountTable } from "../../files/mount-table.ts";
+import { TEMPORARY_FOLDER } from "../../files/outside-disk.ts";
+import { inodeAt, type ResolvedPath } from "../../files/resolve-path.ts";
 import type { DeviceCalls } from "./device-calls.ts";
 import { HostedFiles } from "./hosted-files.ts";
-import type { MemoryTree } from "./memory-tree.ts";
 
 /** The names by which faults know the calls. */
 const DEVICE_CALLS: Readonly<Record<DiskCall["kind"], DeviceCall>> = {
@@ -49,35 +49,22 @@ export class HostedDisk extends SimulatedDisk {
   override readonly turns = { sync: 1, rename: 0 };
   private readonly memory: MemoryTree;
   private readonly device: DeviceCalls;
-  /** The mount point, or "" if that is the root. */
-  private readonly prefix: string;
   /** A disk is replaced only between two processes. */
   private readonly mounted: Volume;
-  private readonly tree: NameTree;
+  private readonly mounts: MountTable;
 
   constructor(memory: MemoryTree, device: DeviceCalls, mountPoint: string) {
-    super(memory.context, memory.volume);
+    const { kernel, slabs } = memory.volume;
+    const mounts = new MountTable();
+    mounts.mount("/", memory);
+    mounts.mount(mountPoint, device.mount);
+    mounts.uncover(memory, mountPoint === "/" ? [TEMPORARY_FOLDER, ...memory.fixedPaths] : memory.fixedPaths);
+    super({ kernel, slabs, cutBudget: 0, hasSampledCuts: false }, memory.volume, mounts);
     this.files = new HostedFiles(this, memory, device);
     this.memory = memory;
     this.device = device;
-    this.prefix = mountPoint === "/" ? "" : mountPoint;
-    this.mounted = device.mount.disk.volume;
-    this.tree = {
-      root: this.prefix === "" ? this.mounted.root : memory.root,
-      find: (directory, name, above) => {
-        const path = `/${[...above, name].join("/")}`;
-        if (path === this.prefix) return this.mounted.root;
-        if (path === TEMPORARY_FOLDER) return memory.makeFolders(path);
-        return this.isMounted(directory) ? this.mounted.find(directory, name) : memory.find(directory, name, above);
-      },
-      read: (file, ...range) => this.volumeOf(file).read(file, ...range),
-    };
-  }
-
-  /** Call this in the process, whose clock gives new folders their times. */
-  prepare(): void {
-    this.mounted.root.attributes ??= newAttributes(0o755);
-    this.memory.fill([this.prefix || "/"]);
+    this.mounted = device.mount.volume;
+    this.mounts = mounts;
   }
 
   /** Whether an inode lies on the disk of the node. */
@@ -93,14 +80,13 @@ export class HostedDisk extends SimulatedDisk {
 
   /** Returns the path within the disk of the node; undefined for a file in memory. */
   pathOnDevice(path: string): string | undefined {
-    const isCovered = this.memory.isFixed(path) || (this.prefix === "" && isWithin(path, TEMPORARY_FOLDER));
-    return isCovered || !isWithin(path, this.prefix) ? undefined : path.slice(this.prefix.length) || "/";
+    const located = this.mounts.locate(path);
+    return located.files === this.device.mount ? located.path : undefined;
   }
 
   override resolve(path: string, follow: boolean): ResolvedPath {
     this.device.requireAlive();
-    const plain = normalize(path);
-    return this.memory.isFixed(plain) ? findPlace(this.memory, plain, follow) : findPlace(this.tree, path, follow);
+    return super.resolve(path, follow);
   }
 
   override volumeOf(inode: AnyInode): Volume {
@@ -132,11 +118,11 @@ export class HostedDisk extends SimulatedDisk {
     const changed = "to" in call ? call.to : call.path;
     const path = this.pathOnDevice(call.kind === "symlink" ? changed : call.path);
     const isRemoval = call.kind === "rmdir" || call.kind === "rename" || call.kind === "unlink";
-    if (isRemoval && [call.path, changed].some((each) => this.isMountPoint(each))) throw new Refusal("EBUSY");
+    if (isRemoval && [call.path, changed].some((each) => this.mounts.isMountPoint(each))) throw new Errno("EBUSY");
     return super.perform(call, (max) => {
       if (path !== undefined) return this.performOnDevice(call, path, () => action(max));
       const result = action(max);
-      if (call.kind === "close" || call.kind === "rename") this.memory.keep(changed);
+      if (call.kind === "close" || call.kind === "rename") this.memory.keep(this.memory.findAt(changed));
       return result;
     });
   }
@@ -148,10 +134,6 @@ export class HostedDisk extends SimulatedDisk {
 
   protected override deviceOf(path: string): number {
     return this.pathOnDevice(path) === undefined ? 2 : 1;
-  }
-
-  private isMountPoint(path: string): boolean {
-    return path === this.prefix || (this.memory.isFixed(path) && isWithin(path, this.prefix));
   }
 
   /** Lets faults strike a call that only looks at a name. */

@@ -3,16 +3,17 @@ import { OpenFlag } from "../../../host/file-system.ts";
 import type { FileInode } from "../../../sim/fs/inode.ts";
 import { LocalFileHandle } from "../../../sim/fs/local-file-handle.ts";
 import { pathOfEntry } from "../../../sim/fs/path-of.ts";
-import { OpenFiles, type OpenFile } from "../../crash/disk/open-files.ts";
+import { Descriptors, type OpenFile } from "../../crash/disk/descriptors.ts";
 import { syncsWrites } from "../../crash/disk/open-flags.ts";
 import { stamp } from "../../crash/disk/system-calls.ts";
 import { systemCall } from "../../crash/disk/system-error.ts";
+import type { MemoryTree } from "../../files/memory-tree.ts";
+import { outside } from "../process/current.ts";
 import type { DeviceCalls } from "./device-calls.ts";
 import type { HostedDisk } from "./hosted-disk.ts";
-import type { MemoryTree } from "./memory-tree.ts";
 
 /** The open files of one process. Those on the disk of its node are read, written and synced by the simulator's handles. */
-export class HostedFiles extends OpenFiles {
+export class HostedFiles extends Descriptors {
   private readonly disk: HostedDisk;
   private readonly memory: MemoryTree;
   private readonly device: DeviceCalls;
@@ -80,9 +81,10 @@ export class HostedFiles extends OpenFiles {
     const { path, flags } = file;
     const handle = this.handles.get(file);
     device.requireAlive();
-    if (memory.writeToDevice(path, buffer)) return buffer.length;
+    memory.devices.get(inode)?.(buffer);
+    if (memory.devices.has(inode)) return buffer.length;
     if (handle === undefined) {
-      memory.noteWrite(path);
+      outside(() => memory.warning.noteWrite(path));
       const count = super.writeAt(file, inode, buffer, position);
       memory.volume.settleFile(inode, inode.unsynced.end);
       return count;

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join } from "node:path";
 import { contentHash } from "../../../files/content-hash.ts";
-import { isWithin } from "../../crash/disk/root.ts";
+import { isWithin } from "../../files/resolve-path.ts";
 import { oncePerFile } from "../loader/file-cache.ts";
 import { packageFolders, resolveModule } from "../loader/resolve.ts";
 

@@ -3,8 +3,15 @@ import type { Host } from "../../../host/host.ts";
 import type { Duration } from "../../../host/time.ts";
 import type { LocalFileSystem } from "../../../sim/fs/local-file-system.ts";
 import { beginProcess, type ProcessMachine, type SimulatedProcess } from "../../crash/node-fs/scope.ts";
-import { TEMPORARY_FOLDER } from "../../process/outside-disk.ts";
-import type { ByteChannel, Ending, ProcessListener, ProgramArguments } from "../../program.ts";
+import { MemoryTree } from "../../files/memory-tree.ts";
+import { TEMPORARY_FOLDER } from "../../files/outside-disk.ts";
+import {
+  ASSERTION_FILE,
+  type ByteChannel,
+  type Ending,
+  type ProcessListener,
+  type ProgramArguments,
+} from "../../program.ts";
 import { DirectHandle } from "../net/direct-handle.ts";
 import { outside } from "../process/current.ts";
 import { checkFileArguments } from "../process/file-arguments.ts";
@@ -14,7 +21,6 @@ import { describeCrash } from "./describe-end.ts";
 import { DeviceCalls, type DeviceCaller } from "./device-calls.ts";
 import { HostedDisk } from "./hosted-disk.ts";
 import type { HostedWorld } from "./hosted-world.ts";
-import { MemoryTree } from "./memory-tree.ts";
 import type { ProgramCode } from "./program-code.ts";
 
 interface ProgramStart {
@@ -61,10 +67,15 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
     };
     this.ending = new Promise((resolve, reject) => ([this.resolve, this.reject] = [resolve, reject]));
     this.device = new DeviceCalls(mount, this, listener.wroteFile);
-    const memory = new MemoryTree(mount.disk.kernel, code, given.files, (stream, bytes) => {
-      if (stream === "assertions") this.post(() => listener.wroteAssertions?.(bytes));
-      else this.print(stream, bytes.toString());
-    });
+    const devices = {
+      "/dev/stdout": (bytes: Uint8Array) => this.print("stdout", Buffer.from(bytes).toString()),
+      "/dev/stderr": (bytes: Uint8Array) => this.print("stderr", Buffer.from(bytes).toString()),
+      [ASSERTION_FILE]: (bytes: Uint8Array) => {
+        const copy = Buffer.from(bytes);
+        this.post(() => listener.wroteAssertions?.(copy));
+      },
+    };
+    const memory = new MemoryTree(mount.volume, { mountPoint, given: given.files, devices, originals: code });
     this.disk = new HostedDisk(memory, this.device, mountPoint);
     mount.onEnd = () => {
       this.process = undefined;
@@ -73,10 +84,7 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
     };
     const process = new NodeProcess(this, host);
     this.process = process;
-    process.job(() => {
-      this.disk.prepare();
-      process.runMain(() => process.loader.runMain());
-    });
+    process.job(() => process.runMain(() => process.loader.runMain()));
   }
 
   get isWaitingForDisk(): boolean {

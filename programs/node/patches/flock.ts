@@ -5,7 +5,7 @@
 import childProcess from "node:child_process";
 import { EventEmitter } from "node:events";
 import { isDeepStrictEqual } from "node:util";
-import { MIN_DESCRIPTOR, type OpenFile } from "../../crash/disk/open-files.ts";
+import { MIN_DESCRIPTOR, type OpenFile } from "../../crash/disk/descriptors.ts";
 import type { NodeProcess } from "../process/node-process.ts";
 import type { Patches } from "./patches.ts";
 

@@ -198,10 +198,10 @@ export class ServerOperations {
     let more: Partial<Reply> = {};
     switch (operation.kind) {
       case "create":
-        attributes = attributesOf(this.create(directory, operation.name, operation.verifier, path));
+        attributes = attributesOf(this.create(directory, operation, path));
         break;
       case "mkdir":
-        attributes = attributesOf(volume.mkdir(directory, operation.name));
+        attributes = attributesOf(volume.mkdir(directory, operation.name, operation.mode));
         this.report({ kind: "directory-created", path });
         break;
       case "remove":
@@ -243,10 +243,11 @@ export class ServerOperations {
   }
 
   /** Finds or creates a file. @throws Errno EEXIST for an exclusive create, unless the same request created the file */
-  private create(directory: DirectoryInode, name: string, verifier: string | undefined, path: string): AnyInode {
+  private create(directory: DirectoryInode, operation: Operation & { kind: "create" }, path: string): AnyInode {
+    const { name, verifier, fields } = operation;
     const entry = directory.entries.get(name);
     if (entry === undefined) {
-      const file = this.volume.create(directory, name);
+      const file = this.volume.create(directory, name, fields);
       file.createVerifier = verifier;
       this.report({ kind: "file-created", path });
       return file;

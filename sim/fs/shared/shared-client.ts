@@ -1,6 +1,8 @@
 import type { RandomStream } from "../../../host/random.ts";
 import type { Duration } from "../../../host/time.ts";
 import type { Kernel } from "../../kernel.ts";
+import type { NewFile } from "../inode.ts";
+import type { Volume } from "../volume.ts";
 import { ClientData } from "./client-data.ts";
 import { ClientLocks } from "./client-locks.ts";
 import type { DeviceQueue } from "../device-queue.ts";
@@ -38,14 +40,9 @@ export interface ClientParts {
   readonly queue: DeviceQueue;
   readonly random: RandomStream;
   /** The server's current state. Used only to trace stale answers, never to answer a call. */
-  readonly truth: StaleCheck;
+  /** The server's state, by which the trace can say which cached answers were stale. */
+  readonly volume: Volume;
   readonly onCall: ((host: string, call: Caller["call"], edge: "begins" | "ends", path: string) => void) | undefined;
-}
-
-/** Reads the server's state without the network, so that the trace can say which cached answers were stale. */
-export interface StaleCheck {
-  changeOf(inode: number): number | undefined;
-  find(directory: number, name: string): number | undefined;
 }
 
 /**
@@ -126,10 +123,19 @@ export class SharedClient {
   }
 
   /** Finds or creates a file. @throws Errno EEXIST if `exclusive` and the file exists */
-  async create(directory: number, name: string, exclusive: boolean, caller: Caller): Promise<CachedInode> {
+  async create(
+    directory: number,
+    name: string,
+    exclusive: boolean,
+    caller: Caller,
+    fields?: NewFile,
+  ): Promise<CachedInode> {
     const { host, boot } = this.parts;
     const verifier = exclusive ? `${host}#${boot}/${++this.exclusiveCreates}` : undefined;
-    const { attributes } = await this.ask({ kind: "create", directory, name, verifier }, caller);
+    const { attributes } = await this.ask(
+      { kind: "create", directory, name, verifier, ...(fields && { fields }) },
+      caller,
+    );
     const inode = attributes?.inode ?? 0;
     // The server stores the verifier in the file's times, so set them afterwards (`nfs3_proc_create` in Linux).
     if (exclusive) await this.ask({ kind: "set-times", inode }, caller);
@@ -178,14 +184,17 @@ export class SharedClient {
 
   /** Whether cached attributes differ from the server's. Always false when not tracing. */
   isStale(cached: CachedInode): boolean {
-    const { kernel, truth } = this.parts;
-    return kernel.tracing && truth.changeOf(cached.inode) !== cached.attributes?.change;
+    const { kernel, volume } = this.parts;
+    return kernel.tracing && volume.inodes.get(cached.inode)?.change !== cached.attributes?.change;
   }
 
   private traceStaleLookup(within: CachedInode, name: string, known: number, caller: Caller): void {
-    const { kernel, truth } = this.parts;
+    const { kernel, volume } = this.parts;
     kernel.link(within.confirmedBy);
-    if (!kernel.tracing || (truth.find(within.inode, name) ?? 0) === known) return;
+    if (!kernel.tracing) return;
+    const directory = volume.inodes.get(within.inode);
+    const present = directory?.type === "directory" ? volume.find(directory, name) : undefined;
+    if ((present?.number ?? 0) === known) return;
     this.trace({ kind: "stale-lookup", path: caller.path, found: known !== 0, age: this.age(within) });
   }
 

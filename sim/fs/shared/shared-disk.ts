@@ -317,13 +317,7 @@ export class SharedDisk implements MountableDisk {
         onCall: this.onCall,
         queue: new DeviceQueue(kernel, NVME, kernel.random(`disk/${name}/client/${host}/latency`)),
         random: kernel.random(`disk/${name}/client/${host}#${boot}/write-back`),
-        truth: {
-          changeOf: (inode) => volume.inodes.get(inode)?.change,
-          find: (directory, entry) => {
-            const inode = volume.inodes.get(directory);
-            return inode?.type === "directory" ? volume.find(inode, entry)?.number : undefined;
-          },
-        },
+        volume,
       },
       {
         transferBytes: mount.transferBytes ?? 1024 * 1024,

@@ -4,7 +4,6 @@ import {
   type FileHandle,
   type FileLock,
   type FileStat,
-  type FileSystem,
   type FileSystemStat,
   type Reservation,
   type Watcher,
@@ -13,6 +12,9 @@ import {
 import { EventKind } from "../../event-kind.ts";
 import { never, type Incarnation } from "../../incarnation.ts";
 import type { DiskCall } from "../disk-fault.ts";
+import type { NewFile } from "../inode.ts";
+import type { SimulatedFileSystem } from "../simulated-file-system.ts";
+import type { Volume } from "../volume.ts";
 import type { ClientLock } from "./client-locks.ts";
 import { traceDisk, type DiskEvent } from "../disk-events.ts";
 import { Errno, errnoNumber } from "../errno.ts";
@@ -35,7 +37,7 @@ interface Place {
 export type Completion<T> = () => T;
 
 /** The view that one incarnation of a node has of a shared disk. */
-export class SharedFileSystem implements FileSystem {
+export class SharedFileSystem implements SimulatedFileSystem {
   readonly client: SharedClient;
   readonly incarnation: Incarnation;
   readonly handles = new Set<SharedFileHandle>();
@@ -46,10 +48,18 @@ export class SharedFileSystem implements FileSystem {
     this.incarnation = incarnation;
   }
 
-  open(path: string, flags: number): Promise<FileHandle> {
+  get volume(): Volume {
+    return this.client.parts.volume;
+  }
+
+  expireAttributes(inode: number): void {
+    this.client.cache.expire(this.client.cache.get(inode));
+  }
+
+  open(path: string, flags: number, fields?: NewFile): Promise<FileHandle> {
     return this.perform("open", path, undefined, async (caller) => {
       if (!areConsistentFlags(flags)) throw new Errno("EINVAL");
-      const { place, cached } = await this.openInode(path, flags, caller);
+      const { place, cached } = await this.openInode(path, flags, caller, fields);
       if ((flags & OpenFlag.TRUNCATE) !== 0) await this.client.data.truncate(cached, 0, caller);
       cached.opens++;
       const handle = new SharedFileHandle(this, path, place.directory, place.name, cached, flags);
@@ -124,9 +134,12 @@ export class SharedFileSystem implements FileSystem {
     });
   }
 
-  mkdir(path: string): Promise<void> {
+  mkdir(path: string, mode?: number): Promise<void> {
     return this.changeName("mkdir", path, "EEXIST", async ({ directory, name }, caller) => {
-      const { attributes } = await this.client.ask({ kind: "mkdir", directory, name }, caller);
+      const { attributes } = await this.client.ask(
+        { kind: "mkdir", directory, name, ...(mode !== undefined && { mode }) },
+        caller,
+      );
       return attributes?.inode ?? 0;
     });
   }
@@ -361,7 +374,12 @@ export class SharedFileSystem implements FileSystem {
     });
   }
 
-  private async openInode(path: string, flags: number, caller: Caller): Promise<{ place: Place; cached: CachedInode }> {
+  private async openInode(
+    path: string,
+    flags: number,
+    caller: Caller,
+    fields?: NewFile,
+  ): Promise<{ place: Place; cached: CachedInode }> {
     const creates = (flags & OpenFlag.CREATE) !== 0;
     const exclusive = (flags & OpenFlag.EXCLUSIVE) !== 0;
     for (let attempt = 1; ; attempt++) {
@@ -375,7 +393,7 @@ export class SharedFileSystem implements FileSystem {
         const known = this.client.cache.get(directory).names.get(name) ?? 0;
         const asks = creates && (exclusive || known === 0);
         if (asks) {
-          cached = await this.client.create(directory, name, exclusive, caller);
+          cached = await this.client.create(directory, name, exclusive, caller, fields);
           this.client.rememberName(directory, name, cached.inode);
         } else {
           cached = await this.client.lookup(directory, name, caller);

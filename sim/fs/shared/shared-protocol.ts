@@ -1,6 +1,7 @@
 import type { FileSystemErrorCode } from "../../../host/file-system-error.ts";
 import type { FileSystemStat, FileType, Reservation } from "../../../host/file-system.ts";
 import type { DiskCall } from "../disk-fault.ts";
+import type { NewFile } from "../inode.ts";
 
 /**
  * The protocol between the clients of a shared disk and its server: the essentials of NFS version 3. Requests name
@@ -35,8 +36,10 @@ export type Operation =
       readonly name: string;
       /** For an exclusive create: lets the server recognise a retransmitted request (RFC 1813, 3.3.8). */
       readonly verifier: string | undefined;
+      readonly fields?: NewFile;
     }
-  | { readonly kind: "mkdir" | "remove" | "rmdir"; readonly directory: number; readonly name: string }
+  | { readonly kind: "mkdir"; readonly directory: number; readonly name: string; readonly mode?: number }
+  | { readonly kind: "remove" | "rmdir"; readonly directory: number; readonly name: string }
   | {
       readonly kind: "rename";
       readonly directory: number;

@@ -1,13 +1,14 @@
 import { constants } from "node:fs";
 import type { WriteFate } from "../../../sim/fs/data-entry.ts";
+import { Errno } from "../../../sim/fs/errno.ts";
 import type { AnyInode, FileInode } from "../../../sim/fs/inode.ts";
 import { PAGE_BYTES, pagesOf } from "../../../sim/fs/page.ts";
 import { NamedStream } from "../../../sim/random.ts";
-import { Access, attributesOf, masked, newAttributes, permits, settleModes } from "./attributes.ts";
-import { inodeAt, type ResolvedPath } from "./find-place.ts";
+import { inodeAt, targetOf, type ResolvedPath } from "../../files/resolve-path.ts";
+import { Access, masked, permits, settleModes } from "./attributes.ts";
 import { mayRead, mayWrite, syncsWrites } from "./open-flags.ts";
 import { stamp, type SystemCalls } from "./system-calls.ts";
-import { Refusal, systemCall } from "./system-error.ts";
+import { systemCall } from "./system-error.ts";
 
 const MIN_CUTS = 8;
 
@@ -25,7 +26,7 @@ export interface OpenFile {
 }
 
 /** The system calls on open files. */
-export class OpenFiles {
+export class Descriptors {
   private readonly calls: SystemCalls;
   protected readonly opened = new Map<number, OpenFile>();
 
@@ -37,7 +38,7 @@ export class OpenFiles {
   get(fd: number, syscall: string): OpenFile {
     return systemCall(syscall, [], () => {
       const file = this.opened.get(fd);
-      if (file === undefined) throw new Refusal("EBADF");
+      if (file === undefined) throw new Errno("EBADF");
       return file;
     });
   }
@@ -52,9 +53,9 @@ export class OpenFiles {
     const creates = (flags & O_CREAT) !== 0;
     const exclusive = creates && (flags & O_EXCL) !== 0;
     return systemCall("open", [path], () => {
-      if (creates && calls.resolve(path, false).wantsFolder) throw new Refusal("EISDIR");
+      if (creates && calls.resolve(path, false).wantsFolder) throw new Errno("EISDIR");
       const place = calls.resolve(path, !exclusive && (flags & O_NOFOLLOW) === 0);
-      if (place.inode !== undefined && exclusive) throw new Refusal("EEXIST");
+      if (place.inode !== undefined && exclusive) throw new Errno("EEXIST");
       const inode = place.inode === undefined && creates ? this.create(place, mode) : this.find(place, flags);
       // Use the lowest free descriptor, as POSIX does, so that a use after close can hit another file.
       let fd = MIN_DESCRIPTOR;
@@ -98,8 +99,8 @@ export class OpenFiles {
     const file = this.get(fd, "read");
     const { inode, flags } = file;
     return systemCall("read", [], () => {
-      if (!mayRead(flags)) throw new Refusal("EBADF");
-      if (inode.type === "directory") throw new Refusal("EISDIR");
+      if (!mayRead(flags)) throw new Errno("EBADF");
+      if (inode.type === "directory") throw new Errno("EISDIR");
       const at = position ?? file.position;
       // A read at the end of the file needs no disk access, so no fault can strike it.
       if (at >= inode.size || buffer.length === 0) return 0;
@@ -114,7 +115,7 @@ export class OpenFiles {
     const file = this.get(fd, "write");
     const { inode, flags } = file;
     return systemCall("write", [], () => {
-      if (!mayWrite(flags) || inode.type === "directory") throw new Refusal("EBADF");
+      if (!mayWrite(flags) || inode.type === "directory") throw new Errno("EBADF");
       if (buffer.length === 0) return 0;
       const at = (flags & O_APPEND) === 0 ? (position ?? file.position) : inode.size;
       const count = this.writeAt(file, inode, buffer, at);
@@ -126,7 +127,7 @@ export class OpenFiles {
   truncate(fd: number, size: number): void {
     const { inode, flags, path } = this.get(fd, "ftruncate");
     systemCall("ftruncate", [], () => {
-      if (!mayWrite(flags) || inode.type === "directory") throw new Refusal("EINVAL");
+      if (!mayWrite(flags) || inode.type === "directory") throw new Errno("EINVAL");
       this.resize(inode, path, size);
     });
   }
@@ -182,11 +183,10 @@ export class OpenFiles {
   }
 
   private create({ directory, name, path, wantsFolder }: ResolvedPath, mode: number): FileInode {
-    if (wantsFolder) throw new Refusal("EISDIR");
-    if (!permits(directory, Access.WRITE)) throw new Refusal("EACCES");
+    if (wantsFolder) throw new Errno("EISDIR");
+    if (!permits(directory, Access.WRITE)) throw new Errno("EACCES");
     return this.calls.perform({ kind: "create", path }, () => {
-      const file = this.calls.volumeOf(directory).create(directory, name);
-      file.attributes = newAttributes(masked(mode));
+      const file = this.calls.volumeOf(directory).create(directory, name, { mode: masked(mode) });
       stamp(file, directory);
       return file;
     });
@@ -197,10 +197,10 @@ export class OpenFiles {
     const inode = inodeAt(place);
     const empties = (flags & O_TRUNC) !== 0;
     const writes = mayWrite(flags) || empties;
-    if (inode.type === "file" && (flags & O_DIRECTORY) !== 0) throw new Refusal("ENOTDIR");
-    if (attributesOf(inode).isLink) throw new Refusal("ELOOP");
-    if (inode.type === "directory" && (writes || (flags & O_CREAT) !== 0)) throw new Refusal("EISDIR");
-    if (!permits(inode, (mayRead(flags) ? Access.READ : 0) | (writes ? Access.WRITE : 0))) throw new Refusal("EACCES");
+    if (inode.type === "file" && (flags & O_DIRECTORY) !== 0) throw new Errno("ENOTDIR");
+    if (targetOf(inode) !== undefined) throw new Errno("ELOOP");
+    if (inode.type === "directory" && (writes || (flags & O_CREAT) !== 0)) throw new Errno("EISDIR");
+    if (!permits(inode, (mayRead(flags) ? Access.READ : 0) | (writes ? Access.WRITE : 0))) throw new Errno("EACCES");
     if (inode.type === "directory") return inode;
     if (empties && inode.size > 0) this.resize(inode, place.path, 0);
     else this.calls.perform({ kind: "open", path: place.path }, () => undefined);

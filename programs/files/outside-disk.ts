@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { warnings } from "../../host/warnings.ts";
-import { isWithin } from "../crash/disk/root.ts";
 import type { ProgramArguments } from "../program.ts";
+import { isWithin } from "./resolve-path.ts";
 
 export const TEMPORARY_FOLDER = "/tmp";
 
@@ -15,7 +15,7 @@ export class OutsideDiskWarning {
   private hasWarned = false;
 
   /** @param isOfProgram whether a path lies among the program's own files, which are not temporary even in /tmp */
-  constructor(given: ProgramArguments["files"], isOfProgram: (path: string) => boolean = () => false) {
+  constructor(given: ProgramArguments["files"], isOfProgram: (path: string) => boolean) {
     this.given = given;
     this.isOfProgram = isOfProgram;
   }

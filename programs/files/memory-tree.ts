@@ -1,0 +1,176 @@
+import { posix } from "node:path";
+import { OpenFlag, type FileHandle, type FileStat } from "../../host/file-system.ts";
+import { settleEverything } from "../../sim/fs/crash.ts";
+import { Errno, withContext } from "../../sim/fs/errno.ts";
+import { FileBytes } from "../../sim/fs/file-bytes.ts";
+import type { AnyInode, DirectoryInode, FileInode, NewFile } from "../../sim/fs/inode.ts";
+import { LockTable } from "../../sim/fs/lock-table.ts";
+import { volumeOptions } from "../../sim/fs/virtual-disk.ts";
+import { Volume } from "../../sim/fs/volume.ts";
+import { ProgramStopped } from "../program.ts";
+import { MemoryHandle } from "./memory-handle.ts";
+import type { MountedFiles } from "./mount-table.ts";
+import { OutsideDiskWarning, TEMPORARY_FOLDER } from "./outside-disk.ts";
+import { resolvePath } from "./resolve-path.ts";
+
+/** Locks and mappings know a file by its inode, so the numbers must differ from those of a disk. */
+const VOLUME = { ...volumeOptions({ crashModel: "none", capacity: 2 ** 34 }), firstInode: 1 << 30 };
+
+/** Takes what is written to a file that stores nothing. The null device has none. */
+type Sink = ((bytes: Uint8Array) => void) | undefined;
+
+interface MemoryLayout {
+  readonly mountPoint: string;
+  /** The files that the node was given. The map outlives the process, and gets their changes. */
+  readonly given: Map<string, Uint8Array>;
+  /** By their paths. The null device is always there. */
+  readonly devices: Readonly<Record<string, Sink>>;
+  /** Files of the real machine, each of which is copied when it is first looked up. */
+  readonly originals?: {
+    includes(path: string): boolean;
+    /** Returns the names in a folder, or the content of a file. */
+    read(path: string): readonly string[] | Uint8Array | undefined;
+  };
+}
+
+/**
+ * The files of one start of a program that do not lie on its disk: those that its node was given, /tmp and a few
+ * devices. Their calls take no time, and no fault strikes them.
+ */
+export class MemoryTree implements MountedFiles {
+  readonly volume: Volume;
+  readonly locks = new LockTable<object>();
+  readonly devices = new Map<AnyInode, Sink>();
+  /** The single files that stay in memory even if they lie below the mount point. */
+  readonly fixedPaths: readonly string[];
+  readonly warning: OutsideDiskWarning;
+  private readonly layout: MemoryLayout;
+  /** The paths that were looked up among the originals. A copy that the program has removed must not come back. */
+  private readonly copied = new Set<string>();
+
+  /** @param disk lends its clock, and its memory for copies of written data. @throws ProgramStopped */
+  constructor(disk: Pick<Volume, "kernel" | "slabs" | "readClock">, layout: MemoryLayout) {
+    const { mountPoint, given, originals } = layout;
+    const devices = { "/dev/null": undefined, ...layout.devices };
+    this.layout = layout;
+    this.volume = new Volume(disk.kernel, VOLUME, disk.slabs);
+    this.volume.readClock = disk.readClock;
+    this.fixedPaths = [...Object.keys(devices), ...given.keys()];
+    this.warning = new OutsideDiskWarning(given, (path) => originals?.includes(path) === true);
+    for (const folder of [TEMPORARY_FOLDER, mountPoint, ...this.fixedPaths.map((path) => posix.dirname(path))])
+      this.makeFolders(folder);
+    for (const [path, sink] of Object.entries(devices)) this.devices.set(this.addFile(path, new Uint8Array()), sink);
+    for (const [path, content] of given) this.addFile(path, content);
+  }
+
+  find(directory: DirectoryInode, name: string, path: string): AnyInode | undefined {
+    const { originals } = this.layout;
+    const present = this.volume.find(directory, name);
+    if (present !== undefined || originals === undefined || this.copied.has(path)) return present;
+    this.copied.add(path);
+    const entry = originals.read(path);
+    return entry && (entry instanceof Uint8Array ? this.addFile(path, entry) : this.makeFolders(path));
+  }
+
+  /** Copies all originals of a folder, so that a listing shows them. */
+  copyEntries(directory: DirectoryInode, path: string): void {
+    const names = this.layout.originals?.read(path);
+    if (names === undefined || names instanceof Uint8Array) return;
+    for (const name of names) this.find(directory, name, posix.join(path, name));
+  }
+
+  /** Passes a given file on to the next start. Call this only after a whole change, so that no crash leaves half of one. */
+  keep(file: AnyInode | undefined): void {
+    const { given } = this.layout;
+    for (const path of given.keys()) {
+      if (file?.type !== "file" || this.findAt(path) !== file) continue;
+      const content = new Uint8Array(file.size);
+      this.volume.read(file, content, 0, file.size, 0);
+      given.set(path, content);
+    }
+  }
+
+  findAt(path: string): AnyInode | undefined {
+    return resolvePath(this.volume, path, false).inode;
+  }
+
+  open(path: string, flags: number, created?: NewFile): Promise<FileHandle> {
+    return this.perform("open", path, (volume) => {
+      const creates = (flags & OpenFlag.CREATE) !== 0;
+      if (creates && path.endsWith("/")) throw new Errno("EISDIR");
+      const isNew = creates && ((flags & OpenFlag.EXCLUSIVE) !== 0 || this.findAt(path) === undefined);
+      const file = isNew ? volume.create(...this.split(path), created) : volume.resolve(path);
+      if (file.type === "directory") throw new Errno("EISDIR");
+      if ((flags & OpenFlag.TRUNCATE) !== 0) volume.truncate(file, 0);
+      if ((flags & OpenFlag.WRITE) !== 0 && !this.devices.has(file)) this.warning.noteWrite(path);
+      return new MemoryHandle(this, file, path, flags);
+    });
+  }
+
+  stat(path: string): Promise<FileStat> {
+    return this.perform("stat", path, (volume) => volume.stat(volume.resolve(path)));
+  }
+
+  readdir(path: string): Promise<string[]> {
+    return this.perform("readdir", path, (volume) => {
+      const directory = volume.resolveDirectory(path);
+      this.copyEntries(directory, path);
+      return [...directory.entries.keys()].sort();
+    });
+  }
+
+  mkdir(path: string, mode?: number): Promise<void> {
+    return this.perform("mkdir", path, (volume) => void volume.mkdir(...this.split(path), mode));
+  }
+
+  rmdir(path: string): Promise<void> {
+    return this.perform("rmdir", path, (volume) => volume.rmdir(...this.split(path)));
+  }
+
+  unlink(path: string): Promise<void> {
+    return this.perform("unlink", path, (volume) => void volume.unlink(...this.split(path)));
+  }
+
+  link(existing: string, created: string): Promise<void> {
+    return this.perform("link", existing, (volume) => {
+      volume.link(volume.resolve(existing), ...this.split(created));
+      this.keep(this.findAt(created));
+    });
+  }
+
+  rename(from: string, to: string): Promise<void> {
+    return this.perform("rename", from, (volume) => {
+      volume.rename(...this.split(from), ...this.split(to));
+      this.keep(this.findAt(to));
+    });
+  }
+
+  syncDirectory(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  perform<Value>(call: string, path: string, effect: (volume: Volume) => Value): Promise<Value> {
+    return new Promise((resolve) => {
+      resolve(withContext(call, path, undefined, () => effect(this.volume)));
+      // This frees the copies of written data, and removed files.
+      settleEverything(this.volume);
+    });
+  }
+
+  private split(path: string): [directory: DirectoryInode, name: string] {
+    const { directory, name } = this.volume.resolveParent(path);
+    if (name === "") throw new Errno("EEXIST");
+    return [directory, name];
+  }
+
+  private makeFolders(path: string): AnyInode {
+    if (path !== "/") this.makeFolders(posix.dirname(path));
+    return this.findAt(path) ?? this.volume.mkdir(...this.split(path));
+  }
+
+  private addFile(path: string, content: Uint8Array): FileInode {
+    if (this.findAt(path) !== undefined)
+      throw new ProgramStopped(`cannot be given the file ${path}, because that is a folder or a device`);
+    return this.volume.createFrom(...this.split(path), FileBytes.from(content), content.length);
+  }
+}

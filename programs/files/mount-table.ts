@@ -1,0 +1,85 @@
+import { posix } from "node:path";
+import { DirectoryInode, type AnyInode } from "../../sim/fs/inode.ts";
+import { pathOfInode } from "../../sim/fs/path-of.ts";
+import type { SimulatedFileSystem } from "../../sim/fs/simulated-file-system.ts";
+import { isWithin, type NameTree } from "./resolve-path.ts";
+
+/** What can be mounted: a disk, or a tree in memory. Its inode numbers must differ from those of the other mounts. */
+export interface MountedFiles extends Omit<SimulatedFileSystem, "watch" | "lock" | "statfs" | "syncAll"> {
+  /** Takes the place of the volume's `find`, if inodes are made only when they are looked up. */
+  find?(directory: DirectoryInode, name: string, path: string): AnyInode | undefined;
+}
+
+interface Mount {
+  readonly point: string;
+  readonly files: MountedFiles;
+  /** The folder or single file of `files` that appears at the point. */
+  readonly source: string;
+}
+
+/** Says which file system has each path of a machine. All paths are absolute and resolved. */
+export class MountTable implements NameTree {
+  /** Each comes before the mounts that it lies in. */
+  private readonly mounts: Mount[] = [];
+  /** Stands for a folder that is missing on the way to a mount point. */
+  private readonly emptyFolder = new DirectoryInode(0, undefined);
+
+  get root(): DirectoryInode {
+    return this.mountOf("/").files.volume.root;
+  }
+
+  /** Covers what the point has shown so far. The first mount must be that of "/". */
+  mount(point: string, files: MountedFiles, source = "/"): void {
+    this.mounts.unshift({ point, files, source });
+    this.mounts.sort((one, other) => other.point.length - one.point.length);
+  }
+
+  /** Mounts files and folders at the paths that they have in their own tree, where another mount hides them. */
+  uncover(files: MountedFiles, paths: Iterable<string>): void {
+    for (const path of paths) if (this.mountOf(path).files !== files) this.mount(path, files, path);
+  }
+
+  isMountPoint(path: string): boolean {
+    return this.mountOf(path).point === path;
+  }
+
+  /** Returns the file system that has a path, and the path within it. That keeps a final slash. */
+  locate(path: string): { readonly files: MountedFiles; readonly path: string } {
+    const { point, files, source } = this.mountOf(path);
+    return { files, path: path === point ? source : posix.join(source, path.slice(point.length)) };
+  }
+
+  find(directory: DirectoryInode, name: string, path: string, rest: readonly string[]): AnyInode | undefined {
+    const mount = this.mountOf(path);
+    const { point, files, source } = mount;
+    if (point === path) return files.volume.resolve(source);
+    const found = files.find?.(directory, name, this.locate(path).path) ?? files.volume.find(directory, name);
+    return found ?? (this.mountOf([path, ...rest].join("/")) === mount ? undefined : this.emptyFolder);
+  }
+
+  findInode(number: number): AnyInode | undefined {
+    return this.mounts.find(({ files }) => files.volume.inodes.has(number))?.files.volume.inodes.get(number);
+  }
+
+  /** Whether a path leads to an inode without any symbolic link. */
+  isAt(inode: AnyInode, absolute: string): boolean {
+    const { files, path } = this.locate(absolute);
+    let reached: AnyInode | undefined = files.volume.root;
+    for (const name of path.split("/"))
+      if (name !== "") reached = reached?.type === "directory" ? files.volume.find(reached, name) : undefined;
+    return reached === inode;
+  }
+
+  /** Searches for a path of an inode, which is slow. */
+  findPath(inode: AnyInode): string | undefined {
+    for (const { point, files, source } of this.mounts) {
+      const path = pathOfInode(files.volume, inode);
+      if (isWithin(path, source)) return posix.join(point, path.slice(source.length));
+    }
+    return undefined;
+  }
+
+  private mountOf(path: string): Mount {
+    return this.mounts.find(({ point }) => isWithin(path, point)) as Mount;
+  }
+}
