@@ -1,5 +1,5 @@
 import { Guest } from "../process/thread/guest.ts";
-import type { Call, Exchange, Launch, Reply, Request, Runner } from "../process/turns.ts";
+import type { Call, Exchange, Launch, ProcessFiles, Reply, Request, Runner } from "../process/turns.ts";
 import { ProgramStopped } from "../program.ts";
 import { createCallTable } from "./calls/call-table.ts";
 import { Dispatcher } from "./kernel/dispatcher.ts";
@@ -21,10 +21,10 @@ class SimulatorError extends Error {}
 export class KernelRunner implements Runner {
   private turns: Turns | undefined;
 
-  resume(_module: object, reply: Reply, answer: Exchange): Request {
+  resume(_module: object, reply: Reply, answer: Exchange, files: ProcessFiles): Request {
     if (reply.start !== undefined) {
       this.release();
-      this.turns = execute(reply.start as Launch<LinuxProgram>, reply, markErrors(answer));
+      this.turns = execute(reply.start as Launch<LinuxProgram>, reply, markErrors(answer), files);
     }
     return this.turns?.next(reply).value as Request;
   }
@@ -35,14 +35,14 @@ export class KernelRunner implements Runner {
   }
 }
 
-function* execute(launch: Launch<LinuxProgram>, first: Reply, answer: Exchange): Turns {
+function* execute(launch: Launch<LinuxProgram>, first: Reply, answer: Exchange, files: ProcessFiles): Turns {
   const { template } = launch.module;
   if (typeof template === "string") throw new ProgramStopped(`was not started, because ${template}`);
   let guest: Guest<SharedMemory> | undefined;
   let kernel: LinuxKernel | undefined;
   try {
     guest = new Guest(new SharedMemory(template), answer, first);
-    kernel = new LinuxKernel(guest, launch);
+    kernel = new LinuxKernel(guest, launch, files);
     kernel.processes.startProgram();
     const ending = yield* new Scheduler(kernel, new Dispatcher(kernel, createCallTable(kernel))).run();
     return guest.createRequest({ kind: "ended", ...ending });

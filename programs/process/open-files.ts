@@ -142,6 +142,10 @@ export class OpenFiles {
     return descriptor?.type === "file" && this.tree.isOnDisk(descriptor.path);
   }
 
+  entryOf(fd: number): TreeEntry {
+    return this.find(fd).type === "file" ? this.findFile(fd) : this.findDirectory(fd);
+  }
+
   describe(fd: number): Pick<Descriptor, "type" | "flags" | "rights"> {
     const { type, flags, rights } = this.find(fd);
     return { type, flags, rights };

@@ -20,9 +20,7 @@ import type { Call, FileCall, Launch, Notice, Order, Reply, Request, Result, Run
 
 /** The runner of a process, and what it needs apart from the arguments. */
 export interface Setting
-  extends
-    Pick<Launch, "module" | "mount" | "mountPoint" | "hosts" | "permissions">,
-    Pick<TreeLayout, "isDiskAlsoRoot"> {
+  extends Pick<Launch, "module" | "mount" | "mountPoint" | "hosts">, Pick<TreeLayout, "isDiskAlsoRoot"> {
   readonly runner: Runner;
   readonly timeWait: boolean;
 }
@@ -93,7 +91,7 @@ export class GuestProcess implements ProgramProcess {
       return this.createReply(this.answer(request.call, sockets));
     };
     for (let result: Result = { start }; ;) {
-      const request = runner.resume(start.module, this.createReply(result), answerAtOnce);
+      const request = runner.resume(start.module, this.createReply(result), answerAtOnce, { tree, opened: this.files });
       this.takeRequest(request, sockets);
       const { call } = request;
       if (call.kind === "ended") return call;
@@ -122,7 +120,6 @@ export class GuestProcess implements ProgramProcess {
     if (call.kind === "stopped") throw new ProgramStopped(call.reason, call.frames);
     for (const order of orders) {
       if (order.kind === "file") void this.performOrder(order);
-      else if (order.kind === "permissions") this.setting.permissions.set(order.path, order.mode);
       else if (order.kind !== "assertions") sockets.perform(order);
     }
   }

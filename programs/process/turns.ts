@@ -6,6 +6,7 @@
 import type { MessagePort } from "node:worker_threads";
 import type { Ending, HandlerPanic, Placement } from "../program.ts";
 import type { ErrorCode } from "./calls.ts";
+import type { FileTree } from "./file-tree.ts";
 import type { OpenFiles } from "./open-files.ts";
 
 export const TURN = { SIMULATOR: 0, PROGRAM: 1 } as const;
@@ -14,6 +15,12 @@ export interface ThreadData {
   readonly port: MessagePort;
   /** Shared memory whose only element is a {@link TURN}. */
   readonly turn: Int32Array;
+}
+
+/** A runner on the simulator's thread can look at these directly. Whatever takes time is a {@link FileCall}. */
+export interface ProcessFiles {
+  readonly tree: FileTree;
+  readonly opened: Pick<OpenFiles, "entryOf">;
 }
 
 export interface FileCall {
@@ -56,8 +63,7 @@ export type SocketOrder = { readonly fd: number } & (
 export type Order =
   | SocketOrder
   | (FileCall & { readonly ticket: number; readonly delay: number })
-  | { readonly kind: "assertions"; readonly bytes: Uint8Array }
-  | { readonly kind: "permissions"; readonly path: string; readonly mode: number };
+  | { readonly kind: "assertions"; readonly bytes: Uint8Array };
 
 export type SocketNotice = { readonly fd: number } & (
   | { readonly kind: "accepted"; readonly accepted: number; readonly local: string; readonly peer: string }
@@ -95,8 +101,6 @@ export interface Launch<Code = object> {
   /** The names that the program can resolve. The first has the address 10.0.0.1. */
   readonly hosts: readonly string[];
   readonly hostName: string;
-  /** The permissions that earlier processes have given to paths of the disk, which stores none itself. */
-  readonly permissions: Map<string, number>;
 }
 
 export interface Result {
@@ -125,7 +129,7 @@ export interface Runner {
    * @param answer may be used instead for the requests that take no simulated time
    * @throws ProgramStopped
    */
-  resume(module: object, reply: Reply, answer: Exchange): Request;
+  resume(module: object, reply: Reply, answer: Exchange, files: ProcessFiles): Request;
   /** Called after the run. */
   release(): void | Promise<void>;
 }

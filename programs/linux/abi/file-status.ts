@@ -1,5 +1,6 @@
 /** The layouts in which Linux describes a file. */
 
+import { encodePath } from "./file-names.ts";
 import { S_IF, USER } from "./flags.ts";
 import { packInts, packWords } from "./words.ts";
 
@@ -13,8 +14,9 @@ export interface FileStatus {
   readonly numbers?: readonly [major: number, minor: number];
   readonly links?: number;
   readonly size?: number;
-  /** Microseconds since the Unix epoch. The simulated disks record no other time. */
+  /** Microseconds since the Unix epoch. It also stands for the other times, unless a program has set that of access. */
   readonly modified?: number;
+  readonly accessed?: number | undefined;
 }
 
 export const DEVICE = { tree: 1, system: 2, libraries: 3 } as const;
@@ -24,21 +26,23 @@ const STATX = { bytes: 256, basicFields: 0x7ff } as const;
 
 export function encodeStat(status: FileStatus): Buffer {
   const { device = DEVICE.system, inode = 1, links = 1, size = 0 } = status;
-  const time = splitTime(status);
+  const time = splitTime(status.modified);
+  const accessed = splitTime(status.accessed ?? status.modified);
   const [major, minor] = status.numbers ?? [0, 0];
   return Buffer.concat([
     packWords(device, inode, links),
     packInts(modeOf(status), USER, USER, 0),
-    packWords((major << 8) | minor, size, BLOCK_BYTES, countSectors(size), ...time, ...time, ...time, 0, 0, 0),
+    packWords((major << 8) | minor, size, BLOCK_BYTES, countSectors(size), ...accessed, ...time, ...time, 0, 0, 0),
   ]);
 }
 
 export function encodeStatx(status: FileStatus): Buffer {
   const { device = DEVICE.system, inode = 1, links = 1, size = 0 } = status;
-  const time = splitTime(status);
+  const time = splitTime(status.modified);
+  const accessed = splitTime(status.accessed ?? status.modified);
   const fields = [
     packInts(STATX.basicFields, BLOCK_BYTES, 0, 0, links, USER, USER, modeOf(status)),
-    packWords(inode, size, countSectors(size), 0, ...time, 0, 0, ...time, ...time),
+    packWords(inode, size, countSectors(size), 0, ...accessed, 0, 0, ...time, ...time),
     packInts(...(status.numbers ?? [0, 0]), 0, device),
   ];
   return Buffer.concat(fields, STATX.bytes);
@@ -51,10 +55,11 @@ export interface DirectoryEntry extends Pick<FileStatus, "type"> {
 
 /** @param next the position of the entry that follows */
 export function encodeDirectoryEntry({ name, type, inode }: DirectoryEntry, next: number): Buffer {
-  const record = Buffer.concat([packWords(inode, next)], (19 + Buffer.byteLength(name) + 8) & ~7);
+  const bytes = encodePath(name);
+  const record = Buffer.concat([packWords(inode, next)], (19 + bytes.length + 8) & ~7);
   record.writeUInt16LE(record.length, 16);
   record.writeUInt8(S_IF[type] >> 12, 18);
-  record.write(name, 19);
+  record.set(bytes, 19);
   return record;
 }
 
@@ -62,8 +67,8 @@ function modeOf({ type, permissions }: FileStatus): number {
   return S_IF[type] | permissions;
 }
 
-function splitTime({ modified = 0 }: FileStatus): number[] {
-  return [Math.floor(modified / 1e6), (Math.floor(modified) % 1e6) * 1000];
+function splitTime(time = 0): number[] {
+  return [Math.floor(time / 1e6), (Math.floor(time) % 1e6) * 1000];
 }
 
 function countSectors(size: number): number {

@@ -7,6 +7,8 @@ export const O = {
   NOFOLLOW: 0x2_0000, CLOEXEC: 0x8_0000, SYNC: 0x10_0000, PATH: 0x20_0000, TMPFILE: 0x40_0000,
 } as const;
 
+export const AT = { SYMLINK_NOFOLLOW: 0x100, REMOVEDIR: 0x200, SYMLINK_FOLLOW: 0x400, EMPTY_PATH: 0x1000 } as const;
+
 export const POLL = {
   IN: 1,
   PRI: 2,
@@ -49,6 +51,7 @@ export const S_IF = {
   device: 0o2_0000,
   directory: 0o4_0000,
   file: 0o10_0000,
+  link: 0o12_0000,
   socket: 0o14_0000,
   other: 0,
 } as const;

@@ -5,6 +5,7 @@ import { fail, refuse } from "../abi/errors.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { SystemCall, SystemCalls } from "../kernel/task.ts";
 import { createAioCalls } from "./aio-calls.ts";
+import { createAttributeCalls } from "./attribute-calls.ts";
 import { createCopyCalls } from "./copy-calls.ts";
 import { createDescriptorCalls } from "./descriptor-calls.ts";
 import { createFileCalls } from "./file-calls.ts";
@@ -36,6 +37,7 @@ export function createCallTable(kernel: LinuxKernel): ReadonlyMap<number, System
   const groups = [
     createRefusals,
     createAioCalls,
+    createAttributeCalls,
     createCopyCalls,
     createDescriptorCalls,
     createFileCalls,

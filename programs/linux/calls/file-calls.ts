@@ -11,7 +11,7 @@ import { ignoreFailure } from "../descriptors/descriptor-table.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { SystemCalls, Task } from "../kernel/task.ts";
-import { changeDirectory, checkOwner, writeFileSystemStatus } from "./path-calls.ts";
+import { changeDirectory, writeFileSystemStatus } from "./path-calls.ts";
 
 const RANGE_FLAGS = 7;
 const FALLOC = { KEEP_SIZE: 1, PUNCH_HOLE: 2, ZERO_RANGE: 16 } as const;
@@ -55,15 +55,7 @@ export function createFileCalls(kernel: LinuxKernel): SystemCalls {
       kernel.memory.write(at, encodeStat(status));
     },
     fstatfs: (fd, at) => writeFileSystemStatus(kernel, kernel.process.descriptors.findAny(fd).path, at),
-    fchdir: (fd) => changeDirectory(kernel, kernel.process.descriptors.findAny(fd).path ?? fail("ENOTDIR")),
-    fchmod(fd, mode) {
-      const { path } = kernel.find(fd);
-      if (path !== undefined) kernel.files.setPermissions(path, mode);
-    },
-    fchown(fd, user, group) {
-      kernel.find(fd);
-      checkOwner(user, group);
-    },
+    fchdir: (fd) => changeDirectory(kernel, kernel.process.descriptors.findAny(fd).entry ?? fail("ENOTDIR")),
     *getdents64(fd, at, given) {
       const directory = kernel.find(fd);
       const records: Buffer[] = [];

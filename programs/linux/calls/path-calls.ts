@@ -1,17 +1,20 @@
 /** The calls that take a path. */
 
 import { posix } from "node:path";
+import { targetOf } from "../../files/resolve-path.ts";
+import type { TreeEntry } from "../../process/file-tree.ts";
 import { fail, refuse } from "../abi/errors.ts";
+import { encodePath } from "../abi/file-names.ts";
 import { encodeStat, encodeStatx, type FileStatus } from "../abi/file-status.ts";
-import { O, USER } from "../abi/flags.ts";
+import { AT, O } from "../abi/flags.ts";
 import { has, int, packWords } from "../abi/words.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
 import { CURRENT_DIRECTORY } from "../kernel/files/files.ts";
+import { isExclusive } from "../kernel/files/open-flags.ts";
 import { readSystemLink } from "../kernel/files/system-files.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import { tolerate, type SystemCall, type SystemCalls, type Task } from "../kernel/task.ts";
 
-const AT = { REMOVEDIR: 0x200, EMPTY_PATH: 0x1000 } as const;
 const EXECUTABLE = { asked: 1, bits: 0o111 } as const;
 const FILE_SYSTEM_TYPE = { local: 0xef53, shared: 0x6969, memory: 0x102_1994 } as const;
 const STATFS = { bytes: 120, blockBytes: 4096, inodes: 1 << 20, longestName: 255 } as const;
@@ -28,9 +31,9 @@ export function createPathCalls(kernel: LinuxKernel): SystemCalls {
     open: inCwd(calls.openat, 3),
     creat: (at, mode) => calls.openat(CURRENT_DIRECTORY, at, O.CREAT | O.WRONLY | O.TRUNC, mode),
     stat: inCwd(calls.newfstatat, 2),
-    lstat: inCwd(calls.newfstatat, 2),
-    access: inCwd(calls.faccessat, 2),
-    faccessat2: calls.faccessat,
+    lstat: (at, resultAt) => calls.newfstatat(CURRENT_DIRECTORY, at, resultAt, AT.SYMLINK_NOFOLLOW),
+    access: inCwd(calls.faccessat2, 2),
+    faccessat: (fd, at, mode) => calls.faccessat2(fd, at, mode, 0),
     readlink: inCwd(calls.readlinkat, 3),
     mkdir: inCwd(calls.mkdirat, 2),
     unlink: inCwd(calls.unlinkat, 1),
@@ -39,16 +42,9 @@ export function createPathCalls(kernel: LinuxKernel): SystemCalls {
     // This is how Linux answers for a file system that knows none of the flags, such as NFS.
     renameat2: (fromFd, from, toFd, to, flags) =>
       int(flags) === 0 ? calls.renameat(fromFd, from, toFd, to) : refuse("EINVAL", "renameat2 with a flag"),
-    link: (from, to) => calls.linkat(CURRENT_DIRECTORY, from, CURRENT_DIRECTORY, to),
-    chmod: inCwd(calls.fchmodat, 2),
-    chown: inCwd(calls.fchownat, 3),
-    lchown: inCwd(calls.fchownat, 3),
+    link: (from, to) => calls.linkat(CURRENT_DIRECTORY, from, CURRENT_DIRECTORY, to, 0),
+    symlink: (target, at) => calls.symlinkat(target, CURRENT_DIRECTORY, at),
   };
-}
-
-/** The program owns every file, and cannot give one away. */
-export function checkOwner(user: number, group: number): void {
-  if ([user, group].some((id) => int(id) !== USER && int(id) !== -1)) fail("EPERM");
 }
 
 export function* writeFileSystemStatus(kernel: LinuxKernel, path: string | undefined, at: number): Task {
@@ -68,76 +64,86 @@ export function* writeFileSystemStatus(kernel: LinuxKernel, path: string | undef
   );
 }
 
-export function* changeDirectory(kernel: LinuxKernel, path: string): Task {
-  if ((yield* kernel.files.stat(path)).type !== "directory") fail("ENOTDIR");
-  kernel.process.cwd = posix.resolve(path);
+export function* changeDirectory(kernel: LinuxKernel, { path, inode }: TreeEntry): Task {
+  const entry = { path: kernel.files.tree.pathOf({ path: posix.resolve(path), inode }), inode };
+  if ((yield* kernel.files.stat(entry)).type !== "directory") fail("ENOTDIR");
+  kernel.process.cwd = entry;
+}
+
+/** Describes what the arguments of fstatat(2), or of a call with the same flags, refer to. */
+export function statAt(
+  { files, memory, process }: LinuxKernel,
+  fd: number,
+  at: number,
+  flags: number,
+): Task<FileStatus> {
+  const name = at === 0 && has(flags, AT.EMPTY_PATH) ? "" : memory.readText(at);
+  if (name !== "" || !has(flags, AT.EMPTY_PATH))
+    return files.stat(files.resolve(fd, name, !has(flags, AT.SYMLINK_NOFOLLOW) || name.endsWith("/")));
+  return int(fd) === CURRENT_DIRECTORY
+    ? files.stat(files.resolve(fd, ".", true))
+    : process.descriptors.findAny(fd).stat();
 }
 
 function createLookupCalls(kernel: LinuxKernel) {
   const { files } = kernel;
-  const stat = (fd: number, at: number, flags: number): Task<FileStatus> => {
-    if (!has(flags, AT.EMPTY_PATH) || (at !== 0 && kernel.memory.read(at, 1)[0] !== 0))
-      return files.stat(files.readPath(fd, at));
-    return int(fd) === CURRENT_DIRECTORY
-      ? files.stat(kernel.process.cwd)
-      : kernel.process.descriptors.findAny(fd).stat();
-  };
   return {
     *openat(fd, at, flags, mode) {
-      const description = yield* files.open(files.readPath(fd, at), int(flags), mode);
+      const entry = files.readPath(fd, at, !has(flags, O.NOFOLLOW) && !isExclusive(flags));
+      const description = yield* files.open(entry, int(flags), mode);
       return kernel.process.descriptors.add(description, flags);
     },
     *newfstatat(fd, at, resultAt, flags) {
-      const status = yield* stat(fd, at, flags);
+      const status = yield* statAt(kernel, fd, at, flags);
       kernel.memory.write(resultAt, encodeStat(status));
     },
     *statx(fd, at, flags, _wanted, resultAt) {
-      const status = yield* stat(fd, at, flags);
+      const status = yield* statAt(kernel, fd, at, flags);
       kernel.memory.write(resultAt, encodeStatx(status));
     },
-    *faccessat(fd, at, mode) {
-      const { permissions } = yield* stat(fd, at, 0);
+    *faccessat2(fd, at, mode, flags) {
+      const { permissions } = yield* statAt(kernel, fd, at, flags);
       if (has(mode, EXECUTABLE.asked) && !has(permissions, EXECUTABLE.bits)) fail("EACCES");
     },
     *readlinkat(fd, at, resultAt, room) {
-      const target = readSystemLink(kernel, files.readPath(fd, at));
-      if (target !== undefined) return kernel.memory.write(resultAt, Buffer.from(target).subarray(0, int(room)));
-      // The disk has no symbolic links, so whatever exists is not one.
-      yield* stat(fd, at, 0);
+      if (int(room) <= 0) fail("EINVAL");
+      const entry = files.readPath(fd, at, false);
+      const target = targetOf(entry.inode) ?? readSystemLink(kernel, entry.path);
+      if (target !== undefined) return kernel.memory.write(resultAt, encodePath(target).subarray(0, int(room)));
+      yield* files.stat(entry);
       return fail("EINVAL");
     },
     *statfs(at, resultAt) {
-      const path = files.readPath(CURRENT_DIRECTORY, at);
-      yield* files.stat(path);
-      yield* writeFileSystemStatus(kernel, path, resultAt);
+      const entry = files.readPath(CURRENT_DIRECTORY, at);
+      yield* files.stat(entry);
+      yield* writeFileSystemStatus(kernel, entry.path, resultAt);
     },
     chdir: (at) => changeDirectory(kernel, files.readPath(CURRENT_DIRECTORY, at)),
     getcwd(at, room) {
-      const path = Buffer.from(`${kernel.process.cwd}\0`);
+      const path = encodePath(`${files.resolve(CURRENT_DIRECTORY, ".", true).path}\0`);
       return path.length > room ? fail("ERANGE") : kernel.memory.write(at, path);
     },
   } satisfies SystemCalls;
 }
 
 function createChangingCalls(kernel: LinuxKernel) {
-  const { files, unixSockets } = kernel;
+  const { files } = kernel;
+  const readName = (fd: number, at: number, follow = false): string =>
+    files.requireWritable(files.readPath(fd, at, follow));
   return {
     *mkdirat(fd, at, mode) {
-      const path = files.readPath(fd, at);
-      if (!files.isOnDisk(path) && (yield* tolerate("ENOENT", files.stat(path))) !== undefined) fail("EEXIST");
-      files.preparePermissions(path, mode & ~kernel.process.umask);
-      yield* files.call("change", "mkdir", files.placeOf(path));
-      files.setPermissions(path, mode & ~kernel.process.umask);
+      const entry = files.readPath(fd, at, false);
+      if (!files.isOnDisk(entry.path) && (yield* tolerate("ENOENT", files.stat(entry))) !== undefined) fail("EEXIST");
+      yield* files.call("change", "mkdir", files.requireWritable(entry), files.applyUmask(mode));
     },
-    *unlinkat(fd, at, flags) {
-      const path = files.readPath(fd, at);
-      if (!unixSockets.delete(path))
-        yield* files.call("change", has(flags, AT.REMOVEDIR) ? "rmdir" : "unlink", files.placeOf(path));
-      files.permissions.delete(posix.resolve(path));
+    unlinkat: (fd, at, flags) => files.call("change", has(flags, AT.REMOVEDIR) ? "rmdir" : "unlink", readName(fd, at)),
+    renameat: (fromFd, from, toFd, to) => files.call("rename", readName(fromFd, from), readName(toFd, to)),
+    linkat: (fromFd, from, toFd, to, flags) =>
+      files.call("link", readName(fromFd, from, has(flags, AT.SYMLINK_FOLLOW)), readName(toFd, to)),
+    *symlinkat(targetAt, fd, at) {
+      const target = kernel.memory.readText(targetAt) || fail("ENOENT");
+      yield* files.createSpecial(files.readPath(fd, at, false), { mode: 0o777, target });
     },
-    renameat: (fromFd, from, toFd, to) => files.rename(files.readPath(fromFd, from), files.readPath(toFd, to)),
-    linkat: (fromFd, from, toFd, to) =>
-      files.call("link", files.placeOf(files.readPath(fromFd, from)), files.placeOf(files.readPath(toFd, to))),
     *truncate(at, size) {
       const file = (yield* files.open(files.readPath(CURRENT_DIRECTORY, at), O.WRONLY)).retain();
       try {
@@ -145,15 +151,6 @@ function createChangingCalls(kernel: LinuxKernel) {
       } finally {
         yield* file.release();
       }
-    },
-    *fchmodat(fd, at, mode) {
-      const path = files.readPath(fd, at);
-      yield* files.stat(path);
-      files.setPermissions(path, mode);
-    },
-    *fchownat(fd, at, user, group) {
-      yield* files.stat(files.readPath(fd, at));
-      checkOwner(user, group);
     },
     umask(mask) {
       const { umask } = kernel.process;

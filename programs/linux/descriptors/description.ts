@@ -1,4 +1,5 @@
 import type { Duration } from "../../../host/time.ts";
+import type { TreeEntry } from "../../process/file-tree.ts";
 import { codeOf, fail } from "../abi/errors.ts";
 import type { DirectoryEntry, FileStatus } from "../abi/file-status.ts";
 import { BROKEN, MSG, O, READABLE, SEEK, WRITABLE } from "../abi/flags.ts";
@@ -36,7 +37,7 @@ export abstract class Description {
   /** The access mode and the status flags. */
   flags: number;
   /** Undefined for what has no name, such as a pipe. */
-  path: string | undefined;
+  readonly entry: TreeEntry | undefined;
   /** The process that gets SIGIO while O_ASYNC is set. */
   owner: Process | undefined;
   /** How many entries of a directory have been read. */
@@ -50,6 +51,10 @@ export abstract class Description {
   constructor(kernel: LinuxKernel, flags: number) {
     this.kernel = kernel;
     this.flags = flags & ~(O.CREAT | O.EXCL | O.NOCTTY | O.TRUNC | O.CLOEXEC);
+  }
+
+  get path(): string | undefined {
+    return this.entry?.path;
   }
 
   get canRead(): boolean {

@@ -1,5 +1,6 @@
 /** The open files of ../kernel/files/system-files.ts. */
 
+import type { TreeEntry } from "../../process/file-tree.ts";
 import { fail } from "../abi/errors.ts";
 import { DEVICE, type DirectoryEntry, type FileStatus } from "../abi/file-status.ts";
 import { O, SEEK } from "../abi/flags.ts";
@@ -9,17 +10,17 @@ import type { Task } from "../kernel/task.ts";
 import { Description, type Transfer } from "./description.ts";
 
 abstract class SystemFile extends Description {
-  override path: string;
+  override readonly entry: TreeEntry;
   override readonly isSeekable = true;
 
   constructor(kernel: LinuxKernel, flags: number, path: string) {
     super(kernel, flags);
-    this.path = path;
+    this.entry = { path };
   }
 
   /** Programs tell files apart by their inodes, so each path has its own. */
   protected get inode(): number {
-    return Buffer.from(this.path).reduce((hash, byte) => (Math.imul(hash, 31) + byte) >>> 0, 1);
+    return Buffer.from(this.entry.path).reduce((hash, byte) => (Math.imul(hash, 31) + byte) >>> 0, 1);
   }
 }
 

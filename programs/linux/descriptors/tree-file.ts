@@ -1,4 +1,5 @@
 import { MILLISECOND } from "../../../host/time.ts";
+import type { TreeEntry } from "../../process/file-tree.ts";
 import type { OpenFiles } from "../../process/open-files.ts";
 import { fail } from "../abi/errors.ts";
 import type { DirectoryEntry, FileStatus } from "../abi/file-status.ts";
@@ -20,7 +21,7 @@ type ArgumentsOf<Method extends keyof OpenFiles> =
 
 /** A file or directory that the simulator holds open, on the disk or in memory. */
 export class TreeFile extends Description {
-  override path: string;
+  override readonly entry: TreeEntry;
   override readonly isSeekable = true;
   private readonly handle: number;
   private inode: number | undefined;
@@ -28,11 +29,14 @@ export class TreeFile extends Description {
   private isPositionInUse = false;
   private isClosed = false;
 
-  constructor(kernel: LinuxKernel, handle: number, path: string, flags: number) {
+  constructor(kernel: LinuxKernel, handle: number, entry: TreeEntry, flags: number) {
     super(kernel, has(flags, O.PATH) ? flags : flags | O.LARGEFILE);
     this.handle = handle;
-    this.path = path;
-    kernel.files.opened.add(this);
+    this.entry = entry;
+  }
+
+  override get path(): string {
+    return this.kernel.files.tree.pathOf(this.entry);
   }
 
   /** Calls a method of OpenFiles on this file. */
@@ -88,15 +92,11 @@ export class TreeFile extends Description {
 
   override *list(): Task<readonly DirectoryEntry[]> {
     const entries = yield* this.call("list", this.listed);
-    return entries.map(({ name, inode, type }) => ({
-      name,
-      inode,
-      type: type === "file" || type === "directory" ? type : "other",
-    }));
+    return entries.map((entry) => ({ ...entry, type: this.kernel.files.describe(entry).type }));
   }
 
   override *stat(): Task<FileStatus> {
-    return this.kernel.files.describe(this.path, yield* this.call("statOpen"));
+    return this.kernel.files.describe(yield* this.call("statOpen"));
   }
 
   override *countUnread(): Task<number> {
@@ -145,7 +145,6 @@ export class TreeFile extends Description {
     yield* ignoreFailure(locks.release(this, this));
     yield* waitUninterruptibly(() => this.callsUnderWay === 0 && !this.isPositionInUse);
     this.isClosed = true;
-    files.opened.delete(this);
     yield* files.call("close", this.handle);
   }
 

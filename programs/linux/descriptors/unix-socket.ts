@@ -1,7 +1,7 @@
-import { posix } from "node:path";
 import { fail, stopAtGap, type Errno } from "../abi/errors.ts";
 import { POLL, READABLE, WRITABLE } from "../abi/flags.ts";
 import { decodeUnixAddress, encodeUnixAddress, FAMILY, isAbstract, SOCKET_TYPE } from "../abi/socket-address.ts";
+import { CURRENT_DIRECTORY } from "../kernel/files/files.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import { tolerate, type Task } from "../kernel/task.ts";
 import { Channel, releaseAll } from "./channel.ts";
@@ -11,7 +11,7 @@ import { Socket } from "./socket.ts";
 const CAPACITY = 212_992;
 const ALL_EVENTS = READABLE | WRITABLE | POLL.RDHUP | POLL.HUP;
 
-/** See unix(7). The name of a socket is not stored on the disk, so it is gone when the program restarts. */
+/** See unix(7). A socket's file stays when the socket is closed or its program ends, and no other can be bound to it. */
 export class UnixSocket extends Socket {
   /** The process that has made the socket. */
   readonly creatorId: number;
@@ -59,17 +59,16 @@ export class UnixSocket extends Socket {
   }
 
   *bind(address: Buffer): Task {
-    const { files, unixSockets, process } = this.kernel;
+    const { files, unixSockets } = this.kernel;
     const name = decodeUnixAddress(address);
-    const key = this.keyOf(name);
     if (this.name !== "") fail("EINVAL");
-    if (!isAbstract(name)) {
-      if ((yield* files.stat(posix.dirname(key))).type !== "directory") fail("ENOTDIR");
-      if ((yield* tolerate("ENOENT", files.stat(key))) !== undefined) fail("EADDRINUSE");
-      files.setPermissions(key, 0o777 & ~process.umask);
+    if (isAbstract(name)) unixSockets.set(unixSockets.has(name) ? fail("EADDRINUSE") : name, this);
+    else {
+      const created = { mode: files.applyUmask(0o777), isSocket: true };
+      const creating = files.createSpecial(files.resolve(CURRENT_DIRECTORY, name, false), created);
+      const { inode } = (yield* tolerate("EEXIST", creating)) ?? fail("EADDRINUSE");
+      if (inode !== undefined) unixSockets.set(inode.number, this);
     }
-    if (unixSockets.has(key)) fail("EADDRINUSE");
-    unixSockets.set(key, this);
     this.name = name;
   }
 
@@ -154,12 +153,10 @@ export class UnixSocket extends Socket {
   /** Programs try /dev/log and the like, which fails here as it does in a container. */
   private findNamed(address: Buffer): UnixSocket {
     const name = decodeUnixAddress(address);
-    const socket = this.kernel.unixSockets.get(this.keyOf(name)) ?? fail(isAbstract(name) ? "ECONNREFUSED" : "ENOENT");
+    const { files, unixSockets } = this.kernel;
+    const key = isAbstract(name) ? name : (files.resolve(CURRENT_DIRECTORY, name, true).inode ?? fail("ENOENT")).number;
+    const socket = unixSockets.get(key) ?? fail("ECONNREFUSED");
     if (socket.type === SOCKET_TYPE.DGRAM) stopAtGap("sent to a named Unix socket for datagrams");
     return socket;
-  }
-
-  private keyOf(name: string): string {
-    return isAbstract(name) ? name : posix.resolve(this.kernel.process.cwd, name);
   }
 }

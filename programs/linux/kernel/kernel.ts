@@ -2,7 +2,7 @@ import { MICROSECOND, type Duration } from "../../../host/time.ts";
 import type { HeldPorts } from "../../../sim/network/held-ports.ts";
 import { NamedStream } from "../../../sim/random.ts";
 import type { Guest } from "../../process/thread/guest.ts";
-import type { Launch } from "../../process/turns.ts";
+import type { Launch, ProcessFiles } from "../../process/turns.ts";
 import { fail } from "../abi/errors.ts";
 import type { Description } from "../descriptors/description.ts";
 import { StandardInput } from "../descriptors/standard-streams.ts";
@@ -44,18 +44,19 @@ export class LinuxKernel {
   readonly heldPorts: HeldPorts | undefined;
   /** The sockets that are bound. */
   readonly tcpSockets = new Set<TcpSocket>();
-  readonly unixSockets = new Map<string, UnixSocket>();
+  /** By the number of their inode, or by their abstract name. */
+  readonly unixSockets = new Map<number | string, UnixSocket>();
   /** The thread whose system call is being served. */
   thread!: Thread;
 
-  constructor(guest: Guest<SharedMemory>, launch: Launch<LinuxProgram>) {
+  constructor(guest: Guest<SharedMemory>, launch: Launch<LinuxProgram>, files: ProcessFiles) {
     const seed = (guest.ask({ kind: "random", length: 8 }) as Uint8Array).join();
     this.guest = guest;
     this.launch = launch;
     this.random = { scheduler: new NamedStream(`scheduler ${seed}`), program: new NamedStream(`program ${seed}`) };
     this.heldPorts = guest.ask({ kind: "held-ports" }) as HeldPorts | undefined;
     this.clocks = new Clocks(guest);
-    this.files = new Files(this);
+    this.files = new Files(this, files);
   }
 
   get process(): Process {

@@ -1,5 +1,6 @@
 /** The state of the simulated processes and their threads. */
 
+import type { TreeEntry } from "../../process/file-tree.ts";
 import { HANDLER, type SentSignal, type SignalAction } from "../abi/signals.ts";
 import { DescriptorTable } from "../descriptors/descriptor-table.ts";
 import type { Registers } from "../sealed/registers.ts";
@@ -29,7 +30,7 @@ export class Process {
   parent: Process | undefined;
   groupId: number;
   sessionId: number;
-  cwd: string;
+  cwd: TreeEntry;
   umask: number;
   /** The signal that it gets when its parent ends; 0 for none. */
   orphanSignal = 0;
@@ -49,7 +50,7 @@ export class Process {
     this.limits = new Map(parent?.limits);
     this.groupId = parent?.groupId ?? 1;
     this.sessionId = parent?.sessionId ?? 1;
-    this.cwd = parent?.cwd ?? "/";
+    this.cwd = parent?.cwd ?? { path: "/" };
     this.umask = parent?.umask ?? 0o022;
   }
 

@@ -49,7 +49,7 @@ export class Processes {
     const loader = new Loader(kernel, kernel.launch.module);
     const process = new Process(this.lastId, new AddressSpace(shared.forkEmptyProcess(), loader, shared));
     this.all.push((this.main = process));
-    process.cwd = kernel.launch.mountPoint;
+    process.cwd = { path: kernel.launch.mountPoint };
     kernel.thread = this.addThread(process.id, process, 0);
     kernel.thread.name = loader.programName;
     for (const stream of [kernel.stdin, new StandardOutput(kernel, 1), new StandardOutput(kernel, 2)])

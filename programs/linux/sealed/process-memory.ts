@@ -1,5 +1,6 @@
 import { readOwn, writeOwn, type OwnTransfer } from "../../../host/nodejs/own-transfers.ts";
 import { fail } from "../abi/errors.ts";
+import { decodePath } from "../abi/file-names.ts";
 import { getWord, packInts, packWords } from "../abi/words.ts";
 import { PAGE_BYTES } from "../kernel/memory/layout.ts";
 
@@ -60,7 +61,7 @@ export class ProcessMemory {
       const next = at + bytes.length;
       bytes = Buffer.concat([bytes, this.read(next, PAGE_BYTES - (next % PAGE_BYTES))]);
     }
-    return bytes.toString("utf8", 0, bytes.indexOf(0));
+    return decodePath(bytes.subarray(0, bytes.indexOf(0)));
   }
 
   private transfer(call: OwnTransfer, at: number, bytes: Uint8Array): void {

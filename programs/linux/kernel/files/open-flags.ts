@@ -27,6 +27,10 @@ export function toOpenArguments(flags: number): [how: number, rights: number, fl
   return [translate(flags, OPEN_FLAGS), rights, toDescriptorFlags(flags)];
 }
 
+export function isExclusive(flags: number): boolean {
+  return has(flags, O.CREAT) && has(flags, O.EXCL);
+}
+
 export function toDescriptorFlags(flags: number): number {
   return translate(flags, FD_FLAGS);
 }

@@ -55,8 +55,8 @@ export class RangeLocks {
 
   /** Releases an owner's locks on a file that is being closed. */
   *release(owner: RangeLock["owner"], file: TreeFile): Task {
-    // Comparing the paths first saves almost every close a call to the disk, which on NFS would refresh the cache.
-    if (!this.held.some((lock) => lock.owner === owner && lock.file.path === file.path)) return;
+    // Looking for a lock first saves almost every close a call to the disk, which on NFS would refresh the cache.
+    if (!this.held.some((lock) => lock.owner === owner && lock.file.entry.inode === file.entry.inode)) return;
     const inode = yield* file.findInode();
     yield* this.change({ owner, file, inode, type: LOCK_TYPE.NONE, start: 0, end: Infinity }, false);
   }

@@ -48,7 +48,7 @@ export function openSystemFile(kernel: LinuxKernel, given: string, flags: number
 export function readSystemLink(kernel: LinuxKernel, given: string): string | undefined {
   const path = toOwnPath(kernel, given);
   if (path === "/proc/self/exe") return kernel.loader.programPath;
-  if (path === "/proc/self/cwd") return kernel.process.cwd;
+  if (path === "/proc/self/cwd") return kernel.files.tree.pathOf(kernel.process.cwd);
   const fd = /^\/proc\/self\/fd\/(\d+)$/.exec(path)?.[1];
   return fd === undefined ? undefined : kernel.process.descriptors.get(Number(fd))?.path;
 }
