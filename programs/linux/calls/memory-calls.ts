@@ -3,6 +3,7 @@
 import { fail, stopAtGap } from "../abi/errors.ts";
 import { MAP, PROT } from "../abi/flags.ts";
 import { has, int } from "../abi/words.ts";
+import { ignoreFailure } from "../descriptors/descriptor-table.ts";
 import { Device, ImageFile } from "../descriptors/system-file.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
@@ -11,12 +12,7 @@ import { PAGE_BYTES, pageUp } from "../kernel/memory/layout.ts";
 import type { Backing } from "../kernel/memory/shared-memory.ts";
 import type { SystemCalls, Task } from "../kernel/task.ts";
 
-/**
- * LMDB and SQLite map these files only to share memory among their processes, and rebuild them after a crash. What a
- * power loss leaves of any other writable mapping is not modelled.
- */
-const LOCK_FILES = /(\/lock\.mdb|-lock|-shm)$/;
-
+const MS = { ASYNC: 1, INVALIDATE: 2, SYNC: 4 } as const;
 const MADV_NORMAL = 0;
 
 export function createMemoryCalls(kernel: LinuxKernel): SystemCalls {
@@ -52,23 +48,53 @@ export function createMemoryCalls(kernel: LinuxKernel): SystemCalls {
       return kernel.process.sealed.perform("mprotect", address, length, int(protection));
     },
     mremap: () => stopAtGap("called mremap on a file or on shared memory"),
-    // No mapping has changes that belong in a file, and the simulated machine never swaps. Unwinders call msync to
-    // learn whether a range is mapped, which the real madvise answers in the same way.
-    msync: (address, length) => kernel.process.sealed.perform("madvise", address, length, MADV_NORMAL),
+    *msync(address, length, flags) {
+      if (has(flags, ~(MS.ASYNC | MS.INVALIDATE | MS.SYNC))) fail("EINVAL");
+      if (address % PAGE_BYTES !== 0 || (has(flags, MS.ASYNC) && has(flags, MS.SYNC))) fail("EINVAL");
+      const { sealed, addressSpace } = kernel.process;
+      // Unwinders call msync to learn whether a range is mapped, which the real madvise answers in the same way.
+      const result = sealed.perform("madvise", address, length, MADV_NORMAL);
+      if (!has(flags, MS.SYNC)) return result;
+      for (const { start, end, offset, backing } of addressSpace.list(address, address + pageUp(length)))
+        if (backing.sync !== undefined && backing.users > 0) yield* backing.sync(offset - backing.offset, end - start);
+      return result;
+    },
+    // The simulated machine never swaps.
     ...Object.fromEntries(["mlock", "mlock2", "munlock", "mlockall", "munlockall"].map((name) => [name, () => 0])),
   };
 }
 
-function* copyFile(kernel: LinuxKernel, file: TreeFile, position: number, { length }: MapRequest): Task<Backing> {
+function* copyFile(
+  kernel: LinuxKernel,
+  file: TreeFile,
+  position: number,
+  { length, isShared }: MapRequest,
+): Task<Backing> {
   const offset = kernel.guest.memory.reserve(length);
   yield* file.call("map", { address: offset, offset: position, length });
-  return { kind: "copy", offset, users: 0, release: () => kernel.files.call("unmap", offset) };
+  const copy: Backing = { kind: "copy", offset, users: 0, release: () => kernel.files.call("unmap", offset) };
+  // Linux treats a shared mapping of a read-only descriptor as private, so msync does nothing there.
+  if (!isShared || !file.canWrite) return copy;
+  file.retain();
+  return {
+    ...copy,
+    sync: (from, count) => file.call("syncRange", position + from, count),
+    *release() {
+      yield* copy.release();
+      yield* ignoreFailure(file.release());
+    },
+  };
 }
 
+/**
+ * Stores into a mapping do not reach its file. That suits only memory which is rebuilt after a crash, as LMDB's and
+ * SQLite's tables of locks are. Their users lock a byte of the file first, to learn whether anybody else is alive.
+ */
 function* shareLockTable(kernel: LinuxKernel, file: TreeFile, position: number): Task<Backing> {
-  if (!LOCK_FILES.test(file.path)) refuseWritableMapping(file.path);
-  const offset = kernel.guest.memory.reserveLockFile(yield* file.findInode()) + position;
-  return { kind: "lock table", offset, users: 0, *release() {} };
+  const inode = yield* file.findInode();
+  if (!kernel.locks.isPartLocked(inode)) refuseWritableMapping(file.path);
+  const offset = kernel.guest.memory.reserveLockTable(inode) + position;
+  return { kind: "lock table", offset, users: 0, sync: () => refuseWritableMapping(file.path), *release() {} };
 }
 
 function refuseWritableMapping(name: string): never {

@@ -12,6 +12,7 @@ void try_mappings(void) {
   if (write(fd, " second", 7) < 0 || write(ends[1], "go", 2) < 0) abort();
   SHOW(await(child));
   SHOW(ftruncate(fd, 3)), SHOW(close(fd)), TEXT(shared);
+  SHOW(msync(shared, 3, MS_SYNC)), SHOW(msync(shared, 3, MS_SYNC | MS_ASYNC)), SHOW(msync(shared, 3, 8));
   SHOW(IN_CHILD(shared[0] = 'x')), SHOW(munmap(shared, 1 << 20)), SHOW(IN_CHILD(_exit(*(volatile char *)shared)));
   SHOW(mmap(NULL, 4096, PROT_READ, MAP_SHARED, open("mapped", O_WRONLY), 0));
   SHOW(mmap(NULL, 4096, PROT_READ, MAP_SHARED, ends[0], 0));
@@ -20,11 +21,11 @@ void try_mappings(void) {
   IN_CHILD(*counter = 7);
   SHOW(*counter);
 
-  // SQLite's processes each map this file by themselves.
-  fd = open("db-shm", O_RDWR | O_CREAT, 0600);
-  SHOW(ftruncate(fd, 4096));
+  // SQLite's processes lock a byte of such a file, and each map it by themselves.
+  fd = open("readers", O_RDWR | O_CREAT, 0600);
+  SHOW(ftruncate(fd, 4096)), SHOW(fcntl(fd, F_SETLK, (&(struct flock){.l_type = F_RDLCK, .l_start = 128, .l_len = 1})));
   counter = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
-  IN_CHILD(*(int *)mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, open("db-shm", O_RDWR), 0) = 8);
+  IN_CHILD(*(int *)mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, open("readers", O_RDWR), 0) = 8);
   SHOW(*counter), SHOW(ftruncate(fd, 0)), SHOW(ftruncate(fd, 4096)), SHOW(*counter);
 
   char *heap = mmap(NULL, 8192, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);

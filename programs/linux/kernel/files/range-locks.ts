@@ -61,6 +61,10 @@ export class RangeLocks {
     yield* this.change({ owner, file, inode, type: LOCK_TYPE.NONE, start: 0, end: Infinity }, false);
   }
 
+  isPartLocked(inode: number): boolean {
+    return this.held.some((lock) => lock.inode === inode && lock.end !== Infinity);
+  }
+
   private findConflict({ owner, inode, type, start, end }: RangeLock): RangeLock | undefined {
     if (type === LOCK_TYPE.NONE) return undefined;
     const overlapping = this.held.filter((each) => each.inode === inode && each.start < end && start < each.end);

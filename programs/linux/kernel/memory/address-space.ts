@@ -51,7 +51,10 @@ export class AddressSpace {
     const start = fixed ?? LAYOUT.files + (kind === "lock table" ? this.shared.reserve(length) : offset);
     const flags = MAP.FIXED | MAP.NORESERVE | (isShared ? MAP.SHARED : MAP.PRIVATE);
     const result = this.sealed.perform("mmap", start, length, protection, flags, this.shared.fd, offset);
-    if (result >= 0) this.add({ start, end: start + pageUp(length), offset, isShared, backing });
+    const end = start + pageUp(length);
+    const unused = result < 0 ? [backing] : this.cut(start, end);
+    if (result >= 0) this.add({ start, end, offset, isShared, backing });
+    for (const each of unused) yield* each.release();
     return result;
   }
 
@@ -81,8 +84,9 @@ export class AddressSpace {
   private cut(start: number, end: number): Backing[] {
     const unused: Backing[] = [];
     for (const mapping of this.mappings) {
-      if (mapping.start < start || mapping.end > end) continue;
+      if (mapping.end <= start || mapping.start >= end) continue;
       this.mappings.delete(mapping);
+      for (const rest of [...clip(mapping, 0, start), ...clip(mapping, end, Infinity)]) this.add(rest);
       if (--mapping.backing.users === 0) unused.push(mapping.backing);
     }
     return unused;

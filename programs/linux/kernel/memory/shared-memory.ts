@@ -6,8 +6,8 @@ import { LAYOUT, pageUp } from "./layout.ts";
 
 const PUNCH_HOLE = 3;
 const SIZE = LAYOUT.filesEnd - LAYOUT.files;
-/** The room for a file whose mappings share their memory. Lock files are far smaller. */
-const LOCK_FILE_ROOM = 2 ** 30;
+/** The room for a file whose mappings share their memory. Tables of locks are far smaller. */
+const LOCK_TABLE_ROOM = 2 ** 30;
 
 /** The part of the shared memory that one call of mmap shows. Forked processes use it too. */
 export interface Backing {
@@ -18,6 +18,8 @@ export interface Backing {
   users: number;
   /** Called when the last of them has gone. */
   release(): Task;
+  /** Serves msync, for a range that counts from {@link offset}. */
+  sync?(from: number, length: number): Task;
 }
 
 /**
@@ -28,8 +30,8 @@ export class SharedMemory implements GuestMemory {
   /** An empty process that holds the file. */
   private readonly holder: SealedProcess;
   private readonly file: MemoryFile;
-  /** The offsets of lock files by their inodes. */
-  private readonly lockFiles = new Map<number, number>();
+  /** The offsets of the tables of locks by the inodes of their files. */
+  private readonly lockTables = new Map<number, number>();
   private used = 0;
 
   constructor(template: SealedProcess) {
@@ -43,7 +45,7 @@ export class SharedMemory implements GuestMemory {
   }
 
   get hasLockFiles(): boolean {
-    return this.lockFiles.size > 0;
+    return this.lockTables.size > 0;
   }
 
   close(): void {
@@ -83,15 +85,15 @@ export class SharedMemory implements GuestMemory {
     };
   }
 
-  /** Returns the offset of the memory that all mappings of a lock file share. */
-  reserveLockFile(inode: number): number {
-    const offset = this.lockFiles.get(inode) ?? this.reserve(LOCK_FILE_ROOM);
-    this.lockFiles.set(inode, offset);
+  /** Returns the offset of the memory that all mappings of a file share. */
+  reserveLockTable(inode: number): number {
+    const offset = this.lockTables.get(inode) ?? this.reserve(LOCK_TABLE_ROOM);
+    this.lockTables.set(inode, offset);
     return offset;
   }
 
   truncateLockFile(inode: number, size: number): void {
-    const offset = this.lockFiles.get(inode);
-    if (offset !== undefined && size < LOCK_FILE_ROOM) this.clear(offset + size, LOCK_FILE_ROOM - size);
+    const offset = this.lockTables.get(inode);
+    if (offset !== undefined && size < LOCK_TABLE_ROOM) this.clear(offset + size, LOCK_TABLE_ROOM - size);
   }
 }
