@@ -35,7 +35,7 @@ export function createTimeCalls(kernel: LinuxKernel): SystemCalls {
     clock_nanosleep: (clock, flags, at, restAt) =>
       has(flags, ABSOLUTE)
         ? sleep(kernel, readDeadline(kernel, at || fail("EFAULT"), clock), 0)
-        : sleep(kernel, readDeadline(kernel, at || fail("EFAULT")), restAt),
+        : sleep(kernel, clocks.after(Number(decodeTime(kernel.memory.read(at, 16))), clocks.findUser(clock)), restAt),
     sched_yield: () => giveWay(kernel),
   };
 }
@@ -77,10 +77,12 @@ function writeSetting({ memory }: LinuxKernel, { interval, remaining }: Timer, a
 function changeSetting(kernel: LinuxKernel, timer: Timer, at: number, oldAt: number, clock?: number, unit = 1): void {
   const { memory, clocks } = kernel;
   const bytes = memory.read(at, 32);
-  const [interval, first] = [decodeTime(bytes, unit), decodeTime(bytes.subarray(16), unit)];
+  const interval = decodeTime(bytes, unit);
+  const first = decodeTime(bytes.subarray(16), unit);
   writeSetting(kernel, timer, oldAt, unit);
   if (first === 0n) timer.set(NEVER);
-  else timer.set(clock === undefined ? clocks.after(Number(first)) : clocks.at(clock, first), Number(interval));
+  else if (clock === undefined) timer.set(clocks.after(Number(first), timer.user), Number(interval));
+  else timer.set(clocks.at(clock, first, timer.user), Number(interval));
 }
 
 function createIntervalTimerCalls(kernel: LinuxKernel): SystemCalls {
@@ -135,14 +137,15 @@ function createTimerCalls(kernel: LinuxKernel): SystemCalls {
       const state = { clock, overrun: 0 };
       const fields = Buffer.concat([packInts(id, 0), event.subarray(0, 8)]);
       let sent = createSignal(signal, CAUSE.TIMER, fields);
-      const timer = new Timer(clocks, (expirations) => {
+      const fire = (expirations: number): void => {
         // A timer has at most one pending signal, and counts the expirations that it could not report.
         const isPending = (thread ?? process).pending.includes(sent);
         state.overrun = isPending ? state.overrun + expirations : expirations - 1;
         if (!isPending) sent = createSignal(signal, CAUSE.TIMER, fields);
         sent.info.writeInt32LE(int(state.overrun), 20);
         if (!isPending && notify !== NOTIFY.NONE) signals.send(process, sent, thread);
-      });
+      };
+      const timer = new Timer(clocks, fire, clocks.findUser(clock));
       memory.writeInts(idAt, id);
       details.set(timer, state);
       process.timers.set(id, timer);
@@ -163,6 +166,7 @@ function createTimerCalls(kernel: LinuxKernel): SystemCalls {
     },
     timerfd_create(clock, flags) {
       kernel.clocks.read(clock);
+      if (kernel.clocks.findUser(clock) !== undefined) fail("EINVAL");
       return kernel.process.descriptors.add(new TimerCounter(kernel, clock, flags), flags);
     },
     timerfd_settime(fd, flags, at, oldAt) {

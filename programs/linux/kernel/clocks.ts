@@ -1,7 +1,7 @@
-import { SECOND, type Duration } from "../../../host/time.ts";
-import type { Guest } from "../../process/thread/guest.ts";
+import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
 import { fail } from "../abi/errors.ts";
-import { int, packWords } from "../abi/words.ts";
+import { has, int, packWords } from "../abi/words.ts";
+import type { LinuxKernel } from "./kernel.ts";
 import { NEVER, type Deadline } from "./task.ts";
 
 export const CLOCK = {
@@ -19,31 +19,56 @@ const UPTIME = 86_400_000_000_000n;
 /** Programs rely on two readings being different. shim/local-calls.c has the same two numbers. */
 const READING_TIME = 100;
 const NANOSECONDS = BigInt(SECOND);
+/** Linux looks at timers on processor time only once in a tick. */
+const TICK = MILLISECOND;
+/** A negative id is that of a clock of processor time. It has this bit for a thread, and its owner's id above it. */
+const OF_THREAD = 4;
+
+/** A process or a thread. Computing takes no simulated time, so its calls and readings of clocks stand for its work. */
+interface ProcessorUser {
+  readonly processorTime: Duration;
+}
 
 /** The clocks of a machine, and the timers that run on them. */
 export class Clocks {
   readonly timers = new Set<Timer>();
-  private readonly guest: Guest;
+  private readonly kernel: LinuxKernel;
 
-  constructor(guest: Guest) {
-    this.guest = guest;
+  constructor(kernel: LinuxKernel) {
+    this.kernel = kernel;
   }
 
   get now(): number {
-    return this.guest.now;
+    return this.kernel.guest.now;
   }
 
   read(clock: number): bigint {
-    return BigInt((this.guest.now += READING_TIME)) + this.offsetOf(clock);
+    this.kernel.guest.now += READING_TIME;
+    const user = this.findUser(clock);
+    return user === undefined ? BigInt(this.now) + this.offsetOf(clock) : BigInt(user.processorTime);
   }
 
-  after(duration: Duration): Deadline {
+  /** @param user makes it a duration of processor time */
+  after(duration: Duration, user?: ProcessorUser): Deadline {
+    if (user !== undefined) return this.whenUsed(user, user.processorTime + duration);
     const deadline = this.now + duration;
     return () => deadline;
   }
 
-  at(clock: number, time: bigint): Deadline {
-    return () => Number(time - this.offsetOf(clock));
+  at(clock: number, time: bigint, user = this.findUser(clock)): Deadline {
+    return user === undefined ? () => Number(time - this.offsetOf(clock)) : this.whenUsed(user, Number(time));
+  }
+
+  /** Returns whose processor time a clock shows; undefined for any other clock. */
+  findUser(given: number): ProcessorUser | undefined {
+    const { thread, process, processes } = this.kernel;
+    const clock = int(given);
+    if (clock === CLOCK.PROCESS) return process;
+    if (clock === CLOCK.THREAD) return thread;
+    if (clock >= 0) return undefined;
+    const id = ~(clock >> 3);
+    if (id === 0) return has(clock, OF_THREAD) ? thread : process;
+    return (has(clock, OF_THREAD) ? process.threads : processes.all).find((each) => each.id === id) ?? fail("EINVAL");
   }
 
   /** Fires the timers that are due, and returns when the next one is. */
@@ -53,24 +78,33 @@ export class Clocks {
     return next;
   }
 
-  /** Computing takes no simulated time, so the clocks of processor time follow the monotonic one. Negative ids are such. */
+  /** Returns a deadline that recedes while its user waits. */
+  private whenUsed(user: ProcessorUser, time: Duration): Deadline {
+    return () => {
+      const left = time - user.processorTime;
+      return this.now + (left > 0 ? Math.max(left, TICK) : left);
+    };
+  }
+
   private offsetOf(id: number): bigint {
     const clock = int(id);
     if (clock === CLOCK.REALTIME || clock === CLOCK.REALTIME_COARSE || clock === CLOCK.TAI)
-      return this.guest.wallOffset;
-    if (clock > CLOCK.BOOTTIME) fail("EINVAL");
-    return clock < 0 || clock === CLOCK.PROCESS || clock === CLOCK.THREAD ? 0n : UPTIME;
+      return this.kernel.guest.wallOffset;
+    return clock > CLOCK.BOOTTIME ? fail("EINVAL") : UPTIME;
   }
 }
 
 /** A timer of setitimer, timer_create or timerfd_create. */
 export class Timer {
   interval: Duration = 0;
+  /** Defined for a timer on processor time. */
+  readonly user: ProcessorUser | undefined;
   private readonly clocks: Clocks;
   private readonly fire: (expirations: number) => void;
   private deadline = NEVER;
 
-  constructor(clocks: Clocks, fire: (expirations: number) => void) {
+  constructor(clocks: Clocks, fire: (expirations: number) => void, user?: ProcessorUser) {
+    this.user = user;
     this.clocks = clocks;
     this.fire = fire;
   }
@@ -92,7 +126,7 @@ export class Timer {
     const { clocks, interval } = this;
     const late = clocks.now - this.deadline();
     if (late >= 0) {
-      this.set(interval === 0 ? NEVER : clocks.after(interval - (late % interval)), interval);
+      this.set(interval === 0 ? NEVER : clocks.after(interval - (late % interval), this.user), interval);
       this.fire(interval === 0 ? 1 : 1 + Math.floor(late / interval));
     }
     return this.deadline();
@@ -101,7 +135,8 @@ export class Timer {
 
 /** Reads a timespec, or with a `unit` of 1000 nanoseconds a timeval. */
 export function decodeTime(bytes: Buffer, unit = 1): bigint {
-  const [seconds, fraction] = [bytes.readBigInt64LE(0), bytes.readBigInt64LE(8) * BigInt(unit)];
+  const seconds = bytes.readBigInt64LE(0);
+  const fraction = bytes.readBigInt64LE(8) * BigInt(unit);
   if (seconds < 0n || fraction < 0n || fraction >= NANOSECONDS) fail("EINVAL");
   return seconds * NANOSECONDS + fraction;
 }

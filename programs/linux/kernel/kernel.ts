@@ -32,7 +32,7 @@ export class LinuxKernel {
   readonly launch: Launch<LinuxProgram>;
   /** The choices of the scheduler have a stream of their own, so that a program's random numbers do not shift them. */
   readonly random: Readonly<Record<"scheduler" | "program", NamedStream>>;
-  readonly clocks: Clocks;
+  readonly clocks = new Clocks(this);
   readonly files: Files;
   readonly processes = new Processes(this);
   readonly signals = new Signals(this);
@@ -55,7 +55,6 @@ export class LinuxKernel {
     this.launch = launch;
     this.random = { scheduler: new NamedStream(`scheduler ${seed}`), program: new NamedStream(`program ${seed}`) };
     this.heldPorts = guest.ask({ kind: "held-ports" }) as HeldPorts | undefined;
-    this.clocks = new Clocks(guest);
     this.files = new Files(this, files);
   }
 

@@ -32,6 +32,8 @@ export class Process {
   sessionId: number;
   cwd: TreeEntry;
   umask: number;
+  /** In nanoseconds, for all threads that it has had. */
+  processorTime = 0;
   /** The signal that it gets when its parent ends; 0 for none. */
   orphanSignal = 0;
   /** Set as soon as it begins to end, in the form of wait(2). */
@@ -69,6 +71,7 @@ export class Thread {
   /** Its place in the shim's table of threads. */
   readonly slot: number;
   name = "";
+  processorTime = 0;
   /** The number of its latest system call, and the address to which that returns. */
   call = 0;
   ip = 0;

@@ -1,3 +1,4 @@
+import { MICROSECOND } from "../../../host/time.ts";
 import type { Reply, Request } from "../../process/turns.ts";
 import type { Ending } from "../../program.ts";
 import type { Report } from "../sealed/protocol.ts";
@@ -7,6 +8,8 @@ import type { Thread } from "./process.ts";
 
 /** A thread that could continue after a system call is set aside at one in so many. The seed picks one. */
 const SWITCH_GAPS = [1, 2, 8, 32];
+/** The processor time of one call. A program that never waits advances the other clocks at the same rate. */
+const CALL_TIME = MICROSECOND;
 
 /** Runs the threads of a machine one at a time, each from one system call to the next, in an order that the seed chooses. */
 export class Scheduler {
@@ -73,9 +76,12 @@ export class Scheduler {
     signals.deliver(thread);
     if (thread.isEnding) return undefined;
     const report = thread.process.sealed.resume(thread.slot, thread.result, guest);
-    guest.now = Math.max(guest.now, report.now);
     thread.result = undefined;
     thread.ip = report.ip;
+    const used = this.kernel.loader.isStarting ? 0 : CALL_TIME + report.now - guest.now;
+    thread.processorTime += used;
+    thread.process.processorTime += used;
+    guest.now = Math.max(guest.now, report.now);
     guest.countCall();
     return report;
   }

@@ -39,3 +39,25 @@ test("a timer whose signal is blocked counts its overruns", () =>
     expect(yield* main.call("rt_sigtimedwait", alarm, 0, 0, 8)).toBe(SIGNAL.SIGALRM);
     expect(yield* main.call("timer_getoverrun", id.readInt32LE())).toBe(2);
   }));
+
+test("processor time stands while a thread waits, and that of its process counts the work of all threads", () =>
+  runScript(function* (main) {
+    yield* main.startThread(function* (worker) {
+      while ((yield* worker.readClock(CLOCK.THREAD)) < MILLISECOND / 10);
+    });
+    yield* main.sleep(SECOND);
+    expect(yield* main.readClock(CLOCK.THREAD)).toBeLessThan(MILLISECOND / 100);
+    expect((yield* main.readClock(CLOCK.PROCESS)) / MILLISECOND).toBeCloseTo(0.1, 1);
+  }));
+
+test("a timer on processor time fires after work, and not during a sleep", () =>
+  runScript(function* (main) {
+    const alarm = packWords(setOf(SIGNAL.SIGALRM));
+    const id = Buffer.alloc(4);
+    yield* main.call("rt_sigprocmask", 0, alarm, 0, 8);
+    yield* main.call("timer_create", CLOCK.PROCESS, 0, id);
+    yield* main.call("timer_settime", id.readInt32LE(), 0, packWords(0, 0, 0, MILLISECOND / 10));
+    expect(yield* main.attempt("rt_sigtimedwait", alarm, 0, encodeTime(10 * MILLISECOND), 8)).toBe("EAGAIN");
+    for (let call = 0; call < 100; call++) yield* main.call("getpid");
+    expect(yield* main.call("rt_sigtimedwait", alarm, 0, encodeTime(0), 8)).toBe(SIGNAL.SIGALRM);
+  }));
