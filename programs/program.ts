@@ -74,6 +74,8 @@ export interface ProcessListener {
   readonly wroteAssertions?: (bytes: Uint8Array) => void;
   /** Called when a handler of requests has panicked, and the program goes on. */
   readonly recovered?: (panic: HandlerPanic) => void;
+  /** Called when the program has asked for a feature that a real machine has, and goes on without it. */
+  readonly refused?: (feature: string) => void;
   /** Called when the program writes to its disk. */
   readonly wroteFile?: () => void;
   /** These two are called when a socket carries data to and from another machine. */

@@ -42,6 +42,8 @@ export type CommonEvent = Events<{
    */
   "adapter-returned": { client: string; callId: number; exchange: string; returned: string };
   "adapter-undecided": { client: string; callId: number; exchange: string };
+  /** A program did not get a feature. This is traced at most once while a process starts, and once while it serves. */
+  "feature-refused": { feature: string; isServing: boolean };
   /**
    * A server has recovered from a panic in a handler. `frames` shows the innermost of the handler's functions, and `stack`
    * has a line for each that is known.

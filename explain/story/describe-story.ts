@@ -98,6 +98,7 @@ export function notesOf(story: Story): Message[] {
     ...(complete ? [] : [storyMessage("note-untried")]),
     ...(more > 0 ? [storyMessage("note-more-faults", { more })] : []),
     ...describeSettings(story.settings ?? []),
+    ...(story.refused === undefined ? [] : [storyMessage("note-refused", { features: story.refused.join(", ") })]),
     ...(story.build === "old" ? [storyMessage("note-old-build")] : []),
     ...(story.ext4 === undefined ? [] : [describeExt4(story.ext4)]),
   ];

@@ -152,6 +152,11 @@ function lastWordClues(run: ToldRun, at: StoryRecord): Clue[] {
   return lastLines.has("stdout") ? [...lastLines.values()].flatMap((line) => clueAt(line, Weight.ESSENTIAL)) : [];
 }
 
+export function listRefusedFeatures({ trace }: ToldRun): string[] {
+  const refusals = trace.records.filter((record) => is(record, "feature-refused"));
+  return [...new Set(refusals.map(({ data }) => data.feature))];
+}
+
 /** Returns the node on which a step happened, or whose program gave its answer. */
 function findNodeOf(run: ToldRun, at: StoryRecord): string | undefined {
   const { node } = (findRelay(run, at) ?? at).data;

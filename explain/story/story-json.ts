@@ -50,6 +50,7 @@ export function storyJson(story: Story, language: Language): object {
     faults: story.faults ?? null,
     ext4: story.ext4 ?? null,
     settings: story.settings ?? [],
+    refused: story.refused ?? [],
     remedy:
       remedy === undefined
         ? null

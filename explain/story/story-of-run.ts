@@ -17,6 +17,7 @@ import { FieldHistory } from "../facts/field-history.ts";
 import { machinesOf } from "../facts/machines.ts";
 import { recurrenceIn } from "./needed-faults.ts";
 import { addOwnFiles } from "./own-files.ts";
+import { listRefusedFeatures } from "./program-steps.ts";
 import { listDrawnSettings } from "./setting-notes.ts";
 import type { Story } from "./story.ts";
 import { tellFinding, tellIllustration, tellProtection } from "./tell.ts";
@@ -71,7 +72,8 @@ async function tell(
   const proven = withEvidence(finding, harm);
   const settings = listDrawnSettings(plan, topology);
   const told = await tellFinding(run, proven, harm, breaksPromise(report, finding));
-  const story = settings.length === 0 ? told : { ...told, settings };
+  const refused = listRefusedFeatures(run);
+  const story = { ...told, ...(settings.length > 0 && { settings }), ...(refused.length > 0 && { refused }) };
   if (runner.isDraft === true) return story;
   const read = report.operations[proven.operation ?? -1];
   const trouble = { finding: story.finding, harm: harm?.harm, causes: causesIn(story) };

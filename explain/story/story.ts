@@ -119,6 +119,8 @@ export interface Story {
   readonly ext4?: Ext4Trial | undefined;
   /** The settings that were drawn for the run, if the story is about a finding or a harm. Default none. */
   readonly settings?: readonly StorySetting[];
+  /** The features that programs asked for and did not get, if the story is about a finding or a harm. Default none. */
+  readonly refused?: readonly string[];
   readonly names?: readonly PlainName[];
   /** Present if the design runs a compiled file. No commit holds that, so `--against HEAD` cannot help. */
   readonly isBuilt?: true;

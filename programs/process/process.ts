@@ -120,6 +120,7 @@ export class GuestProcess implements ProgramProcess {
     if (call.kind === "stopped") throw new ProgramStopped(call.reason, call.frames);
     for (const order of orders) {
       if (order.kind === "file") void this.performOrder(order);
+      else if (order.kind === "refused") this.listener.refused?.(order.feature);
       else if (order.kind !== "assertions") sockets.perform(order);
     }
   }

@@ -63,6 +63,7 @@ export type SocketOrder = { readonly fd: number } & (
 export type Order =
   | SocketOrder
   | (FileCall & { readonly ticket: number; readonly delay: number })
+  | { readonly kind: "refused"; readonly feature: string }
   | { readonly kind: "assertions"; readonly bytes: Uint8Array };
 
 export type SocketNotice = { readonly fd: number } & (

@@ -22,6 +22,8 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
   protected readonly process: ProgramProcess;
   protected readonly log: ProgramLog;
   private isReady = false;
+  /** The features that the program did not get since it started, or since it became ready. */
+  private readonly refused = new Set<string>();
   private role: Role;
   private epoch: number | undefined;
 
@@ -39,6 +41,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
         shared.hasPanicked = true;
         this.log.reportPanic(panic);
       },
+      refused: (feature) => this.noteRefusal(feature),
       wroteFile: () => (shared.hasWrittenFile = true),
       sent: () => shared.guess?.countSent(host.name),
       received: () => shared.guess?.countReceived(host.name),
@@ -76,6 +79,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
 
   protected serve(execute: (operation: ClientOperation, client: string) => Promise<ClientReply>): Promise<void> {
     this.isReady = true;
+    this.refused.clear();
     const builds = this.shared.builds.get(this.host.name);
     if (builds !== undefined) builds.lastServed[builds.next] = this.host.incarnation;
     trace(this.host, { kind: "node-ready" });
@@ -93,7 +97,8 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
       const { answered } = this.shared;
       if (error instanceof MalformedOutput && (error.op === undefined ? answered.size > 0 : answered.has(error.op)))
         throw new Error(`the program ${error.deed}`, { cause: error });
-      if (error instanceof ProgramStopped) this.shared.stop(this.host.name, error.message);
+      if (error instanceof ProgramStopped)
+        this.shared.stop(this.host.name, error.message + this.describeRefusals(error));
       throw error;
     }
   }
@@ -137,6 +142,17 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     this.epoch = epoch;
   }
 
+  private noteRefusal(feature: string): void {
+    if (!this.refused.has(feature)) trace(this.host, { kind: "feature-refused", feature, isServing: this.isReady });
+    this.refused.add(feature);
+  }
+
+  /** A start that fails has no story to name them. A runtime that stops the program at some place knows the cause. */
+  private describeRefusals({ frames }: ProgramStopped): string {
+    if (this.refused.size === 0 || frames !== undefined) return "";
+    return `; it had asked for ${[...this.refused].join(" and ")}, which Faultline does not simulate`;
+  }
+
   private async runProgram(given: ProgramArguments): Promise<void> {
     const { host } = this;
     // Programs often seed their election timeouts from the clock. If all started at the same instant, no vote would
@@ -147,7 +163,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
       ending = await this.process.run(withAssertionFile(given));
     } catch (error) {
       if (!(error instanceof ProgramStopped) || error.frames === undefined) throw error;
-      throw new ProgramStopped(error.message + this.log.describeStop(error.frames));
+      throw new ProgramStopped(error.message + this.log.describeStop(error.frames), error.frames);
     }
     const failure = this.createFailure(this.log.reportEnd(ending) + this.suggestOption());
     throw withFrames(failure, this.log.findFrames(ending));

@@ -32,6 +32,7 @@ import { isBinding, promiseStatuses } from "./promise-status.ts";
 import { refusedReads } from "./refused-reads.ts";
 import { incompleteSteps, OPERATORS_EVENTS, refusedSteps } from "./refused-steps.ts";
 import { LEFT_BEHIND, overdueAnswers, unservedWhenCalm } from "./service.ts";
+import { excuseRefusals } from "./refused-features.ts";
 import { classifyScans, describeChange, doubtful, registerHistory } from "./registers.ts";
 import { UNREADABLE, unreadMessages } from "./unread-messages.ts";
 import { blindSpotOf } from "./untested-data.ts";
@@ -47,6 +48,8 @@ export const OBSERVED_KINDS: readonly TraceKind[] = [
   "get-failed",
   "epoch-began",
   "handler-panicked",
+  "feature-refused",
+  "host-started",
   "program-assertion-broken",
   LEFT_BEHIND,
   ...CHANGES_OF_PRIMARY,
@@ -132,6 +135,8 @@ export function judge(evidence: Evidence): RunJudgement {
     if (!evidence.clientsFinished && !unrecovered) findings.push(unfinished(evidence));
   }
   findings.sort((a, b) => a.time - b.time || (a.operation ?? 0) - (b.operation ?? 0));
+  const { findings: blamed, undecided: excused } = excuseRefusals(findings, evidence);
+  undecided.unshift(...excused);
   // A search that no promise asked for does not change the verdict if it ends without an answer.
   const unanswered: Message[] = [];
   const disorder = (): Finding[] => {
@@ -141,10 +146,17 @@ export function judge(evidence: Evidence): RunJudgement {
     unanswered.push(...custom.resultOf().undecided);
     return [...orders.disorderOfAll(unanswered), ...custom.resultOf().findings];
   };
-  const harms = findHarms(evidence, { registers, findings, disorder }).map((harm) => withExcuse(harm, excuse));
+  const harms = findHarms(evidence, { registers, findings: blamed, disorder }).map((harm) => withExcuse(harm, excuse));
   const unseen = topology.workload === undefined ? blindSpotOf(evidence, registers) : custom.resultOf().blindSpot;
   const blindSpot = unanswered.length > 0 ? "undecided" : unseen;
-  return { findings, undecided, promises: promiseStatuses(evidence, custom), harms, blindSpot, stall: end.reason };
+  return {
+    findings: blamed,
+    undecided,
+    promises: promiseStatuses(evidence, custom),
+    harms,
+    blindSpot,
+    stall: end.reason,
+  };
 }
 
 /** Returns a finding for each step invariant that did not hold. */

@@ -17,7 +17,7 @@ class Failure extends Error {
   }
 }
 
-export class Refusal extends Failure {
+export class RefusedFeature extends Failure {
   readonly feature: string;
   readonly remedy: string | undefined;
 
@@ -39,12 +39,12 @@ export function fail(code: Errno): never {
 
 /**
  * Fails as a Linux without a feature does, although a usual one has it. Most programs fall back. The run of one that ends
- * instead has no verdict; see ../kernel/refusals.ts.
+ * or stops serving instead has no verdict; see ../kernel/refusals.ts.
  *
  * @param feature continues the words "asked for"
  */
 export function refuse(code: Errno, feature: string, remedy?: string): never {
-  throw new Refusal(code, feature, remedy);
+  throw new RefusedFeature(code, feature, remedy);
 }
 
 export function numberOfError(code: Errno): number {

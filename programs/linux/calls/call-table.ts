@@ -21,12 +21,17 @@ import { createThreadCalls } from "./thread-calls.ts";
 import { createTimeCalls } from "./time-calls.ts";
 import { createTransferCalls } from "./transfer-calls.ts";
 
+/**
+ * The C library tries these by itself at each start of a process or thread, and does without them. Were they refusals,
+ * every story would name them, and no early crash would be a finding.
+ */
+const PROBED_BY_LIBC = ["clone3", "rseq"];
 /** Kernels in wide use lack these or are built without them, so libraries expect ENOSYS and fall back. */
 // prettier-ignore
 const OPTIONAL = [
-  "clone3", "rseq", "openat2", "membarrier", "pidfd_open", "fchmodat2", "cachestat", "map_shadow_stack",
+  "openat2", "membarrier", "pidfd_open", "fchmodat2", "cachestat", "map_shadow_stack",
   "get_mempolicy", "set_mempolicy", "mbind", "move_pages", "pkey_alloc", "userfaultfd", "perf_event_open",
-  "landlock_create_ruleset", "futex_waitv",
+  "landlock_create_ruleset", "futex_waitv", "memfd_create",
 ];
 /** A file system may have no extended attributes. */
 const ATTRIBUTE_CALLS = ["get", "set", "list", "remove"].flatMap((verb) =>
@@ -60,9 +65,9 @@ export function createCallTable(kernel: LinuxKernel): ReadonlyMap<number, System
 
 function createRefusals(): SystemCalls {
   return {
-    ...Object.fromEntries(OPTIONAL.map((name) => [name, () => fail("ENOSYS")])),
+    ...Object.fromEntries(PROBED_BY_LIBC.map((name) => [name, () => fail("ENOSYS")])),
+    ...Object.fromEntries(OPTIONAL.map((name) => [name, () => refuse("ENOSYS", `the system call ${name}`)])),
     ...Object.fromEntries(ATTRIBUTE_CALLS.map((name) => [name, () => refuse("ENOTSUP", "extended attributes")])),
     io_uring_setup: () => refuse("ENOSYS", "io_uring", "configure it to use epoll and ordinary files"),
-    memfd_create: () => refuse("ENOSYS", "memfd_create"),
   };
 }

@@ -1,7 +1,7 @@
 /** The calls that describe the machine and the user, and the settings of a process. */
 
 import { SECOND } from "../../../host/time.ts";
-import { fail, stopAtGap } from "../abi/errors.ts";
+import { fail, refuse, stopAtGap } from "../abi/errors.ts";
 import { USER } from "../abi/flags.ts";
 import { int, packInts, packWords } from "../abi/words.ts";
 import { CLOCK } from "../kernel/clocks.ts";
@@ -23,7 +23,7 @@ const CAPABILITY_VERSION = 0x2008_0522;
 const PR = {
   SET_PDEATHSIG: 1, GET_PDEATHSIG: 2, GET_DUMPABLE: 3, SET_DUMPABLE: 4, GET_KEEPCAPS: 7, SET_KEEPCAPS: 8, SET_NAME: 15,
   GET_NAME: 16, SET_TIMERSLACK: 29, SET_NO_NEW_PRIVS: 38, GET_NO_NEW_PRIVS: 39, SET_THP_DISABLE: 41,
-  GET_THP_DISABLE: 42,
+  GET_THP_DISABLE: 42, CAPBSET_READ: 23, SET_VMA: 0x5356_4d41,
 } as const;
 /** These settings of prctl concern what the simulated machine lacks, so it only remembers them. */
 const REMEMBERED = [
@@ -165,8 +165,9 @@ function createSettingCalls(kernel: LinuxKernel): SystemCalls {
         );
       else if (option === PR.SET_PDEATHSIG) process.orphanSignal = int(value);
       else if (option === PR.GET_PDEATHSIG) memory.writeInts(value, process.orphanSignal);
-      // This is how Linux answers an option that it is too old for, or was built without.
-      else fail("EINVAL");
+      // The machine knows no capabilities, and is built without names for memory, as many are.
+      else if (option === PR.CAPBSET_READ || option === PR.SET_VMA) fail("EINVAL");
+      else refuse("EINVAL", `prctl with the option ${option}`);
       return 0;
     },
   };

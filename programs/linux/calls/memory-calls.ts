@@ -93,6 +93,7 @@ function* copyFile(
 function* shareLockTable(kernel: LinuxKernel, file: TreeFile, position: number): Task<Backing> {
   const inode = yield* file.findInode();
   if (!kernel.locks.isPartLocked(inode)) refuseWritableMapping(file.path);
+  kernel.refusals.note({ feature: "a writable mapping that reaches its file", remedy: undefined });
   const offset = kernel.guest.memory.reserveLockTable(inode) + position;
   return { kind: "lock table", offset, users: 0, sync: () => refuseWritableMapping(file.path), *release() {} };
 }

@@ -1,11 +1,14 @@
 import { CallError, DISK_ERRORS } from "../../process/calls.ts";
-import { Refusal, stopAtGap } from "../abi/errors.ts";
+import { RefusedFeature, stopAtGap } from "../abi/errors.ts";
 import type { LinuxKernel } from "./kernel.ts";
 import type { Thread } from "./process.ts";
+
+type Refusal = Pick<RefusedFeature, "feature" | "remedy">;
 
 /**
  * Remembers a refused feature until the program has shown that it can do without it. A crash before that may be our gap and
  * not its bug. The thread that ends the program need not be the refused one, which may have passed its error on.
+ * runs/judge/refused-features.ts deals with a program that lives on for longer.
  */
 export class Refusals {
   private readonly kernel: LinuxKernel;
@@ -16,9 +19,15 @@ export class Refusals {
     this.kernel = kernel;
   }
 
+  note(refusal: Refusal): void {
+    const { thread, guest } = this.kernel;
+    this.recent.set(thread, { refusal, workers: new WeakSet() });
+    guest.orders.push({ kind: "refused", feature: refusal.feature });
+  }
+
   /** Takes the error of a failed call. A program that ends after an error of its disk ends because of that error. */
   noteFailure(error: unknown): void {
-    if (error instanceof Refusal) this.recent.set(this.kernel.thread, { refusal: error, workers: new WeakSet() });
+    if (error instanceof RefusedFeature) this.note(error);
     else if (error instanceof CallError && DISK_ERRORS.includes(error.code)) this.noteWork();
   }
 

@@ -18,12 +18,12 @@ import type { WasiCalls } from "./wasi-calls.ts";
 // Rust's own functions for a panic would fill the ten frames that V8 keeps by default.
 Error.stackTraceLimit = 50;
 
-function createImport(guest: Guest<Memory>, call: WasiCalls[string] | undefined): (...args: never[]) => number {
+function createImport(guest: Guest<Memory>, call: WasiCalls[string]): (...args: never[]) => number {
   return (...args) => {
     guest.memory.checkSize();
     guest.countCall();
     try {
-      return call === undefined ? ERRNO.ENOSYS : (call(...args) ?? 0);
+      return call(...args) ?? 0;
     } catch (error) {
       if (error instanceof CallError) return ERRNO[error.code];
       throw error;
@@ -31,12 +31,19 @@ function createImport(guest: Guest<Memory>, call: WasiCalls[string] | undefined)
   };
 }
 
+function refuse(guest: Guest<Memory>, name: string): number {
+  guest.orders.push({ kind: "refused", feature: `the WASI call ${name}` });
+  return ERRNO.ENOSYS;
+}
+
 function createImports(guest: Guest<Memory>, command: Launch): object {
   const files = createFileCalls(guest, command.mountPoint);
   const imports = wasm.Module.imports(command.module);
   const link = (module: string, calls: WasiCalls): object =>
     Object.fromEntries(
-      imports.filter((each) => each.module === module).map(({ name }) => [name, createImport(guest, calls[name])]),
+      imports
+        .filter((each) => each.module === module)
+        .map(({ name }) => [name, createImport(guest, calls[name] ?? (() => refuse(guest, name)))]),
     );
   return {
     [WASI_MODULE]: link(WASI_MODULE, { ...createProcessCalls(guest, command), ...files, ...createShutdownCall(guest) }),
