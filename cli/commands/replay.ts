@@ -2,11 +2,12 @@ import { replayAtCommit } from "../replay/at-commit.ts";
 import { isDebugged } from "../../host/nodejs/debugger.ts";
 import { chooseBreak } from "../replay/debug/choose-break.ts";
 import { ExitCode } from "../shell/exit-code.ts";
-import { chooseEvents } from "../replay/show-events.ts";
+import { chooseEvents, chooseScope } from "../replay/show-events.ts";
 import { checkOutputFolder } from "../../files/output-folder.ts";
 import { REPORT_PATH } from "../inputs/saved-report.ts";
 import { TRACE_RUN_FORM } from "../../loading/trace-options.ts";
 import { SEED_OPTIONS } from "../../terminal/syntax.ts";
+import { text, UsageError } from "../../terminal/usage-error.ts";
 import { defineCommand } from "../shell/command.ts";
 import { replayPlan, type View } from "../replay/replay-plan.ts";
 import { chooseTwin } from "../replay/twin/choose-twin.ts";
@@ -30,6 +31,7 @@ export const replay = defineCommand({
         follow: { value: "WHAT", help: "help-replay-follow" },
         level: { value: "LEVEL", help: "help-replay-level" },
         all: { help: "help-replay-all" },
+        syscalls: { help: "help-replay-syscalls" },
         host: { value: "NAME", help: "help-replay-host" },
         from: { value: "TIME", help: "help-replay-from" },
         to: { value: "TIME", help: "help-replay-to" },
@@ -51,11 +53,14 @@ export const replay = defineCommand({
 
   async run(parsed, context) {
     const { files, against, build: foundBy, "at-build": commit, "break-at": row } = parsed.values;
+    const { syscalls = false, json = false } = parsed.values;
+    if (syscalls && json) throw new UsageError(text("error-syscalls-json"));
     if (commit !== undefined) return replayAtCommit(commit, parsed, context);
     const subject = await subjectOf("replay", parsed.words[0], parsed.values, context);
     const view: View = {
       ...parsed.values,
       events: chooseEvents(parsed.values),
+      syscalls: syscalls ? chooseScope(parsed.values) : undefined,
       isDebugged: isDebugged(),
       breakAt: row === undefined ? undefined : chooseBreak(row, subject.plan, context.err),
       against: against === undefined ? undefined : await chooseTwin(against, subject.plan.topology),

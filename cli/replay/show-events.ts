@@ -17,14 +17,18 @@ import { parseMoment } from "../shell/duration.ts";
 
 const MAX_SHORT_RUN_OPERATIONS = 20;
 
-/** The events that the options of a replay ask for. */
-export interface EventChoice {
-  /** Undefined for the level with which the page would open the run. */
-  readonly level: SequenceLevel | undefined;
-  readonly follow: string | undefined;
+/** The machine and the period that the options of a replay ask for. */
+export interface Scope {
   readonly host: string | undefined;
   readonly from: number | undefined;
   readonly to: number | undefined;
+}
+
+/** The events that the options of a replay ask for. */
+export interface EventChoice extends Scope {
+  /** Undefined for the level with which the page would open the run. */
+  readonly level: SequenceLevel | undefined;
+  readonly follow: string | undefined;
   /** Whether the options only cut out a part of the trace. People search that by the run's names, not the story's. */
   readonly isTrace: boolean;
 }
@@ -37,16 +41,22 @@ export interface ShownEvents {
 }
 
 type EventOptions = Partial<
-  Record<"messages" | "all", boolean | undefined> &
+  Record<"messages" | "all" | "syscalls", boolean | undefined> &
     Record<"level" | "follow" | "host" | "from" | "to", string | undefined>
 >;
 
-/** @returns undefined if no option asks for events @throws UsageError */
-export function chooseEvents(options: EventOptions): EventChoice | undefined {
-  const { messages = false, all = false, follow, host } = options;
+/** @throws UsageError */
+export function chooseScope(options: EventOptions): Scope {
   const from = options.from === undefined ? undefined : parseMoment("from", options.from);
   const to = options.to === undefined ? undefined : parseMoment("to", options.to);
   if (from !== undefined && to !== undefined && from > to) throw new UsageError(text("error-moments-reversed"));
+  return { host: options.host, from, to };
+}
+
+/** @returns undefined if no option asks for events @throws UsageError */
+export function chooseEvents(options: EventOptions): EventChoice | undefined {
+  const { messages = false, all = false, syscalls = false, follow } = options;
+  const { host, from, to } = chooseScope(options);
   let level = SEQUENCE_LEVELS.find((each) => each === options.level);
   if (options.level !== undefined && level === undefined) {
     throw new UsageError(
@@ -61,12 +71,15 @@ export function chooseEvents(options: EventOptions): EventChoice | undefined {
   const isTrace = !messages && follow === undefined && level === undefined;
   if (all) level = "all";
   if (follow !== undefined) level ??= "related";
-  if ((host ?? from ?? to) !== undefined) level ??= "distinct";
+  if (!syscalls && (host ?? from ?? to) !== undefined) level ??= "distinct";
   return level === undefined && !messages ? undefined : { level, follow, host, from, to, isTrace };
 }
 
 /** Whether a record is of the machine and the period that were asked for. */
-export function isInScope({ host, from = 0, to = Infinity }: EventChoice, record: TraceRecord): boolean {
+export function isInScope(
+  { host, from = 0, to = Infinity }: Scope,
+  record: Pick<TraceRecord, "host" | "time">,
+): boolean {
   return (host === undefined || record.host === host) && record.time >= from && record.time <= to;
 }
 

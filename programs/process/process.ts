@@ -80,6 +80,7 @@ export class GuestProcess implements ProgramProcess {
     const start: Launch = {
       ...setting,
       hostName: host.name,
+      logsCalls: host.recorder?.logSystemCall !== undefined,
       // The program is not told the name of its file, so that renaming the file changes no run.
       args: ["node", ...args],
       env: Object.entries(env).map((pair) => pair.join("=")),
@@ -112,8 +113,11 @@ export class GuestProcess implements ProgramProcess {
 
   /** Carries out what travels with a call. @throws ProgramStopped */
   private takeRequest({ call, orders, stdout, stderr }: Request, sockets: OpenSockets): void {
-    // These come first, so that a program which had to be stopped still tells of a broken assertion.
-    for (const order of orders) if (order.kind === "assertions") this.listener.wroteAssertions?.(order.bytes);
+    // These come first, so that a program which had to be stopped still tells of a broken assertion, and of its last calls.
+    for (const order of orders) {
+      if (order.kind === "assertions") this.listener.wroteAssertions?.(order.bytes);
+      else if (order.kind === "logged") this.host.recorder?.logSystemCall?.(order.entry);
+    }
     if (call.kind === "stopped" && call.frames === undefined) throw new ProgramStopped(call.reason);
     this.emitLines("stderr", call.kind === "ended" ? `${stderr}\n` : stderr);
     this.emitLines("stdout", stdout);
@@ -121,7 +125,7 @@ export class GuestProcess implements ProgramProcess {
     for (const order of orders) {
       if (order.kind === "file") void this.performOrder(order);
       else if (order.kind === "refused") this.listener.refused?.(order.feature);
-      else if (order.kind !== "assertions") sockets.perform(order);
+      else if ("fd" in order) sockets.perform(order);
     }
   }
 

@@ -4,6 +4,7 @@
  */
 
 import type { MessagePort } from "node:worker_threads";
+import type { SystemCallEntry } from "../../host/system-call-log.ts";
 import type { Ending, HandlerPanic, Placement } from "../program.ts";
 import type { ErrorCode } from "./calls.ts";
 import type { FileTree } from "./file-tree.ts";
@@ -63,6 +64,7 @@ export type SocketOrder = { readonly fd: number } & (
 export type Order =
   | SocketOrder
   | (FileCall & { readonly ticket: number; readonly delay: number })
+  | { readonly kind: "logged"; readonly entry: SystemCallEntry }
   | { readonly kind: "refused"; readonly feature: string }
   | { readonly kind: "assertions"; readonly bytes: Uint8Array };
 
@@ -102,6 +104,7 @@ export interface Launch<Code = object> {
   /** The names that the program can resolve. The first has the address 10.0.0.1. */
   readonly hosts: readonly string[];
   readonly hostName: string;
+  readonly logsCalls: boolean;
 }
 
 export interface Result {

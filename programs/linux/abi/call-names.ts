@@ -39,16 +39,18 @@ const FROM_424 = `
   futex_waitv set_mempolicy_home_node cachestat fchmodat2 map_shadow_stack futex_wake futex_wait futex_requeue`;
 
 /** These are no calls of Linux, but those of shim/hooks.c. */
-const FROM_5000 = "find_function before_lock before_panic";
+const HOOKS = "find_function before_lock before_panic";
+export const FIRST_HOOK = 5000;
 
 const NUMBERS: ReadonlyMap<string, number> = new Map(
-  Object.entries({ 0: FROM_0, 424: FROM_424, 5000: FROM_5000 }).flatMap(([first, names]) =>
+  Object.entries({ 0: FROM_0, 424: FROM_424, [FIRST_HOOK]: HOOKS }).flatMap(([first, names]) =>
     names
       .trim()
       .split(/\s+/)
       .map((name, index) => [name, Number(first) + index] as const),
   ),
 );
+const NAMES = new Map([...NUMBERS].map(([name, number]) => [number, name]));
 
 export function numberOfCall(name: string): number {
   const number = NUMBERS.get(name);
@@ -57,5 +59,5 @@ export function numberOfCall(name: string): number {
 }
 
 export function nameOfCall(number: number): string {
-  return [...NUMBERS].find(([, each]) => each === number)?.[0] ?? `number ${number}`;
+  return NAMES.get(number) ?? `number ${number}`;
 }

@@ -32,7 +32,7 @@ export class Dispatcher {
   advance(thread: Thread, task: Task<number | void>): void {
     try {
       const step = task.next();
-      if (step.done === true) finish(thread, step.value ?? 0);
+      if (step.done === true) this.finish(thread, step.value ?? 0);
       else thread.wait = step.value;
     } catch (error) {
       this.failCall(thread, error);
@@ -41,12 +41,13 @@ export class Dispatcher {
 
   private beginCall(thread: Thread, { subject, args }: Report): void {
     thread.call = subject;
+    this.kernel.log?.begin(thread, args);
     if (subject !== SCHED_YIELD) thread.yields = 0;
     const call = this.calls.get(subject) ?? stopAtGap(`made the system call ${nameOfCall(subject)}`);
     try {
       const result = call(...args);
       if (typeof result === "object") thread.task = result;
-      else finish(thread, result ?? 0);
+      else this.finish(thread, result ?? 0);
     } catch (error) {
       this.failCall(thread, error);
     }
@@ -56,7 +57,7 @@ export class Dispatcher {
     const code = codeOf(error);
     if (code === undefined) throw error;
     this.kernel.refusals.noteFailure(error);
-    finish(thread, -numberOfError(code));
+    this.finish(thread, -numberOfError(code));
   }
 
   private takeTrap(thread: Thread, { kind, subject, args: [cause = 0, address = 0] }: Report): void {
@@ -73,9 +74,10 @@ export class Dispatcher {
         : `uses more than ${MAX_RESIDENT_GIB} GiB of memory; look for a leak, or shrink its caches`,
     );
   }
-}
 
-function finish(thread: Thread, result: number): void {
-  thread.task = thread.wait = undefined;
-  thread.result = thread.call === NO_CALL ? undefined : result;
+  private finish(thread: Thread, result: number): void {
+    thread.task = thread.wait = undefined;
+    thread.result = thread.call === NO_CALL ? undefined : result;
+    this.kernel.log?.end(thread);
+  }
 }

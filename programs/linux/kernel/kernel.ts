@@ -9,6 +9,7 @@ import { StandardInput } from "../descriptors/standard-streams.ts";
 import type { TcpSocket } from "../descriptors/tcp-socket.ts";
 import type { UnixSocket } from "../descriptors/unix-socket.ts";
 import type { LinuxProgram } from "../linux-program.ts";
+import { CallLog } from "../log/call-log.ts";
 import type { ProcessMemory } from "../sealed/process-memory.ts";
 import { Clocks } from "./clocks.ts";
 import { Files } from "./files/files.ts";
@@ -34,6 +35,8 @@ export class LinuxKernel {
   readonly random: Readonly<Record<"scheduler" | "program", NamedStream>>;
   readonly clocks = new Clocks(this);
   readonly files: Files;
+  /** Defined only for `replay --syscalls`. */
+  readonly log: CallLog | undefined;
   readonly processes = new Processes(this);
   readonly signals = new Signals(this);
   readonly futexes = new Futexes(this);
@@ -53,6 +56,7 @@ export class LinuxKernel {
     const seed = (guest.ask({ kind: "random", length: 8 }) as Uint8Array).join();
     this.guest = guest;
     this.launch = launch;
+    this.log = launch.logsCalls ? new CallLog(guest) : undefined;
     this.random = { scheduler: new NamedStream(`scheduler ${seed}`), program: new NamedStream(`program ${seed}`) };
     this.heldPorts = guest.ask({ kind: "held-ports" }) as HeldPorts | undefined;
     this.files = new Files(this, files);

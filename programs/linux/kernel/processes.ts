@@ -89,6 +89,7 @@ export class Processes {
   end(process: Process, status: number): void {
     if (process.status !== undefined) return;
     process.status = status;
+    this.kernel.log?.noteExit(process, status);
     if (process === this.main) this.endMain(process, status);
     else if ((status & 0x7f) !== 0 && isIn(CRASHING, status)) this.kernel.panics.reportCrash(process, status);
     for (const timer of process.timers.values()) timer.set(NEVER);

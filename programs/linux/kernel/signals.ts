@@ -103,6 +103,7 @@ export class Signals {
     const { signal } = sent;
     const action = process.actionOf(signal);
     if (isIgnored(process, signal)) return;
+    this.kernel.log?.noteSignal(thread, signal);
     // A handler often prints a report and then raises the signal again, from a place that says nothing.
     if (isIn(CRASHING, signal)) process.crashStack ??= unwind(thread);
     if (action.handler !== HANDLER.DEFAULT) this.callHandler(thread, sent, action);
