@@ -11,7 +11,6 @@ interface HuntToTime {
   readonly seed: string;
   readonly runs: string;
   readonly tries: number;
-  readonly keepGoing?: boolean;
   /** The processor time after which the hunt is interrupted. Default: no limit. */
   readonly maxSeconds?: number;
 }
@@ -29,9 +28,8 @@ export interface TimedHunt {
 
 /** Hunts with one worker in a new process. Ends the benchmark if the hunt gives no result. */
 export function timeHunt(hunt: HuntToTime): TimedHunt {
-  const { title, root, folder, design, seed, runs, tries, keepGoing = false, maxSeconds } = hunt;
+  const { title, root, folder, design, seed, runs, tries, maxSeconds } = hunt;
   const words = ["hunt", design, "--seed", seed, "--runs", runs, "--tries", String(tries), "--workers", "1", "--json"];
-  if (keepGoing) words.push("--keep-going");
   const { status, stdout, stderr, seconds } = timeCommand(root, words, folder, maxSeconds);
   if (status === null || stdout === "") refuse(`${title}: ${stderr.trim()}`);
   return { ...(JSON.parse(stdout) as Omit<TimedHunt, "seconds">), seconds };
