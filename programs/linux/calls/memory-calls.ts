@@ -9,7 +9,7 @@ import { TreeFile } from "../descriptors/tree-file.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { MapRequest } from "../kernel/memory/address-space.ts";
 import { PAGE_BYTES, pageUp } from "../kernel/memory/layout.ts";
-import type { Backing } from "../kernel/memory/shared-memory.ts";
+import { refuseWritableMapping, type Backing } from "../kernel/memory/shared-memory.ts";
 import type { SystemCalls, Task } from "../kernel/task.ts";
 
 const MS = { ASYNC: 1, INVALIDATE: 2, SYNC: 4 } as const;
@@ -31,9 +31,8 @@ export function createMemoryCalls(kernel: LinuxKernel): SystemCalls {
       if (!file.canRead || (isChanging && !file.canWrite)) fail("EACCES");
       if (file instanceof ImageFile) return kernel.loader.mapImage(file.image, fixed, length, int(protection), offset);
       if (!(file instanceof TreeFile)) fail("ENODEV");
-      const backing = yield* isChanging
-        ? shareLockTable(kernel, file, offset)
-        : copyFile(kernel, file, offset, request);
+      const isTable = isChanging || (request.isShared && kernel.guest.memory.isLockTable(file.entry));
+      const backing = isTable ? shareLockTable(kernel, file, offset) : yield* copyFile(kernel, file, offset, request);
       return yield* addressSpace.map(backing, request);
     },
     *munmap(address, length) {
@@ -90,14 +89,9 @@ function* copyFile(
  * Stores into a mapping do not reach its file. That suits only memory which is rebuilt after a crash, as LMDB's and
  * SQLite's tables of locks are. Their users lock a byte of the file first, to learn whether anybody else is alive.
  */
-function* shareLockTable(kernel: LinuxKernel, file: TreeFile, position: number): Task<Backing> {
-  const inode = yield* file.findInode();
-  if (!kernel.locks.isPartLocked(inode)) refuseWritableMapping(file.path);
+function shareLockTable(kernel: LinuxKernel, file: TreeFile, position: number): Backing {
+  if (!kernel.locks.isPartLocked(file)) refuseWritableMapping(file.path);
   kernel.refusals.note({ feature: "a writable mapping that reaches its file", remedy: undefined });
-  const offset = kernel.guest.memory.reserveLockTable(inode) + position;
+  const offset = kernel.guest.memory.reserveLockTable(file.entry) + position;
   return { kind: "lock table", offset, users: 0, sync: () => refuseWritableMapping(file.path), *release() {} };
-}
-
-function refuseWritableMapping(name: string): never {
-  return stopAtGap(`mapped ${name} shared and writable`, "configure it to use write calls");
 }

@@ -7,6 +7,7 @@ import { FLOCK, O, SEEK } from "../abi/flags.ts";
 import { has } from "../abi/words.ts";
 import { toDescriptorFlags } from "../kernel/files/open-flags.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
+import { refuseWritableMapping } from "../kernel/memory/shared-memory.ts";
 import type { Process } from "../kernel/process.ts";
 import { tolerate, waitUninterruptibly, type Task } from "../kernel/task.ts";
 import { Description, type Transfer } from "./description.ts";
@@ -46,7 +47,10 @@ export class TreeFile extends Description {
   ): Task<Awaited<ReturnType<OpenFiles[Method]>>> {
     // The simulator may have given the handle to another file.
     if (this.isClosed) fail("EBADF");
-    if (method === "read" || method === "sync") this.kernel.refusals.noteWork();
+    if (method === "read" || method === "sync") {
+      if (this.kernel.guest.memory.isLockTable(this.entry)) refuseWritableMapping(this.path);
+      this.kernel.refusals.noteWork();
+    }
     this.callsUnderWay++;
     try {
       return yield* this.kernel.files.call(
@@ -115,7 +119,7 @@ export class TreeFile extends Description {
   *truncate(size: number): Task {
     if (!this.canWrite) fail("EINVAL");
     yield* this.call("truncate", size);
-    if (this.kernel.guest.memory.hasLockFiles) this.kernel.guest.memory.truncateLockFile(yield* this.findInode(), size);
+    this.kernel.guest.memory.truncateLockTable(this.entry, size);
   }
 
   /**

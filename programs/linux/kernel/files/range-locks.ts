@@ -61,8 +61,8 @@ export class RangeLocks {
     yield* this.change({ owner, file, inode, type: LOCK_TYPE.NONE, start: 0, end: Infinity }, false);
   }
 
-  isPartLocked(inode: number): boolean {
-    return this.held.some((lock) => lock.inode === inode && lock.end !== Infinity);
+  isPartLocked({ entry }: TreeFile): boolean {
+    return this.held.some(({ file, end }) => file.entry.inode === entry.inode && end !== Infinity);
   }
 
   private findConflict({ owner, inode, type, start, end }: RangeLock): RangeLock | undefined {

@@ -1,5 +1,6 @@
+import type { TreeEntry } from "../../../process/file-tree.ts";
 import type { GuestMemory } from "../../../process/thread/guest.ts";
-import { fail } from "../../abi/errors.ts";
+import { fail, stopAtGap } from "../../abi/errors.ts";
 import type { MemoryFile, SealedProcess } from "../../sealed/sealed-process.ts";
 import type { Task } from "../task.ts";
 import { LAYOUT, pageUp } from "./layout.ts";
@@ -31,7 +32,7 @@ export class SharedMemory implements GuestMemory {
   private readonly holder: SealedProcess;
   private readonly file: MemoryFile;
   /** The offsets of the tables of locks by the inodes of their files. */
-  private readonly lockTables = new Map<number, number>();
+  private readonly lockTables = new Map<TreeEntry["inode"], number>();
   private used = 0;
 
   constructor(template: SealedProcess) {
@@ -42,10 +43,6 @@ export class SharedMemory implements GuestMemory {
   /** The descriptor by which the processes map it. */
   get fd(): number {
     return this.file.fd;
-  }
-
-  get hasLockFiles(): boolean {
-    return this.lockTables.size > 0;
   }
 
   close(): void {
@@ -85,15 +82,23 @@ export class SharedMemory implements GuestMemory {
     };
   }
 
+  isLockTable({ inode }: TreeEntry): boolean {
+    return this.lockTables.has(inode);
+  }
+
   /** Returns the offset of the memory that all mappings of a file share. */
-  reserveLockTable(inode: number): number {
+  reserveLockTable({ inode }: TreeEntry): number {
     const offset = this.lockTables.get(inode) ?? this.reserve(LOCK_TABLE_ROOM);
     this.lockTables.set(inode, offset);
     return offset;
   }
 
-  truncateLockFile(inode: number, size: number): void {
+  truncateLockTable({ inode }: TreeEntry, size: number): void {
     const offset = this.lockTables.get(inode);
     if (offset !== undefined && size < LOCK_TABLE_ROOM) this.clear(offset + size, LOCK_TABLE_ROOM - size);
   }
+}
+
+export function refuseWritableMapping(name: string): never {
+  return stopAtGap(`mapped ${name} shared and writable`, "configure it to use write calls");
 }

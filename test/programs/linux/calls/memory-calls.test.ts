@@ -84,3 +84,11 @@ test("a program that syncs a table of locks relies on what is not simulated", as
   });
   await expect(run).rejects.toThrow("mapped /data/table shared and writable");
 });
+
+test.each(["fsync", "read"])("%s on the file of such a table ends the run too", async (call) => {
+  const run = runScript(function* (main) {
+    yield* mapLockTable(main, "table");
+    yield* main.call(call, yield* main.call("open", "table", O.RDWR), Buffer.alloc(1), 1);
+  });
+  await expect(run).rejects.toThrow("mapped /data/table shared and writable");
+});
