@@ -17,6 +17,7 @@ test.each([
   ["late-add", "a group refuses a request to add a replica that arrives after the move was given up"],
   ["copies-to-full-disk", "a leader releases its log although one copy after the other fails on a member's full disk"],
   ["renewal-after-promotion", "a replica of a shared disk survives a promotion while the renewal of its leases waits"],
+  ["promotion-during-start", "a node that is promoted while it chooses its role reports no success as a replica"],
 ])("%s: %s", async (name) => {
   const { verdict, findings, faults } = await runCase(name);
   expect(findings).toEqual([]);

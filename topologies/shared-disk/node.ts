@@ -102,7 +102,9 @@ export class SharedDiskNode implements TopologyNode {
     const { host } = this.context;
     while (!host.stop.requested) {
       try {
-        await this.takeRole(await this.nextRole());
+        const role = await this.nextRole();
+        // A promotion may arrive while the choice waits for the disk. A replica must not report it as done.
+        if (this.promotion === undefined || role instanceof Primary) await this.takeRole(role);
       } catch (error) {
         const reason = explain(error);
         if (reason === undefined) throw error;
