@@ -1,5 +1,6 @@
 /** Prints the arguments of system calls in the notation of strace. */
 
+import { encodePath } from "../abi/file-names.ts";
 import { FLOCK, MAP, MSG, O, POLL, PROT, SEEK } from "../abi/flags.ts";
 import { isIn, LAST_SIGNAL, nameOfSignal } from "../abi/signals.ts";
 import { decodeInternetAddress, FAMILY, SOCKET_TYPE } from "../abi/socket-address.ts";
@@ -45,7 +46,7 @@ const INPUTS = {
   mode: ({ value }) => formatMode(value),
   createMode: ({ value, previous }) => (has(previous, O.CREAT | O.TMPFILE) ? formatMode(value) : undefined),
   directory: ({ value }) => (int(value) === AT_FDCWD ? "AT_FDCWD" : String(int(value))),
-  path: ({ value, memory }) => quote(Buffer.from(memory.readText(value))),
+  path: ({ value, memory }) => quote(encodePath(memory.readText(value))),
   bytes: ({ value, next, memory }) => formatBytes(memory, value, next),
   vectors: (argument) => formatVectors(argument, Infinity),
   address: (argument) => formatAddress(argument, int(argument.next)),
@@ -159,7 +160,7 @@ function formatVectors(argument: Argument, filled: number): string {
 function formatAddress({ value, memory }: Argument, length: number): string {
   const family = memory.read(value, 2).readUInt16LE();
   if (family === FAMILY.UNIX && length > 2)
-    return `{sa_family=AF_UNIX, sun_path=${quote(Buffer.from(memory.readText(value + 2)))}}`;
+    return `{sa_family=AF_UNIX, sun_path=${quote(encodePath(memory.readText(value + 2)))}}`;
   if (family !== FAMILY.INET) return `{sa_family=${nameValue("AF_", FAMILY, family)}}`;
   const { ip, port } = decodeInternetAddress(memory.read(value, 16));
   return `{sa_family=AF_INET, sin_port=htons(${port}), sin_addr=inet_addr("${ip}")}`;
