@@ -16,6 +16,8 @@ const THREADS = "runs on a real thread, for which the simulation does not wait; 
 const EXIT = "would end Faultline itself; throw an error to crash the node";
 
 const ALL = /^[a-z]/;
+/** The native functions behind `readSync` and `writeSync`, which each system call of a native program uses several times. */
+const TRANSFERS = ["read", "writeBuffer"];
 
 interface RefusedFunctions {
   readonly module: string;
@@ -82,7 +84,9 @@ export function refuseRealIo(kernel: Kernel): (() => void)[] {
   const files = nodeBinding("fs");
   const native = Object.keys(files).filter((name) => ALL.test(name));
   return [
-    ...native.map((name) => refuse(files, name, `fs.${name}`, FILES)),
+    ...native.map((name) =>
+      TRANSFERS.includes(name) ? refuseTransfer(files, name) : refuse(files, name, `fs.${name}`, FILES),
+    ),
     refuse(nodeBinding("spawn_sync"), "spawn", "child_process.spawnSync", PROCESSES),
     refuse(globalThis, "fetch", "fetch", NETWORK),
     refuse(process, "exit", "process.exit", EXIT),
@@ -92,15 +96,38 @@ export function refuseRealIo(kernel: Kernel): (() => void)[] {
 
 function refuse(object: object, name: string, label: string, reason: string): () => void {
   function handle(original: AnyMethod, self: unknown, args: unknown[]): unknown {
-    const called = nameCall(callersOf(handle, FRAMES), label);
-    if (called === undefined) return original.apply(self, args);
-    const error = new StrictModeError(called, reason);
-    // Crash the node first: code that reads a file usually catches errors, and would take this for a missing file.
-    const task = running?.current;
-    task?.incarnation.fail(task, error);
-    throw error;
+    checkCallers(callersOf(handle, FRAMES), label, reason);
+    return original.apply(self, args);
   }
-  return replaceMethod(object, name, handle, () => running?.guard.active === true && !isOwnTransfer());
+  return replaceMethod(object, name, handle, isGuarded);
+}
+
+/** Does what {@link refuse} does, without the cost of a proxy. */
+function refuseTransfer(files: object, name: string): () => void {
+  const original = Reflect.get(files, name) as AnyMethod;
+  function transfer(this: unknown, ...args: unknown[]): unknown {
+    if (isGuarded()) checkCallers(callersOf(transfer, FRAMES), `fs.${name}`, FILES);
+    return original.apply(this, args);
+  }
+  Reflect.set(files, name, transfer);
+  return () => {
+    if (Reflect.get(files, name) === transfer) Reflect.set(files, name, original);
+  };
+}
+
+function isGuarded(): boolean {
+  return !isOwnTransfer() && running?.guard.active === true;
+}
+
+/** @throws StrictModeError if the user's code has made the call */
+function checkCallers(callers: readonly NodeJS.CallSite[], label: string, reason: string): void {
+  const called = nameCall(callers, label);
+  if (called === undefined) return;
+  const error = new StrictModeError(called, reason);
+  // Crash the node first: code that reads a file usually catches errors, and would take this for a missing file.
+  const task = running?.current;
+  task?.incarnation.fail(task, error);
+  throw error;
 }
 
 /** Names the function of Node that the user's code called; undefined if the caller is Faultline or Node's loader. */

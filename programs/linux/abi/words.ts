@@ -8,18 +8,26 @@ const LARGEST_UPPER = 2 ** 20;
  * may have anything in its upper half.
  */
 export function getWord(bytes: Buffer, at: number): number {
-  const upper = Math.max(-LARGEST_UPPER, Math.min(bytes.readInt32LE(at + 4), LARGEST_UPPER));
-  return upper * HALF + bytes.readUInt32LE(at);
+  return joinHalves(bytes.readInt32LE(at), bytes.readInt32LE(at + 4));
+}
+
+export function joinHalves(lower: number, upper: number): number {
+  return (upper === 0 ? 0 : Math.max(-LARGEST_UPPER, Math.min(upper, LARGEST_UPPER)) * HALF) + (lower >>> 0);
+}
+
+export function upperHalfOf(value: number): number {
+  return (value - (value >>> 0)) / HALF;
 }
 
 export function setWord(bytes: Buffer, at: number, value: number): void {
-  bytes.writeUInt32LE(value >>> 0, at);
-  bytes.writeInt32LE(Math.floor(value / HALF) | 0, at + 4);
+  setInt(bytes, at, value);
+  setInt(bytes, at + 4, upperHalfOf(value));
 }
 
 export function packWords(...values: (number | bigint)[]): Buffer {
-  const bytes = Buffer.alloc(8 * values.length);
-  for (const [index, value] of values.entries()) {
+  const bytes = Buffer.allocUnsafe(8 * values.length);
+  for (let index = 0; index < values.length; index++) {
+    const value = values[index] as number | bigint;
     if (typeof value === "bigint") bytes.writeBigUInt64LE(BigInt.asUintN(64, value), 8 * index);
     else setWord(bytes, 8 * index, value);
   }
@@ -27,7 +35,17 @@ export function packWords(...values: (number | bigint)[]): Buffer {
 }
 
 export function packInts(...values: number[]): Buffer {
-  return Buffer.from(Int32Array.from(values).buffer);
+  const bytes = Buffer.allocUnsafe(4 * values.length);
+  for (let index = 0; index < values.length; index++) setInt(bytes, 4 * index, values[index] as number);
+  return bytes;
+}
+
+/** The checks of Buffer's own method take several times as long as this. */
+function setInt(bytes: Buffer, at: number, value: number): void {
+  bytes[at] = value;
+  bytes[at + 1] = value >> 8;
+  bytes[at + 2] = value >> 16;
+  bytes[at + 3] = value >> 24;
 }
 
 /** Splits an array of structs. */

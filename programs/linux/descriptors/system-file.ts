@@ -82,7 +82,9 @@ export class ImageFile extends ReadOnlyFile {
   }
 
   protected readAt(position: number, length: number): Uint8Array {
-    return readRange(this.image.path, position, Math.min(length, this.size));
+    const { head, path } = this.image;
+    if (position + length <= head.length) return head.subarray(position, position + length);
+    return readRange(path, position, Math.min(length, this.size));
   }
 }
 

@@ -6,6 +6,7 @@ import { splitRecords } from "../abi/words.ts";
 export const ELF_MAGIC = "\u007FELF";
 
 const HEADER_BYTES = 64;
+const HEAD_BYTES = 1024;
 export const PROGRAM_HEADER_BYTES = 56;
 const CLASS_64 = 2;
 const X86_64 = 62;
@@ -29,6 +30,8 @@ export interface Image {
   readonly size: number;
   /** Changes whenever the file does. */
   readonly version: string;
+  /** The first bytes of the file, which the dynamic loader reads at each start. */
+  readonly head: Uint8Array;
   readonly isRelocatable: boolean;
   readonly entry: number;
   readonly headersOffset: number;
@@ -102,6 +105,7 @@ function parseImage(path: string, stats: Stats): Image | undefined {
     path,
     size: stats.size,
     version: versionOf(stats),
+    head: readRange(path, 0, HEAD_BYTES),
     isRelocatable: type === TYPE.SHARED,
     entry: readWord(header, 24),
     headersOffset,

@@ -4,6 +4,7 @@ import { decodePath } from "../abi/file-names.ts";
 import { getWord, packInts, packWords } from "../abi/words.ts";
 import { PAGE_BYTES } from "../kernel/memory/layout.ts";
 
+const USUAL_PATH = 128;
 const LONGEST_PATH = 4096;
 
 /** Reads the arguments of calls from a sealed process, and writes their results. A bad address fails with EFAULT. */
@@ -55,7 +56,7 @@ export class ProcessMemory {
 
   /** Reads a string page by page, because the page after its end may be missing. */
   readText(at: number): string {
-    let bytes = Buffer.alloc(0);
+    let bytes = this.read(at, Math.min(USUAL_PATH, PAGE_BYTES - (at % PAGE_BYTES)));
     while (!bytes.includes(0)) {
       if (bytes.length >= LONGEST_PATH) fail("ENAMETOOLONG");
       const next = at + bytes.length;

@@ -1,12 +1,12 @@
 /** The messages between the simulator and shim/traps.c. Each is ten words of 64 bits. */
 
-import { getWord, setWord } from "../abi/words.ts";
+import { joinHalves, upperHalfOf } from "../abi/words.ts";
 
-export const ORDER = { RESUME: 0, FORK: 1, PERFORM: 2, END: 3 } as const;
+export const ORDER = { RESUME: 0, FORK: 1, PERFORM: 2, END: 3, PREPARE: 4 } as const;
 export const REPORT = { CALL: 0, DONE: 1, FAULT: 2, SPIN: 3, BUSY: 4, FULL: 5 } as const;
 export const REPORT_BYTES = 80;
 
-const FIRST_VALUE = 24;
+const FIRST_VALUE = 3;
 
 /** How to reach a sealed process of the real machine. */
 export interface SealedAddress {
@@ -34,23 +34,32 @@ export interface Clocks {
   readonly wallOffset: bigint;
 }
 
-export function encodeOrder(into: Buffer, kind: number, values: readonly number[], clocks?: Clocks): void {
-  setWord(into, 0, kind);
-  setWord(into, 8, clocks?.now ?? 0);
-  into.writeBigInt64LE(clocks?.wallOffset ?? 0n, 16);
-  for (let index = 0; index < 7; index++) setWord(into, FIRST_VALUE + 8 * index, values[index] ?? 0);
-}
+/** Room for one message, which is used again and again. Typed arrays are much quicker than the methods of Buffer. */
+export class Message {
+  readonly bytes = new Uint8Array(REPORT_BYTES);
+  private readonly halves = new Int32Array(this.bytes.buffer);
+  private readonly words = new BigInt64Array(this.bytes.buffer);
 
-export function decodeReport(bytes: Buffer): Report {
-  const args: number[] = [];
-  for (let at = FIRST_VALUE + 8; at < REPORT_BYTES; at += 8) args.push(getWord(bytes, at));
-  return {
-    kind: getWord(bytes, 0),
-    now: getWord(bytes, 8),
-    ip: getWord(bytes, 16),
-    subject: getWord(bytes, FIRST_VALUE),
-    args,
-  };
+  setOrder(kind: number, values: readonly number[], clocks?: Clocks): void {
+    this.set(0, kind);
+    this.set(1, clocks?.now ?? 0);
+    this.words[2] = clocks?.wallOffset ?? 0n;
+    for (let index = 0; index < values.length; index++) this.set(FIRST_VALUE + index, values[index] as number);
+  }
+
+  getReport(): Report {
+    const args = [this.get(4), this.get(5), this.get(6), this.get(7), this.get(8), this.get(9)];
+    return { kind: this.get(0), now: this.get(1), ip: this.get(2), subject: this.get(FIRST_VALUE), args };
+  }
+
+  private set(word: number, value: number): void {
+    this.halves[2 * word] = value;
+    this.halves[2 * word + 1] = upperHalfOf(value);
+  }
+
+  private get(word: number): number {
+    return joinHalves(this.halves[2 * word] as number, this.halves[2 * word + 1] as number);
+  }
 }
 
 /** Reads the report that announces a new process. */

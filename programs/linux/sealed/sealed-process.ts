@@ -6,8 +6,7 @@ import { numberOfCall } from "../abi/call-names.ts";
 import { ProcessMemory } from "./process-memory.ts";
 import {
   decodeAddress,
-  decodeReport,
-  encodeOrder,
+  Message,
   ORDER,
   REPORT_BYTES,
   type Clocks,
@@ -19,7 +18,8 @@ import { Registers, THREAD_BYTES } from "./registers.ts";
 /** The calls that the simulator makes through the shim. shim/seal.c allows each of them. */
 type RealCall = "mmap" | "munmap" | "mprotect" | "madvise" | "memfd_create" | "ftruncate" | "fallocate";
 
-const LOST = "has lost its real process, which was killed from outside or has broken its seal";
+const LOST =
+  "has lost its real process, which was killed from outside, could not map a library, or has broken its seal";
 
 /** A sparse file in real memory, which a sealed process and its later children can map. */
 export interface MemoryFile {
@@ -33,7 +33,9 @@ export interface MemoryFile {
 export class SealedProcess {
   readonly memory: ProcessMemory;
   private readonly address: SealedAddress;
-  private readonly message = Buffer.alloc(REPORT_BYTES);
+  private readonly message = new Message();
+  /** Orders that travel with the next one. */
+  private readonly prepared: Uint8Array[] = [];
   private readonly fds: { readonly orders: number; readonly reports: number; readonly memory: number };
 
   constructor(address: SealedAddress) {
@@ -56,6 +58,12 @@ export class SealedProcess {
   /** Returns the result of the real kernel, which is a negated error number if the call fails. */
   perform(call: RealCall, ...args: number[]): number {
     return this.ask(ORDER.PERFORM, [numberOfCall(call), ...args]).subject;
+  }
+
+  /** Makes a call before the next order, which saves a round trip. If the call fails, the process ends. */
+  prepare(call: RealCall, ...args: number[]): void {
+    this.message.setOrder(ORDER.PREPARE, [numberOfCall(call), ...args]);
+    this.prepared.push(this.message.bytes.slice());
   }
 
   fork(): SealedProcess {
@@ -91,14 +99,16 @@ export class SealedProcess {
 
   private ask(kind: number, values: readonly number[], clocks?: Clocks): Report {
     this.send(kind, values, clocks);
-    if (readOwn(this.fds.reports, this.message, null) === REPORT_BYTES) return decodeReport(this.message);
+    if (readOwn(this.fds.reports, this.message.bytes, null) === REPORT_BYTES) return this.message.getReport();
     throw new ProgramStopped(LOST);
   }
 
   private send(kind: number, values: readonly number[], clocks?: Clocks): void {
-    encodeOrder(this.message, kind, values, clocks);
+    const { message, prepared } = this;
+    message.setOrder(kind, values, clocks);
+    const bytes = prepared.length === 0 ? message.bytes : Buffer.concat([...prepared.splice(0), message.bytes]);
     try {
-      writeOwn(this.fds.orders, this.message, null);
+      writeOwn(this.fds.orders, bytes, null);
     } catch (error) {
       // The process has ended, which reading its report shows.
       if ((error as NodeJS.ErrnoException).code !== "EPIPE") throw error;

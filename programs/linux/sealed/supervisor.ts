@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { buffer, text } from "node:stream/consumers";
-import { decodeAddress, decodeReport, REPORT_BYTES, type SealedAddress } from "./protocol.ts";
+import { decodeAddress, Message, REPORT_BYTES } from "./protocol.ts";
 import { SealedProcess } from "./sealed-process.ts";
 
 /** The process of shim/supervisor.c, which is the parent of all sealed processes of a run. */
@@ -24,7 +24,7 @@ export async function startSupervisor(path: string, heldPaths: readonly string[]
     });
   });
   const [greeting, complaint] = await Promise.all([buffer(child.stdout), text(child.stderr)]);
-  const template = greeting.length === REPORT_BYTES ? attach(decodeAddress(decodeReport(greeting))) : undefined;
+  const template = greeting.length === REPORT_BYTES ? attach(greeting) : undefined;
   const close = (): Promise<void> => {
     if (typeof template === "object") template.end();
     child.stdin.destroy();
@@ -39,9 +39,11 @@ export async function startSupervisor(path: string, heldPaths: readonly string[]
   };
 }
 
-function attach(address: SealedAddress): SealedProcess | string {
+function attach(greeting: Uint8Array): SealedProcess | string {
+  const message = new Message();
+  message.bytes.set(greeting);
   try {
-    return new SealedProcess(address);
+    return new SealedProcess(decodeAddress(message.getReport()));
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     return `the memory of its process cannot be reached (${code}); mount /proc, and set kernel.yama.ptrace_scope to 0 or 1`;

@@ -13,7 +13,7 @@
 #include <ucontext.h>
 
 // The protocol. ../sealed/sealed-process.ts and ../sealed/registers.ts have the same numbers and layouts.
-enum { RESUME, FORK, PERFORM, END };
+enum { RESUME, FORK, PERFORM, END, PREPARE };
 enum { CALL, DONE, FAULT, SPIN, BUSY, FULL };
 struct order { long kind, now, wall_offset, values[7]; };
 struct report { long kind, now, ip, values[7]; };
@@ -102,6 +102,7 @@ static void follow_orders(ucontext_t *context) {
     if (order.kind == FORK) fork_process();
     if (order.kind == PERFORM)
       send_report(pipes.reports[1], DONE, (long[7]){gate(v[0], v[1], v[2], v[3], v[4], v[5], v[6])});
+    if (order.kind == PREPARE && gate(v[0], v[1], v[2], v[3], v[4], v[5], v[6]) < 0) break;
     if (order.kind != RESUME) continue;
     now = order.now, wall_offset = order.wall_offset, busy_ticks = clock_readings = 0;
     if (v[1]) threads[v[0]].registers[REG_RAX] = v[2];

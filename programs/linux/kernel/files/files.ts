@@ -18,6 +18,8 @@ import { isExclusive, toOpenArguments } from "./open-flags.ts";
 import { isSystemPath, openSystemFile } from "./system-files.ts";
 
 export const CURRENT_DIRECTORY = -100;
+/** An empty name, or one that may be "." or "..". */
+const UNUSUAL_PART = /\/(\.|\/|$)/;
 
 /**
  * The paths of a machine. Most lead into the tree of ../../../process/file-tree.ts, which has the disk, /tmp and the
@@ -55,6 +57,8 @@ export class Files {
   resolve(directory: number, name: string, follow: boolean): TreeEntry {
     const { process, loader } = this.kernel;
     if (name === "") fail("ENOENT");
+    // The tree would only fail for these, and each start opens hundreds.
+    if (this.isSystem(name) && !UNUSUAL_PART.test(name)) return { path: name };
     const isInCwd = name.startsWith("/") || int(directory) === CURRENT_DIRECTORY;
     const start = isInCwd ? process.cwd : (process.descriptors.findAny(directory).entry ?? fail("ENOTDIR"));
     try {

@@ -12,7 +12,7 @@ import type { LinuxKernel } from "../kernel.ts";
 import { LIBRARY_FOLDER, OWN_FOLDER } from "../memory/loader.ts";
 import { SYSTEM_TEXTS } from "./system-texts.ts";
 
-const ROOTS = ["/proc", "/sys", "/dev", OWN_FOLDER];
+const ROOTS = new RegExp(`^(/proc|/sys|/dev|${OWN_FOLDER})(/|$)`);
 /** The dynamic loader asks for these at each start. Answering here saves the simulator two turns. */
 const LOADER_SETTINGS = ["/etc/ld.so.preload", "/etc/ld.so.cache"];
 const STREAMS = ["/dev/stdin", "/dev/stdout", "/dev/stderr"];
@@ -25,8 +25,7 @@ const DEVICES: Readonly<Record<string, DeviceDriver>> = {
 
 /** Whether a path can only be a system file. */
 export function isSystemPath({ launch }: LinuxKernel, path: string): boolean {
-  const isWithin = (folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
-  return (ROOTS.some(isWithin) && !isWithin(launch.mountPoint)) || LOADER_SETTINGS.includes(path);
+  return ROOTS.test(path) ? !`${path}/`.startsWith(`${launch.mountPoint}/`) : LOADER_SETTINGS.includes(path);
 }
 
 /** Returns undefined if there is no such file. */
@@ -54,22 +53,32 @@ export function readSystemLink(kernel: LinuxKernel, given: string): string | und
 }
 
 function toOwnPath({ process }: LinuxKernel, path: string): string {
-  return posix.resolve(path).replace(new RegExp(`^/proc/${process.id}(?=/|$)`), "/proc/self");
+  return posix
+    .resolve(path)
+    .replace(/^\/proc\/\d+(?=\/|$)/, (folder) => (folder === `/proc/${process.id}` ? "/proc/self" : folder));
 }
 
 function openReadOnly(kernel: LinuxKernel, path: string): Description | undefined {
-  const { loader, process } = kernel;
+  const { loader } = kernel;
   const describe = SYSTEM_TEXTS[path];
   if (describe !== undefined) return new TextFile(kernel, path, describe(kernel));
   const image = loader.findImage(path === "/proc/self/exe" ? loader.programPath : path);
   if (image !== undefined) return new ImageFile(kernel, path, image);
-  const all = [
-    ...Object.keys({ ...SYSTEM_TEXTS, ...DEVICES }),
-    ...[...kernel.launch.module.libraries.keys()].map((name) => `${LIBRARY_FOLDER}/${posix.basename(name)}`),
+  const below = listCandidates(kernel, path)
+    .filter((each) => each.startsWith(`${path}/`))
+    .map((each) => each.slice(path.length + 1));
+  return below.length === 0 ? undefined : new SystemDirectory(kernel, path, below);
+}
+
+/** Returns the files that may lie below a path. */
+function listCandidates({ loader, process }: LinuxKernel, path: string): string[] {
+  if (path.startsWith(`${LIBRARY_FOLDER}/`)) return [];
+  return [
+    ...Object.keys(SYSTEM_TEXTS),
+    ...Object.keys(DEVICES),
+    ...[...loader.program.libraries.keys()].map((name) => `${LIBRARY_FOLDER}/${posix.basename(name)}`),
     loader.programPath,
     ...process.descriptors.numbers.map((fd) => `/proc/self/fd/${fd}`),
     ...process.threads.map(({ id }) => `/proc/self/task/${id}`),
   ];
-  const below = all.filter((each) => each.startsWith(`${path}/`)).map((each) => each.slice(path.length + 1));
-  return below.length === 0 ? undefined : new SystemDirectory(kernel, path, below);
 }

@@ -33,6 +33,9 @@ export interface LoadedImage {
 /** Does what execve does, but with fixed addresses, seeded random bytes and no vDSO. Also serves the dynamic loader. */
 export class Loader {
   readonly program: LinuxProgram;
+  /** Some programs, such as Redis, decide by this name what to be. */
+  readonly programName: string;
+  readonly programPath: string;
   readonly loaded: LoadedImage[] = [];
   private readonly kernel: LinuxKernel;
   private readonly openedLater = new Map<string, Image | undefined>();
@@ -41,15 +44,8 @@ export class Loader {
   constructor(kernel: LinuxKernel, program: LinuxProgram) {
     this.kernel = kernel;
     this.program = program;
-  }
-
-  /** Some programs, such as Redis, decide by this name what to be. */
-  get programName(): string {
-    return basename(this.program.executable.path);
-  }
-
-  get programPath(): string {
-    return `${OWN_FOLDER}/bin/${this.programName}`;
+    this.programName = basename(program.executable.path);
+    this.programPath = `${OWN_FOLDER}/bin/${this.programName}`;
   }
 
   /** Whether the current call comes from the dynamic loader. With musl, that is the whole C library. */
@@ -90,6 +86,8 @@ export class Loader {
     if (libraries.has(name) || !this.isCalling) return libraries.get(name);
     // With musl, every call seems to come from the dynamic loader, so the path must look like that of a library too.
     if (!LIBRARY_NAME.test(name) || this.kernel.files.isOnDisk(path)) return undefined;
+    // Our own folder is not on the real disk. The dynamic loader tries many subfolders of it.
+    if (name.startsWith(`${OWN_FOLDER}/`)) return undefined;
     if (!this.openedLater.has(name)) this.openedLater.set(name, findLibrary(name, libraryFolders));
     return this.openedLater.get(name);
   }
@@ -107,8 +105,13 @@ export class Loader {
     if (fixed === undefined) this.loaded.push({ image, bias: address - pageDown(image.segments[0]?.address ?? 0) });
     const { sealed } = this.kernel.process;
     const held = this.program.heldPaths.indexOf(image.path);
-    if (held >= 0)
-      return sealed.perform("mmap", address, length, protection, MAP.PRIVATE | MAP.FIXED, FIRST_HELD_FD + held, offset);
+    if (held >= 0) {
+      const args = [address, length, protection, MAP.PRIVATE | MAP.FIXED, FIRST_HELD_FD + held, offset];
+      if (!this.isCalling || !this.isStarting) return sealed.perform("mmap", ...args);
+      // The dynamic loader is alone, and could not do without the mapping.
+      sealed.prepare("mmap", ...args);
+      return address;
+    }
     this.mapZeros(address, length, PROT.READ | PROT.WRITE);
     sealed.memory.write(address, readRange(image.path, offset, pageUp(length)));
     sealed.perform("mprotect", address, length, protection);

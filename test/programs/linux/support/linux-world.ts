@@ -17,6 +17,7 @@ const EXECUTABLE: Image = {
   path: "/scripted",
   size: 0,
   version: "",
+  head: new Uint8Array(),
   isRelocatable: true,
   entry: 0,
   headersOffset: 0,

@@ -56,6 +56,10 @@ export class ScriptedProcess implements Pick<SealedProcess, keyof SealedProcess>
     return call === "mmap" ? address : 0;
   }
 
+  prepare(call: string, ...args: number[]): void {
+    this.perform(call, ...args);
+  }
+
   fork(): SealedProcess {
     this.code.processes++;
     return new ScriptedProcess(this.code, this).asSealed;
