@@ -19,13 +19,13 @@ export const SAVE = {
   asynchronous: "await promisify(fs.writeFile)(log, line); await promisify(fs.fsync)(log); answer();",
 };
 
-/** Returns a store with a log of JSON lines, in CommonJS. `start` runs before it listens. */
+/** Returns a store with a log of JSON lines, in CommonJS. It skips holes. `start` runs before it listens. */
 export function storeSource({ save = SAVE.synchronous, start = "" } = {}): string {
   return `
     const fs = require("node:fs"), { promisify } = require("node:util");
     const log = fs.openSync("/data/log", "a+"), data = new Map();
     fs.fsyncSync(fs.openSync("/data"));
-    for (const line of fs.readFileSync(log, "utf8").split("\\n")) try { data.set(...JSON.parse(line)); } catch {}
+    for (const line of fs.readFileSync(log, "utf8").split(/[\\n\\0]/)) try { data.set(...JSON.parse(line)); } catch {}
     ${start};
     require("node:http").createServer(async function handle(request, response) {
       const key = request.url;
