@@ -1,7 +1,13 @@
 // @module-tag slow
 import { expect, test } from "vitest";
+import { thisThread } from "../../../../cases/plan-runner.ts";
+import { checkedTopology } from "../../../../loading/load-topology.ts";
 import type { ServerOptions } from "../../../../programs/server/index.ts";
 import type { Fault } from "../../../../runs/faults/fault.ts";
+import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
+import { runPlanOn } from "../../../../runs/run.ts";
+import { surveyDesign } from "../../../../scenarios/design-survey.ts";
+import { storageFaultsOf } from "../../../../scenarios/storage-faults/scenario.ts";
 import { COMMON_FAULTS, tolerates } from "../../../../topologies/fault-model.ts";
 import { designOf, fault, run, SAVE, storeSource } from "../../node/hosted/support.ts";
 
@@ -18,6 +24,20 @@ function dropPages(store: Parameters<typeof storeSource>[0], options: Partial<Se
 
 test("a server that repeats a failed sync loses an acknowledged write", async () => {
   expect((await dropPages({ save: RETRIES })).kinds).toContain("lost-write");
+});
+
+test("some plans of storage-faults drop pages, and show that loss", async () => {
+  const design = checkedTopology("store", designOf(storeSource({ save: RETRIES })));
+  const scenario = storageFaultsOf(design, await surveyDesign(design, thisThread));
+  const plans = Array.from({ length: 20 }, (_, seed) => drawPlan(scenario, "store", seed));
+  const dropping = plans.filter(({ faults }) =>
+    faults.some(({ fault: each }) => "mode" in each && each.mode === "marked-clean"),
+  );
+  const kinds: string[] = [];
+  for (const plan of dropping)
+    kinds.push(...(await runPlanOn(design, plan, thisThread)).findings.map(({ kind }) => kind));
+  expect(kinds).toContain("lost-write");
+  expect(dropping.length).toBeLessThan(plans.length / 2);
 });
 
 test.each<Partial<ServerOptions>>([{ failedSync: "stays-dirty" }, { faultModel: tolerates("kill") }])(

@@ -50,3 +50,12 @@ test("the commands of a call share one connection, and each gets its own reply",
 test("a command with a missing word is the adapter's mistake", async () => {
   await expect(ask("", ({ redis }) => redis("GET", undefined as never))).rejects.toThrow("redis takes strings");
 });
+
+test("a reply in the adapter's own protocol is quoted whole, although it came in pieces", async () => {
+  const { call } = await ask("OK\n", async ({ connect }) => {
+    const server = await connect();
+    await server.write("SET k v\n");
+    return await server.readLine();
+  });
+  expect(call.describe()).toBe("SET k v → OK");
+});
