@@ -1,4 +1,4 @@
-/** The calls for clocks, sleeps and timers. shim/local-calls.c answers the usual readings of a clock. */
+/** The calls for clocks, sleeps and timers. shim/clocks.h answers the usual readings of a clock. */
 
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../host/time.ts";
 import { codeOf, fail, stopAtGap } from "../abi/errors.ts";

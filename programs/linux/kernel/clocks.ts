@@ -16,7 +16,7 @@ export const CLOCK = {
 
 /** The monotonic clock starts at one day, because Rust panics if subtracting a duration gives a time below zero. */
 const UPTIME = 86_400_000_000_000n;
-/** Programs rely on two readings being different. shim/local-calls.c has the same two numbers. */
+/** Programs rely on two readings being different. shim/clocks.h has the same two numbers. */
 const READING_TIME = 100;
 const NANOSECONDS = BigInt(SECOND);
 /** Linux looks at timers on processor time only once in a tick. */

@@ -1,6 +1,6 @@
 // A library that is preloaded into dynamic programs, for what is no system call. The seal does not depend on it.
-// It uses no C library, so it fits glibc and musl alike.
-#include <sys/syscall.h>
+// Of the C library it uses only errno, so it fits glibc and musl alike.
+#include "clocks.h"
 
 // ../calls/hook-calls.ts answers these.
 enum { FIND_FUNCTION = 5000, BEFORE_LOCK, BEFORE_PANIC };
@@ -50,6 +50,22 @@ static void before_lock(unsigned long place) {
 HOOK(pthread_mutex_lock)
 HOOK(pthread_rwlock_rdlock)
 HOOK(pthread_rwlock_wrlock)
+
+// A dynamic program may lack a C library, and then calls none of the functions that set errno.
+__attribute__((weak)) int *__errno_location(void);
+
+// Does the work of a vDSO. The reading that ends a spin must trap, so that other threads get their turn.
+static long read_clock(long number, long first, long second) {
+  long result;
+  if (CLOCKS->readings + 1 < READINGS_PER_SPIN && answer_clock(number, (long[]){first, second}, &result)) return result;
+  result = call(number, first, second);
+  if (result >= 0) return result;
+  *__errno_location() = (int)-result;
+  return -1;
+}
+
+int clock_gettime(int clock, void *time) { return (int)read_clock(SYS_clock_gettime, clock, (long)time); }
+int gettimeofday(void *time, void *zone) { return (int)read_clock(SYS_gettimeofday, (long)time, (long)zone); }
 
 // Rust unwinds a panic with this function. The exception begins with its class, "MOZ\0RUST" in either order of bytes.
 int _Unwind_RaiseException(unsigned long *exception) {

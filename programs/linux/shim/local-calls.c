@@ -3,18 +3,11 @@
 
 #include <errno.h>
 #include <sys/mman.h>
-#include <time.h>
 
-// ../kernel/clocks.ts and ../limits.ts have the same numbers.
-#define UPTIME 86400000000000L
-#define READING_TIME 100
+// ../limits.ts has the same number.
 #define MACHINE_MEMORY (4UL << 30)
 
-#define SECOND 1000000000L
 #define PAGE_UP(address) (((address) + 4095) & -4096L)
-
-// The simulator sends the first two with each order.
-long now, wall_offset, clock_readings;
 
 // Addresses are never used twice, which makes them depend only on the program's own calls.
 static long take_address(unsigned long size, long flags) {
@@ -68,39 +61,15 @@ static long move_break(long wanted) {
   return end = wanted;
 }
 
-// Programs rely on two readings being different.
-long read_monotonic_clock(void) {
-  clock_readings++;
-  return (now += READING_TIME) + UPTIME;
-}
-
-static long read_wall_clock(void) { return read_monotonic_clock() - UPTIME + wall_offset; }
-
-static long put_time(long address, long nanoseconds, long unit) {
-  long *to = (long *)address;
-  if (to) to[0] = nanoseconds / SECOND, to[1] = nanoseconds % SECOND / unit;
-  return 0;
-}
-
-// Returns 0 if the simulator must answer. The program has no vDSO, so each reading of a clock arrives here.
+// Returns 0 if the simulator must answer. The program has no vDSO, so readings of a clock arrive here.
 int answer_locally(long number, const long *a, long *result) {
-  int is_private = a[0] < FILES_START, clock = (int)a[0];
+  int is_private = a[0] < FILES_START;
   int is_anonymous = a[3] & MAP_ANONYMOUS && !(a[3] & MAP_SHARED);
-  int is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
-  int is_monotonic = clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE;
   if (number == SYS_mmap && is_anonymous) *result = map_anonymous(a[0], a[1], (int)a[2], (int)a[3]);
   else if ((number == SYS_munmap || number == SYS_mprotect) && is_private) *result = gate(number, a[0], a[1], a[2], 0, 0, 0);
   else if (number == SYS_mremap && is_private) *result = remap(a[0], a[1], a[2], (int)a[3], a[4]);
   else if (number == SYS_madvise) *result = advise(a[0], a[1], (int)a[2]);
   else if (number == SYS_brk) *result = move_break(a[0]);
-  else if (number == SYS_clock_gettime && a[1] && is_wall) *result = put_time(a[1], read_wall_clock(), 1);
-  else if (number == SYS_clock_gettime && a[1] && is_monotonic) *result = put_time(a[1], read_monotonic_clock(), 1);
-  else if (number == SYS_gettimeofday) {
-    if (a[1]) *(long *)a[1] = 0;
-    *result = put_time(a[0], read_wall_clock(), 1000);
-  } else if (number == SYS_time) {
-    *result = read_wall_clock() / SECOND;
-    if (a[0]) *(long *)a[0] = *result;
-  } else return 0;
+  else return answer_clock(number, a, result);
   return 1;
 }

@@ -3,7 +3,7 @@
 // After the seal, the thread pointer belongs to the program. So the code that runs then must not use errno or any other
 // thread-local variable of the C library, and makes its system calls through gate().
 #define _GNU_SOURCE
-#include <sys/syscall.h>
+#include "clocks.h"
 
 // The shim and the simulator choose every address of the program, in a range that the kernel's own random choices
 // avoid. ../kernel/memory/layout.ts has the rest of the layout.
@@ -18,8 +18,6 @@ long seal(void);
 #define REAL(name, a, b, c, d) gate(SYS_##name, (long)(a), (long)(b), (long)(c), (long)(d), 0, 0)
 
 // local-calls.c
-extern long now, wall_offset, clock_readings;
-long read_monotonic_clock(void);
 int answer_locally(long number, const long *args, long *result);
 
 // traps.c

@@ -7,6 +7,7 @@
 #include <sched.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/time.h>
@@ -25,7 +26,6 @@ struct thread { long registers[NGREG], thread_pointer; char floats[4096]; };
 #define MAX_BUSY_SECONDS 3
 
 #define TICKS_PER_SECOND 10
-#define READINGS_PER_SPIN 256
 #define SA_RESTORER 0x04000000
 
 // The simulator reads and writes this table to start threads, to call signal handlers and to unwind stacks.
@@ -57,7 +57,7 @@ static void load_thread(long slot, ucontext_t *context) {
 }
 
 static void send_report(long fd, long kind, const long values[7]) {
-  struct report report = {kind, now, threads[current].registers[REG_RIP], {0}};
+  struct report report = {kind, CLOCKS->now, threads[current].registers[REG_RIP], {0}};
   memcpy(report.values, values, sizeof report.values);
   REAL(write, fd, &report, sizeof report, 0);
 }
@@ -104,7 +104,8 @@ static void follow_orders(ucontext_t *context) {
       send_report(pipes.reports[1], DONE, (long[7]){gate(v[0], v[1], v[2], v[3], v[4], v[5], v[6])});
     if (order.kind == PREPARE && gate(v[0], v[1], v[2], v[3], v[4], v[5], v[6]) < 0) break;
     if (order.kind != RESUME) continue;
-    now = order.now, wall_offset = order.wall_offset, busy_ticks = clock_readings = 0;
+    *CLOCKS = (struct clocks){order.now, order.wall_offset, 0};
+    busy_ticks = 0;
     if (v[1]) threads[v[0]].registers[REG_RAX] = v[2];
     load_thread(v[0], context);
     return;
@@ -118,9 +119,8 @@ static void ask_simulator(ucontext_t *context, long kind, const long values[7]) 
   follow_orders(context);
 }
 
-// A thread that only reads the clock must let the other threads and machines run.
 static void check_spin(ucontext_t *context) {
-  if (clock_readings >= READINGS_PER_SPIN) ask_simulator(context, SPIN, (long[7]){0});
+  if (CLOCKS->readings >= READINGS_PER_SPIN) ask_simulator(context, SPIN, (long[7]){0});
 }
 
 // The first trap proves that the seal works. Only then does the simulator learn how to reach this process.
@@ -194,6 +194,8 @@ void become_template(void) {
   stack_t stack = {.ss_sp = handler_stack, .ss_size = sizeof handler_stack};
   int faults[] = {SIGSEGV, SIGILL, SIGBUS, SIGFPE, SIGTRAP};
   long no_signals = 0, number = SYS_getppid;
+  long page_flags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE;
+  require("mmap", gate(SYS_mmap, (long)CLOCKS, sizeof *CLOCKS, PROT_READ | PROT_WRITE, page_flags, -1, 0));
   require("sigaltstack", REAL(sigaltstack, &stack, 0, 0, 0));
   handle(SIGSYS, on_call);
   handle(SIGPROF, on_tick);
