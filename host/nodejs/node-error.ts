@@ -1,7 +1,7 @@
 import { FileSystemError, type FileSystemErrorCode } from "../file-system-error.ts";
 
 /** All codes of {@link FileSystemErrorCode}. As a record, so that the compiler reports missing ones. */
-const KNOWN: Readonly<Record<FileSystemErrorCode, true>> = {
+const KNOWN: Readonly<Record<Exclude<FileSystemErrorCode, "ELOOP">, true>> = {
   EACCES: true,
   EAGAIN: true,
   EBADF: true,
@@ -11,7 +11,6 @@ const KNOWN: Readonly<Record<FileSystemErrorCode, true>> = {
   EINVAL: true,
   EIO: true,
   EISDIR: true,
-  ELOOP: true,
   EMFILE: true,
   EMLINK: true,
   ENAMETOOLONG: true,
@@ -33,6 +32,7 @@ const KNOWN: Readonly<Record<FileSystemErrorCode, true>> = {
 /** Codes of other systems, and the code that requires the same reaction from a caller. */
 const NEAREST: Readonly<Record<string, FileSystemErrorCode>> = {
   EDQUOT: "ENOSPC",
+  ELOOP: "EINVAL",
   ENFILE: "EMFILE",
   ENOSYS: "ENOTSUP",
   EOPNOTSUPP: "ENOTSUP",
