@@ -127,3 +127,19 @@ test.each(["/data", "/"])("the file of assertions passes on its bytes, and store
     expect(await disk.readdir("/")).toEqual([]);
   }),
 );
+
+test("in WASI, a given file within the mount point has both names of the disk", () =>
+  onDisk(async (disk) => {
+    const tree = start(disk, new GivenFiles().update({ "etc/conf": "given" }, "/data"), true);
+    for (const path of ["./etc/conf", "data/etc/conf"])
+      expect(await load(tree, tree.resolve({ path: "/" }, path, true).path)).toBe("given");
+    expect(await tree.readdir("/")).toEqual(["etc"]);
+  }));
+
+test("a given file cannot have the name of a folder", () =>
+  onDisk(async (disk) => {
+    expect(() => start(disk, new GivenFiles().update({ "/tmp": "given" }, "/data"))).toThrow(
+      "cannot be given the file /tmp",
+    );
+    expect(await disk.readdir("/")).toEqual([]);
+  }));
