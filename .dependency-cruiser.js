@@ -208,7 +208,7 @@ export default {
     doNotFollow: { path: "node_modules|^examples/" },
     // These are programs under test, some of which import each other in a cycle on purpose, and designs that import the package.
     exclude: {
-      path: "^(test/programs/node/differential|test/loading/guard/mistakes|test/linux/redis-builds|cli/project/templates|bench/races/[a-z]+|bench/upgrades)/|small-store|^bench/protocols/[a-z-]+/(design|invariants|locks|messages|queue\\.ts)",
+      path: "^(test/programs/node/differential|test/loading/guard/mistakes|test/linux/redis-builds|cli/project/templates|bench/races/[a-z]+|bench/native|bench/upgrades)/|small-store|^bench/protocols/[a-z-]+/(design|invariants|locks|messages|queue\\.ts)",
     },
     skipAnalysisNotInRules: true,
     tsPreCompilationDeps: true,
