@@ -63,7 +63,7 @@ interface ProgramDriver {
 /** The schema of each option, and the words for it. The fields of a design have none: they are checked on loading. */
 export type OptionRules<Options> = Readonly<Record<keyof Options, readonly [v.GenericSchema, string] | undefined>>;
 
-/** Each node takes a thread of the real machine. */
+/** Each node takes a thread or a process of the real machine. */
 const MAX_NODES = 25;
 const nodeCount = v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(MAX_NODES));
 const nodeIds = v.pipe(

@@ -54,6 +54,18 @@ export function checkCrashStory(project) {
 }
 
 /** @param {import("./project.js").Project} project */
+export function checkCallLog(project) {
+  const design = project.design(project.compile("store", "cc -pthread programs/store.c"));
+  const { text } = project.replay(design, ["--syscalls"]);
+  const [fingerprint = "no fingerprint"] = /fingerprint( \w{4}){4}/.exec(project.replay(design).text) ?? [];
+  check("--syscalls shows the calls of a server", /ms n0 \[pid \d+\] bind\(\d+, \{[^}]*htons\(8080\)/.test(text), text);
+  check("it changes no fingerprint", text.includes(fingerprint), text);
+  const failing = project.design(project.compile("failures", "cc programs/failures.c"), { args: ["mapping"] });
+  const stopped = project.replay(failing, ["--syscalls"]).text;
+  check("it shows the call at which a run has ended", /MAP_SHARED, 3, 0 <unfinished/.test(stopped), stopped);
+}
+
+/** @param {import("./project.js").Project} project */
 export function checkPanics(project) {
   for (const strategy of ["unwind", "abort"]) {
     const { text } = project.replay(

@@ -14,6 +14,7 @@ import { compareCalls } from "./calls/compare.js";
 import { checkRedis, checkRocksDb } from "./examples.js";
 import {
   checkAssertions,
+  checkCallLog,
   checkCrashStory,
   checkFailures,
   checkPanics,
@@ -92,6 +93,7 @@ const SECOND_TIER = {
     await checkThreeBugs(project);
   },
   "repeats-full": () => checkRepeats(project, otherNodes()),
+  syscalls: () => checkCallLog(project),
   race: () => checkRace(project),
   mixed() {
     checkProxy(project);

@@ -1,7 +1,7 @@
 import { CallError, type ErrorCode } from "../calls.ts";
 import { SOCKET_WINDOW, type Order, type SocketNotice } from "../turns.ts";
 
-/** A socket as the program's thread knows it. Reading and writing need no turn of the simulator. */
+/** A socket as the program's runner knows it. Reading and writing need no turn of the simulator. */
 export class SocketBuffer {
   local = "";
   /** Empty for a listener, and during a handshake. */
