@@ -91,7 +91,7 @@ function* copyFile(
  */
 function shareLockTable(kernel: LinuxKernel, file: TreeFile, position: number): Backing {
   if (!kernel.locks.isPartLocked(file)) refuseWritableMapping(file.path);
-  kernel.refusals.note({ feature: "a writable mapping that reaches its file", remedy: undefined });
+  kernel.refusals.report("a writable mapping that reaches its file");
   const offset = kernel.guest.memory.reserveLockTable(file.entry) + position;
   return { kind: "lock table", offset, users: 0, sync: () => refuseWritableMapping(file.path), *release() {} };
 }

@@ -3,8 +3,6 @@ import { RefusedFeature, stopAtGap } from "../abi/errors.ts";
 import type { LinuxKernel } from "./kernel.ts";
 import type { Thread } from "./process.ts";
 
-type Refusal = Pick<RefusedFeature, "feature" | "remedy">;
-
 /**
  * Remembers a refused feature until the program has shown that it can do without it. A crash before that may be our gap and
  * not its bug. The thread that ends the program need not be the refused one, which may have passed its error on.
@@ -13,22 +11,23 @@ type Refusal = Pick<RefusedFeature, "feature" | "remedy">;
 export class Refusals {
   private readonly kernel: LinuxKernel;
   /** The latest refusal of each thread, with the other threads that have worked since. */
-  private readonly recent = new Map<Thread, { readonly refusal: Refusal; readonly workers: WeakSet<Thread> }>();
+  private readonly recent = new Map<Thread, { readonly refusal: RefusedFeature; readonly workers: WeakSet<Thread> }>();
 
   constructor(kernel: LinuxKernel) {
     this.kernel = kernel;
   }
 
-  note(refusal: Refusal): void {
-    const { thread, guest } = this.kernel;
-    this.recent.set(thread, { refusal, workers: new WeakSet() });
-    guest.orders.push({ kind: "refused", feature: refusal.feature });
+  /** Tells the judge and the story. Call this directly if a call succeeds, but does only a part of its work. */
+  report(feature: string): void {
+    this.kernel.guest.orders.push({ kind: "refused", feature });
   }
 
   /** Takes the error of a failed call. A program that ends after an error of its disk ends because of that error. */
   noteFailure(error: unknown): void {
-    if (error instanceof RefusedFeature) this.note(error);
-    else if (error instanceof CallError && DISK_ERRORS.includes(error.code)) this.noteWork();
+    if (error instanceof RefusedFeature) {
+      this.recent.set(this.kernel.thread, { refusal: error, workers: new WeakSet() });
+      this.report(error.feature);
+    } else if (error instanceof CallError && DISK_ERRORS.includes(error.code)) this.noteWork();
   }
 
   /**

@@ -29,4 +29,8 @@ void try_timers(void) {
   struct sigevent event = {.sigev_notify = SIGEV_THREAD, .sigev_notify_function = post, .sigev_value = {.sival_ptr = &fired}};
   SHOW(timer_create(CLOCK_MONOTONIC, &event, &timer)), SHOW(timer_settime(timer, 0, &(struct itimerspec){{0, 0}, {0, 1000000}}, NULL));
   SHOW(sem_wait(&fired)), SHOW(timer_delete(timer));
+
+  clock_t used = clock();
+  SHOW(usleep(200000)), SHOW(clock() - used < CLOCKS_PER_SEC / 10);
+  SHOW(clock_gettime(99, &(struct timespec){0})), SHOW(timerfd_create(CLOCK_THREAD_CPUTIME_ID, 0));
 }

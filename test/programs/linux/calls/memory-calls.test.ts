@@ -66,8 +66,6 @@ test("processes share a table of locks by its inode, whatever it is called", () 
     });
     yield* parent.awaitChild(id);
     expect(parent.memory.readInt(at)).toBe(8);
-    // An end right after such a mapping would have no verdict.
-    yield* parent.call("poll", 0, 0, 0);
   }));
 
 test("a writable mapping of data is not simulated, even with the name of SQLite's table", async () => {
