@@ -10,7 +10,7 @@ const USAGE_ERROR = 254;
 export const FAILURES = {
   quick: {
     "handled-fault": [/ended with SIGSEGV/, STACK],
-    chroot: [/made the system call chroot, which Faultline does not simulate/],
+    inotify_init: [/made the system call inotify_init, which Faultline does not simulate/],
     io_uring: [/asked for io_uring.*configure it to use epoll/],
     mapping: [/mapped \/data\/table shared and writable.*use write calls/],
     loop: [/computed for 3 s without a system call/, STACK, /last on stdout: “replaying”; last on stderr: “applying”/],
