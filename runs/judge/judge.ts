@@ -146,7 +146,10 @@ export function judge(evidence: Evidence): RunJudgement {
     unanswered.push(...custom.resultOf().undecided);
     return [...orders.disorderOfAll(unanswered), ...custom.resultOf().findings];
   };
-  const harms = findHarms(evidence, { registers, findings: blamed, disorder }).map((harm) => withExcuse(harm, excuse));
+  const harms = findHarms(evidence, { registers, findings: blamed, disorder })
+    // An outage after a refusal is not one that the design allows either.
+    .filter(({ harm, allowed }) => excused.length === 0 || !allowed || (harm !== "offline" && harm !== "failed-reads"))
+    .map((harm) => withExcuse(harm, excuse));
   const unseen = topology.workload === undefined ? blindSpotOf(evidence, registers) : custom.resultOf().blindSpot;
   const blindSpot = unanswered.length > 0 ? "undecided" : unseen;
   return {
