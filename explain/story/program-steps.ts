@@ -266,7 +266,8 @@ function fileClues(run: ToldRun, lost: readonly StoryRecord[]): Clue[] {
   const created = own.findLast((record) => is(record, "file-created") && paths.includes(record.data.path));
   const later = own.filter(({ index }) => index > (created?.index ?? Infinity));
   const published =
-    later.findLast((record) => is(record, "file-renamed")) ?? later.findLast((record) => is(record, "file-synced"));
+    later.findLast((record) => is(record, "file-renamed")) ??
+    later.findLast((record) => is(record, "file-synced", "range-synced"));
   return [created, published].flatMap((record) => clueAt(record, Weight.ESSENTIAL));
 }
 
@@ -290,7 +291,7 @@ function unsyncedAnswerClues(
     const own = recordsIn(run, write.invoked, at.time).filter((record) => record.host === host);
     const to = host === write.node ? endOf(run, write)?.host : write.node;
     const sent = own.findLast((each) => each.time < write.completed && is(each, "message-sent") && each.data.to === to);
-    const next = own.find((record) => is(record, "file-synced") || isDown(record));
+    const next = own.find((record) => is(record, "file-synced", "range-synced") || isDown(record));
     if (sent === undefined || next === undefined || next.index < sent.index) return [];
     if (!isDown(next) && !lost.some((each) => is(each, "disk-lost-bytes") && own.includes(each))) return [];
     return clueAt(sent, Weight.ESSENTIAL, storyMessage("before-sync", params, { event: eventAt(sent) }));

@@ -124,7 +124,7 @@ function addKey(run: IndexedRun, selection: EventSelection, found: readonly Trac
 function addOwnFiles(run: IndexedRun, selection: EventSelection, found: Uint8Array): void {
   const written = new Set<string>();
   for (const { index, host, data } of run.records) {
-    const trigger = isEvent(data, "file-written", "file-synced") ? run.triggerOf(index) : undefined;
+    const trigger = isEvent(data, "file-written", "file-synced", "range-synced") ? run.triggerOf(index) : undefined;
     if (trigger === undefined || found[trigger.sent] !== 1 || !selection.has(trigger.sent)) continue;
     if (data.kind === "file-written") written.add(host);
     if (written.has(host)) selection.add(index);

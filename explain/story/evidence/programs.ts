@@ -20,7 +20,8 @@ export const PROGRAM_PROOFS: Proofs = {
   "story-before-sync": (t) => {
     const { key, invoked } = changeOf(t);
     t.that(key === t.text("key") && invoked <= t.at.time);
-    t.none({ host: t.at.host, kind: "file-synced" }, t.indexAt(invoked - 1) + 1, t.at.index);
+    for (const kind of ["file-synced", "range-synced"] as const)
+      t.none({ host: t.at.host, kind }, t.indexAt(invoked - 1) + 1, t.at.index);
   },
   "story-relayed": (t) => {
     const answer = t.cite(t.at, { host: t.text("host"), kind: "client-answered", node: t.text("asked") });
