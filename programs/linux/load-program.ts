@@ -53,7 +53,16 @@ async function open(
     const module: LinuxProgram = { ...program, template, heldPaths };
     const runners = new Map(ownNodes.map((node) => [node, new KernelRunner()]));
     const launcher = createLauncher({ module, isDiskAlsoRoot: false }, placement, runners);
-    return { ...launcher, close: () => launcher.close().finally(() => supervisor.close()) };
+    return {
+      ...launcher,
+      async close() {
+        try {
+          await launcher.close();
+        } finally {
+          await supervisor.close();
+        }
+      },
+    };
   } catch (error) {
     await supervisor.close();
     throw error;

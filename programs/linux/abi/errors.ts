@@ -51,8 +51,8 @@ export function numberOfError(code: Errno): number {
   return ERRNO[code];
 }
 
-/** Of two names for one number, this returns the one that Linux's own headers define first. */
 export function nameOfError(number: number): string {
+  // ENOTSUP has the same number, but the kernel does not use that name.
   if (number === ERRNO.EOPNOTSUPP) return "EOPNOTSUPP";
   return Object.entries(ERRNO).find(([, each]) => each === number)?.[0] ?? `error ${number}`;
 }

@@ -15,6 +15,7 @@ export function joinHalves(lower: number, upper: number): number {
   return (upper === 0 ? 0 : Math.max(-LARGEST_UPPER, Math.min(upper, LARGEST_UPPER)) * HALF) + (lower >>> 0);
 }
 
+/** Typed arrays cut the result to 32 bits. */
 export function upperHalfOf(value: number): number {
   return (value - (value >>> 0)) / HALF;
 }

@@ -42,7 +42,7 @@ interface NodeOptions {
 }
 
 /** Each start runs the script. Closing the launcher throws what a script has thrown, and checks that no process is left. */
-export function launchScript(script: Script, placement: Placement): Launcher {
+function launchScript(script: Script, placement: Placement): Launcher {
   const code = new ScriptedCode(script);
   const module: LinuxProgram = {
     executable: EXECUTABLE,
