@@ -18,6 +18,7 @@ test.each([
   ["copies-to-full-disk", "a leader releases its log although one copy after the other fails on a member's full disk"],
   ["renewal-after-promotion", "a replica of a shared disk survives a promotion while the renewal of its leases waits"],
   ["promotion-during-start", "a node that is promoted while it chooses its role reports no success as a replica"],
+  ["hanging-promotion", "the operator promotes the next node in time if a disk call of the first one hangs"],
 ])("%s: %s", async (name) => {
   const { verdict, findings, faults } = await runCase(name);
   expect(findings).toEqual([]);

@@ -114,8 +114,9 @@ async function askStatus(host: Host, config: ClusterConfig, node: string): Promi
  */
 async function promoteWhileAlive(host: Host, config: ClusterConfig, node: string): Promise<void> {
   let isOver = false;
+  const deadline = host.clock.monotonic() + promotionTimeoutOf(config);
   const watch = async (): Promise<void> => {
-    for (;;) {
+    while (host.clock.monotonic() < deadline) {
       await host.clock.sleep(CHECK_PERIOD);
       if (isOver) return;
       const status = await askStatus(host, config, node);
@@ -123,6 +124,8 @@ async function promoteWhileAlive(host: Host, config: ClusterConfig, node: string
       if (status?.promoting !== true)
         throw new OperationError("unknown", "no-answer", `${node} no longer reports that it is being promoted`);
     }
+    // A node whose call to the disk hangs reports for ever that it is being promoted.
+    throw new OperationError("unknown", "not-in-time", `${node} has not become the primary in time`);
   };
   try {
     await Promise.race([promote(host, config, node), watch()]);
