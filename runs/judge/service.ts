@@ -37,13 +37,16 @@ function isLeftBehind({ node, error, completed }: RecordedOperation, observed: E
  * must still serve, but their speed says nothing about the design, and neither does the lag of such a replica.
  */
 export function unservedWhenCalm(within: Duration, evidence: Evidence): Finding[] {
-  const { operations, observed, calmUntil, time, isSlowed = false } = evidence;
+  const { operations, observed, calmUntil, time, patience = [], isSlowed = false } = evidence;
   const unserved = operations.find((operation) => {
-    const { by, request, invoked, outcome, error } = operation;
+    const { by, process, request, invoked, outcome, error } = operation;
     const waited = waitOf(operation, time);
     if (by !== "client" || request !== undefined || invoked + Math.min(waited, within) >= calmUntil) return false;
     if (isSlowed && (outcome === "ok" || LAGGING.has(error))) return false;
-    return waited > within || (outcome !== "ok" && !IMPOSSIBLE.has(error) && !isLeftBehind(operation, observed));
+    if (waited > within) return true;
+    // The cluster might still have answered in the promised time if the plan had let the client wait that long.
+    const gaveUpEarly = error === "timeout" && waited >= (patience[process] ?? Infinity) && waited < within;
+    return outcome !== "ok" && !gaveUpEarly && !IMPOSSIBLE.has(error) && !isLeftBehind(operation, observed);
   });
   if (unserved === undefined) return [];
   const { invoked, error = "" } = unserved;

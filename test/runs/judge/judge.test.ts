@@ -175,6 +175,18 @@ test("a refused transaction is a finding only if it just reads", () => {
   ).toEqual([]);
 });
 
+// Seed 100195 of long-outages on object-store:writer: three puts in a row outlasted a client's 300 ms.
+test("a client that gives up before the promised time proves nothing against a calm cluster", () => {
+  const kinds = (waited: number, patience: number): string[] => {
+    const history = [entry(0, "invoke", { process: 0 }), entry(waited, "fail", { process: 0, error: "timeout" })];
+    const evidence = { calmUntil: Infinity, time: 4 * SECOND, patience: [patience] };
+    return judged(history, [], raftReadIndex, evidence).map(({ kind }) => kind);
+  };
+  expect(kinds(SECOND, SECOND)).toEqual([]);
+  expect(kinds(SECOND, 3 * SECOND)).toEqual(["unserved-when-calm"]);
+  expect(kinds(2 * SECOND, 2 * SECOND)).toEqual(["unserved-when-calm"]);
+});
+
 test("while nothing happens to a cluster, every operation succeeds in time, unless its data does not allow it", () => {
   const refused = [entry(10, "invoke", {}), entry(20, "fail", { error: "not-primary", node: "node-1" })];
   const kinds = (history: HistoryEntry[], calmUntil: number, time = 100): string[] =>
