@@ -31,7 +31,7 @@ export const LAYERS = {
 const PARTS = {
   "runs/crash/states": ["checkers", "engine", "sim", "host"],
   "runs/crash/engine": ["runs/crash/states", "checkers", "engine", "sim", "host"],
-  "programs/crash": ["runs/crash/states", "checkers", "engine", "sim", "host"],
+  "programs/crash": ["programs/files", "runs/crash/states", "checkers", "engine", "sim", "host"],
   "library/engine": ["runs/crash", "engine", "sim", "host"],
   "library/abstract-level": ["library/engine", "engine"],
 };
@@ -41,6 +41,9 @@ const ENGINE_PARTS = ["base", "log", "table", "version"];
 
 /** The parts of explain/, lowest first. Each may import from earlier parts, and from the files directly in explain/. */
 const EXPLAIN_PARTS = ["contents", "facts", "wording", "story", "recording", "timeline", "picture", "twin"];
+
+/** The parts of programs/, in the same way; programs/README.md says what each is for. */
+const PROGRAM_PARTS = ["files", "crash", "process", "node", "wasi", "go", "linux", "server"];
 
 /** The files in topologies/ that put a design together from its protocol code and its checks. */
 const DESIGN_DEFINITIONS = [
@@ -108,15 +111,21 @@ const engineParts = ENGINE_PARTS.map((part, index) => ({
   to: { path: "^engine/", pathNot: anyOf(ENGINE_PARTS.slice(0, index + 1).map((below) => `engine/${below}`)) },
 }));
 
-/** @type {import("dependency-cruiser").IForbiddenRuleType[]} */
-const explainParts = EXPLAIN_PARTS.map((part, index) => ({
-  name: `explain-${part}`,
-  comment: `inside explain/, the order is: the files directly in it, ${EXPLAIN_PARTS.join(", ")}; imports lead down`,
-  severity: "error",
-  // A folder that is missing from the list may import from none of its parts.
-  from: { path: "^explain/", pathNot: anyOf(EXPLAIN_PARTS.slice(index).map((above) => `explain/${above}`)) },
-  to: { path: `^explain/${part}/` },
-}));
+/**
+ * @param {string} folder
+ * @param {readonly string[]} parts
+ * @returns {import("dependency-cruiser").IForbiddenRuleType[]}
+ */
+function orderParts(folder, parts) {
+  return parts.map((part, index) => ({
+    name: `${folder}-${part}`,
+    comment: `inside ${folder}/, the order is: the files directly in it, ${parts.join(", ")}; imports lead down`,
+    severity: "error",
+    // A folder that is missing from the list may import from none of its parts.
+    from: { path: `^${folder}/`, pathNot: anyOf(parts.slice(index).map((above) => `${folder}/${above}`)) },
+    to: { path: `^${folder}/${part}/` },
+  }));
+}
 
 /** @type {import("dependency-cruiser").IForbiddenRuleType[]} */
 const platforms = PLATFORMS.map(({ path, importers }) => ({
@@ -132,7 +141,8 @@ export default {
   forbidden: /** @type {import("dependency-cruiser").IForbiddenRuleType[]} */ ([
     ...walls,
     ...engineParts,
-    ...explainParts,
+    ...orderParts("explain", EXPLAIN_PARTS),
+    ...orderParts("programs", PROGRAM_PARTS),
     ...platforms,
     {
       name: "no-checks-in-protocol",
@@ -208,7 +218,7 @@ export default {
     doNotFollow: { path: "node_modules|^examples/" },
     // These are programs under test, some of which import each other in a cycle on purpose, and designs that import the package.
     exclude: {
-      path: "^(test/programs/node/differential|test/loading/guard/mistakes|test/linux/redis-builds|cli/project/templates|bench/races/[a-z]+|bench/native|bench/upgrades)/|small-store|^bench/protocols/[a-z-]+/(design|invariants|locks|messages|queue\\.ts)",
+      path: "^(test/programs/node/differential|test/loading/guard/mistakes|test/linux/redis-builds|cli/project/templates|bench/races/[a-z]+|bench/native|bench/stores|bench/upgrades)/|small-store|^bench/protocols/[a-z-]+/(design|invariants|locks|messages|queue\\.ts)",
     },
     skipAnalysisNotInRules: true,
     tsPreCompilationDeps: true,

@@ -12,7 +12,7 @@ export const ES_MODULES = {
   node: "programs/node/index.ts",
   server: "programs/server/index.ts",
   test: "library/test/index.ts",
-  wasi: "programs/wasi/index.ts",
+  wasi: "programs/server/maelstrom/index.ts",
   workloads: "library/workloads/index.ts",
 };
 

@@ -8,7 +8,7 @@ import { runOnThisThread, runQuickly, thisThread } from "../../cases/plan-runner
 import { printHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign, type HuntRequest } from "../../hunt/hunt-design.ts";
 import { checkedTopology } from "../../loading/load-topology.ts";
-import { wasiDesign } from "../../programs/wasi/index.ts";
+import { wasiDesign } from "../../programs/server/maelstrom/index.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { planSize } from "../../runs/shrink/items.ts";
 import { scenarios as catalogue } from "../../scenarios/catalogue.ts";

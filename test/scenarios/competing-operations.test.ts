@@ -10,7 +10,7 @@ import quorum from "../../examples/quorum/repaired.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { queueWorkload } from "../../library/workloads/index.ts";
 import { checkedTopology } from "../../loading/load-topology.ts";
-import { wasiDesign } from "../../programs/wasi/index.ts";
+import { wasiDesign } from "../../programs/server/maelstrom/index.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { runPlanOn } from "../../runs/run.ts";

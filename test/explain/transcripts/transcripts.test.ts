@@ -7,7 +7,7 @@ import { FLAWS, nameFlaw, type Flaw } from "../../../bench/flaws/flaws.ts";
 import { plantFlaw } from "../../../bench/protocols/plant-flaw.ts";
 import { RAFT } from "../../../bench/protocols/raft/flaws.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
-import { wasiDesign } from "../../../programs/wasi/index.ts";
+import { wasiDesign } from "../../../programs/server/maelstrom/index.ts";
 import type { Design } from "../../../topologies/design.ts";
 import { bundled } from "../../cli/support/faultline.ts";
 import { assemble, log, storeSource, WRITE_TABLE, type StoreParts } from "../../programs/wasi/programs.ts";

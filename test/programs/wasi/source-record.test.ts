@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { contentHash } from "../../../files/content-hash.ts";
-import { wasiDesign } from "../../../programs/wasi/index.ts";
+import { wasiDesign } from "../../../programs/server/maelstrom/index.ts";
 import { appendSources, recordSources } from "../../../programs/wasi/source-record.ts";
 import { assemble, storeSource } from "./programs.ts";
 

@@ -2,7 +2,7 @@ import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { serverDesign } from "../../../../programs/server/index.ts";
-import { wasiDesign } from "../../../../programs/wasi/index.ts";
+import { wasiDesign } from "../../../../programs/server/maelstrom/index.ts";
 import { folderWith } from "../support/programs.ts";
 import { ADAPTER, designOf, run, storeSource } from "./support.ts";
 

@@ -6,7 +6,7 @@ import { RunRecorder } from "../../../../explain/facts/run-recorder.ts";
 import { contentHash } from "../../../../files/content-hash.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { checkedTopology } from "../../../../loading/load-topology.ts";
-import { wasiDesign, type WasiOptions } from "../../../../programs/wasi/index.ts";
+import { wasiDesign, type WasiOptions } from "../../../../programs/server/maelstrom/index.ts";
 import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
 import { runPlanOn, type RunReport } from "../../../../runs/run.ts";
 import type { Scenario } from "../../../../runs/scenario.ts";

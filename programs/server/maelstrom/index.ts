@@ -1,5 +1,5 @@
 /** The public module "faultline/wasi", for testing programs in Go, Rust or C. */
-export { wasiDesign, type WasiOptions } from "../server/maelstrom/wasi-design.ts";
+export { wasiDesign, type WasiOptions } from "./wasi-design.ts";
 export {
   serverDesign,
   type AdapterMethod,
@@ -11,4 +11,4 @@ export {
   type ServerOptions,
   type SettingsOfRun,
   type StartingNode,
-} from "../server/index.ts";
+} from "../index.ts";
