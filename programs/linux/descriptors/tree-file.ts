@@ -76,7 +76,7 @@ export class TreeFile extends Description {
   }
 
   override *write(bytes: Buffer, { position, addedFlags = 0 }: Transfer): Task<number> {
-    // Copy the bytes first: a small Buffer is a view of Node's pool, and postMessage would clone the whole pool.
+    // The simulator copies bytes with `slice`, which for a Buffer would only make a view.
     const writing = this.call("write", new Uint8Array(bytes), position, toDescriptorFlags(addedFlags));
     const done = yield* position === undefined ? this.usePosition(writing) : writing;
     this.kernel.guest.countWritten(done);
