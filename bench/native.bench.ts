@@ -22,6 +22,9 @@ const SERVERS = [
   { name: "etcd", program: "/usr/bin/etcd", adapter: "./bench/native/etcd.mjs", runs: 8 },
 ] as const;
 
+/** More plans are drawn than run, because an older version cannot read those with newer fields. */
+const PLANS_PER_RUN = 4;
+
 const USAGE = `usage: npm run bench native -- --against FOLDER [options]
   --against FOLDER  a built checkout of the version to compare with
   --only NAME       only redis (one node) or etcd (three nodes)
@@ -31,6 +34,8 @@ const USAGE = `usage: npm run bench native -- --against FOLDER [options]
 
 /** What native/run-plans.mjs prints. */
 interface Timing {
+  /** The places of the plans that the checkout could not read. */
+  readonly skipped: readonly number[];
   readonly seconds: number;
   readonly succeeded: number;
   readonly struck: number;
@@ -51,14 +56,14 @@ async function drawPlans(adapter: string, firstSeed: number, count: number): Pro
   return plans;
 }
 
-function timePlans(root: string, adapter: string, plans: readonly Plan[]): Timing {
+function timePlans(root: string, adapter: string, plans: readonly Plan[], runs: number): Timing {
   const folder = mkdtempSync(join(tmpdir(), "faultline-native-"));
   process.on("exit", () => rmSync(folder, { recursive: true }));
   mkdirSync(join(folder, "node_modules"));
   symlinkSync(resolve(root), join(folder, "node_modules/faultline"));
   cpSync(adapter, join(folder, "design.mjs"));
   cpSync("bench/native/run-plans.mjs", join(folder, "run-plans.mjs"));
-  writeFileSync(join(folder, "plans.json"), JSON.stringify(plans));
+  writeFileSync(join(folder, "plans.json"), JSON.stringify({ plans, runs }));
   const { status, stdout, stderr } = spawnSync(process.execPath, ["run-plans.mjs"], { cwd: folder, encoding: "utf8" });
   return status === 0 ? (JSON.parse(stdout) as Timing) : refuse(`${root}: ${stderr.trim()}`);
 }
@@ -86,11 +91,12 @@ for (const { name, program } of servers)
 timeCommand(".", ["--version"]);
 for (const { name, adapter, runs: usualRuns } of servers) {
   const runs = Number(options.runs ?? usualRuns);
-  const plans = await drawPlans(adapter, Number(options.seed), runs + 1);
-  const other = timePlans(against, adapter, plans);
-  const own = timePlans(".", adapter, plans);
+  const plans = await drawPlans(adapter, Number(options.seed), PLANS_PER_RUN * (runs + 1));
+  const other = timePlans(against, adapter, plans, runs);
+  const common = plans.filter((_, index) => !other.skipped.includes(index));
+  const own = timePlans(".", adapter, common, runs);
   const ratio = other.seconds / own.seconds;
-  console.log(`${name}, ${runs} runs, Node ${process.versions.node}`);
+  console.log(`${name}, ${runs} runs, ${other.skipped.length} plans skipped, Node ${process.versions.node}`);
   print([
     [against, describeTiming(other, runs)],
     ["this checkout", describeTiming(own, runs)],

@@ -29,23 +29,31 @@ function countSeconds() {
   return family.reduce((sum, { ticks }) => sum + ticks, 0) / TICKS_PER_SECOND;
 }
 
-const [first, ...plans] = JSON.parse(readFileSync("plans.json", "utf8"));
-const options = { design: "./design.mjs" };
-// The first run loads the program and warms the compiler. It also shows whether this version can keep connections.
-try {
-  await runPlan({ ...first, cluster: { keepsConnections: false, ...first.cluster } }, options);
-} catch (error) {
-  if (error.name !== "PlanShapeError") throw error;
-  for (const { cluster } of [first, ...plans]) delete cluster.keepsConnections;
-  await runPlan(first, options);
+/** Returns undefined if this version does not know a field of the plan. */
+async function tryPlan(plan) {
+  try {
+    return await runPlan(plan, { design: "./design.mjs" });
+  } catch (error) {
+    if (error.name === "PlanShapeError") return undefined;
+    throw error;
+  }
 }
-const begun = countSeconds();
-let succeeded = 0;
-let struck = 0;
-for (const plan of plans) {
-  const { verdict, remarks, operations, faults } = await runPlan(plan, options);
-  if (verdict === "failed") throw new Error(`${plan.scenario}, seed ${plan.seed}: ${remarks.join()}`);
-  succeeded += operations.filter(({ outcome }) => outcome === "ok").length;
-  struck += faults.reduce((sum, { fired }) => sum + fired, 0);
+
+const { plans, runs } = JSON.parse(readFileSync("plans.json", "utf8"));
+const timing = { skipped: [], runs: 0, succeeded: 0, struck: 0 };
+let begun;
+for (const [index, plan] of plans.entries()) {
+  const { keepsConnections: _keepsConnections, ...cluster } = plan.cluster;
+  const result = (await tryPlan(plan)) ?? (await tryPlan({ ...plan, cluster }));
+  if (result?.verdict === "failed") throw new Error(`${plan.scenario}, seed ${plan.seed}: ${result.remarks.join()}`);
+  if (result === undefined) timing.skipped.push(index);
+  // The first run loads the program and warms the compiler, so it is not measured.
+  else if (begun === undefined) begun = countSeconds();
+  else {
+    timing.succeeded += result.operations.filter(({ outcome }) => outcome === "ok").length;
+    timing.struck += result.faults.reduce((sum, { fired }) => sum + fired, 0);
+    if (++timing.runs === runs) break;
+  }
 }
-console.log(JSON.stringify({ seconds: countSeconds() - begun, succeeded, struck }));
+if (timing.runs < runs) throw new Error("this version can read too few of the plans");
+console.log(JSON.stringify({ ...timing, seconds: countSeconds() - begun }));
