@@ -341,7 +341,9 @@ export class Replica implements NodeRole, FreshReader {
   }
 
   private notPrimary(): ClientReply {
-    const message = `${this.context.host.name} is not the primary`;
-    return { ok: false, outcome: "failed", code: NOT_PRIMARY, message, primary: this.primary };
+    const { host, settings } = this.context;
+    // An outdated hint would lead clients back to a dead primary for ever, and they would never ask its successor.
+    const primary = this.follower.age > settings.lease ? undefined : this.primary;
+    return { ok: false, outcome: "failed", code: NOT_PRIMARY, message: `${host.name} is not the primary`, primary };
   }
 }
