@@ -210,7 +210,7 @@ function brokenPromise(
       return [...custom.resultOf(promise).findings];
     case "durable":
       if (evidence.healing === undefined) return [];
-      return lostChanges(keptPromises(operations, epochsBegun(observed), promise), evidence);
+      return lostChanges(keptPromises(operations, epochsBegun(observed), promise, evidence.strikes), evidence);
     case "loss-bounded":
       return lossesBeyondBound(promise, evidence);
     case "no-dirty-reads":

@@ -5,6 +5,7 @@ import type { ModePromise } from "../../topologies/promises.ts";
 import type { SyncMode } from "../../topologies/topology.ts";
 import { asDeclared } from "../events.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
+import type { Evidence } from "./evidence.ts";
 
 /**
  * These functions select the operations that a promise covers. A read that it does not cover is left out; a change
@@ -69,11 +70,19 @@ export function keptPromises(
   operations: readonly RecordedOperation[],
   began: ReadonlyMap<number, EpochOrigin>,
   { except, sync }: Pick<Extract<ModePromise, { property: "durable" }>, "except" | "sync">,
+  strikes: Evidence["strikes"] = [],
 ): RecordedOperation[] {
+  const lastAnswer = operations.findLast(({ position }) => position !== undefined)?.position;
+  // If the only node that knew an epoch loses its disk, the primary of an earlier epoch goes on, and no later one begins.
+  const isInErasedEpoch = ({ position, node = "", invoked }: RecordedOperation): boolean =>
+    position !== undefined &&
+    epochOf(position) > epochOf(lastAnswer ?? position) &&
+    strikes.some(({ kind, hosts, from }) => kind === "wipe" && hosts.includes(node) && from > invoked);
   return operations.map((operation) => {
     if (operation.outcome !== "ok" || operation.readOnly) return operation;
     if (sync !== undefined && asksForLess(operation, sync)) return uncertain(operation);
-    return except === "unreplicated-tail" && isInTail(operation, began) ? uncertain(operation) : operation;
+    if (except !== "unreplicated-tail") return operation;
+    return isInTail(operation, began) || isInErasedEpoch(operation) ? uncertain(operation) : operation;
   });
 }
 

@@ -19,6 +19,7 @@ test.each([
   ["renewal-after-promotion", "a replica of a shared disk survives a promotion while the renewal of its leases waits"],
   ["promotion-during-start", "a node that is promoted while it chooses its role reports no success as a replica"],
   ["hanging-promotion", "the operator promotes the next node in time if a disk call of the first one hangs"],
+  ["erased-epoch", "an asynchronous primary that no other node has heard of may lose its writes with its disk"],
 ])("%s: %s", async (name) => {
   const { verdict, findings, faults } = await runCase(name);
   expect(findings).toEqual([]);

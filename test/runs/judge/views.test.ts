@@ -115,6 +115,18 @@ describe("the operations that a durability promise covers", () => {
     expect(began({ after: 3, follows: 5 })).toBe("write a ok, write b info, write dropped ok, write c ok");
   });
 
+  test("exclude an epoch that an earlier one outlives only if its primary has lost its disk", () => {
+    const kept = (lastEpoch: number, wiped: string): string => {
+      const writes = history(["write", "a", 9, 1], ["write", "b", lastEpoch, 2]);
+      const atNode = writes.map((each) => ({ ...each, node: "node-3" }));
+      const strikes = [{ kind: "wipe" as const, hosts: [wiped], from: Infinity, to: Infinity }];
+      return shown(keptPromises(atNode, new Map(), { except: "unreplicated-tail" }, strikes));
+    };
+    expect(kept(5, "node-3")).toBe("write a info, write b ok");
+    expect(kept(5, "node-1")).toBe("write a ok, write b ok");
+    expect(kept(9, "node-3")).toBe("write a ok, write b ok");
+  });
+
   test("exclude changes that asked for a weaker acknowledgement", () => {
     const levels = ["async", "semi", "full", undefined] as const;
     const asking = operations.map((operation, at) => ({ ...operation, sync: levels[at] }));
