@@ -5,6 +5,7 @@ const OF_FILES: ReadonlySet<string> = new Set<TraceKind>([
   "file-created",
   "file-linked",
   "file-renamed",
+  "files-exchanged",
   "wal-created",
   "manifest-created",
   "checkpoint-created",

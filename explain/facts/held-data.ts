@@ -80,10 +80,20 @@ function entriesIn(body: ContentValue | undefined, count: number): (ContentValue
   );
 }
 
+function exchangeFiles(files: Map<string, HeldFile>, path: string, to: string): void {
+  const one = files.get(path);
+  const other = files.get(to);
+  files.delete(path);
+  files.delete(to);
+  if (one !== undefined) files.set(to, one);
+  if (other !== undefined) files.set(path, other);
+}
+
 function applyToFiles(files: Map<string, HeldFile>, { index, data }: TraceRecord): void {
   if (replacesDisk({ data })) files.clear();
   if (isEvent(data, "disk-crashed")) for (const [path, file] of files) files.set(path, { ...file, unsyncedBytes: 0 });
   if (isEvent(data, "file-unlinked", "disk-lost-name")) files.delete(data.path);
+  if (isEvent(data, "files-exchanged")) exchangeFiles(files, data.path, data.to);
   if (!isEvent(data, "file-written", "file-synced", "file-renamed", "disk-undid-rename")) return;
   const file = files.get(data.path);
   if (data.kind === "file-written") {

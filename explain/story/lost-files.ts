@@ -73,7 +73,8 @@ function selectHolders(
   for (const record of recordsIn(run, invoked, first?.time ?? 0).filter(({ host }) => host === first?.host)) {
     const { path, to } = record.data;
     if (is(record, "file-written") && run.contentOf(record)?.keys?.includes(key) === true) paths.add(path);
-    if (is(record, "file-renamed") && paths.has(path)) paths.add(to);
+    if (is(record, "file-renamed", "file-linked", "files-exchanged") && paths.has(path)) paths.add(to);
+    if (is(record, "files-exchanged") && paths.has(to)) paths.add(path);
   }
   return losses.filter(({ data }) => paths.has(data.path));
 }

@@ -266,7 +266,7 @@ function fileClues(run: ToldRun, lost: readonly StoryRecord[]): Clue[] {
   const created = own.findLast((record) => is(record, "file-created") && paths.includes(record.data.path));
   const later = own.filter(({ index }) => index > (created?.index ?? Infinity));
   const published =
-    later.findLast((record) => is(record, "file-renamed")) ??
+    later.findLast((record) => is(record, "file-renamed", "files-exchanged")) ??
     later.findLast((record) => is(record, "file-synced", "range-synced"));
   return [created, published].flatMap((record) => clueAt(record, Weight.ESSENTIAL));
 }

@@ -46,7 +46,8 @@ export function filesIn(run: IndexedRun, { index, data }: TraceRecord): readonly
     const path = data[field];
     if (typeof path === "string" && !data.kind.startsWith("directory-")) files.push(baseName(path));
   }
-  if (isEvent(data, "file-renamed", "file-linked")) files.push(baseName(String(eventField(data, "to"))));
+  if (isEvent(data, "file-renamed", "files-exchanged", "file-linked"))
+    files.push(baseName(String(eventField(data, "to"))));
   for (const field of TABLE_FIELDS.get(data.kind) ?? []) {
     for (const table of String(data[field] ?? "").match(/\d+/g) ?? []) files.push(fullFileName(`${table}.sst`));
   }

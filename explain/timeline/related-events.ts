@@ -141,7 +141,7 @@ function addFile(run: IndexedRun, selection: EventSelection, found: readonly Tra
       const isOfDisk = run.source.machines.disks.some((disk) => disk === message.from || disk === message.to);
       const counts = !isOfDisk || eventField(data, "outcome") === "refused";
       if (counts && isFirst(message.from, message.to, eventField(data, "aboutType"))) selection.addExchange(index);
-    } else if (isEvent(data, "file-created", "file-unlinked", "file-renamed", "file-linked")) {
+    } else if (isEvent(data, "file-created", "file-unlinked", "file-renamed", "files-exchanged", "file-linked")) {
       selection.add(index);
       if (run.source.machines.disks.includes(host)) selection.add(run.triggerOf(index)?.sent);
     } else if (!run.isBookkeeping(record) && isFirst(host, ...Object.values(data))) selection.add(index);

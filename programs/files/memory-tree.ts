@@ -6,7 +6,7 @@ import { FileBytes } from "../../sim/fs/file-bytes.ts";
 import type { AnyInode, DirectoryInode, FileInode, NewFile } from "../../sim/fs/inode.ts";
 import { LockTable } from "../../sim/fs/lock-table.ts";
 import { volumeOptions } from "../../sim/fs/virtual-disk.ts";
-import { Volume } from "../../sim/fs/volume.ts";
+import { Volume, type RenameMode } from "../../sim/fs/volume.ts";
 import { ProgramStopped } from "../program.ts";
 import { MemoryHandle } from "./memory-handle.ts";
 import type { MountedFiles } from "./mount-table.ts";
@@ -96,6 +96,7 @@ export class MemoryTree implements MountedFiles {
 
   open(path: string, flags: number, created?: NewFile): Promise<FileHandle> {
     return this.perform("open", path, (volume) => {
+      if (created?.unnamed !== undefined) return new MemoryHandle(this, volume.createUnnamed(created), path, flags);
       const creates = (flags & OpenFlag.CREATE) !== 0;
       if (creates && path.endsWith("/")) throw new Errno("EISDIR");
       const isNew = creates && ((flags & OpenFlag.EXCLUSIVE) !== 0 || this.findAt(path) === undefined);
@@ -131,16 +132,18 @@ export class MemoryTree implements MountedFiles {
     return this.perform("unlink", path, (volume) => void volume.unlink(...this.split(path)));
   }
 
-  link(existing: string, created: string): Promise<void> {
+  link(existing: string, created: string, unnamed?: FileInode): Promise<void> {
     return this.perform("link", existing, (volume) => {
-      volume.link(volume.resolve(existing), ...this.split(created));
+      volume.link(unnamed ?? volume.resolve(existing), ...this.split(created));
+      if (unnamed !== undefined) this.warning.noteWrite(created);
       this.keep(this.findAt(created));
     });
   }
 
-  rename(from: string, to: string): Promise<void> {
+  rename(from: string, to: string, mode?: RenameMode): Promise<void> {
     return this.perform("rename", from, (volume) => {
-      volume.rename(...this.split(from), ...this.split(to));
+      volume.rename(...this.split(from), ...this.split(to), mode);
+      this.keep(this.findAt(from));
       this.keep(this.findAt(to));
     });
   }

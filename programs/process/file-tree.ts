@@ -4,8 +4,9 @@ import type { Clock } from "../../host/clock.ts";
 import { FileSystemError, isFileSystemError } from "../../host/file-system-error.ts";
 import { OpenFlag, type FileHandle, type FileStat, type FileSystem } from "../../host/file-system.ts";
 import { Errno } from "../../sim/fs/errno.ts";
-import type { AnyInode, NewFile } from "../../sim/fs/inode.ts";
+import type { AnyInode, FileInode, NewFile } from "../../sim/fs/inode.ts";
 import { requireSimulated, type SimulatedFileSystem } from "../../sim/fs/simulated-file-system.ts";
+import type { RenameMode } from "../../sim/fs/volume.ts";
 import { MemoryTree } from "../files/memory-tree.ts";
 import { MountTable, type MountedFiles } from "../files/mount-table.ts";
 import { TEMPORARY_FOLDER } from "../files/outside-disk.ts";
@@ -122,12 +123,25 @@ export class FileTree {
     return this.route(path, (files, within) => files[call](within));
   }
 
-  move(call: "rename" | "link", from: string, to: string): Promise<void> {
+  rename(from: string, to: string, mode?: RenameMode): Promise<void> {
+    return this.move("rename", from, to, (files, source, target) => files.rename(source, target, mode));
+  }
+
+  link(from: string, to: string, unnamed?: FileInode): Promise<void> {
+    return this.move("link", from, to, (files, source, target) => files.link(source, target, unnamed));
+  }
+
+  private move(
+    call: string,
+    from: string,
+    to: string,
+    perform: (files: MountedFiles, source: string, target: string) => Promise<void>,
+  ): Promise<void> {
     const source = this.mounts.locate(from);
     if (this.isBusy(from) || this.isBusy(to)) return Promise.reject(new FileSystemError("EBUSY", call, from, to));
     if (source.files !== this.mounts.locate(to).files)
       return Promise.reject(new FileSystemError("EXDEV", call, from, to));
-    return this.route(to, (files, within) => files[call](source.path, within), true);
+    return this.route(to, (files, within) => perform(files, source.path, within), true);
   }
 
   /** The disk itself answers for its root. */

@@ -9,7 +9,8 @@ import {
 } from "../../host/file-system.ts";
 import type { Host } from "../../host/host.ts";
 import type { RandomStream } from "../../host/random.ts";
-import type { NewFile } from "../../sim/fs/inode.ts";
+import type { FileInode, NewFile } from "../../sim/fs/inode.ts";
+import type { RenameMode } from "../../sim/fs/volume.ts";
 import { isWithin } from "../files/resolve-path.ts";
 import {
   CallError,
@@ -270,12 +271,12 @@ export class OpenFiles {
     await this.tree.change(call, path, mode);
   }
 
-  async link(existing: Place, created: Place): Promise<void> {
-    await this.tree.move("link", this.resolve(existing), this.resolve(created));
+  async link(existing: Place, created: Place, unnamed?: FileInode): Promise<void> {
+    await this.tree.link(this.resolve(existing), this.resolve(created), unnamed);
   }
 
-  async rename(source: Place, destination: Place): Promise<void> {
-    await this.tree.move("rename", this.resolve(source), this.resolve(destination));
+  async rename(source: Place, destination: Place, mode?: RenameMode): Promise<void> {
+    await this.tree.rename(this.resolve(source), this.resolve(destination), mode);
   }
 
   /** A failed call may have had any part of its effect, which mappings must show. */

@@ -85,7 +85,8 @@ const TEARS = (1 << SECTORS_A_PAGE) - 2;
 export function crashChoices(volume: Volume): CrashChoice[] {
   const { crashModel } = volume.options;
   if (crashModel === "lossy" || crashModel === "none") return [];
-  const choices: CrashChoice[] = crashModel === "strict" ? directoryChoices(volume) : journalChoice(volume);
+  const operations = listOperations(volume);
+  const choices = crashModel === "strict" ? directoryChoices(operations) : journalChoice(operations);
   for (const file of filesInOrder(volume)) choices.push(...fileChoices(volume, file));
   return choices;
 }
@@ -95,25 +96,24 @@ export function filesInOrder(volume: Volume): FileInode[] {
   return [...volume.dirtyFiles].sort((a, b) => a.number - b.number);
 }
 
-function directoriesInOrder(volume: Volume): DirectoryInode[] {
-  return [...volume.dirtyDirectories].sort((a, b) => a.number - b.number);
+function listOperations(volume: Volume): JournalChoice["operations"] {
+  return [...volume.dirtyDirectories]
+    .sort((a, b) => a.number - b.number)
+    .flatMap((directory) => directory.unsynced.map((operation) => ({ directory, operation })));
 }
 
-function directoryChoices(volume: Volume): CrashChoice[] {
-  return directoriesInOrder(volume).flatMap((directory) =>
-    directory.unsynced.map((operation): DirectoryChoice => ({
-      kind: "directory-operation",
-      directory,
-      operation,
-      options: 2,
-    })),
-  );
+function directoryChoices(operations: JournalChoice["operations"]): CrashChoice[] {
+  return operations.flatMap((each): CrashChoice[] => {
+    const { exchangedWith, order } = each.operation;
+    if (exchangedWith === undefined) return [{ kind: "directory-operation", ...each, options: 2 }];
+    // An exchange is atomic, like a journal with a single transaction.
+    const halves = operations.filter(({ operation }) => operation.order === order);
+    return each === halves[0] ? journalChoice(halves) : [];
+  });
 }
 
-function journalChoice(volume: Volume): CrashChoice[] {
-  const operations = directoriesInOrder(volume)
-    .flatMap((directory) => directory.unsynced.map((operation) => ({ directory, operation })))
-    .sort((a, b) => a.operation.order - b.operation.order);
+function journalChoice(unsorted: JournalChoice["operations"]): CrashChoice[] {
+  const operations = unsorted.toSorted((a, b) => a.operation.order - b.operation.order);
   const orders = [...new Set(operations.map(({ operation }) => operation.order))];
   return operations.length === 0 ? [] : [{ kind: "journal", operations, orders, options: orders.length + 1 }];
 }

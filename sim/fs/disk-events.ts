@@ -32,6 +32,7 @@ export type DiskEvent =
   | { readonly kind: "file-created"; readonly path: string }
   | { readonly kind: "file-unlinked"; readonly path: string }
   | { readonly kind: "file-renamed"; readonly path: string; readonly to: string }
+  | { readonly kind: "files-exchanged"; readonly path: string; readonly to: string }
   | { readonly kind: "file-linked"; readonly path: string; readonly to: string }
   | { readonly kind: "file-truncated"; readonly path: string; readonly length: number }
   /** Only for the files that `KernelOptions.tracesWritesTo` selects. */

@@ -159,6 +159,12 @@ export abstract class InodeTable {
     directory.unsynced = unsynced.slice(count);
     for (let index = 0; index < count; index++) this.applyDurably(directory, unsynced[index] as DirectoryOperation);
     if (directory.unsynced.length === 0) this.dirtyDirectories.delete(directory);
+    for (let index = 0; index < count; index++) this.settleOtherHalf(unsynced[index] as DirectoryOperation);
+  }
+
+  private settleOtherHalf({ exchangedWith, order }: DirectoryOperation): void {
+    const other = exchangedWith === undefined ? undefined : this.inodes.get(exchangedWith);
+    if (other?.type === "directory") this.settleDirectory(other, order + 1);
   }
 
   /** Marks a file's log up to a position as durable, but lets `fate` decide what each write does to the disk. */

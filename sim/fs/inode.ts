@@ -41,6 +41,8 @@ export class FileInode extends Inode {
   target: string | undefined;
   /** Whether a Unix socket was bound to it. The inode outlives the socket. */
   isSocket = false;
+  /** Set for a file of `O_TMPFILE` until its first link. With `O_EXCL`, it can never get one. */
+  unnamed: "linkable" | "for-ever" | undefined;
   /** The content of the durable image. */
   readonly bytes: FileBytes;
   readonly unsynced: UnsyncedData;
@@ -81,7 +83,7 @@ export class FileInode extends Inode {
 }
 
 /** What a file has from its creation on, so that no crash leaves its name without it. */
-export type NewFile = Readonly<Partial<Pick<FileInode, "mode" | "target" | "isSocket">>>;
+export type NewFile = Readonly<Partial<Pick<FileInode, "mode" | "target" | "isSocket" | "unnamed">>>;
 
 /** A name in a directory, and the kernel event that put it there. */
 export interface DirectoryEntry {
@@ -110,6 +112,11 @@ export interface DirectoryOperation {
    * The position in the inode's log up to which an ordered file system writes data before this operation; -1 for none.
    */
   readonly flushed: number;
+  /**
+   * An exchange of two names is two links with the same order, which every crash keeps or loses together. This is the
+   * number of the directory that has the other one.
+   */
+  readonly exchangedWith?: number;
 }
 
 export class DirectoryInode extends Inode {

@@ -17,12 +17,12 @@ import { FunctionCall, PromiseResolvers, type UnscheduledCall } from "./local-ca
 import { LocalFileHandle } from "./local-file-handle.ts";
 import { areConsistentFlags } from "../../host/file-arguments.ts";
 import { checkName, parsePath } from "./path.ts";
-import { pathOfInode } from "./path-of.ts";
+import { pathOfInode, pathOfUnnamed } from "./path-of.ts";
 import type { SimulatedFileSystem } from "./simulated-file-system.ts";
 import { DirectorySyncCall, SyncCall } from "./sync-call.ts";
 import { lockNumberOf } from "./lock-table.ts";
 import type { VirtualDisk } from "./virtual-disk.ts";
-import type { NameInDirectory, Volume } from "./volume.ts";
+import type { NameInDirectory, RenameMode, Volume } from "./volume.ts";
 
 class LocalLock implements FileLock {
   held = true;
@@ -89,16 +89,13 @@ export class LocalFileSystem implements SimulatedFileSystem {
     return this.metadata("open", path, undefined, () => {
       if (!areConsistentFlags(flags)) throw new Errno("EINVAL");
       const { volume } = this.disk;
+      if (fields?.unnamed !== undefined) return this.openUnnamed(path, flags, fields);
       const place = volume.resolveParent(path);
-      const file = this.openFile(place, path, flags, fields);
-      volume.hold(file);
-      const handle = new LocalFileHandle(this, path, place.directory, place.name, file, flags);
-      this.handles.add(handle);
-      return handle;
+      return this.addHandle(place, path, this.openFile(place, path, flags, fields), flags);
     });
   }
 
-  rename(from: string, to: string): Promise<void> {
+  rename(from: string, to: string, mode?: RenameMode): Promise<void> {
     return this.metadata("rename", from, to, () => {
       const { volume } = this.disk;
       // Reject a malformed path before resolving either of the two.
@@ -108,17 +105,19 @@ export class LocalFileSystem implements SimulatedFileSystem {
       if (source.name === "" || target.name === "") throw new Errno("EBUSY");
       const moved = volume.lookup(source.directory, source.name);
       checkName(target.name);
-      if (moved.type !== "directory" && (source.trailingSlash || target.trailingSlash)) throw new Errno("ENOTDIR");
-      volume.rename(source.directory, source.name, target.directory, target.name);
-      this.report({ kind: "file-renamed", path: from, to });
+      const atTarget = mode === "exchange" ? volume.lookup(target.directory, target.name) : moved;
+      if (source.trailingSlash && moved.type !== "directory") throw new Errno("ENOTDIR");
+      if (target.trailingSlash && atTarget.type !== "directory") throw new Errno("ENOTDIR");
+      volume.rename(source.directory, source.name, target.directory, target.name, mode);
+      this.report({ kind: mode === "exchange" ? "files-exchanged" : "file-renamed", path: from, to });
     });
   }
 
-  link(existing: string, created: string): Promise<void> {
+  link(existing: string, created: string, unnamed?: FileInode): Promise<void> {
     return this.metadata("link", existing, created, () => {
       const { volume } = this.disk;
       parsePath(created);
-      const inode = volume.resolve(existing);
+      const inode = unnamed ?? volume.resolve(existing);
       const place = volume.resolveParent(created);
       if (place.name === "") throw new Errno("EEXIST");
       if (place.trailingSlash && volume.find(place.directory, place.name) === undefined) throw new Errno("ENOENT");
@@ -281,6 +280,21 @@ export class LocalFileSystem implements SimulatedFileSystem {
       if (error instanceof Errno) return undefined;
       throw error;
     }
+  }
+
+  private addHandle({ directory, name }: NameInDirectory, path: string, file: FileInode, flags: number): FileHandle {
+    const handle = new LocalFileHandle(this, path, directory, name, file, flags);
+    this.volume.hold(file);
+    this.handles.add(handle);
+    return handle;
+  }
+
+  private openUnnamed(folder: string, flags: number, fields: NewFile): FileHandle {
+    const { volume } = this;
+    volume.resolveDirectory(folder);
+    const file = volume.createUnnamed(fields);
+    const path = pathOfUnnamed(folder, file.number);
+    return this.addHandle(volume.resolveParent(path), path, file, flags);
   }
 
   private openFile(place: NameInDirectory, path: string, flags: number, fields?: NewFile): FileInode {

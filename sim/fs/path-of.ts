@@ -25,6 +25,11 @@ export function pathOfInode(volume: Volume, wanted: AnyInode): string {
   return `inode ${wanted.number}`;
 }
 
+/** Returns what Linux calls a file of `O_TMPFILE`. No lookup finds this path. */
+export function pathOfUnnamed(folder: string, inode: number): string {
+  return `${folder.replace(/\/$/, "")}/#${inode}`;
+}
+
 /** Returns all files of a disk by their paths. */
 export function filesByPath({ root }: Volume): ReadonlyMap<string, FileInode> {
   const filesIn = (directory: DirectoryInode, path: string): [string, FileInode][] =>

@@ -1,14 +1,23 @@
 import type { FileHandle, FileSystem } from "../../host/file-system.ts";
-import type { NewFile } from "./inode.ts";
-import type { Volume } from "./volume.ts";
+import type { FileInode, NewFile } from "./inode.ts";
+import type { RenameMode, Volume } from "./volume.ts";
 
 /** What the operating system of a simulated machine has of a disk, beyond what a node has. */
 export interface SimulatedFileSystem extends FileSystem {
   /** Looking at its inodes takes no time and meets no fault. On a shared disk, it also bypasses the caches. */
   readonly volume: Volume;
 
-  /** @param created what the file gets if this call creates it */
+  /**
+   * @param created what the file gets if this call creates it. With `unnamed`, which must not be given to a shared disk,
+   *   the path is that of a directory
+   */
   open(path: string, flags: number, created?: NewFile): Promise<FileHandle>;
+
+  /** @param mode must not be given to a shared disk, because NFS has none */
+  rename(from: string, to: string, mode?: RenameMode): Promise<void>;
+
+  /** @param unnamed the file to link, if `existing` is only what messages call it */
+  link(existing: string, created: string, unnamed?: FileInode): Promise<void>;
 
   mkdir(path: string, mode?: number): Promise<void>;
 

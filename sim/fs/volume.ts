@@ -12,6 +12,9 @@ import type { Slab } from "./slab.ts";
 
 export type { CrashModel, VolumeOptions } from "./inode-table.ts";
 
+/** The flags of renameat2(2). */
+export type RenameMode = "no-replace" | "exchange";
+
 /** Called when a name or a file's content changes. */
 export type VolumeListener = (directory: DirectoryInode, name: string, type: "rename" | "change") => void;
 
@@ -81,10 +84,17 @@ export class Volume extends InodeTable {
       return Object.assign(this.createFrom(directory, name, FileBytes.from(text), text.length), fields);
     }
     this.checkNew(directory, name);
+    const file = this.createUnnamed(fields);
+    this.enter(directory, name, file);
+    return file;
+  }
+
+  /** The caller must hold the file or give it a name. @throws Errno ENOSPC */
+  createUnnamed(fields?: NewFile): FileInode {
+    if (this.freeBytes < PAGE_BYTES) throw this.full();
     const file = Object.assign(new FileInode(this.nextInode++), fields);
     this.inodes.set(file.number, file);
     this.touch(file);
-    this.enter(directory, name, file, "link", undefined, -1);
     return file;
   }
 
@@ -102,7 +112,7 @@ export class Volume extends InodeTable {
     this.inodes.set(file.number, file);
     this.touch(file);
     this.resize(file, size);
-    this.enter(directory, name, file, "link", undefined, -1);
+    this.enter(directory, name, file);
     return file;
   }
 
@@ -113,7 +123,7 @@ export class Volume extends InodeTable {
     made.mode = mode ?? made.mode;
     this.inodes.set(made.number, made);
     this.touch(made);
-    this.enter(directory, name, made, "link", undefined, -1);
+    this.enter(directory, name, made);
     return made;
   }
 
@@ -123,8 +133,10 @@ export class Volume extends InodeTable {
     if (taken !== undefined) throw new Errno("EEXIST", taken.event);
     checkName(name);
     if (inode.type === "directory") throw new Errno("EPERM");
+    if (inode.unnamed === "for-ever" || (inode.unnamed === "linkable" && inode.freed)) throw new Errno("ENOENT");
     this.checkNew(directory, name);
-    this.enter(directory, name, inode, "link", undefined, -1);
+    inode.unnamed = undefined;
+    this.enter(directory, name, inode);
   }
 
   /** @throws Errno ENOENT, EISDIR */
@@ -143,10 +155,12 @@ export class Volume extends InodeTable {
     this.remove(directory, name, inode);
   }
 
-  /** @throws Errno ENOENT, EINVAL, ENOTDIR, EISDIR, ENOTEMPTY */
-  rename(from: DirectoryInode, fromName: string, to: DirectoryInode, toName: string): void {
+  /** @throws Errno ENOENT, EINVAL, ENOTDIR, EISDIR, ENOTEMPTY, EEXIST */
+  rename(from: DirectoryInode, fromName: string, to: DirectoryInode, toName: string, mode?: RenameMode): void {
+    if (mode === "exchange") return this.exchange(from, fromName, to, toName);
     const inode = this.lookup(from, fromName);
     checkName(toName);
+    if (mode === "no-replace" && to.entries.has(toName)) throw new Errno("EEXIST");
     if (inode.type === "directory" && isWithin(to, inode)) throw new Errno("EINVAL");
     const replaced = to.entries.get(toName);
     if (replaced?.inode.type === "directory" && isWithin(from, replaced.inode)) throw new Errno("ENOTEMPTY");
@@ -158,13 +172,29 @@ export class Volume extends InodeTable {
     if (from === to) {
       this.forget(from, fromName);
       inode.links--;
-      this.enter(to, toName, inode, "rename", fromName, flushed);
+      this.enter(to, toName, inode, { kind: "rename", from: fromName, flushed });
     } else {
       const order = this.nextOrder;
-      this.enter(to, toName, inode, "link", undefined, flushed);
+      this.enter(to, toName, inode, { flushed });
       this.remove(from, fromName, inode, order);
     }
     if (inode.type === "directory") inode.parent = to;
+  }
+
+  /** Unlike a rename that replaces a file, it makes ext4 write no data (`ext4_cross_rename`). */
+  private exchange(from: DirectoryInode, fromName: string, to: DirectoryInode, toName: string): void {
+    const one = this.lookup(from, fromName);
+    const other = this.lookup(to, toName);
+    if (isWithin(to, one) || isWithin(from, other)) throw new Errno("EINVAL");
+    if (one === other) return;
+    const order = this.nextOrder++;
+    // The second inode has no name between the two steps, and must not be freed then.
+    this.hold(other);
+    this.enter(to, toName, one, { order, exchangedWith: from.number });
+    this.enter(from, fromName, other, { order, exchangedWith: to.number });
+    this.letGo(other);
+    if (one.type === "directory") one.parent = to;
+    if (other.type === "directory") other.parent = from;
   }
 
   private checkNew(directory: DirectoryInode, name: string): void {
@@ -176,20 +206,14 @@ export class Volume extends InodeTable {
   }
 
   /** Adds a name to a directory, replacing the inode that had it. */
-  private enter(
-    directory: DirectoryInode,
-    name: string,
-    inode: AnyInode,
-    kind: "link" | "rename",
-    from: string | undefined,
-    flushed: number,
-  ): void {
+  private enter(directory: DirectoryInode, name: string, inode: AnyInode, details?: Partial<DirectoryOperation>): void {
     const replaced = directory.entries.get(name)?.inode;
     directory.entries.set(name, { inode, event: this.kernel.event });
     directory.vanished.delete(name);
     inode.links++;
     inode.durableLinks++;
-    this.logDirectory(directory, { kind, name, from, inode, order: this.nextOrder++, flushed });
+    const order = details?.order ?? this.nextOrder++;
+    this.logDirectory(directory, { kind: "link", name, from: undefined, inode, order, flushed: -1, ...details });
     if (replaced !== undefined) {
       replaced.links--;
       this.release(replaced);
@@ -349,7 +373,7 @@ export class Volume extends InodeTable {
   }
 }
 
-function isWithin(directory: DirectoryInode, ancestor: DirectoryInode): boolean {
+function isWithin(directory: DirectoryInode, ancestor: AnyInode): boolean {
   for (let at = directory; ; at = at.parent) {
     if (at === ancestor) return true;
     if (at.parent === at) return false;

@@ -1,6 +1,7 @@
 /** The calls that take a path. */
 
 import { posix } from "node:path";
+import type { RenameMode } from "../../../sim/fs/volume.ts";
 import { targetOf } from "../../files/resolve-path.ts";
 import type { TreeEntry } from "../../process/file-tree.ts";
 import { fail, refuse } from "../abi/errors.ts";
@@ -11,11 +12,12 @@ import { has, int, packWords } from "../abi/words.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
 import { CURRENT_DIRECTORY } from "../kernel/files/files.ts";
 import { isExclusive } from "../kernel/files/open-flags.ts";
-import { readSystemLink } from "../kernel/files/system-files.ts";
+import { followDescriptorLink, readSystemLink } from "../kernel/files/system-files.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import { tolerate, type SystemCall, type SystemCalls, type Task } from "../kernel/task.ts";
 
 const EXECUTABLE = { asked: 1, bits: 0o111 } as const;
+const RENAME = { NOREPLACE: 1, EXCHANGE: 2, WHITEOUT: 4 } as const;
 const FILE_SYSTEM_TYPE = { local: 0xef53, shared: 0x6969, memory: 0x102_1994 } as const;
 const STATFS = { bytes: 120, blockBytes: 4096, inodes: 1 << 20, longestName: 255 } as const;
 
@@ -38,10 +40,8 @@ export function createPathCalls(kernel: LinuxKernel): SystemCalls {
     mkdir: inCwd(calls.mkdirat, 2),
     unlink: inCwd(calls.unlinkat, 1),
     rmdir: (at) => calls.unlinkat(CURRENT_DIRECTORY, at, AT.REMOVEDIR),
-    rename: (from, to) => calls.renameat(CURRENT_DIRECTORY, from, CURRENT_DIRECTORY, to),
-    // This is how Linux answers for a file system that knows none of the flags, such as NFS.
-    renameat2: (fromFd, from, toFd, to, flags) =>
-      int(flags) === 0 ? calls.renameat(fromFd, from, toFd, to) : refuse("EINVAL", "renameat2 with a flag"),
+    rename: (from, to) => calls.renameat2(CURRENT_DIRECTORY, from, CURRENT_DIRECTORY, to, 0),
+    renameat: (fromFd, from, toFd, to) => calls.renameat2(fromFd, from, toFd, to, 0),
     link: (from, to) => calls.linkat(CURRENT_DIRECTORY, from, CURRENT_DIRECTORY, to, 0),
     symlink: (target, at) => calls.symlinkat(target, CURRENT_DIRECTORY, at),
   };
@@ -126,10 +126,16 @@ function createLookupCalls(kernel: LinuxKernel) {
   } satisfies SystemCalls;
 }
 
+function toRenameMode(flags: number): RenameMode | undefined {
+  if (flags === 0) return undefined;
+  if (flags === RENAME.NOREPLACE) return "no-replace";
+  if (flags === RENAME.EXCHANGE) return "exchange";
+  return has(flags, RENAME.WHITEOUT) ? refuse("EINVAL", "RENAME_WHITEOUT") : fail("EINVAL");
+}
+
 function createChangingCalls(kernel: LinuxKernel) {
   const { files } = kernel;
-  const readName = (fd: number, at: number, follow = false): string =>
-    files.requireWritable(files.readPath(fd, at, follow));
+  const readName = (fd: number, at: number): string => files.requireWritable(files.readPath(fd, at, false));
   return {
     *mkdirat(fd, at, mode) {
       const entry = files.readPath(fd, at, false);
@@ -137,9 +143,24 @@ function createChangingCalls(kernel: LinuxKernel) {
       yield* files.call("change", "mkdir", files.requireWritable(entry), files.applyUmask(mode));
     },
     unlinkat: (fd, at, flags) => files.call("change", has(flags, AT.REMOVEDIR) ? "rmdir" : "unlink", readName(fd, at)),
-    renameat: (fromFd, from, toFd, to) => files.call("rename", readName(fromFd, from), readName(toFd, to)),
-    linkat: (fromFd, from, toFd, to, flags) =>
-      files.call("link", readName(fromFd, from, has(flags, AT.SYMLINK_FOLLOW)), readName(toFd, to)),
+    renameat2(fromFd, from, toFd, to, flags) {
+      const mode = toRenameMode(int(flags));
+      const source = readName(fromFd, from);
+      if (mode !== undefined && files.isOnSharedDisk(source))
+        refuse("EINVAL", "renameat2 with a flag on a shared disk");
+      return files.call("rename", source, readName(toFd, to), mode);
+    },
+    linkat(fromFd, from, toFd, to, flags) {
+      const follow = has(flags, AT.SYMLINK_FOLLOW);
+      const source = files.readPath(fromFd, from, follow);
+      const opened = follow ? followDescriptorLink(kernel, source.path) : undefined;
+      if (opened === undefined) return files.call("link", files.requireWritable(source), readName(toFd, to));
+      if (!(opened instanceof TreeFile)) return fail("EXDEV");
+      const { inode } = opened.entry;
+      const unnamed = inode?.type === "file" && inode.unnamed !== undefined ? inode : undefined;
+      if (unnamed === undefined && inode?.links === 0) fail("ENOENT");
+      return files.call("link", opened.path, readName(toFd, to), unnamed);
+    },
     *symlinkat(targetAt, fd, at) {
       const target = kernel.memory.readText(targetAt) || fail("ENOENT");
       yield* files.createSpecial(files.readPath(fd, at, false), { mode: 0o777, target });

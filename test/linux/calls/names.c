@@ -2,6 +2,7 @@
 #include "calls.h"
 
 #include <dirent.h>
+#include <sys/syscall.h>
 #include <sys/un.h>
 
 static struct stat status;
@@ -52,6 +53,38 @@ static void try_socket_files(void) {
   SHOW(connect(other, (void *)&renamed, sizeof renamed)), SHOW(bind(other, (void *)&renamed, sizeof renamed));
 }
 
+enum { NO_REPLACE = 1, EXCHANGE = 2 };
+
+static long rename_with(const char *from, const char *to, int flags) {
+  return syscall(SYS_renameat2, AT_FDCWD, from, AT_FDCWD, to, flags);
+}
+
+static void try_rename_flags(void) {
+  SHOW(close(create("one"))), SHOW(mkdir("two", 0700)), SHOW(close(creat("two/inner", 0640)));
+  SHOW(rename_with("one", "two", NO_REPLACE)), SHOW(rename_with("one", "one", NO_REPLACE));
+  SHOW(rename_with("one", "missing", EXCHANGE)), SHOW(rename_with("one", "two", NO_REPLACE | EXCHANGE));
+  SHOW(rename_with("two", "two/inner", EXCHANGE)), SHOW(rename_with("two/inner", "two", EXCHANGE));
+  SHOW(rename_with("one", "one", EXCHANGE)), SHOW(rename_with("two", "one/", EXCHANGE));
+  SHOW(rename_with("one", "two/", EXCHANGE)), SHOW(mode_of("one/inner")), SHOW(mode_of("two"));
+  SHOW(rename_with("two", "one/inner", EXCHANGE)), SHOW(rename_with("two", "three", NO_REPLACE)), SHOW(mode_of("three"));
+}
+
+static int link_open(int fd, const char *name) {
+  char path[32];
+  snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+  return linkat(AT_FDCWD, path, AT_FDCWD, name, AT_SYMLINK_FOLLOW);
+}
+
+static void try_unnamed_files(void) {
+  int fd = open(".", O_TMPFILE | O_RDWR, 0640);
+  SHOW(write(fd, "data", 4)), SHOW(fstat(fd, &status)), SHOW(status.st_nlink), SHOW(link_open(fd, "first"));
+  SHOW(link_open(fd, "named")), SHOW(link_open(fd, "again")), SHOW(mode_of("again")), SHOW(status.st_size), SHOW(status.st_nlink);
+  SHOW(unlink("named")), SHOW(unlink("again")), SHOW(link_open(fd, "named"));
+  SHOW(link_open(open(".", O_TMPFILE | O_WRONLY | O_EXCL, 0600), "named"));
+  SHOW(open(".", O_TMPFILE | O_RDONLY, 0600)), SHOW(open("first", O_TMPFILE | O_RDWR, 0600));
+  SHOW(open("missing", O_TMPFILE | O_RDWR, 0600)), SHOW(write(open("/tmp", O_TMPFILE | O_RDWR, 0600), "data", 4));
+}
+
 static void try_open_directories(void) {
   char text[4096];
   int folder = open("link", O_RDONLY);
@@ -65,5 +98,7 @@ void try_names(void) {
   try_hard_links();
   try_symbolic_links();
   try_socket_files();
+  try_rename_flags();
+  try_unnamed_files();
   try_open_directories();
 }

@@ -30,7 +30,7 @@ test.each([false, true])("a rewritten file outlasts a restart until the adapter 
     const first = restart("given");
     expect(await load(first, "/etc/a/conf")).toBe("given");
     await save(first, "/etc/a/new", "renamed");
-    await first.move("rename", "/etc/a/new", "/etc/a/conf");
+    await first.rename("/etc/a/new", "/etc/a/conf");
     await save(first, "/etc/a/beside", "data");
     // The process dies in the middle of a rewrite in place.
     await first.open("/etc/a/conf", REPLACE);
@@ -48,7 +48,7 @@ test("a given file within the mount point is listed with the disk's files, and c
     await save(tree, "/data/log", "entry");
     expect(await tree.readdir("/data")).toEqual(["conf", "log"]);
     expect(await disk.readdir("/")).toEqual(["log"]);
-    expect(await codeOf(tree.move("rename", "/data/log", "/data/conf"))).toBe("EBUSY");
+    expect(await codeOf(tree.rename("/data/log", "/data/conf"))).toBe("EBUSY");
     expect(await codeOf(tree.change("unlink", "/data/conf"))).toBe("EBUSY");
     expect(await load(tree, "/data/conf")).toBe("given");
   }));
@@ -58,12 +58,12 @@ test("/tmp is a file system of its own that each start finds empty, and /dev/nul
     const tree = start(disk);
     await tree.change("mkdir", "/tmp/a");
     await save(tree, "/tmp/a/b", "text");
-    await tree.move("rename", "/tmp/a", "/tmp/c");
+    await tree.rename("/tmp/a", "/tmp/c");
     expect(await load(tree, "/tmp/c/b")).toBe("text");
     expect(await codeOf(tree.change("rmdir", "/tmp/c"))).toBe("ENOTEMPTY");
     expect(await codeOf(tree.open("/tmp/a/b", REPLACE))).toBe("ENOENT");
     expect(await codeOf(tree.stat("/tmp/c/b/d"))).toBe("ENOTDIR");
-    expect(await codeOf(tree.move("rename", "/tmp/c/b", "/data/b"))).toBe("EXDEV");
+    expect(await codeOf(tree.rename("/tmp/c/b", "/data/b"))).toBe("EXDEV");
     expect(await start(disk).readdir("/tmp")).toEqual([]);
     await save(tree, "/dev/null", "text");
     expect(await load(tree, "/dev/null")).toBe("");

@@ -11,7 +11,7 @@ import { runServer, type Handler } from "../../programs/server/adapter/fake-serv
 function turnReadOnly(askingKey: string, stoppingKey: string): Handler {
   let isReadOnly = false;
   return ({ method, key, listener }) => {
-    if (method === "PUT" && key === askingKey) listener.refused?.("O_TMPFILE");
+    if (method === "PUT" && key === askingKey) listener.refused?.("io_uring");
     isReadOnly ||= key === stoppingKey;
     return isReadOnly && method !== "GET" ? "500 read-only" : undefined;
   };
@@ -20,7 +20,7 @@ function turnReadOnly(askingKey: string, stoppingKey: string): Handler {
 test.each(["a", "c"])("a store that turns read-only at a refusal in its write of %s is not blamed", async (key) => {
   const { report } = await runServer(turnReadOnly(key, key));
   expect(report).toMatchObject({ verdict: "unknown", findings: [] });
-  expect(report.undecided[0]).toEqual({ id: "unknown-refused-feature", params: { host: "n0", feature: "O_TMPFILE" } });
+  expect(report.undecided[0]).toEqual({ id: "unknown-refused-feature", params: { host: "n0", feature: "io_uring" } });
 });
 
 test("a store that has served since a refusal is blamed when it stops later", async () => {

@@ -1,5 +1,6 @@
 import { posix } from "node:path";
 import type { AnyInode, NewFile } from "../../../../sim/fs/inode.ts";
+import { pathOfUnnamed } from "../../../../sim/fs/path-of.ts";
 import { targetOf } from "../../../files/resolve-path.ts";
 import { FIRST_TICKET } from "../../../process/calls.ts";
 import type { FileTree, TreeEntry } from "../../../process/file-tree.ts";
@@ -75,6 +76,10 @@ export class Files {
     return !this.isSystem(path) && this.tree.isOnDisk(path);
   }
 
+  isOnSharedDisk(path: string): boolean {
+    return this.kernel.launch.mount === "shared" && this.isOnDisk(path);
+  }
+
   /** Returns the path of a name that is about to be changed. */
   requireWritable({ path }: TreeEntry): string {
     return this.isSystem(path) ? fail("EROFS") : path;
@@ -83,7 +88,7 @@ export class Files {
   *open(entry: TreeEntry, given: number, permissions = 0o666): Task<Description> {
     const { path, inode } = entry;
     const flags = has(given, O.PATH) ? given & (O.PATH | O.DIRECTORY | O.NOFOLLOW) : given;
-    if (has(flags, O.TMPFILE)) refuse("EOPNOTSUPP", "O_TMPFILE");
+    if (has(flags, O.TMPFILE)) return yield* this.openUnnamed(entry, flags, permissions);
     if (has(flags, O.DIRECTORY) && has(flags, O.ACCMODE))
       fail((yield* this.stat(entry)).type === "directory" ? "EISDIR" : "ENOTDIR");
     if (!has(flags, O.PATH | O.DIRECTORY) && !isExclusive(flags)) {
@@ -122,6 +127,20 @@ export class Files {
 
   private isSystem(path: string): boolean {
     return isSystemPath(this.kernel, path);
+  }
+
+  private *openUnnamed(folder: TreeEntry, flags: number, permissions: number): Task<TreeFile> {
+    if (!has(flags, O.DIRECTORY) || !has(flags, O.ACCMODE) || has(flags, O.CREAT)) fail("EINVAL");
+    if (this.isOnSharedDisk(folder.path)) refuse("EOPNOTSUPP", "O_TMPFILE on a shared disk");
+    if ((yield* this.stat(folder)).type !== "directory") fail("ENOTDIR");
+    if (folder.inode === undefined) fail("EROFS");
+    const created: NewFile = {
+      mode: this.applyUmask(permissions),
+      unnamed: has(flags, O.EXCL) ? "for-ever" : "linkable",
+    };
+    const file = yield* this.openInTree(folder.path, flags & ~O.DIRECTORY, created);
+    file.entry.path = pathOfUnnamed(folder.path, file.entry.inode?.number ?? 0);
+    return file;
   }
 
   private *openInTree(path: string, flags: number, created: NewFile): Task<TreeFile> {

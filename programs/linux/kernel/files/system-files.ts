@@ -48,8 +48,13 @@ export function readSystemLink(kernel: LinuxKernel, given: string): string | und
   const path = toOwnPath(kernel, given);
   if (path === "/proc/self/exe") return kernel.loader.programPath;
   if (path === "/proc/self/cwd") return kernel.files.tree.pathOf(kernel.process.cwd);
-  const fd = /^\/proc\/self\/fd\/(\d+)$/.exec(path)?.[1];
-  return fd === undefined ? undefined : kernel.process.descriptors.get(Number(fd))?.path;
+  return followDescriptorLink(kernel, path)?.path;
+}
+
+/** Returns the open file to which a link in /proc/self/fd leads, even if that has no name. */
+export function followDescriptorLink(kernel: LinuxKernel, path: string): Description | undefined {
+  const fd = /^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(toOwnPath(kernel, path))?.[1];
+  return fd === undefined ? undefined : kernel.process.descriptors.get(Number(fd));
 }
 
 function toOwnPath({ process }: LinuxKernel, path: string): string {

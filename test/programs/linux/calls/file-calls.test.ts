@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../../../host/time.ts";
-import { O, S_IF, SEEK } from "../../../../programs/linux/abi/flags.ts";
+import { AT, O, S_IF, SEEK } from "../../../../programs/linux/abi/flags.ts";
 import { encodeUnixAddress, FAMILY, SOCKET_TYPE } from "../../../../programs/linux/abi/socket-address.ts";
 import { packWords } from "../../../../programs/linux/abi/words.ts";
 import { LinuxWorld, runScript } from "../support/linux-world.ts";
@@ -9,6 +9,8 @@ import type { Script, ScriptedThread, Steps } from "../support/scripted-thread.t
 const PAGE = 4096;
 const RWF_DSYNC = 2;
 const F_SETFL = 4;
+const CWD = -100;
+const RENAME = { NOREPLACE: 1, EXCHANGE: 2 };
 const KEEP_SIZE = 1;
 const PUNCH_HOLE = 3;
 
@@ -91,6 +93,49 @@ test.each(["sync", "syncfs"])("%s makes all names and data durable, but not what
     },
   ),
 );
+
+test.each([
+  ["keeps", "after", "new"],
+  ["undoes", "without", "old"],
+])("a power loss %s an exchange %s a sync of the folder", (_verb, when, content) =>
+  runAcross(
+    "power loss",
+    function* (t) {
+      yield* t.call("write", yield* open(t, "log", O.DSYNC), "old", 3);
+      yield* t.call("write", yield* open(t, "next", O.DSYNC), "new", 3);
+      yield* syncFolder(t);
+      expect(yield* t.attempt("renameat2", CWD, "next", CWD, "log", RENAME.NOREPLACE)).toBe("EEXIST");
+      yield* t.call("renameat2", CWD, "next", CWD, "log", RENAME.EXCHANGE);
+      expect(yield* readFile(t, "next")).toBe("old");
+      if (when === "after") yield* syncFolder(t);
+    },
+    function* (t) {
+      expect(yield* readFile(t, "log")).toBe(content);
+    },
+  ),
+);
+
+test("a file of O_TMPFILE needs a sync for its data, and another for its name", () => {
+  function* publish(t: ScriptedThread, name: string, flags: number): Steps {
+    const fd = yield* t.call("open", ".", O.TMPFILE | O.DIRECTORY | O.RDWR | flags, 0o600);
+    yield* t.call("write", fd, "data", 4);
+    yield* t.call("linkat", CWD, `/proc/self/fd/${fd}`, CWD, name, AT.SYMLINK_FOLLOW);
+  }
+  return runAcross(
+    "power loss",
+    function* (t) {
+      yield* publish(t, "whole", O.DSYNC);
+      yield* publish(t, "empty", 0);
+      yield* syncFolder(t);
+      yield* publish(t, "lost", O.DSYNC);
+    },
+    function* (t) {
+      expect(yield* readFile(t, "whole")).toBe("data");
+      expect(yield* readFile(t, "empty")).toBe("");
+      expect(yield* t.attempt("access", "lost")).toBe("ENOENT");
+    },
+  );
+});
 
 test("a descriptor with O_PATH cannot sync a folder", () =>
   runAcross(
