@@ -37,6 +37,7 @@ export function copyVolume(original: Volume, kernel: Kernel): Volume {
       file.target = inode.target;
       file.isSocket = inode.isSocket;
       file.holes = inode.holes;
+      file.unwritten = inode.unwritten;
       file.reservedPages = inode.reservedPages;
       file.freed = inode.freed;
       file.unsynced.copyFrom(inode.unsynced);

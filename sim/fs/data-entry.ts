@@ -15,6 +15,8 @@ export interface DataEntry {
   readonly sizeAfter: number;
   /** The write bypassed the page cache, so its data is on the device and only its metadata is unsynced. */
   readonly direct: boolean;
+  /** It fills reserved space, which reads as zeros until the metadata is durable too, even after a direct write. */
+  readonly fillsReserved?: boolean;
   /** Set if a fault strikes the write on its way to the disk. */
   readonly fate?: WriteFate | undefined;
 }

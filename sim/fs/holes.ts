@@ -27,6 +27,10 @@ export function holesOutside(holes: Holes, first: number, end: number): Holes {
     .filter(({ from, to }) => from < to);
 }
 
+export function holesWithin(holes: Holes, first: number, end: number): Holes {
+  return holesOutside(holesOutside(holes, 0, first), end, Infinity);
+}
+
 /** Returns the page at which a write from the page `first` on runs out of space, in a file that has `pages` pages. */
 export function findEndOfRoom(holes: Holes, pages: number, first: number, freePages: number): number {
   let left = freePages;

@@ -49,6 +49,8 @@ export class FileInode extends Inode {
   /** The size in the live image. */
   size = 0;
   holes: Holes = [];
+  /** The pages that `fallocate` has reserved, and that nothing has written since. */
+  unwritten: Holes = [];
   /** The page up to which space was reserved, which can lie beyond the size. */
   reservedPages = 0;
   /** Whether the file's space in the live image is free again, because no name or handle uses it. */

@@ -116,7 +116,11 @@ export class UnsyncedData {
    */
   floorOf(page: number, touching: readonly number[]): number {
     const flushed = (this.flushed?.get(page) ?? 0) - this.base;
-    return touching.findLastIndex((at) => at < flushed || (this.entries[at] as DataEntry).direct) + 1;
+    const last = touching.findLastIndex((at) => {
+      const { direct, fillsReserved = false } = this.entries[at] as DataEntry;
+      return at < flushed || (direct && !fillsReserved);
+    });
+    return last + 1;
   }
 
   /** Makes the entries before a position durable. Returns them, so that the caller can release their slabs. */

@@ -3,7 +3,7 @@ import { encodeUtf8 } from "../../host/utf8.ts";
 import { TRUNCATION, type WriteFate } from "./data-entry.ts";
 import { Errno } from "./errno.ts";
 import { FileBytes } from "./file-bytes.ts";
-import { findEndOfRoom, holesOutside } from "./holes.ts";
+import { findEndOfRoom, holesOutside, holesWithin } from "./holes.ts";
 import { DirectoryInode, FileInode, type AnyInode, type DirectoryOperation, type NewFile } from "./inode.ts";
 import { InodeTable, rememberLatest } from "./inode-table.ts";
 import { PAGE_BYTES, pagesOf } from "./page.ts";
@@ -301,8 +301,8 @@ export class Volume extends InodeTable {
       file.unsynced.durable.unmask(position, count);
       this.cache.discard(file, position, count);
     }
-    this.occupy(file, position, count);
-    file.unsynced.append({ position, length: count, slab, start, sizeAfter: file.size, direct, fate });
+    const fillsReserved = this.occupy(file, position, count);
+    file.unsynced.append({ position, length: count, slab, start, sizeAfter: file.size, direct, fate, fillsReserved });
     this.changed(file);
     return count;
   }
@@ -331,9 +331,12 @@ export class Volume extends InodeTable {
     if (clears === "punch") return this.punchHole(file, position, end);
     if (end > this.options.maxFileBytes) throw new Errno("EFBIG");
     if (this.roomFor(file, position, length) < length) throw this.full();
+    const first = Math.floor(position / PAGE_BYTES);
+    const added = holesWithin([...file.holes, { from: file.endPage, to: Infinity }], first, pagesOf(end));
+    file.unwritten = [...file.unwritten, ...added].sort((a, b) => a.from - b.from);
     if (clears === "zero") this.clear(file, position, end);
     if (end > file.size && keepsSize !== true) this.truncate(file, end);
-    const holes = holesOutside(file.holes, Math.floor(position / PAGE_BYTES), pagesOf(end));
+    const holes = holesOutside(file.holes, first, pagesOf(end));
     this.resize(file, file.size, holes, Math.max(file.reservedPages, end > file.size ? pagesOf(end) : 0));
   }
 
@@ -355,10 +358,14 @@ export class Volume extends InodeTable {
     this.changed(file);
   }
 
-  private occupy(file: FileInode, position: number, length: number): void {
-    const end = position + length;
-    const holes = holesOutside(file.holes, Math.floor(position / PAGE_BYTES), pagesOf(end));
-    this.resize(file, Math.max(file.size, end), holes);
+  /** @returns whether a part of the range was reserved and still unwritten */
+  private occupy(file: FileInode, position: number, length: number): boolean {
+    const first = Math.floor(position / PAGE_BYTES);
+    const end = pagesOf(position + length);
+    const { holes, unwritten } = file;
+    this.resize(file, Math.max(file.size, position + length), holesOutside(holes, first, end));
+    file.unwritten = holesOutside(unwritten, first, end);
+    return holesWithin(unwritten, first, end).length > 0;
   }
 
   private roomFor(file: FileInode, position: number, length: number): number {

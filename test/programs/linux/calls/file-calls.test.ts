@@ -137,6 +137,23 @@ test("a file of O_TMPFILE needs a sync for its data, and another for its name", 
   );
 });
 
+test("a direct write survives a power loss where it overwrites, but not in space that was only reserved", () =>
+  runAcross(
+    "power loss",
+    function* (t) {
+      const log = yield* open(t, "log", O.DIRECT);
+      const page = (text: string): Buffer => Buffer.concat([Buffer.from(text)], PAGE);
+      yield* t.call("fallocate", log, 0, 0, 2 * PAGE);
+      yield* t.call("pwrite64", log, page("old"), PAGE, 0);
+      yield* t.call("syncfs", log);
+      yield* t.call("pwrite64", log, page("new"), PAGE, 0);
+      yield* t.call("pwrite64", log, page("more"), PAGE, PAGE);
+    },
+    function* (t) {
+      expect(yield* readFile(t, "log")).toBe("new_");
+    },
+  ));
+
 test("a descriptor with O_PATH cannot sync a folder", () =>
   runAcross(
     "power loss",
