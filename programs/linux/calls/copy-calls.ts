@@ -19,7 +19,7 @@ export function createCopyCalls(kernel: LinuxKernel): SystemCalls {
       const to = kernel.find(toFd);
       const from = kernel.find(fromFd);
       if (!from.canRead || !to.canWrite) fail("EBADF");
-      if (!from.isSeekable || (to.isSeekable && has(to.flags, O.APPEND))) fail("EINVAL");
+      if (count < 0 || !from.isSeekable || (to.isSeekable && has(to.flags, O.APPEND))) fail("EINVAL");
       const position = yield* readOffset(kernel, from, offsetAt);
       // Linux copies to a file in one call, however long that is.
       const left = to.isSeekable && count > STREAM_BYTES ? ((yield* from.stat()).size ?? 0) - position : 0;

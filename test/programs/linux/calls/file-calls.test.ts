@@ -154,6 +154,11 @@ test("a direct write survives a power loss where it overwrites, but not in space
     },
   ));
 
+test("sendfile rejects a count of SIZE_MAX", () =>
+  runScript(function* (t) {
+    expect(yield* t.attempt("sendfile", yield* open(t, "copy"), yield* open(t, "log"), 0, -1)).toBe("EINVAL");
+  }));
+
 test("a descriptor with O_PATH cannot sync a folder", () =>
   runAcross(
     "power loss",
