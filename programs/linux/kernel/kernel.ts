@@ -15,7 +15,7 @@ import { Clocks } from "./clocks.ts";
 import { Files } from "./files/files.ts";
 import { RangeLocks } from "./files/range-locks.ts";
 import { Futexes } from "./futexes.ts";
-import type { Loader } from "./memory/loader.ts";
+import type { ElfLoader } from "./memory/loader.ts";
 import type { SharedMemory } from "./memory/shared-memory.ts";
 import { Panics } from "./panics.ts";
 import type { Process, Thread } from "./process.ts";
@@ -66,7 +66,7 @@ export class LinuxKernel {
     return this.thread.process;
   }
 
-  get loader(): Loader {
+  get loader(): ElfLoader {
     return this.thread.process.addressSpace.loader;
   }
 

@@ -16,7 +16,7 @@ import { MAX_PROCESSES, MAX_THREADS } from "../limits.ts";
 import { nameFrames } from "../stack/name-frames.ts";
 import type { LinuxKernel } from "./kernel.ts";
 import { AddressSpace } from "./memory/address-space.ts";
-import { Loader } from "./memory/loader.ts";
+import { ElfLoader } from "./memory/loader.ts";
 import { Process, Thread } from "./process.ts";
 import { NEVER, waitUninterruptibly, type Task } from "./task.ts";
 
@@ -46,7 +46,7 @@ export class Processes {
     const { kernel } = this;
     this.lastId = kernel.random.program.between(...FIRST_IDS);
     const shared = kernel.guest.memory;
-    const loader = new Loader(kernel, kernel.launch.module);
+    const loader = new ElfLoader(kernel, kernel.launch.module);
     const process = new Process(this.lastId, new AddressSpace(shared.forkEmptyProcess(), loader, shared));
     this.all.push((this.main = process));
     process.cwd = { path: kernel.launch.mountPoint };

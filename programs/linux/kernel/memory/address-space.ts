@@ -2,7 +2,7 @@ import { MAP } from "../../abi/flags.ts";
 import type { SealedProcess } from "../../sealed/sealed-process.ts";
 import type { Task } from "../task.ts";
 import { LAYOUT, pageUp } from "./layout.ts";
-import type { Loader } from "./loader.ts";
+import type { ElfLoader } from "./loader.ts";
 import type { Backing, SharedMemory } from "./shared-memory.ts";
 
 export interface MapRequest {
@@ -28,11 +28,11 @@ interface Mapping {
  */
 export class AddressSpace {
   readonly sealed: SealedProcess;
-  readonly loader: Loader;
+  readonly loader: ElfLoader;
   private readonly shared: SharedMemory;
   private readonly mappings = new Set<Mapping>();
 
-  constructor(sealed: SealedProcess, loader: Loader, shared: SharedMemory) {
+  constructor(sealed: SealedProcess, loader: ElfLoader, shared: SharedMemory) {
     this.sealed = sealed;
     this.loader = loader;
     this.shared = shared;

@@ -31,7 +31,7 @@ export interface LoadedImage {
 }
 
 /** Does what execve does, but with fixed addresses, seeded random bytes and no vDSO. Also serves the dynamic loader. */
-export class Loader {
+export class ElfLoader {
   readonly program: LinuxProgram;
   /** Some programs, such as Redis, decide by this name what to be. */
   readonly programName: string;
@@ -61,8 +61,8 @@ export class Loader {
   }
 
   /** Returns the loader of a forked process, which from now on loads libraries of its own. */
-  fork(): Loader {
-    const copy = new Loader(this.kernel, this.program);
+  fork(): ElfLoader {
+    const copy = new ElfLoader(this.kernel, this.program);
     copy.loaded.push(...this.loaded);
     copy.hasStarted = this.hasStarted;
     return copy;
