@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
+import { wasiThreadProgram } from "../../files/worker-program.ts";
 import { isDebugged } from "../../host/nodejs/debugger.ts";
 import { readUsage } from "../../host/nodejs/processor-time.ts";
 import { describeHang, readTimeoutFactor, TIMEOUT_FACTOR, Watchdog } from "../../host/nodejs/watchdog.ts";
@@ -14,40 +15,32 @@ const sleep = Atomics.wait.bind(Atomics);
 const idle: ProgramThread[] = [];
 const hungBefore = new WeakSet<object>();
 
-/** The simulator's end of a thread on which one node's program runs. */
+/** The simulator's end of a thread on which one node's WASI program runs. */
 export class ProgramThread implements Runner {
   private readonly channel = new MessageChannel();
   private readonly turn = new Int32Array(new SharedArrayBuffer(4));
   private readonly worker: Worker;
-  private readonly entry: URL;
   /** The worker's name in the operating system. */
   private name: string | undefined;
   private timeoutFactor = 1;
   private isHung = false;
 
-  private constructor(entry: URL) {
-    this.entry = entry;
+  private constructor() {
     const workerData: ThreadData = { port: this.channel.port2, turn: this.turn };
     // Clear `execArgv`, because a test runner's options would load its hooks into this thread too.
-    this.worker = new Worker(entry, { workerData, transferList: [workerData.port], execArgv: [] });
+    this.worker = new Worker(wasiThreadProgram, { workerData, transferList: [workerData.port], execArgv: [] });
   }
 
-  /**
-   * Call this and {@link release} outside of a run, because a run disables functions that worker threads need.
-   *
-   * @param entry the bundled program of a front end's thread
-   */
-  static async acquire(entry: URL): Promise<ProgramThread> {
+  /** Call this and {@link release} outside of a run, because a run disables functions that worker threads need. */
+  static async acquire(): Promise<ProgramThread> {
     const timeoutFactor = readTimeoutFactor();
-    const index = idle.findLastIndex((each) => each.entry.href === entry.href);
-    const [reused] = index < 0 ? [] : idle.splice(index, 1);
-    const thread = reused ?? (await ProgramThread.start(entry));
+    const thread = idle.pop() ?? (await ProgramThread.start());
     thread.timeoutFactor = timeoutFactor;
     return thread;
   }
 
-  private static async start(entry: URL): Promise<ProgramThread> {
-    const thread = new ProgramThread(entry);
+  private static async start(): Promise<ProgramThread> {
+    const thread = new ProgramThread();
     [thread.name] = (await once(thread.worker, "message")) as [string | undefined];
     thread.worker.unref();
     return thread;

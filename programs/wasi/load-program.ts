@@ -1,7 +1,6 @@
 import { readFileSync, realpathSync } from "node:fs";
 import { setFlagsFromString } from "node:v8";
 import { contentHash } from "../../files/content-hash.ts";
-import { wasiThreadProgram } from "../../files/worker-program.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
 import { MAX_MEMORY, MEBIBYTE } from "../process/limits.ts";
 import { createLauncher } from "../process/launcher.ts";
@@ -50,7 +49,7 @@ export function loadWasiProgram(path: string): Program {
     interleaves: hasSockets,
     findChangedSource: () => record && findChangedSource(realpathSync(path), record),
     async open(placement, ownNodes) {
-      const threads = ownNodes.map(async (node) => [node, await ProgramThread.acquire(wasiThreadProgram)] as const);
+      const threads = ownNodes.map(async (node) => [node, await ProgramThread.acquire()] as const);
       return createLauncher({ module, isDiskAlsoRoot: true }, placement, new Map(await Promise.all(threads)));
     },
   };
