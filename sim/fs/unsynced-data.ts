@@ -20,6 +20,8 @@ export class UnsyncedData {
    * at its start.
    */
   base = 0;
+  /** How often a range was synced. That changes the entries and the durable image, and may leave all positions. */
+  rangeSyncs = 0;
   readonly durable: DurableImage;
   /**
    * Ranges of positions, each from a truncation to zero until the file was closed. An ordered file system keeps or
@@ -157,6 +159,7 @@ export class UnsyncedData {
     const replaced = covered.filter(({ slab }, index) => slab !== remaining[index]?.slab);
     for (const [index, { slab }] of remaining.entries())
       if (slab !== undefined && slab !== covered[index]?.slab) slab.users++;
+    this.rangeSyncs++;
     this.entries = remaining.concat(this.entries.slice(covered.length));
     this.rewrites = this.rewrites.filter(({ from }) => from >= position);
     this.index = undefined;
@@ -189,6 +192,7 @@ export class UnsyncedData {
     this.entries = [...other.entries];
     for (const { slab } of this.entries) if (slab !== undefined) slab.users++;
     this.base = other.base;
+    this.rangeSyncs = other.rangeSyncs;
     this.rewrites = other.rewrites;
     this.durable.copyFrom(other.durable);
     this.touchedFrom = other.touchedFrom;

@@ -57,8 +57,8 @@ export class VariantCache {
 
   variantsOf(volume: Volume, dirty: DirtyFile, floor: number): readonly FileVariant[] {
     const { file } = dirty;
-    const { base, end, rewrites } = file.unsynced;
-    const key = `${file.number}/${file.change}/${base}/${end}/${rewrites.length}/${floor}`;
+    const { base, end, rangeSyncs, rewrites } = file.unsynced;
+    const key = `${file.number}/${file.change}/${base}/${end}/${rangeSyncs}/${rewrites.length}/${floor}`;
     let found = this.variants.get(key);
     if (found === undefined) {
       const { variants, isSample } = fileVariants(volume.options, dirty, floor, this.random, this.sampling);
@@ -70,7 +70,7 @@ export class VariantCache {
   }
 
   hashOf(file: FileInode): number {
-    const key = `${file.number}/${file.change}/${file.unsynced.base}`;
+    const key = `${file.number}/${file.change}/${file.unsynced.base}/${file.unsynced.rangeSyncs}`;
     let hash = this.hashes.get(key);
     if (hash === undefined) {
       hash = hashOfDurable(file);
