@@ -1,11 +1,12 @@
 import { copyVolume } from "../../sim/fs/copy-volume.ts";
 import { PAGE_BYTES } from "../../sim/fs/page.ts";
-import type { Volume } from "../../sim/fs/volume.ts";
+import { volumeOptions } from "../../sim/fs/virtual-disk.ts";
+import { Volume } from "../../sim/fs/volume.ts";
 import { Background, finishCalls } from "./background.ts";
 import { settled, withFolders } from "./disk/power-loss.ts";
 import { FOLDER, ROOT, TEMPORARY } from "./disk/root.ts";
 import { SimulatedDisk } from "./disk/simulated-disk.ts";
-import { createDiskContext, emptyVolume, type DiskContext } from "./disk/disk-context.ts";
+import { createDiskContext, type DiskContext } from "./disk/disk-context.ts";
 import { beginProcess, type Escape, type SimulatedProcess } from "./node-fs/scope.ts";
 import type { CrashTestSettings } from "./options.ts";
 import { keep } from "./outcome.ts";
@@ -17,7 +18,8 @@ let freshFolders = 0;
 
 /** Returns a disk with an empty folder for the test. */
 export function emptyDisk(world: DiskContext, fileSystem: CrashTestSettings["fileSystem"]): SimulatedDisk {
-  const disk = new SimulatedDisk(world, emptyVolume(world, fileSystem === "ext4" ? "ordered" : "strict"));
+  const options = volumeOptions({ crashModel: fileSystem === "ext4" ? "ordered" : "strict", capacity: 16 * 2 ** 30 });
+  const disk = new SimulatedDisk(world, new Volume(world.kernel, options, world.slabs));
   return withFolders(disk, [FOLDER, TEMPORARY]);
 }
 

@@ -39,7 +39,6 @@ export interface ClientParts {
   /** Access times of the machine's own memory. */
   readonly queue: DeviceQueue;
   readonly random: RandomStream;
-  /** The server's current state. Used only to trace stale answers, never to answer a call. */
   /** The server's state, by which the trace can say which cached answers were stale. */
   readonly volume: Volume;
   readonly onCall: ((host: string, call: Caller["call"], edge: "begins" | "ends", path: string) => void) | undefined;

@@ -59,7 +59,7 @@ export class Files {
     const { process, loader } = this.kernel;
     if (name === "") fail("ENOENT");
     // The tree would only fail for these, and each start opens hundreds.
-    if (this.isSystem(name) && !UNUSUAL_PART.test(name)) return { path: name };
+    if (isSystemPath(this.kernel, name) && !UNUSUAL_PART.test(name)) return { path: name };
     const isInCwd = name.startsWith("/") || int(directory) === CURRENT_DIRECTORY;
     const start = isInCwd ? process.cwd : (process.descriptors.findAny(directory).entry ?? fail("ENOTDIR"));
     try {
@@ -67,13 +67,14 @@ export class Files {
     } catch (error) {
       // The tree lacks the folders of system files, through which a path such as $ORIGIN/../lib leads.
       const path = posix.resolve(start.path, name);
-      if (codeOf(error) === "ENOENT" && (this.isSystem(path) || loader.findImage(path) !== undefined)) return { path };
+      if (codeOf(error) === "ENOENT" && (isSystemPath(this.kernel, path) || loader.findImage(path) !== undefined))
+        return { path };
       throw error;
     }
   }
 
   isOnDisk(path: string): boolean {
-    return !this.isSystem(path) && this.tree.isOnDisk(path);
+    return !isSystemPath(this.kernel, path) && this.tree.isOnDisk(path);
   }
 
   isOnSharedDisk(path: string): boolean {
@@ -82,7 +83,7 @@ export class Files {
 
   /** Returns the path of a name that is about to be changed. */
   requireWritable({ path }: TreeEntry): string {
-    return this.isSystem(path) ? fail("EROFS") : path;
+    return isSystemPath(this.kernel, path) ? fail("EROFS") : path;
   }
 
   *open(entry: TreeEntry, given: number, permissions = 0o666): Task<Description> {
@@ -97,7 +98,9 @@ export class Files {
     }
     const created = { mode: this.applyUmask(permissions) };
     // The adapter's files come first, so that it can give a node its own /etc/hosts.
-    const inTree = this.isSystem(path) ? undefined : yield* tolerate("ENOENT", this.openInTree(path, flags, created));
+    const inTree = isSystemPath(this.kernel, path)
+      ? undefined
+      : yield* tolerate("ENOENT", this.openInTree(path, flags, created));
     return inTree ?? openSystemFile(this.kernel, path, flags) ?? fail("ENOENT");
   }
 
@@ -109,7 +112,7 @@ export class Files {
   }
 
   *stat({ path }: TreeEntry): Task<FileStatus> {
-    const stat = this.isSystem(path) ? undefined : yield* tolerate("ENOENT", this.call("stat", path));
+    const stat = isSystemPath(this.kernel, path) ? undefined : yield* tolerate("ENOENT", this.call("stat", path));
     if (stat !== undefined) return this.describe(stat);
     return yield* (openSystemFile(this.kernel, path, O.PATH) ?? fail("ENOENT")).stat();
   }
@@ -123,10 +126,6 @@ export class Files {
 
   applyUmask(mode: number): number {
     return mode & 0o7777 & ~this.kernel.process.umask;
-  }
-
-  private isSystem(path: string): boolean {
-    return isSystemPath(this.kernel, path);
   }
 
   private *openUnnamed(folder: TreeEntry, flags: number, permissions: number): Task<TreeFile> {

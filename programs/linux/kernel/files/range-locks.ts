@@ -91,7 +91,7 @@ export class RangeLocks {
   }
 
   private isSeenElsewhere({ file: { path }, start, end }: RangeLock): boolean {
-    if (this.kernel.launch.mount === "local" || !this.kernel.files.isOnDisk(path)) return false;
+    if (!this.kernel.files.isOnSharedDisk(path)) return false;
     if (start !== 0 || end !== Infinity)
       stopAtGap(`locked a part of ${path} on the shared disk`, "configure it to lock whole files");
     return true;
