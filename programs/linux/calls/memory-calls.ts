@@ -90,8 +90,10 @@ function* copyFile(
  * SQLite's tables of locks are. Their users lock a byte of the file first, to learn whether anybody else is alive.
  */
 function shareLockTable(kernel: LinuxKernel, file: TreeFile, position: number): Backing {
-  if (!kernel.locks.isPartLocked(file)) refuseWritableMapping(file.path);
+  const shared = kernel.guest.memory;
+  // The lock may be gone when the table grows, because a daemon's child does not inherit it.
+  if (!shared.isLockTable(file.entry) && !kernel.locks.isPartLocked(file)) refuseWritableMapping(file.path);
   kernel.refusals.report("a writable mapping that reaches its file");
-  const offset = kernel.guest.memory.reserveLockTable(file.entry) + position;
+  const offset = shared.reserveLockTable(file.entry) + position;
   return { kind: "lock table", offset, users: 0, sync: () => refuseWritableMapping(file.path), *release() {} };
 }

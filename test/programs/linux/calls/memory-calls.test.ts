@@ -68,6 +68,15 @@ test("processes share a table of locks by its inode, whatever it is called", () 
     expect(parent.memory.readInt(at)).toBe(8);
   }));
 
+test("a table of locks can be mapped again after its lock has gone", () =>
+  runScript(function* (main) {
+    main.memory.writeInts(yield* mapLockTable(main, "table"), 8);
+    // Closing any descriptor of a file releases the locks of the process.
+    yield* main.call("close", yield* main.call("open", "table", O.RDONLY));
+    const fd = yield* main.call("open", "table", O.RDWR);
+    expect(main.memory.readInt(yield* main.call("mmap", 0, PAGE_BYTES, READ_WRITE, MAP.SHARED, fd, 0))).toBe(8);
+  }));
+
 test("a writable mapping of data is not simulated, even with the name of SQLite's table", async () => {
   const run = runScript(function* (main) {
     const fd = yield* main.call("open", "data-shm", O.RDWR | O.CREAT, 0o600);
