@@ -2,6 +2,7 @@
 
 import { numberOfCall } from "../abi/call-names.ts";
 import { fail, refuse } from "../abi/errors.ts";
+import { int } from "../abi/words.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { SystemCall, SystemCalls } from "../kernel/task.ts";
 import { createAioCalls } from "./aio-calls.ts";
@@ -26,10 +27,12 @@ import { createTransferCalls } from "./transfer-calls.ts";
  * every story would name them, and no early crash would be a finding.
  */
 const PROBED_BY_LIBC = ["clone3", "rseq"];
+/** The same holds for this command of membarrier, with which musl precedes its first thread. */
+const REGISTER_PRIVATE_EXPEDITED = 16;
 /** Kernels in wide use lack these or are built without them, so libraries expect ENOSYS and fall back. */
 // prettier-ignore
 const OPTIONAL = [
-  "openat2", "membarrier", "pidfd_open", "fchmodat2", "cachestat", "map_shadow_stack",
+  "openat2", "pidfd_open", "fchmodat2", "cachestat", "map_shadow_stack",
   "get_mempolicy", "set_mempolicy", "mbind", "move_pages", "pkey_alloc", "userfaultfd", "perf_event_open",
   "landlock_create_ruleset", "futex_waitv", "memfd_create",
 ];
@@ -66,8 +69,13 @@ export function createCallTable(kernel: LinuxKernel): ReadonlyMap<number, System
 function createRefusals(): SystemCalls {
   return {
     ...Object.fromEntries(PROBED_BY_LIBC.map((name) => [name, () => fail("ENOSYS")])),
-    ...Object.fromEntries(OPTIONAL.map((name) => [name, () => refuse("ENOSYS", `the system call ${name}`)])),
+    ...Object.fromEntries(OPTIONAL.map((name) => [name, () => refuseCall(name)])),
     ...Object.fromEntries(ATTRIBUTE_CALLS.map((name) => [name, () => refuse("ENOTSUP", "extended attributes")])),
+    membarrier: (command) => (int(command) === REGISTER_PRIVATE_EXPEDITED ? fail("ENOSYS") : refuseCall("membarrier")),
     io_uring_setup: () => refuse("ENOSYS", "io_uring", "configure it to use epoll and ordinary files"),
   };
+}
+
+function refuseCall(name: string): never {
+  return refuse("ENOSYS", `the system call ${name}`);
 }

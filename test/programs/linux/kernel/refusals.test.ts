@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { runScript } from "../support/linux-world.ts";
+import { LinuxWorld, runScript } from "../support/linux-world.ts";
 
 test("a program that ends at once after ENOSYS has no verdict", async () => {
   const run = runScript(function* (main) {
@@ -26,4 +26,16 @@ test("a call that the kernel does not know ends the run, and is named", async ()
     yield* main.attempt("ptrace");
   });
   await expect(run).rejects.toThrow("made the system call ptrace, which Faultline does not simulate");
+});
+
+test("musl's registration for membarrier excuses no failure", async () => {
+  const world = new LinuxWorld();
+  const { endings } = world.addNode([
+    function* (main) {
+      expect(yield* main.attempt("membarrier", 16, 0)).toBe("ENOSYS");
+      yield* main.call("exit_group", 1);
+    },
+  ]);
+  await world.run();
+  expect(endings).toMatchObject([{ status: 1 }]);
 });
