@@ -33,3 +33,7 @@ test("slow-founding: five supervised nodes start, although their first lease tak
   expect(operations).toMatchObject([{ outcome: "ok", node: "node-1" }]);
   expect(operations[0].invoked).toBeGreaterThan(3e9);
 });
+
+test("repeated-releases: a slow group catches up, although its clients repeat the releases of many locks", async () => {
+  expect(await runCase("repeated-releases")).toMatchObject({ findings: [], verdict: "holds" });
+});

@@ -1,9 +1,13 @@
-import type { Duration, MonotonicTime } from "../../../host/time.ts";
+import { Mutex } from "../../../engine/base/mutex.ts";
+import { SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
 import type { StoredKind } from "../../stored-values.ts";
 import type { ChangeId, StoredTexts } from "../command.ts";
 import type { ShardOutcome } from "../outcome.ts";
 import type { Router } from "./router.ts";
 import type { Refusal } from "../shard-protocol.ts";
+
+/** How long a release that nobody waits for is repeated, before other such releases get their turn. */
+const RELEASE_TIMEOUT: Duration = 2 * SECOND;
 
 /** The result of a settled change. */
 export type Settled = Required<Pick<Extract<ShardOutcome, { readonly ok: true }>, "values" | "told">>;
@@ -14,6 +18,7 @@ export type Settled = Required<Pick<Extract<ShardOutcome, { readonly ok: true }>
  */
 export class ChangeSettler {
   private readonly router: Router;
+  private readonly lateReleases = new Mutex();
 
   constructor(router: Router) {
     this.router = router;
@@ -60,6 +65,22 @@ export class ChangeSettler {
       if (left.length > 0) await router.pause();
     }
     return left.length === 0;
+  }
+
+  /**
+   * Like {@link release}, but without a time limit. Late releases are repeated one at a time. Each attempt adds an entry
+   * to a group's log, so together they could keep a slow group from ever answering one of them in time.
+   */
+  async releaseEventually(
+    change: ChangeId,
+    kind: StoredKind,
+    keys: readonly string[],
+    values: StoredTexts,
+  ): Promise<void> {
+    const attempt = (): Promise<boolean> =>
+      this.release(change, kind, keys, values, this.router.now() + RELEASE_TIMEOUT);
+    let isReleased = await attempt();
+    while (!isReleased) isReleased = await this.lateReleases.run(attempt);
   }
 
   /**

@@ -194,7 +194,7 @@ export class ShardedClient implements ClusterClient {
         this.host.spawn("finish a change", async () => {
           // The home group must keep its decision until all locks are released: a client that finds a remaining lock
           // asks there for the new value.
-          await this.settler.release(change, kind, locked, values, Infinity);
+          await this.settler.releaseEventually(change, kind, locked, values);
           for (const each of begun) session.end(each);
         });
       }
