@@ -20,6 +20,7 @@ test.each([
   ["promotion-during-start", "a node that is promoted while it chooses its role reports no success as a replica"],
   ["hanging-promotion", "the operator promotes the next node in time if a disk call of the first one hangs"],
   ["erased-epoch", "an asynchronous primary that no other node has heard of may lose its writes with its disk"],
+  ["forgotten-epoch", "a primary that has heard of its successor while its disk was full does not lead again"],
 ])("%s: %s", async (name) => {
   const { verdict, findings, faults } = await runCase(name);
   expect(findings).toEqual([]);

@@ -59,7 +59,8 @@ export class Founding {
       .filter((other: NodeStatus) => other.cluster === cluster)
       .reduce((max, { epoch, promised }) => Math.max(max, epoch, promised), 0);
     this.heard_ = Math.max(this.heard_, latest);
-    return latest > history.last ? latest : undefined;
+    // A full disk may have kept the node from storing an earlier answer, and the others may be silent now.
+    return this.heard_ > history.last ? this.heard_ : undefined;
   }
 
   /** Reports whether enough nodes have answered. All must: a silent one may have the data. */
