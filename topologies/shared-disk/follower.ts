@@ -26,6 +26,7 @@ export class Follower {
   private readonly refreshes = new JoinedRuns(() => this.refreshOnce());
   private view_: View | undefined;
   private verified: MonotonicTime = -Infinity;
+  private opened: MonotonicTime = -Infinity;
 
   constructor(context: NodeContext, links: TableLinks | undefined) {
     this.context = context;
@@ -40,6 +41,11 @@ export class Follower {
   /** When the view was last known to be the newest, by this node's clock; undefined if it never was. */
   get asOf(): MonotonicTime | undefined {
     return this.verified < 0 ? undefined : this.verified;
+  }
+
+  /** How long ago, by this node's clock, the view's epoch was known to be open. */
+  get claimAge(): Duration {
+    return Math.min(this.age, this.context.host.clock.monotonic() - this.opened);
   }
 
   /** How long ago, by this node's clock, the view was known to be the newest. */
@@ -94,6 +100,7 @@ export class Follower {
     }
     try {
       const view = await this.openView(claim);
+      this.opened = since;
       if (claim === undefined) this.verified = since;
       return view;
     } catch (error) {

@@ -343,7 +343,7 @@ export class Replica implements NodeRole, FreshReader {
   private notPrimary(): ClientReply {
     const { host, settings } = this.context;
     // An outdated hint would lead clients back to a dead primary for ever, and they would never ask its successor.
-    const primary = this.follower.age > settings.lease ? undefined : this.primary;
+    const primary = this.follower.claimAge > settings.lease ? undefined : this.primary;
     return { ok: false, outcome: "failed", code: NOT_PRIMARY, message: `${host.name} is not the primary`, primary };
   }
 }
