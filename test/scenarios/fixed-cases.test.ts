@@ -21,6 +21,7 @@ test.each([
   ["hanging-promotion", "the operator promotes the next node in time if a disk call of the first one hangs"],
   ["erased-epoch", "an asynchronous primary that no other node has heard of may lose its writes with its disk"],
   ["forgotten-epoch", "a primary that has heard of its successor while its disk was full does not lead again"],
+  ["competing-copies", "a leader begins no second copy for a member that falls behind again during the first"],
 ])("%s: %s", async (name) => {
   const { verdict, findings, faults } = await runCase(name);
   expect(findings).toEqual([]);

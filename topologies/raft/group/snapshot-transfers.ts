@@ -60,6 +60,8 @@ export class SnapshotTransfers {
 
   /** Sends a snapshot, and reports the result to the core. */
   send(need: SnapshotNeed): void {
+    // A late acknowledgement ends the core's wait for a transfer, so it may ask again. The running one answers that too.
+    if (this.latestTo(need.to)?.need.term === need.term) return;
     const { driver } = this;
     const { host, parts } = driver.context;
     const { store } = driver.storage;
