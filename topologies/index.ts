@@ -50,6 +50,7 @@ export {
 } from "../host/file-system.ts";
 export { FileSystemError, type FileSystemErrorCode, isFileSystemError } from "../host/file-system-error.ts";
 export { UnknownMountError } from "../host/host.ts";
+export type { SystemCallEntry } from "../host/system-call-log.ts";
 export type { Exhibit, Host, LocalHost, Recorder, SpareMemory, Statement, StopSignal, Task } from "../host/host.ts";
 export type { MessageName, SentMessage } from "../host/message-name.ts";
 export {
