@@ -23,6 +23,7 @@ test.each([
   ["forgotten-epoch", "a primary that has heard of its successor while its disk was full does not lead again"],
   ["competing-copies", "a leader begins no second copy for a member that falls behind again during the first"],
   ["session-ahead", "the primary of a shared disk shows a session no older data than a replica has shown it"],
+  ["late-join", "a leader removes a learner whose request to join has outlived its disk"],
 ])("%s: %s", async (name) => {
   const { verdict, findings, faults } = await runCase(name);
   expect(findings).toEqual([]);

@@ -4,6 +4,7 @@ import { trace } from "../events.ts";
 import { RaftCaller } from "./control-protocol.ts";
 import { type Configuration, isMember, isVoter } from "../core/configuration.ts";
 import type { RaftDriver } from "./driver.ts";
+import { removeLostLearner } from "./membership.ts";
 
 /** How often a node checks its membership. */
 const CHECK_PERIOD: Duration = 100 * MILLISECOND;
@@ -66,6 +67,7 @@ export class MembershipAgent {
       }
       // A voter no longer needs its damaged data. Repeat the call, because a restart may have lost its effect.
       if (votes) driver.storage.forgetDamaged();
+      removeLostLearner(driver);
       const isUrgent = !votes && !this.spare;
       const isDue = checks % CHECKS_PER_QUESTION === 0 && (!votes || driver.core.leader === undefined);
       if ((isUrgent || isDue) && (await this.ask())) break;

@@ -34,6 +34,21 @@ export function admit(driver: RaftDriver, member: string): ControlAnswer {
   return begin(driver, former === undefined ? { type: "add-voter", member } : { type: "remove", member: former });
 }
 
+/**
+ * Removes a learner whose request to join arrived only after its disk was lost. It would keep all other nodes from being
+ * added. A host runs one member at a time, so the learner is gone if a voter on its host has the entry that added it.
+ */
+export function removeLostLearner(driver: RaftDriver): void {
+  const { voters, learners } = driver.core.configuration;
+  if (!driver.leads || learners.length === 0) return;
+  const { id: own, peers, configuration } = driver.coreState();
+  const informed = voters.filter(
+    (voter) => voter === own || peers.some(({ id, match }) => id === voter && match >= configuration.index),
+  );
+  const member = learners.find((learner) => informed.some((voter) => hostOf(voter) === hostOf(learner)));
+  if (member !== undefined) driver.requestChange({ type: "remove", member });
+}
+
 function hasCaughtUp(
   { peers, commit, now, configuration }: CoreInspection,
   member: string,
