@@ -16,6 +16,7 @@ export async function checkRocksDb(project) {
 export async function checkRedis(project) {
   await followSteps("examples/redis/README.md", project);
   const design = "./redis/sentinel.mjs";
-  const races = { design: "./redis/replica-reads.mjs", seeds: 8 };
+  // In the compaction race, a read is stale in only about one run of sixteen.
+  const races = { design: "./redis/replica-reads.mjs", seeds: 40 };
   await compareWithTable(project, 1, [{ row: 4, mode: "wal-stream:async", design, races }]);
 }
