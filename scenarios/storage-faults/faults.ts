@@ -23,7 +23,7 @@ type CallWeights = Readonly<Partial<Record<DiskCall, number>>>;
 type DueTime = Pick<PlannedFault, "at" | "fromStart" | "afterPrevious">;
 
 const ALWAYS = 1_000_000;
-const PARTIAL_WRITES: Fault = { kind: "short-transfer", perMillion: ALWAYS };
+export const PARTIAL_WRITES: Fault = { kind: "short-transfer", perMillion: ALWAYS };
 const DROPPED_PAGES: Fault = { kind: "sync-failure", mode: "marked-clean", perMillion: ALWAYS, times: 1 };
 const ALL_CLIENTS: FaultSubject = { ...ALL_NODES, role: "client" };
 const CRASHES = ["kill", "power-loss", "power-loss"] as const;

@@ -36,24 +36,36 @@ export function paceOfRounds(survey: DesignSurvey): Pick<StorageCourse, "period"
   return { period, patience, pause: patience + 2 * outage };
 }
 
+/** Returns the times of rounds with these numbers of writes. Each round pauses for as long as the design needs after a crash. */
+export function scheduleRounds(
+  survey: DesignSurvey,
+  writesByRound: readonly number[],
+): Omit<StorageCourse, "reachesCleanup"> {
+  const { period, patience, pause } = paceOfRounds(survey);
+  const rounds: WriteRound[] = [];
+  let at = 0;
+  for (const writes of writesByRound) {
+    const readsAt = at + writes * period + pause;
+    rounds.push({ at, writes, readsAt });
+    at = readsAt + READS_PER_ROUND * period;
+  }
+  return { period, patience, rounds, lastCrash: at, end: at + pause };
+}
+
 export function drawStorageCourse(random: RandomStream, survey: DesignSurvey): StorageCourse {
   const { nodes, storage } = survey;
-  const { period, patience, pause } = paceOfRounds(survey);
   const { writesUntilCleanup = 0 } = storage;
   // Long runs are costly, and the bugs of a log show in short ones too.
   const reachesCleanup = writesUntilCleanup > 0 && (writesUntilCleanup <= USUAL_WRITES || random.chance(1, 3));
   const many = Math.max(USUAL_WRITES, reachesCleanup ? writesUntilCleanup + 1 : 0);
-  const rounds: WriteRound[] = [];
-  let at = 0;
+  const writesByRound: number[] = [];
   let writesLeft = nodes === 1 ? MAX_WRITES : 2 * USUAL_WRITES;
   for (let left = random.pick(nodes === 1 ? [2, 4, 8, 14] : [1, 2, 3]); left > 0; left--) {
     // A round without writes restarts a store whose log is empty, or that has not synced what it has recovered.
-    const few = rounds.length === 0 ? 3 : random.below(3);
+    const few = writesByRound.length === 0 ? 3 : random.below(3);
     const writes = Math.min(writesLeft, random.pick([few, random.between(3, 12), random.between(12, many), many]));
-    const readsAt = at + writes * period + pause;
-    rounds.push({ at, writes, readsAt });
+    writesByRound.push(writes);
     writesLeft -= writes;
-    at = readsAt + READS_PER_ROUND * period;
   }
-  return { period, patience, reachesCleanup, rounds, lastCrash: at, end: at + pause };
+  return { ...scheduleRounds(survey, writesByRound), reachesCleanup };
 }

@@ -7,41 +7,37 @@ import type { FaultModel } from "../../topologies/fault-model.ts";
 import type { DesignSurvey } from "../design-survey.ts";
 import { ALL_NODES, type Fault, type PlannedFault, type RandomStream } from "../kit.ts";
 import { strike } from "../schedules/schedule.ts";
-import { paceOfRounds, READS_PER_ROUND, type StorageCourse } from "./rounds.ts";
+import { PARTIAL_WRITES } from "./faults.ts";
+import { scheduleRounds, type StorageCourse } from "./rounds.ts";
 import type { CountedCall } from "./survey.ts";
 
 const ROUNDS = 6;
 const WRITES_PER_ROUND = 20;
-const PARTIAL_WRITES: Fault = { kind: "short-transfer", perMillion: 1_000_000 };
 
 function listWrittenFiles({ storage }: DesignSurvey): CountedCall[] {
   return storage.working.filter(({ call }) => call === "pwrite");
 }
 
+/** A kill keeps the written part in the cache. But the machine of a killed process sends the rest to a shared disk. */
+function chooseCrash({ storage }: DesignSurvey): Fault {
+  return { kind: storage.isShared === true ? "power-loss" : "kill" };
+}
+
 export function canTearWrites(survey: DesignSurvey, { within }: FaultModel): boolean {
-  const isTolerated = within.get("short-transfer") === "any" && within.get("kill") === "any";
+  const isTolerated = within.get("short-transfer") === "any" && within.get(chooseCrash(survey).kind) === "any";
   return isTolerated && survey.nodes > 1 && listWrittenFiles(survey).length > 0;
 }
 
 /** The writes of each round show whether the nodes have repaired the file that was torn in the round before. */
 export function planTornCourse(survey: DesignSurvey): StorageCourse {
-  const { period, patience, pause } = paceOfRounds(survey);
-  const untilReads = WRITES_PER_ROUND * period + pause;
-  const length = untilReads + READS_PER_ROUND * period;
-  const rounds = Array.from({ length: ROUNDS }, (_, round) => ({
-    at: round * length,
-    writes: WRITES_PER_ROUND,
-    readsAt: round * length + untilReads,
-  }));
-  const lastCrash = ROUNDS * length;
-  return { period, patience, reachesCleanup: true, rounds, lastCrash, end: lastCrash + pause };
+  const writes = Array.from({ length: ROUNDS }, () => WRITES_PER_ROUND);
+  return { ...scheduleRounds(survey, writes), reachesCleanup: true };
 }
 
 export function drawTornWrites(random: RandomStream, survey: DesignSurvey, course: StorageCourse): PlannedFault[] {
   const { downtime, writeTime, isShared = false } = survey.storage;
   const files = random.shuffle(listWrittenFiles(survey));
-  // A kill keeps the written part in the cache. But the machine of a killed process sends the rest to a shared disk.
-  const crash: Fault = { kind: isShared ? "power-loss" : "kill" };
+  const crash = chooseCrash(survey);
   const tears = course.rounds.map(({ at }, round): PlannedFault => {
     const { count: _count, ...file } = files[round % files.length] as CountedCall;
     // A write leaves for a shared disk only with the next sync.

@@ -70,6 +70,17 @@ test.each(["wal-stream:semi", "shared-disk:careful"])("a crash tears a manifest 
   expect(reports.find(isTorn)?.verdict).toBe("holds");
 });
 
+test("a design on a shared disk that tolerates only kills is never planned a power loss to tear its writes", async () => {
+  const design = { ...topologies.get("shared-disk:careful"), faultModel: tolerates("kill", "short-transfer") };
+  const scenario = await fitScenario(scenarios.get("storage-faults"), design, () =>
+    surveyDesign(design, { drain: new NodeDrain() }),
+  );
+  const plans = Array.from({ length: 20 }, (_, seed) => drawPlan(scenario, design.id, seed + 1));
+  const kinds = plans.flatMap(({ faults }) => faults.map(({ fault }) => fault.kind));
+  expect(kinds).toContain("kill");
+  expect(kinds).not.toContain("power-loss");
+});
+
 test("a store that ignores disk errors loses a write, although it does not claim to tolerate them", async () => {
   const reports = await runUntil("storage-faults", logStore("ignores-errors"), 100, isViolated);
   expect(reports.at(-1).data.state).toBe("broken");
