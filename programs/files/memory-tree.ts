@@ -10,7 +10,7 @@ import { Volume, type RenameMode } from "../../sim/fs/volume.ts";
 import { ProgramStopped } from "../program.ts";
 import { MemoryHandle } from "./memory-handle.ts";
 import type { MountedFiles } from "./mount-table.ts";
-import { OutsideDiskWarning, TEMPORARY_FOLDER } from "./outside-disk.ts";
+import { OutsideDiskWarning, SHARED_MEMORY_FOLDER, TEMPORARY_FOLDER } from "./outside-disk.ts";
 import { resolvePath } from "./resolve-path.ts";
 
 /** Locks and mappings know a file by its inode, so the numbers must differ from those of a disk. */
@@ -59,6 +59,7 @@ export class MemoryTree implements MountedFiles {
     this.warning = new OutsideDiskWarning(given, (path) => originals?.includes(path) === true);
     for (const folder of [TEMPORARY_FOLDER, mountPoint, ...this.fixedPaths.map((path) => posix.dirname(path))])
       this.makeFolders(folder);
+    this.makeFolders(SHARED_MEMORY_FOLDER);
     for (const [path, sink] of Object.entries(devices)) this.devices.set(this.addFile(path, new Uint8Array()), sink);
     for (const [path, content] of given) this.addFile(path, content);
   }

@@ -4,6 +4,7 @@ import type { ProgramArguments } from "../program.ts";
 import { isWithin } from "./resolve-path.ts";
 
 export const TEMPORARY_FOLDER = "/tmp";
+export const SHARED_MEMORY_FOLDER = "/dev/shm";
 
 /**
  * Warns once of a file in memory that a process probably takes for one on a disk, because its loss would look like the
@@ -22,6 +23,7 @@ export class OutsideDiskWarning {
 
   noteWrite(path: string): void {
     if (this.hasWarned || (isWithin(path, TEMPORARY_FOLDER) && !this.isOfProgram(path))) return;
+    if (isWithin(path, SHARED_MEMORY_FOLDER)) return;
     const where = posix.dirname(path);
     if ([...this.given.keys()].some((given) => posix.dirname(given) === where)) return;
     this.hasWarned = true;

@@ -16,6 +16,7 @@ import { createMemoryCalls } from "./memory-calls.ts";
 import { createPathCalls } from "./path-calls.ts";
 import { createPollCalls } from "./poll-calls.ts";
 import { createProcessCalls } from "./process-calls.ts";
+import { createSegmentCalls } from "./segment-calls.ts";
 import { createSignalCalls } from "./signal-calls.ts";
 import { createSocketCalls } from "./socket-calls.ts";
 import { createThreadCalls } from "./thread-calls.ts";
@@ -55,6 +56,7 @@ export function createCallTable(kernel: LinuxKernel): ReadonlyMap<number, System
     createPathCalls,
     createPollCalls,
     createProcessCalls,
+    createSegmentCalls,
     createSignalCalls,
     createSocketCalls,
     createThreadCalls,

@@ -35,12 +35,7 @@ export function createMemoryCalls(kernel: LinuxKernel): SystemCalls {
       const backing = isTable ? shareLockTable(kernel, file, offset) : yield* copyFile(kernel, file, offset, request);
       return yield* addressSpace.map(backing, request);
     },
-    *munmap(address, length) {
-      const { sealed, addressSpace } = kernel.process;
-      const result = sealed.perform("munmap", address, length);
-      if (result === 0) yield* addressSpace.forget(address, address + pageUp(length));
-      return result;
-    },
+    munmap: (address, length) => kernel.process.addressSpace.unmap(address, length),
     mprotect(address, length, protection) {
       for (const { backing, isShared } of kernel.process.addressSpace.list(address, address + length))
         if (backing.kind === "copy" && isShared && has(protection, PROT.WRITE)) refuseWritableMapping("a file");
@@ -91,9 +86,11 @@ function* copyFile(
  */
 function shareLockTable(kernel: LinuxKernel, file: TreeFile, position: number): Backing {
   const shared = kernel.guest.memory;
-  // The lock may be gone when the table grows, because a daemon's child does not inherit it.
-  if (!shared.isLockTable(file.entry) && !kernel.locks.isPartLocked(file)) refuseWritableMapping(file.path);
-  kernel.refusals.report("a writable mapping that reaches its file");
+  if (kernel.files.isOnDisk(file.path)) {
+    // The lock may be gone when the table grows, because a daemon's child does not inherit it.
+    if (!shared.isLockTable(file.entry) && !kernel.locks.isPartLocked(file)) refuseWritableMapping(file.path);
+    kernel.refusals.report("a writable mapping that reaches its file");
+  }
   const offset = shared.reserveLockTable(file.entry) + position;
   return { kind: "lock table", offset, users: 0, sync: () => refuseWritableMapping(file.path), *release() {} };
 }

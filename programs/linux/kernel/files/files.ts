@@ -121,7 +121,9 @@ export class Files {
     // The cache of a shared disk can describe an inode that is gone.
     const inode = this.tree.mounts.findInode(stat.inode);
     const type = specialTypeOf(inode) ?? (stat.type === "file" || stat.type === "directory" ? stat.type : "other");
-    return { ...stat, type, device: DEVICE.tree, permissions: inode?.mode ?? 0o644, accessed: inode?.accessed };
+    // MariaDB does not sync a log that has the device of /dev/shm.
+    const device = inode === this.tree.disk.volume.inodes.get(stat.inode) ? DEVICE.tree : DEVICE.memory;
+    return { ...stat, type, device, permissions: inode?.mode ?? 0o644, accessed: inode?.accessed };
   }
 
   applyUmask(mode: number): number {

@@ -1,6 +1,8 @@
 /** The read-only part of a machine's files: devices, libraries, and the files of system-texts.ts. */
 
 import { posix } from "node:path";
+import { SHARED_MEMORY_FOLDER } from "../../../files/outside-disk.ts";
+import { isWithin } from "../../../files/resolve-path.ts";
 import { ASSERTION_FILE } from "../../../program.ts";
 import { fail } from "../../abi/errors.ts";
 import { O } from "../../abi/flags.ts";
@@ -25,6 +27,7 @@ const DEVICES: Readonly<Record<string, DeviceDriver>> = {
 
 /** Whether a path can only be a system file. */
 export function isSystemPath({ launch }: LinuxKernel, path: string): boolean {
+  if (isWithin(path, SHARED_MEMORY_FOLDER)) return false;
   return ROOTS.test(path) ? !`${path}/`.startsWith(`${launch.mountPoint}/`) : LOADER_SETTINGS.includes(path);
 }
 

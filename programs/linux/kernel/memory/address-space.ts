@@ -46,15 +46,22 @@ export class AddressSpace {
 
   /** Returns the address, or a negated error number. */
   *map(backing: Backing, { fixed, length, protection, isShared }: MapRequest): Task<number> {
-    const { offset, kind } = backing;
+    const { offset } = backing;
     // An address mirrors a fresh offset, and so is free in every process.
-    const start = fixed ?? LAYOUT.files + (kind === "lock table" ? this.shared.reserve(length) : offset);
+    const start = fixed ?? LAYOUT.files + this.shared.reserve(length);
     const flags = MAP.FIXED | MAP.NORESERVE | (isShared ? MAP.SHARED : MAP.PRIVATE);
     const result = this.sealed.perform("mmap", start, length, protection, flags, this.shared.fd, offset);
     const end = start + pageUp(length);
     const unused = result < 0 ? [backing] : this.cut(start, end);
     if (result >= 0) this.add({ start, end, offset, isShared, backing });
     for (const each of unused) yield* each.release();
+    return result;
+  }
+
+  /** Returns 0, or a negated error number. */
+  *unmap(start: number, length: number): Task<number> {
+    const result = this.sealed.perform("munmap", start, length);
+    if (result === 0) yield* this.forget(start, start + pageUp(length));
     return result;
   }
 

@@ -99,3 +99,19 @@ test.each(["fsync", "read"])("%s on the file of such a table ends the run too", 
   });
   await expect(run).rejects.toThrow("mapped /data/table shared and writable");
 });
+
+test("processes share a file in /dev/shm, which is not on the device of the disk", () =>
+  runScript(function* (parent) {
+    const fd = yield* parent.call("open", "/dev/shm/table", O.RDWR | O.CREAT, 0o600);
+    yield* parent.call("fallocate", fd, 0, 0, PAGE_BYTES);
+    const id = yield* parent.fork(function* (child) {
+      child.memory.writeInts(yield* child.call("mmap", 0, PAGE_BYTES, READ_WRITE, MAP.SHARED, fd, 0), 8);
+    });
+    yield* parent.awaitChild(id);
+    expect(parent.memory.readInt(yield* parent.call("mmap", 0, PAGE_BYTES, READ_WRITE, MAP.SHARED, fd, 0))).toBe(8);
+    const inMemory = Buffer.alloc(144);
+    const onDisk = Buffer.alloc(144);
+    yield* parent.call("stat", "/dev/shm", inMemory);
+    yield* parent.call("stat", "/data", onDisk);
+    expect(inMemory.readInt32LE()).not.toBe(onDisk.readInt32LE());
+  }));
