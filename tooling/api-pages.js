@@ -244,6 +244,7 @@ export const PAGES = {
       "Starting a server": ["serverDesign", "StartOptions", "CompiledOptions", "StartingNode"],
       Operations: ["ServerOptions", "WorkloadServerOptions", "AdapterMethod", "AdapterResult"],
       Requests: ["ServerClient", "HttpReply", "RedisReply", "RedisValue", "ServerConnection"],
+      "PostgreSQL's protocol": ["PostgresClient", "PostgresValue", "PostgresReply", "PostgresLogin"],
     },
   },
   wasi: {

@@ -1,17 +1,18 @@
 import type { Host } from "../../../host/host.ts";
 import { isNetworkError } from "../../../host/network-error.ts";
 import { SECOND, type Duration } from "../../../host/time.ts";
-import { StrictModeError } from "../../../sim/strict-mode.ts";
 import type { CommonEvent } from "../../../topologies/events.ts";
 import { previewValue } from "../../../topologies/preview-value.ts";
 import type { ClientReply } from "../../../topologies/protocol.ts";
 import { failed, uncertain } from "../../../topologies/refusal.ts";
 import { firstBytes } from "../../node/traffic/message-text.ts";
 import { ipOfHost } from "../../process/sockets/addresses.ts";
-import { ProgramStopped, type ByteChannel } from "../../program.ts";
 import { excerpt } from "../maelstrom/protocol.ts";
-import type { HttpReply, RedisReply, RedisWord, ServerClient, ServerConnection } from "./adapter.ts";
+import type { HttpReply, PostgresLogin, ServerClient, ServerConnection } from "./adapter.ts";
+import { blameAdapter, blameThrow } from "./blame-adapter.ts";
 import { ByteStream, NoReplyError } from "./byte-stream.ts";
+import { CallConnection } from "./call-connection.ts";
+import { classifyHttpReply, MISSING_REPLY, type ClassifiedReply, type ServerError } from "./classify-reply.ts";
 import type { BorrowedChannel, ConnectionPool, Protocol } from "./connection-pool.ts";
 import {
   createRequest,
@@ -22,20 +23,13 @@ import {
   redirectRequest,
   type HttpRequest,
 } from "./http.ts";
-import { encodeCommand, isStateless, readRedisReply } from "./redis.ts";
+import { sleep } from "./sleep.ts";
 
 const MAX_REDIRECTS = 10;
 const HTTP_PORT = 80;
-/** With this status, a server promises nothing yet. */
-const ACCEPTED = 202;
+/** A quotation shows far fewer bytes of a reply. */
+const QUOTED_BYTES = 4096;
 const LOOPBACK = /^(localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\])$/;
-/** The statuses with which a server says that it cannot serve for now. A read may get them without any bug. */
-const BUSY_STATUSES = [429, 503];
-/** The same for Redis's protocol, in which the first word of an error is its code. */
-const BUSY_ERROR = /^(LOADING|BUSY|TRYAGAIN|MASTERDOWN|CLUSTERDOWN)\b/;
-
-/** These commands only prepare a connection, so their success says nothing about the data. */
-const PREPARING_COMMAND = /^(AUTH|SELECT|HELLO)$/i;
 
 /** The server of a node, as its adapter reaches it. */
 export interface ServerAccess {
@@ -44,58 +38,12 @@ export interface ServerAccess {
   /** Undefined if the adapter gives the node no port. */
   readonly port: number | undefined;
   readonly callId: number;
-  /** Connects within the machine. Returns undefined if nothing listens. */
-  readonly connect: (port: number) => ByteChannel | undefined;
-  /** Takes the place of `connect` if connections are kept. */
-  readonly pool?: ConnectionPool | undefined;
+  /** Makes the connections to that server. */
+  readonly pool: ConnectionPool;
+  readonly login?: PostgresLogin | undefined;
 }
 
-/** Returns the error that ends a run without a verdict, because of a mistake in the adapter's `method`. */
-export function blameAdapter(method: string, deed: string): ProgramStopped {
-  return new ProgramStopped(`cannot be tested: the adapter's '${method}' ${deed}`);
-}
-
-/** Returns the error for an adapter's `method` that has thrown. */
-export function blameThrow(method: string, error: unknown, exchange?: string): ProgramStopped {
-  // The advice in this error is for a design that has a host.
-  if (error instanceof StrictModeError)
-    return blameAdapter(
-      method,
-      `used ${error.what}; an adapter may use nothing but its arguments, which have callId for a unique number`,
-    );
-  return blameAdapter(method, `threw ${excerpt(String(error))}${exchange === undefined ? "" : ` (${exchange})`}`);
-}
-
-/** An error with which a server has said nothing about the data, unless the trial shows that it means "missing". */
-export interface ServerError {
-  /** The status, or the first word of an error in Redis's protocol. */
-  readonly name: string;
-  /** Whether it says that the server cannot serve for now. */
-  readonly isBusy: boolean;
-}
-
-/** What a reply says by the rules of its protocol. */
-interface ClassifiedReply {
-  /** A reply of the kind "other" is neither a success nor an error, or its protocol is not known. */
-  readonly kind: "success" | "error" | "other" | "missing";
-  readonly serverError?: ServerError;
-}
-
-const MISSING_REPLY: ClassifiedReply = { kind: "missing", serverError: { name: "no reply", isBusy: true } };
-
-function classifyHttpReply({ status }: HttpReply): ClassifiedReply {
-  const isBusy = BUSY_STATUSES.includes(status);
-  if (isBusy || status >= 500) return { kind: "error", serverError: { name: String(status), isBusy } };
-  if (status >= 400) return { kind: "error" };
-  return { kind: status < 300 && status !== ACCEPTED ? "success" : "other" };
-}
-
-function classifyRedisReply({ error }: RedisReply): ClassifiedReply {
-  if (error === undefined) return { kind: "success" };
-  return { kind: "error", serverError: { name: error.replace(/ .*/s, ""), isBusy: BUSY_ERROR.test(error) } };
-}
-
-function quoteMessage(head: string, bytes: Buffer): string {
+function quoteMessage(head: string, bytes: Buffer = Buffer.alloc(0)): string {
   return excerpt(`${head} ${firstBytes(bytes)}`.replaceAll(/\s+/g, " ").replaceAll(/\.{4,}/g, "…"), 160);
 }
 
@@ -103,19 +51,21 @@ function quoteMessage(head: string, bytes: Buffer): string {
 export class AdapterCall {
   /** Whether a request got no reply after a connection was reused. The server may have closed it just then. */
   hasReuseFailed = false;
-  /** The replies in HTTP and in Redis's protocol, without redirects and those that only prepare a connection. */
+  /** The replies in the protocols that we know, without redirects and those that only prepare a connection. */
   private readonly replies: ClassifiedReply[] = [];
   /** The reply to the latest request, in any protocol. Undefined while it may still come. */
   private latest: ClassifiedReply | undefined;
   private readonly access: ServerAccess;
   private readonly timeout: Duration;
   private readonly channels: BorrowedChannel[] = [];
-  /** Releases the connection of `redis`, if it is as good as new. */
-  private releaseRedis: (() => void) | undefined;
+  /** The connections of `redis` and `postgres`, which later calls may get. */
+  private readonly reusable: CallConnection[] = [];
   /** The nodes whose servers have replied with more than a redirect. */
   private readonly answering = new Set<string | undefined>();
   /** What servers have sent since the latest request. */
   private received: Buffer[] = [];
+  /** The first bytes of a reply in the adapter's own protocol, which may come in several pieces. */
+  private rawReply = Buffer.alloc(0);
   private openRequests = 0;
   private isOver = false;
   private request: string | undefined;
@@ -132,7 +82,7 @@ export class AdapterCall {
     return this.request !== undefined;
   }
 
-  /** Whether the adapter has got replies in HTTP or in Redis's protocol, and all of them were errors. */
+  /** Whether the adapter has got replies in a protocol that we know, and all of them were errors. */
   get hasOnlyErrors(): boolean {
     return this.replies.length > 0 && this.replies.every(({ kind }) => kind === "error");
   }
@@ -154,13 +104,6 @@ export class AdapterCall {
 
   /** Returns what the method returns, or undefined if it got no reply in time. @throws ProgramStopped if it throws */
   async run(method: string, call: (client: ServerClient) => unknown): Promise<unknown> {
-    let own: Promise<ServerConnection> | undefined;
-    const client: ServerClient = {
-      http: (...request) => this.fetch(...request),
-      connect: (address) => this.connect("raw", address),
-      redis: (...words) => this.watchRequest((own ??= this.connect("redis")).then((server) => server.redis(...words))),
-      callId: this.access.callId,
-    };
     let result: unknown;
     let timer: { cancel(): void } | undefined;
     const expiry = new Promise<void>((resolve) => {
@@ -170,7 +113,7 @@ export class AdapterCall {
       });
     });
     try {
-      result = await Promise.race([call(client), expiry]);
+      result = await Promise.race([call(this.createClient()), expiry]);
     } catch (error) {
       if (!(error instanceof NoReplyError)) throw blameThrow(method, error, this.describe());
       this.noteFailure("no-reply", error.message);
@@ -178,7 +121,7 @@ export class AdapterCall {
     } finally {
       this.isOver = true;
       timer?.cancel();
-      if (this.openRequests === 0) this.releaseRedis?.();
+      if (this.openRequests === 0) for (const connection of this.reusable) connection.release();
       for (const channel of this.channels) channel.close();
     }
     if (this.openRequests > 0 && this.answer === "")
@@ -216,6 +159,21 @@ export class AdapterCall {
     recorder.trace(event);
   }
 
+  private createClient(): ServerClient {
+    const { host, callId } = this.access;
+    const own: Partial<Record<Protocol, Promise<ServerConnection>>> = {};
+    const ask = <Reply>(protocol: Protocol, send: (server: ServerConnection) => Promise<Reply>): Promise<Reply> =>
+      this.watchRequest((own[protocol] ??= this.connect(protocol)).then(send));
+    return {
+      http: (...request) => this.fetch(...request),
+      connect: (address) => this.connect("raw", address),
+      redis: (...words) => ask("redis", (server) => server.redis(...words)),
+      postgres: (...query) => ask("postgres", (server) => server.postgres(...query)),
+      sleep: (milliseconds) => sleep(host.clock, milliseconds, () => this.isOver),
+      callId,
+    };
+  }
+
   private fetch(...[method, target, body, headers]: Parameters<ServerClient["http"]>): Promise<HttpReply> {
     if (!/^[A-Z]+$/.test(method) || typeof target !== "string")
       throw new TypeError(
@@ -227,43 +185,25 @@ export class AdapterCall {
 
   private async connect(protocol: Protocol, address?: string): Promise<ServerConnection> {
     const url = this.resolve(address === undefined ? "/" : `//${address}`);
-    let isRaw = true;
-    let isReusable = protocol === "redis";
-    const channel = await this.open(url, protocol);
-    const stream = new ByteStream(channel, (direction, bytes) => {
-      if (direction === "received") this.answering.add(this.findNode(url));
-      if (isRaw) this.note(url, direction, "", bytes);
-      else if (direction === "received") this.received.push(bytes);
+    const connection = new CallConnection(await this.open(url, protocol), this.access.login, {
+      onData: (direction, bytes, isRaw) => {
+        if (direction === "received") {
+          this.answering.add(this.findNode(url));
+          this.received.push(bytes);
+        }
+        if (!isRaw) return;
+        if (direction === "sent") this.noteRequest(url, quoteMessage("", bytes));
+        else this.noteRawReply(url, bytes);
+      },
+      onRequest: (text) => this.noteRequest(url, quoteMessage(text)),
+      onReply: (text, reply) => {
+        this.noteReply(url, quoteMessage(text));
+        this.addReply(reply);
+      },
+      watch: (exchange) => this.watchRequest(exchange),
     });
-    if (isReusable)
-      this.releaseRedis = () => {
-        if (isReusable && stream.isIdle) channel.release?.();
-      };
-    const send = async (words: readonly RedisWord[]): Promise<RedisReply> => {
-      const command = encodeCommand(words);
-      const staysReusable = isReusable && isStateless(words);
-      isReusable = false;
-      isRaw = false;
-      this.note(url, "sent", words.map((word) => (word instanceof Uint8Array ? "…" : word)).join(" "));
-      await stream.write(command);
-      const reply = await readRedisReply(stream);
-      isRaw = true;
-      const { value, error } = reply;
-      // Servers close the connection after some errors.
-      isReusable = staysReusable && error === undefined;
-      this.note(url, "received", error === undefined ? JSON.stringify(value) : `-${error}`);
-      this.code = error === undefined ? "unclassified" : BUSY_ERROR.test(error) ? "unavailable" : "redis-error";
-      if (error !== undefined || !PREPARING_COMMAND.test(String(words[0]))) this.addReply(classifyRedisReply(reply));
-      return reply;
-    };
-    // Commands take turns, because two that read at once would each get parts of the other's reply.
-    let previous: Promise<unknown> = Promise.resolve();
-    const redis = (...words: readonly RedisWord[]): Promise<RedisReply> => {
-      const reply = this.watchRequest(previous.then(() => send(words)));
-      previous = reply.catch(() => undefined);
-      return reply;
-    };
-    return Object.assign(stream, { redis });
+    if (protocol !== "raw") this.reusable.push(connection);
+    return connection.server;
   }
 
   private watchRequest<Reply>(exchange: Promise<Reply>): Promise<Reply> {
@@ -283,7 +223,7 @@ export class AdapterCall {
     const channel = await this.open(url, "http");
     const stream = new ByteStream(channel);
     const place = this.findNode(url) === this.access.host.name ? "" : url.origin;
-    this.note(url, "sent", `${method} ${place}${url.pathname}${url.search}`, request.body);
+    this.noteRequest(url, quoteMessage(`${method} ${place}${url.pathname}${url.search}`, request.body));
     await stream.write(encodeRequest(request, channel.release !== undefined));
     const { isPersistent, ...sent } = await readReply(stream, method);
     if (channel.release !== undefined) {
@@ -293,15 +233,18 @@ export class AdapterCall {
     const next = redirects > 0 ? redirectRequest(request, sent) : undefined;
     // Nobody reads the body of a redirect that is followed, so damage to it does not matter.
     const reply = next === undefined ? decodeReply(sent) : sent;
-    this.note(url, "received", String(reply.status), Buffer.from(reply.bytes));
-    this.code = BUSY_STATUSES.includes(reply.status) ? "unavailable" : `http-${reply.status}`;
+    const body = Buffer.from(reply.bytes);
+    this.received.push(body);
+    this.noteReply(url, quoteMessage(String(reply.status), body));
     if (next !== undefined) return this.exchange(next, redirects - 1);
     this.answering.add(this.findNode(url));
     this.addReply(classifyHttpReply(reply));
     return reply;
   }
 
-  private addReply(reply: ClassifiedReply): void {
+  private addReply(reply: ClassifiedReply | undefined): void {
+    this.code = reply?.code ?? "unclassified";
+    if (reply === undefined) return;
     this.replies.push(reply);
     this.latest = reply;
   }
@@ -322,14 +265,14 @@ export class AdapterCall {
   }
 
   private async open(url: URL, protocol: Protocol): Promise<BorrowedChannel> {
-    const { host, connect, pool } = this.access;
+    const { host, pool } = this.access;
     const node = this.findNode(url);
     if (node === undefined) throw new NoReplyError(`${url.hostname} is no node`);
     const port = Number(url.port || HTTP_PORT);
     let channel: BorrowedChannel | undefined;
     try {
       if (node !== host.name) channel = await host.net.connect({ host: node, port });
-      else channel = pool === undefined ? connect(port) : pool.borrow(port, protocol);
+      else channel = pool.borrow(port, protocol);
     } catch (error) {
       if (!isNetworkError(error)) throw error;
     }
@@ -340,18 +283,35 @@ export class AdapterCall {
     return channel;
   }
 
-  private note(url: URL, direction: "sent" | "received", head: string, bytes: Buffer = Buffer.alloc(0)): void {
-    const text = quoteMessage(head, bytes);
-    if (direction === "sent") [this.request, this.received] = [text, []];
-    else this.received.push(bytes);
-    this.latest = direction === "sent" ? undefined : { kind: "other" };
-    if (direction === "sent") this.answer = "";
-    // A reply in the adapter's own protocol has no head, and may come in several pieces.
-    else this.answer = head === "" ? quoteMessage("", Buffer.concat(this.received)) || "an empty line" : text;
+  private noteRequest(url: URL, text: string): void {
+    this.request = text;
+    this.received = [];
+    this.rawReply = Buffer.alloc(0);
+    this.latest = undefined;
+    this.answer = "";
+    this.traceMessage(url, "server-asked", text);
+  }
+
+  private noteReply(url: URL, text: string, answer = text): void {
+    this.latest = { kind: "other" };
+    this.answer = answer;
+    this.traceMessage(url, "server-replied", text);
+  }
+
+  private noteRawReply(url: URL, piece: Buffer): void {
+    let { answer } = this;
+    if (this.rawReply.length < QUOTED_BYTES) {
+      this.rawReply = Buffer.concat([this.rawReply, piece]);
+      answer = quoteMessage("", this.rawReply) || "an empty line";
+    }
+    this.noteReply(url, quoteMessage("", piece), answer);
+  }
+
+  private traceMessage(url: URL, kind: "server-asked" | "server-replied", text: string): void {
     // The network traces what goes to another node.
     if (this.findNode(url) !== this.access.host.name) return;
     const request = excerpt(this.request?.split(" ", 2).join(" ") ?? "SYN", 60);
-    const event: CommonEvent = { kind: direction === "sent" ? "server-asked" : "server-replied", request, text };
+    const event: CommonEvent = { kind, request, text };
     this.access.host.recorder?.trace(event);
   }
 

@@ -4,7 +4,8 @@ import { previewValue } from "../../../topologies/preview-value.ts";
 import type { ClientReply } from "../../../topologies/protocol.ts";
 import { failed } from "../../../topologies/refusal.ts";
 import { excerpt } from "../maelstrom/protocol.ts";
-import { blameAdapter, type AdapterCall } from "./adapter-call.ts";
+import type { AdapterCall } from "./adapter-call.ts";
+import { blameAdapter } from "./blame-adapter.ts";
 import type { MethodDefinition } from "./adapted-operations.ts";
 
 const RESULT = v.union([

@@ -46,6 +46,38 @@ export interface RedisReply {
   readonly error?: string;
 }
 
+/** A value in a query. A list becomes an array, as for `where k = any(…)`. */
+export type PostgresValue = string | number | bigint | boolean | null | Uint8Array | readonly PostgresValue[];
+
+/** A server's reply to one or more SQL statements. */
+export interface PostgresReply {
+  /** The rows of the last statement that returns any columns. Each value is a text, such as "12" or "t", or null. */
+  readonly rows: readonly (readonly (string | null)[])[];
+  /** How many rows were changed or returned by the last statement that counts them. */
+  readonly count: number;
+  /** What the last completed statement did, such as "UPDATE 1". The commit of a failed transaction gives "ROLLBACK". */
+  readonly tag: string;
+  readonly warnings: readonly string[];
+  /** Such as "cannot execute INSERT in a read-only transaction". Undefined if all statements have succeeded. */
+  readonly error?: string;
+  /** The SQLSTATE of the error, such as "25006". */
+  readonly code?: string;
+}
+
+/** Sends SQL in PostgreSQL's protocol. It takes one text, or is the tag of a template, whose values it quotes. */
+export type PostgresClient = (
+  sql: string | readonly string[],
+  ...values: readonly PostgresValue[]
+) => Promise<PostgresReply>;
+
+/** How the client `postgres` logs in. The server must trust the user without a password. */
+export interface PostgresLogin {
+  /** Default "postgres". */
+  readonly user?: string;
+  /** Default: the name of the user. */
+  readonly database?: string;
+}
+
 /** A TCP connection. If it breaks or ends too early, its methods throw, and the operation's outcome is unknown. */
 export interface ServerConnection {
   write(data: string | Uint8Array): Promise<void>;
@@ -57,6 +89,8 @@ export interface ServerConnection {
   readBytes(count?: number): Promise<Uint8Array>;
   /** Sends a command in Redis's protocol, and returns its reply. */
   redis(...words: readonly RedisWord[]): Promise<RedisReply>;
+  /** Logs in before its first query. */
+  readonly postgres: PostgresClient;
 }
 
 /** Reaches the server on the node that a client has asked. No state of a connection outlasts the operation. */
@@ -75,6 +109,10 @@ export interface ServerClient {
   readonly connect: (address?: string) => Promise<ServerConnection>;
   /** Sends a command in Redis's protocol to the node's own server. The commands of one call share a connection. */
   readonly redis: (...words: readonly RedisWord[]) => Promise<RedisReply>;
+  /** Sends SQL to the node's own server. The queries of one call share a connection, so they can be a transaction. */
+  readonly postgres: PostgresClient;
+  /** Waits in simulated time. */
+  readonly sleep: (milliseconds: number) => Promise<void>;
   /** A number that no other call of the adapter's methods has in this run, for a server that wants ids of requests. */
   readonly callId: number;
 }
@@ -110,6 +148,10 @@ export interface StartOptions extends CompiledOptions {
   readonly env?: Readonly<Record<string, string>> | ((node: StartingNode) => Readonly<Record<string, string>>);
   /** Files for each node, such as its configuration. No fault strikes them, and the server's changes outlast restarts. */
   readonly files?: NodeFiles | ((node: StartingNode) => NodeFiles);
+  /** Files or folders of the disk that are removed before each start, as a start script removes a stale pid file. */
+  readonly removeAtStart?: readonly string[] | ((node: StartingNode) => readonly string[]);
+  /** The user and the database of the client `postgres`. */
+  readonly postgres?: PostgresLogin;
   /** Whether the first node starts alone. The others follow one by one, once it has taken a write. */
   readonly joins?: boolean;
   /** Called on each node in its first start, once the server listens. It is repeated until it returns true. */
@@ -121,7 +163,7 @@ export interface StartOptions extends CompiledOptions {
   readonly leads?: (line: string) => boolean | undefined;
   /** Whether values lose their padding, for a server that takes only a few dozen bytes. Default false. */
   readonly shortValues?: boolean;
-  /** Whether `http` and `redis` may keep their connections for later calls, as they do in most runs. Default true. */
+  /** Whether `http`, `redis` and `postgres` may keep their connections for later calls. Default true. */
   readonly keepsConnections?: boolean;
   /**
    * What a failed fsync may do with its pages. With "marked-clean" (the default), they may never reach the disk, as on

@@ -10,7 +10,7 @@ export class NoReplyError extends Error {
 const NEWLINE = 0x0a;
 
 /** Reads lines and counted bytes, wherever the sender has divided its stream. */
-export class ByteStream implements Omit<ServerConnection, "redis"> {
+export class ByteStream implements Omit<ServerConnection, "redis" | "postgres"> {
   private readonly channel: ByteChannel;
   private readonly onData: ((direction: "sent" | "received", bytes: Buffer) => void) | undefined;
   private unread = Buffer.alloc(0);

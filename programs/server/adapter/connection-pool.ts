@@ -4,9 +4,11 @@ import type { ByteChannel } from "../../program.ts";
 
 /** How long a new connection may go unanswered before the idle ones make room. Clients wait several times as long. */
 const ACCEPT_TIMEOUT = 10 * MILLISECOND;
+/** PostgreSQL refuses connections above its limit, so the idle ones of a burst must not stay. */
+const MAX_IDLE_POSTGRES = 8;
 
 /** A connection serves only one of these. "raw" is the adapter's own protocol, whose connections are never kept. */
-export type Protocol = "http" | "redis" | "raw";
+export type Protocol = "http" | "redis" | "postgres" | "raw";
 
 interface PooledConnection {
   readonly port: number;
@@ -28,6 +30,7 @@ export interface BorrowedChannel extends ByteChannel {
 export class ConnectionPool {
   private readonly clock: Pick<Host["clock"], "timer">;
   private readonly connect: (port: number) => ByteChannel | undefined;
+  private readonly managed = new Set<Protocol>();
   private readonly open = new Set<PooledConnection>();
   private readonly idle = new Set<PooledConnection>();
   /** The new connections that may be waiting for the end of another. */
@@ -41,8 +44,14 @@ export class ConnectionPool {
     this.connect = connect;
   }
 
+  /** Until this call, each connection of these protocols is new, and cannot be released. */
+  manage(...protocols: readonly Protocol[]): void {
+    for (const protocol of protocols) this.managed.add(protocol);
+  }
+
   /** Returns an idle connection or a new one; undefined if nothing listens. */
   borrow(port: number, protocol: Protocol): BorrowedChannel | undefined {
+    if (!this.managed.has(protocol)) return this.connect(port);
     const kept = [...this.idle].findLast((each) => each.port === port && each.protocol === protocol);
     const connection = kept ?? this.add(port, protocol);
     if (connection === undefined) return undefined;
@@ -51,7 +60,8 @@ export class ConnectionPool {
     const giveBack = (isReusable: boolean): void => {
       if (!isBorrowed) return;
       isBorrowed = false;
-      if (isReusable && this.overdue.size === 0 && !this.isStopped) this.keep(connection);
+      const hasRoom = protocol !== "postgres" || this.idle.size < MAX_IDLE_POSTGRES;
+      if (isReusable && hasRoom && this.overdue.size === 0 && !this.isStopped) this.keep(connection);
       else this.discard(connection);
     };
     return {

@@ -20,6 +20,10 @@ const ADAPTER_RULES = {
   shortValues: [v.boolean(), "true or false"],
   keepsConnections: [v.boolean(), "true or false"],
   failedSync: [v.picklist(["marked-clean", "stays-dirty"]), '"marked-clean" or "stays-dirty"'],
+  postgres: [
+    v.strictObject({ user: v.optional(v.string()), database: v.optional(v.string()) }),
+    'an object such as { user: "app", database: "shop" }, without a password',
+  ],
   setup: METHOD,
   leads: METHOD,
   workload: undefined,

@@ -10,11 +10,13 @@ import { ProgramStopped } from "../../program.ts";
 import { COMMON_RULES } from "../program-design.ts";
 import type { Stream } from "../program-log.ts";
 import { ProgramNode } from "../program-node.ts";
-import { AdapterCall, blameAdapter, blameThrow } from "./adapter-call.ts";
+import { AdapterCall } from "./adapter-call.ts";
 import { decodeResult } from "./adapter-result.ts";
 import type { StartingNode } from "./adapter.ts";
+import { blameAdapter, callOption } from "./blame-adapter.ts";
 import { ConnectionPool } from "./connection-pool.ts";
 import { FILES_RULE, type GivenFiles } from "./given-files.ts";
+import { removeFiles } from "./remove-files.ts";
 import type { ServerCluster } from "./server-cluster.ts";
 import { TrialOfChanges } from "./trial-changes.ts";
 import { describeReply, isExpected } from "./trial.ts";
@@ -36,20 +38,26 @@ const PORT_RULE = [
 ] as const;
 
 /** The options that may be functions of the starting node. */
-export const START_RULES = { port: PORT_RULE, args: COMMON_RULES.args, env: COMMON_RULES.env, files: FILES_RULE };
+export const START_RULES = {
+  port: PORT_RULE,
+  args: COMMON_RULES.args,
+  env: COMMON_RULES.env,
+  files: FILES_RULE,
+  removeAtStart: COMMON_RULES.args,
+};
 
 /** One incarnation of a node that runs an ordinary server, and the adapter that passes it the operations of clients. */
 export class ServerNode extends ProgramNode<ServerCluster> {
   /** Undefined before the start, and for a node without a port. */
   private port: number | undefined;
-  /** Undefined unless the plan keeps connections. The start and the trial keep none. */
-  private pool: ConnectionPool | undefined;
+  private readonly pool = new ConnectionPool(this.host.clock, (port) => this.process.connect(port));
 
   async run(): Promise<void> {
+    // PostgreSQL starts a process for each connection, which costs as much as dozens of queries.
+    if (this.shared.adapter.keepsConnections !== false) this.pool.manage("postgres");
     await this.stopOnMisuse(this.start());
     this.shared.started.add(this.host.name);
-    if (this.shared.keepsConnections)
-      this.pool = new ConnectionPool(this.host.clock, (port) => this.process.connect(port));
+    if (this.shared.keepsConnections) this.pool.manage("http", "redis", "raw");
     await this.serve((operation, client) => this.answer(operation, client));
   }
 
@@ -79,7 +87,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
 
   private async start(): Promise<void> {
     const { adapter, settings, started } = this.shared;
-    const { args = [], env = {}, files = {}, joins = false } = adapter;
+    const { args = [], env = {}, files = {}, removeAtStart = [], joins = false } = adapter;
     const id = this.host.name;
     const node: StartingNode = {
       id,
@@ -94,6 +102,8 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     this.port = port;
     const previous = joins ? node.ids[node.index - 1] : undefined;
     if (previous !== undefined) await this.retry(() => started.has(previous));
+    const stale = evaluateOption("removeAtStart", removeAtStart, node);
+    if (stale.length > 0) await this.retry(() => removeFiles(this.host.fs(settings.mount), settings.mountPoint, stale));
     const given = this.shared.files.get(id) as GivenFiles;
     this.startProgram({
       args: evaluateOption("args", args, node),
@@ -226,7 +236,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     );
     if (call.hasReuseFailed) {
       // A server may close each connection without saying so. A change may have happened, so only a read is repeated.
-      this.pool?.stop();
+      this.pool.stop();
       if (isReadOnly(operation)) return this.execute(operation, this.createCall(OPERATION_TIMEOUT), askedBy);
     }
     const reply = decodeResult(op, method, result, call);
@@ -249,21 +259,10 @@ export class ServerNode extends ProgramNode<ServerCluster> {
   }
 
   private createCall(timeout: Duration): AdapterCall {
-    const { host, process, pool } = this;
-    const { settings } = this.shared;
+    const { host, port, pool } = this;
+    const { settings, adapter } = this.shared;
     const callId = ++this.shared.calls;
-    return new AdapterCall(
-      { host, nodes: settings.nodes, port: this.port, callId, pool, connect: (port) => process.connect(port) },
-      timeout,
-    );
-  }
-}
-
-function callOption<Result>(name: string, call: () => Result): Result {
-  try {
-    return call();
-  } catch (error) {
-    throw blameThrow(name, error);
+    return new AdapterCall({ host, nodes: settings.nodes, port, callId, pool, login: adapter.postgres }, timeout);
   }
 }
 

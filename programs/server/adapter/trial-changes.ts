@@ -6,7 +6,8 @@
 import type { ClientOperation } from "../../../topologies/operation.ts";
 import type { ClientReply } from "../../../topologies/protocol.ts";
 import { ProgramStopped } from "../../program.ts";
-import { blameAdapter, type AdapterCall } from "./adapter-call.ts";
+import type { AdapterCall } from "./adapter-call.ts";
+import { blameAdapter } from "./blame-adapter.ts";
 import { describeReply } from "./trial.ts";
 
 /**

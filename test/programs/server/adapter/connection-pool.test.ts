@@ -28,8 +28,9 @@ function createPool(reply: string) {
     return connection;
   };
   const pool = new ConnectionPool(host.clock, connect);
+  pool.manage("http", "redis", "raw");
   const call = (method: (client: ServerClient) => unknown) =>
-    new AdapterCall({ host, nodes: ["n0"], port: 80, callId: 1, connect, pool }, SECOND).run("read", method);
+    new AdapterCall({ host, nodes: ["n0"], port: 80, callId: 1, pool }, SECOND).run("read", method);
   return { pool, call, connections, timers };
 }
 

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Host } from "../../../../host/host.ts";
 import { AdapterCall } from "../../../../programs/server/adapter/adapter-call.ts";
+import { ConnectionPool } from "../../../../programs/server/adapter/connection-pool.ts";
 import type { ServerClient } from "../../../../programs/server/index.ts";
 
 /** Runs a method against a server that sends `replies` one byte at a time. */
@@ -17,7 +18,10 @@ async function ask(replies: string, method: (client: ServerClient) => unknown) {
       close() {},
     };
   };
-  const call = new AdapterCall({ host, nodes: ["n0"], port: 6379, callId: 1, connect }, 1);
+  const call = new AdapterCall(
+    { host, nodes: ["n0"], port: 6379, callId: 1, pool: new ConnectionPool(host.clock, connect) },
+    1,
+  );
   return { result: await call.run("read", method), call, sent, connections };
 }
 

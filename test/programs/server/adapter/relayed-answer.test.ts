@@ -3,6 +3,7 @@ import type { Host } from "../../../../host/host.ts";
 import type { TraceEvent } from "../../../../host/trace.ts";
 import type { ByteChannel } from "../../../../programs/program.ts";
 import { AdapterCall } from "../../../../programs/server/adapter/adapter-call.ts";
+import { ConnectionPool } from "../../../../programs/server/adapter/connection-pool.ts";
 
 function replyWith(head: string): ByteChannel {
   return {
@@ -25,7 +26,7 @@ test.each([
     recorder: { trace: (event: TraceEvent) => events.push(event) },
   } as unknown as Host;
   const call = new AdapterCall(
-    { host, nodes: ["n0", "n1"], port: 80, callId: 1, connect: () => replyWith(ownReply) },
+    { host, nodes: ["n0", "n1"], port: 80, callId: 1, pool: new ConnectionPool(host.clock, () => replyWith(ownReply)) },
     1,
   );
   await call.run("read", ({ http }) => Promise.all(targets.map((target) => http("GET", target))));

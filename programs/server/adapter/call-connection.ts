@@ -1,0 +1,107 @@
+import type { PostgresLogin, PostgresReply, RedisReply, RedisWord, ServerConnection } from "./adapter.ts";
+import { ByteStream } from "./byte-stream.ts";
+import { classifyPostgresReply, classifyRedisReply, type ClassifiedReply } from "./classify-reply.ts";
+import type { BorrowedChannel } from "./connection-pool.ts";
+import { describePostgresReply, encodeLogin, encodeQuery, fillQuery, readPostgresReply } from "./postgres.ts";
+import { encodeCommand, isStateless, readRedisReply } from "./redis.ts";
+
+/** These commands only prepare a connection, so their success says nothing about the data. */
+const PREPARING_COMMAND = /^(AUTH|SELECT|HELLO)$/i;
+/** The same for the tags of SQL statements. */
+const PREPARING_TAG = /^(BEGIN|START|SET|ROLLBACK)\b/;
+
+/** What a connection tells the call that has opened it. */
+interface ConnectionListener {
+  /** Called for all bytes. They are raw if they belong to the adapter's own protocol. */
+  readonly onData: (direction: "sent" | "received", bytes: Buffer, isRaw: boolean) => void;
+  readonly onRequest: (text: string) => void;
+  /** A reply that only prepares the connection is not classified. */
+  readonly onReply: (text: string, reply: ClassifiedReply | undefined) => void;
+  readonly watch: <Reply>(exchange: Promise<Reply>) => Promise<Reply>;
+}
+
+/** A connection of one call, for Redis's protocol, PostgreSQL's, or the adapter's own. */
+export class CallConnection {
+  /** What the adapter gets. */
+  readonly server: ServerConnection;
+  private readonly channel: BorrowedChannel;
+  private readonly stream: ByteStream;
+  private readonly listener: ConnectionListener;
+  private readonly login: PostgresLogin | undefined;
+  private loginReply: PostgresReply | undefined;
+  private isRaw = true;
+  /** Whether the latest exchange has ended, and no transaction is open. */
+  private isIdle = false;
+  private isLikeNew = true;
+  private previous: Promise<unknown> = Promise.resolve();
+
+  constructor(channel: BorrowedChannel, login: PostgresLogin | undefined, listener: ConnectionListener) {
+    this.channel = channel;
+    this.login = login;
+    this.listener = listener;
+    this.stream = new ByteStream(channel, (direction, bytes) => listener.onData(direction, bytes, this.isRaw));
+    const clients: Pick<ServerConnection, "redis" | "postgres"> = {
+      redis: (...words) => this.enqueue(() => this.sendCommand(words)),
+      postgres: (sql, ...values) => this.enqueue(() => this.sendQuery(fillQuery(sql, values))),
+    };
+    this.server = Object.assign(this.stream, clients);
+  }
+
+  /** Leaves the connection to later calls, if they cannot tell it from a new one. */
+  release(): void {
+    if (this.isLikeNew && this.isIdle && this.stream.isIdle) this.channel.release?.();
+  }
+
+  /** Requests take turns, because two that read at once would each get parts of the other's reply. */
+  private enqueue<Reply>(send: () => Promise<Reply>): Promise<Reply> {
+    const reply = this.listener.watch(this.previous.then(send));
+    this.previous = reply.catch(() => undefined);
+    return reply;
+  }
+
+  private async sendCommand(words: readonly RedisWord[]): Promise<RedisReply> {
+    const command = encodeCommand(words);
+    this.listener.onRequest(words.map((word) => (word instanceof Uint8Array ? "…" : word)).join(" "));
+    await this.beginExchange(command);
+    const reply = await readRedisReply(this.stream);
+    const { value, error } = reply;
+    // Servers close the connection after some errors.
+    this.endExchange({ isIdle: true, leavesState: error !== undefined || !isStateless(words) });
+    const isPreparing = error === undefined && PREPARING_COMMAND.test(String(words[0]));
+    const text = error === undefined ? JSON.stringify(value) : `-${error}`;
+    this.listener.onReply(text, isPreparing ? undefined : classifyRedisReply(reply));
+    return reply;
+  }
+
+  private async sendQuery(query: string): Promise<PostgresReply> {
+    if (this.channel.isReused !== true) this.loginReply ??= await this.askPostgres(encodeLogin(this.login));
+    let reply = this.loginReply;
+    // A login is no request: if it fails, the operation has certainly not happened.
+    if (reply?.error === undefined) {
+      this.listener.onRequest(query);
+      reply = await this.askPostgres(encodeQuery(query));
+    }
+    const isPreparing = reply.error === undefined && reply.rows.length === 0 && PREPARING_TAG.test(reply.tag);
+    this.listener.onReply(describePostgresReply(reply), isPreparing ? undefined : classifyPostgresReply(reply));
+    return reply;
+  }
+
+  private async askPostgres(message: Buffer): Promise<PostgresReply> {
+    await this.beginExchange(message);
+    const response = await readPostgresReply(this.stream);
+    this.endExchange(response);
+    return response.reply;
+  }
+
+  private beginExchange(request: Buffer): Promise<void> {
+    this.isRaw = false;
+    this.isIdle = false;
+    return this.stream.write(request);
+  }
+
+  private endExchange({ isIdle, leavesState }: { isIdle: boolean; leavesState: boolean }): void {
+    this.isRaw = true;
+    this.isIdle = isIdle;
+    this.isLikeNew &&= !leavesState;
+  }
+}

@@ -1,0 +1,88 @@
+import { expect, test } from "vitest";
+import type { Host } from "../../../../host/host.ts";
+import { DirectConnection } from "../../../../programs/process/sockets/direct-connection.ts";
+import { AdapterCall } from "../../../../programs/server/adapter/adapter-call.ts";
+import { ConnectionPool } from "../../../../programs/server/adapter/connection-pool.ts";
+import { fillQuery } from "../../../../programs/server/adapter/postgres.ts";
+import type { PostgresValue, ServerClient } from "../../../../programs/server/index.ts";
+
+const message = (type: string, body: string): string => `${type}\0\0\0${String.fromCharCode(body.length + 4)}${body}`;
+const done = (tag: string, status = "I"): string => message("C", `${tag}\0`) + message("Z", status);
+const WELCOME = message("R", "\0\0\0\0") + message("Z", "I");
+const query = ({ postgres }: ServerClient) => postgres`select ${"k"}`;
+
+/** The server answers each login with `greeting`, and the queries with `replies` in turn. */
+function createServer(replies: string[], greeting = WELCOME) {
+  const logins: string[] = [];
+  const host = { name: "n0", clock: { timer: () => ({ cancel() {} }) } } as unknown as Host;
+  const pool = new ConnectionPool(host.clock, () => {
+    const connection: DirectConnection = new DirectConnection(0, (event) => {
+      if (event.kind !== "data") return;
+      const isLogin = event.bytes[0] === 0;
+      if (isLogin) logins.push(Buffer.from(event.bytes).toString());
+      const bytes = Buffer.from(isLogin ? greeting : (replies.shift() ?? ""), "latin1");
+      connection.perform({ kind: "send", fd: 0, bytes });
+    });
+    return connection;
+  });
+  pool.manage("postgres");
+  async function ask(method: (client: ServerClient) => unknown) {
+    const call = new AdapterCall({ host, nodes: ["n0"], port: 5432, callId: 1, pool, login: { user: "app" } }, 1);
+    return { result: await call.run("read", method), call };
+  }
+  return { ask, logins };
+}
+
+test.each<[PostgresValue, string]>([
+  ["it's", "'it''s'"],
+  ["\\'", " E'\\\\'''"],
+  [-1, "(-1)"],
+  [["a", null], "array['a', null]"],
+  [Uint8Array.of(0, 255), " E'\\\\x00ff'::bytea"],
+])("the value %j becomes the literal %s", (value, literal) => {
+  expect(fillQuery(["", ""], [value])).toBe(literal);
+});
+
+test("a missing value, and a value outside a template, are refused", () => {
+  expect(() => fillQuery(["", ""], [undefined as never])).toThrow("cannot send undefined");
+  expect(() => fillQuery("select $1", ["k"])).toThrow("tag of a template");
+});
+
+test("the rows and the count of a transaction outlast its commit", async () => {
+  const row = message("D", "\0\x02\0\0\0\x01v\xff\xff\xff\xff");
+  const { ask, logins } = createServer([row + message("C", "SELECT 1\0") + done("COMMIT")]);
+  const { result, call } = await ask(query);
+  expect(result).toEqual({ rows: [["v", null]], count: 1, tag: "COMMIT", warnings: [] });
+  expect(call.describe()).toBe(`select 'k' → [["v",null]]`);
+  expect(logins[0]).toContain("user\0app\0database\0app\0");
+});
+
+test.each([
+  ["a whole transaction", [done("BEGIN", "T"), done("COMMIT")], 1],
+  ["an open transaction", [done("BEGIN", "T"), done("UPDATE 1", "T")], 2],
+  ["a changed setting", [done("SET"), done("SELECT 0")], 2],
+])("the next call gets the connection only if it is like a new one: %s", async (_name, replies, connections) => {
+  const { ask, logins } = createServer([...replies, done("SELECT 0")]);
+  await ask((client) => Promise.all([query(client), query(client)]));
+  await ask(query);
+  expect(logins).toHaveLength(connections);
+});
+
+test("an error leaves the outcome unknown, unless it has refused the login", async () => {
+  const error = message("E", "SFATAL\0C57P01\0Mshutting down\0\0");
+  const late = await createServer([error]).ask(query);
+  const early = await createServer([], error).ask(query);
+  expect(late.result).toMatchObject({ code: "57P01", error: "shutting down" });
+  expect(late.call.replyUnclassified()).toMatchObject({ outcome: "unknown" });
+  expect(early.call.replyUnclassified()).toMatchObject({ outcome: "failed", message: "ERROR 57P01 shutting down" });
+});
+
+test("a server that wants a password ends the run with advice", async () => {
+  const { ask } = createServer([], message("R", "\0\0\0\nSCRAM-SHA-256\0\0"));
+  await expect(ask(query)).rejects.toThrow(/^asks for a password.*pg_hba.conf$/);
+});
+
+test("a server of another protocol gives no reply", async () => {
+  const { call } = await createServer([], "HTTP/1.1 400 Bad Request\r\n").ask(query);
+  expect(call.describe()).toContain("is not of PostgreSQL's protocol");
+});
