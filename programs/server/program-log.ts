@@ -11,10 +11,14 @@ const PANIC = /^(panic: |fatal error: |thread '.*panicked at |Assertion failed: 
 /** The date and time with which many loggers begin a line; Redis has its own form. The timeline has the time already. */
 const TIMESTAMP = /^(\d{4}[/-]\d\d[/-]\d\d|\d+:[A-Z] \d\d \w{3} \d{4})[ T][\d:.]{8,}(Z|[+-][\d:]+)?\s+/;
 /** Loggers have no common format, so a line's level is told from its words, or from the letter of glog and capnslog. */
-const ERROR = /\b(err|erro|error|fatal|panic|failed|cannot|could not|corrupt\w*)\b|^[CEF](\d{4}| \|) /i;
+const ERROR =
+  /\b(err|erro|\w*error|\w*exception|fatal|panic|failed|cannot|can't|could not|couldn't|unable to|invalid|unrecognized|corrupt\w*)\b|^[CEF](\d{4}| \|) /i;
 const WARNING = /\b(warn|warning|wrn)\b|^W(\d{4}| \|) /i;
 /** After a wrong flag, a program names the mistake and then prints its help, whose last line says nothing. */
 const USAGE = /^usage(:| of )/i;
+/** What the C library and Node call the errors of a path that is not on the disk. */
+const PATH_ERROR = /no such file|read-only file system|permission denied/i;
+const LAST_LINES = 3;
 const MAX_PANIC_LINES = 200;
 const SHOWN_FRAMES = 6;
 
@@ -26,7 +30,9 @@ export class ProgramLog {
   private panic: string | undefined;
   private panicLines: string[] = [];
   private isInUsage = false;
-  private last = "";
+  private hasPrintedUsage = false;
+  private firstError: string | undefined;
+  private lastLines: string[] = [];
   private readonly lastOf: Record<Stream, string> = { stdout: "", stderr: "" };
 
   constructor(host: Host) {
@@ -42,8 +48,9 @@ export class ProgramLog {
     // Rust prints the place of a panic, and its message on the next line.
     else if (this.panic?.endsWith(":") === true) this.panic += ` ${excerpt(line)}`;
     if (this.panic !== undefined && this.panicLines.length < MAX_PANIC_LINES) this.panicLines.push(line);
+    this.hasPrintedUsage ||= USAGE.test(line);
     this.isInUsage ||= USAGE.test(line) && this.last !== "";
-    if (!this.isInUsage) this.last = this.lastOf[stream] = line;
+    if (!this.isInUsage) this.remember(line, stream);
     this.host.recorder?.trace({
       kind: "program-logged",
       line: excerpt(line),
@@ -69,6 +76,28 @@ export class ProgramLog {
     return [...stack, ...lines].map((part) => `; ${part}`).join("");
   }
 
+  /**
+   * Returns what {@link reportEnd} leaves out: the first error, and the lines before the last one, which is seldom the
+   * cause. It is for a failed first start, which has no story. The words of a crash identify it in saved cases.
+   */
+  describeFailedStart(): string {
+    if (this.panic !== undefined) return "";
+    const { firstError = this.last } = this;
+    const before = this.lastLines.slice(0, -1).filter((line) => line !== firstError && line.trim() !== "");
+    return [
+      firstError === this.last ? "" : `; its first error: “${excerpt(firstError)}”`,
+      before.length === 0 ? "" : `; before its last line: ${before.map((line) => `“${excerpt(line)}”`).join(", ")}`,
+    ].join("");
+  }
+
+  /** Whether the program has printed its help, or has complained of a path or of one of these flags. */
+  blamesArguments(args: readonly string[]): boolean {
+    const said = [this.firstError, this.panic, this.last].join(" ");
+    const words = said.split(/[^\w.-]+/);
+    const flags = args.flatMap((arg) => /^--?\w[\w.-]*/.exec(arg) ?? []);
+    return this.hasPrintedUsage || PATH_ERROR.test(said) || flags.some((flag) => words.includes(flag));
+  }
+
   /** Returns where a program was when it ended, innermost first. Go tells that only in its log. */
   findFrames({ frames = readGoStack(this.panicLines) }: Ending): readonly string[] {
     return frames;
@@ -86,6 +115,16 @@ export class ProgramLog {
       return "started a thread, which WASI preview 1 cannot do; wait for input and timers with poll on one thread";
     const cause = signal ?? (trap === undefined ? `status ${status}` : `a trap (${trap})`);
     return `ended with ${cause}${said === "" ? "" : `: ${said}`}`;
+  }
+
+  private get last(): string {
+    return this.lastLines.at(-1) ?? "";
+  }
+
+  private remember(line: string, stream: Stream): void {
+    this.lastOf[stream] = line;
+    this.lastLines = [...this.lastLines, line].slice(-LAST_LINES);
+    if (this.firstError === undefined && findLevel(line).level === "error") this.firstError = line;
   }
 }
 

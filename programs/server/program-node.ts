@@ -59,7 +59,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
   protected abstract takeOutput(line: string): void;
 
   /** Returns advice for a program that has ended, to follow the words about its end; "" if there is none. */
-  protected abstract suggestOption(): string;
+  protected abstract suggestOption(given: ProgramArguments): string;
 
   protected takeLog(line: string, stream: Stream = "stderr"): void {
     this.log.add(line, stream);
@@ -165,7 +165,8 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
       if (!(error instanceof ProgramStopped) || error.frames === undefined) throw error;
       throw new ProgramStopped(error.message + this.log.describeStop(error.frames), error.frames);
     }
-    const failure = this.createFailure(this.log.reportEnd(ending) + this.suggestOption());
+    const words = this.log.reportEnd(ending) + (this.isUntested() ? this.log.describeFailedStart() : "");
+    const failure = this.createFailure(words + this.suggestOption(given));
     throw withFrames(failure, this.log.findFrames(ending));
   }
 }

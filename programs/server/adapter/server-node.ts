@@ -6,7 +6,7 @@ import { isReadOnly, type ClientOperation } from "../../../topologies/operation.
 import { previewValue } from "../../../topologies/preview-value.ts";
 import { CLIENT_PORT, type ClientReply } from "../../../topologies/protocol.ts";
 import { failed } from "../../../topologies/refusal.ts";
-import { ProgramStopped } from "../../program.ts";
+import { ProgramStopped, type ProgramArguments } from "../../program.ts";
 import { COMMON_RULES } from "../program-design.ts";
 import type { Stream } from "../program-log.ts";
 import { ProgramNode } from "../program-node.ts";
@@ -73,8 +73,9 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     if (typeof leads === "boolean") this.takeRole(leads ? "leader" : "replica");
   }
 
-  protected suggestOption(): string {
-    return this.isUntested() ? ` (check the adapter's 'args'; the disk is at ${this.shared.settings.mountPoint})` : "";
+  protected suggestOption({ args }: ProgramArguments): string {
+    if (!this.isUntested() || !this.log.blamesArguments(args)) return "";
+    return ` (check the adapter's 'args'; the disk is at ${this.shared.settings.mountPoint})`;
   }
 
   /**

@@ -70,7 +70,7 @@ test("a new build that refuses the old files is a finding, and an old build that
   expect(failure).toBeUndefined();
   expect(findings.find(({ kind }) => kind === "node-crashed")?.message.params["error"]).toMatch(/unknown format$/);
   const broken = await runFromOld(designOf(storeSource(), {}, "process.exit(3)"), []);
-  expect(broken.failure?.message).toMatch(/^on n0, store.cjs \(old build\) ended with status 3 \(check/);
+  expect(broken.failure?.message).toMatch(/^on n0, store.cjs \(old build\) ended with status 3/);
 });
 
 test("the operator waits until every node serves, and spares a node that has its build already", async () => {
