@@ -96,7 +96,12 @@ export interface ProgramProcess {
   connect(port: number): ByteChannel | undefined;
   /** Adds a line to the program's standard input. */
   writeLine(line: string): void;
+  /** Sends a signal to the main process of a running program. */
+  signal(name: StopSignalName): void;
 }
+
+/** The signals with which an adapter can have its server stopped. Each ends a process that has no handler for it. */
+export type StopSignalName = "SIGTERM" | "SIGINT" | "SIGQUIT" | "SIGHUP" | "SIGUSR1" | "SIGUSR2";
 
 /** What a program is started with. */
 export interface ProgramArguments {
@@ -116,6 +121,8 @@ export interface Ending {
   readonly status?: number;
   /** The name of the signal that has killed the program, such as "SIGSEGV". */
   readonly signal?: string;
+  /** Whether `status` stands for an uncaught error or an abort. Default false. */
+  readonly hasCrashed?: boolean;
   /** What else has ended the program, if it did not exit by itself. */
   readonly trap?: string;
   /** The innermost functions of the program, if the runtime knows them. */

@@ -24,6 +24,8 @@ export type HarnessEvent = Events<{
   "client-answered": Call & { value: TraceValue; node: string | undefined };
   "client-refused": Call & { outcome: string; code: string; node: string | undefined };
   "fault-began": { fault: string; clockStepNs?: number; ppm?: number };
+  /** A process is about to be killed, because it has not ended in time after the signal of a graceful stop. */
+  "stop-overdue": { waited: number };
   "fault-ended": { fault: string };
   "operator-done": { subject: string };
   "operator-refused": { subject: string; code: string; reason: string };

@@ -2,6 +2,7 @@ import { hasExtremes } from "../topologies/settings.ts";
 import type { ClusterConfig, Topology } from "../topologies/topology.ts";
 import { guardOf } from "./design-guard.ts";
 import { withDrawnSettings } from "./plans/drawn-settings.ts";
+import { withGracefulStops } from "./plans/drawn-stops.ts";
 import type { Scenario } from "./scenario.ts";
 import { fitToWorkload } from "./workloads/fit-plan.ts";
 
@@ -12,7 +13,7 @@ import { fitToWorkload } from "./workloads/fit-plan.ts";
  * @param wasEngineOpened whether a survey saw the design open the engine. It counts if the design does not say
  */
 export function fitToDesign(scenario: Scenario, design: Topology, wasEngineOpened = false): Scenario {
-  const fitted = fitToWorkload(withoutBuiltInTuning(scenario, design), design);
+  const fitted = withGracefulStops(fitToWorkload(withoutBuiltInTuning(scenario, design), design), design);
   return withDrawnSettings(withKeptConnections(fitted, design), design, design.opensEngine ?? wasEngineOpened);
 }
 

@@ -66,6 +66,10 @@ export type CommonEvent = Events<{
   "program-stack": { frames: string };
   /** A program ended by itself. `status` is missing after a trap or a signal; `panic` is the first line of its panic. */
   "program-ended": { status: number | undefined; panic: string | undefined; signal?: string };
+  /** A graceful stop has sent its signal to a program. */
+  "program-signalled": { signal: string };
+  /** A program has ended without a crash after that signal. `status` is missing if a signal has ended it. */
+  "program-exited": { signal: string; status: number | undefined };
   /** An operator names either a `step` of a procedure, or a whole `action` with its `outcome`. */
   "operator-step": {
     step?: string;

@@ -64,9 +64,17 @@ export type DrawnKind = (
 
 /**
  * Everything that a plan can do to a cluster. "operator" stands for an operator's action rather than a failure, so
- * every design tolerates it. "upgrade" and "rollback" restart a server with its other build.
+ * every design tolerates it. "upgrade" and "rollback" restart a server with its other build. "graceful-stop" strikes
+ * only a server whose adapter asks for it.
  */
-export type FaultKind = DrawnKind | "held-messages" | "unreliable-messages" | "operator" | "upgrade" | "rollback";
+export type FaultKind =
+  | DrawnKind
+  | "held-messages"
+  | "unreliable-messages"
+  | "operator"
+  | "upgrade"
+  | "rollback"
+  | "graceful-stop";
 
 export const FAULT_KINDS: readonly FaultKind[] = [
   ...COMMON,
@@ -81,16 +89,17 @@ export const FAULT_KINDS: readonly FaultKind[] = [
   "operator",
   "upgrade",
   "rollback",
+  "graceful-stop",
 ];
 
 /**
  * Returns the kind under which a fault model lists a fault. A design that tolerates "clog", which delays all messages
  * of a host, must also tolerate the faults that delay only some of them. "unreliable-messages" also loses, repeats
  * and reorders messages, but only if the model has the corresponding faults of packets. A change of the build
- * kills the process, so it never strikes a server that keeps its data only in memory.
+ * and a graceful stop may end in a kill, so they never strike a server that keeps its data only in memory.
  */
 export function toleratedAs(kind: FaultKind): FaultKind {
-  if (kind === "upgrade" || kind === "rollback") return "kill";
+  if (kind === "upgrade" || kind === "rollback" || kind === "graceful-stop") return "kill";
   return kind === "held-messages" || kind === "unreliable-messages" ? "clog" : kind;
 }
 

@@ -4,12 +4,13 @@ import { isEvent, type TraceKind } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { StoryRecord } from "./events.ts";
 
-export type Power = "on" | "paused" | "off" | "killed" | "crashed" | "not-started";
+export type Power = "on" | "paused" | "off" | "stopped" | "killed" | "crashed" | "not-started";
 
 const POWER: ReadonlyMap<string, Power> = new Map<TraceKind, Power>([
   ["host-started", "on"],
   ["host-resumed", "on"],
   ["host-paused", "paused"],
+  ["host-stopped", "stopped"],
   ["host-killed", "killed"],
   ["host-lost-power", "off"],
   ["host-crashed", "crashed"],
@@ -29,7 +30,7 @@ export function isRunning(power: Power): boolean {
 
 /** Whether a node's process ends, and with it all its open logs and databases. */
 export function isCrash({ data }: Pick<TraceRecord, "data">): boolean {
-  return isEvent(data, "host-killed", "host-lost-power", "host-crashed");
+  return isEvent(data, "host-stopped", "host-killed", "host-lost-power", "host-crashed");
 }
 
 /** Whether a node loses its memory or its data. */

@@ -5,7 +5,7 @@ import { cutsLink, partitionRules } from "../../runs/faults/network-faults.ts";
 import { propertiesOf } from "../../runs/judge/finding-table.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
-import { eventAt, storyMessage, Weight, type Clue } from "./clues.ts";
+import { clueAt, eventAt, storyMessage, Weight, type Clue } from "./clues.ts";
 import { is, recordsIn, type StoryRecord } from "../facts/events.ts";
 import { isDown } from "../facts/outages.ts";
 import { describeStruckCall, isStruckCall } from "./struck-call.ts";
@@ -101,9 +101,9 @@ function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[]): Clue
   if (messages !== undefined) return messageClue(run, struck, messages);
   const own = recordsIn(run, from, to).filter(({ host }) => hosts.includes(host));
   // Show a crash by the record in which the machine goes down. It says more, and may be later than the fault's start.
-  // That of an upgrade would say only that the node was killed.
-  const { crash, startsBuild } = definitionOf(fault.kind);
-  const downs = crash === true && startsBuild === undefined ? own.filter(isDown) : [];
+  // That of an upgrade or a graceful stop would hide when and why the shutdown began.
+  const { crash, shutsDown } = definitionOf(fault.kind);
+  const downs = crash === true && shutsDown !== true ? own.filter(isDown) : [];
   const first = downs.filter(({ time }) => time === downs[0]?.time);
   const down = hosts.every((host) => first.some((each) => each.host === host)) ? first.at(-1) : undefined;
   const record = down ?? own.find((each) => is(each, "fault-began") && each.data.fault === fault.kind);
@@ -127,7 +127,8 @@ function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[]): Clue
     const parts = { event, struck: describeStruckCall(run, call) };
     event = storyMessage("fault-struck", { place: params.place, struckRecord: call.index }, parts);
   }
-  return [{ record, weight: Weight.ESSENTIAL, message: event }];
+  const exit = shutsDown && own.find((each) => is(each, "program-exited", "stop-overdue"));
+  return [{ record, weight: Weight.ESSENTIAL, message: event }, ...clueAt(exit, Weight.IMPORTANT)];
 }
 
 /** Shows the first message that a fault has lost, delayed or repeated, and counts the others. */

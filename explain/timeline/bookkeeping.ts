@@ -36,10 +36,7 @@ const FILE_CALLS = /^(file-(created|linked|renamed|unlinked|truncated|synced)|di
 const TRACED_BY_MACHINE: ReadonlySet<unknown> = new Set(listKinds(({ isTracedByMachine }) => isTracedByMachine));
 
 /** The steps of an operator. Their ends say nothing that the operator or the restarted node does not say. */
-const OPERATOR_STEPS: ReadonlySet<unknown> = new Set([
-  "operator",
-  ...listKinds(({ startsBuild }) => startsBuild !== undefined),
-]);
+const OPERATOR_STEPS: ReadonlySet<unknown> = new Set(["operator", ...listKinds(({ shutsDown }) => shutsDown)]);
 
 /**
  * Returns a test for the events that only say again, on a lower level, what other events say: the packets of a

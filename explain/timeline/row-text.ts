@@ -162,7 +162,7 @@ function formsOf(data: TraceRecord["data"]): string[] {
     (data.fault === "operator" || String(eventField(data, "fault")).startsWith("clock-"))
   )
     return [];
-  if (isEvent(data, "fault-began") && (data.fault === "upgrade" || data.fault === "rollback")) return [];
+  if (isEvent(data, "fault-began") && ["upgrade", "rollback", "graceful-stop"].includes(data.fault)) return [];
   if (kind === "open-failed" && eventField(data, "code") === "EISDIR") return [];
   if (isEvent(data, "compaction-finished") && data.outputs === "") return [];
   return [kind];

@@ -73,7 +73,8 @@ function candidatesFor(event: TraceEvent, params: Message["params"]): Message[] 
     return [{ id: `trace-operator-${kind}`, params }, ...plain];
   if (kind === "fault-began") {
     const { fault } = params;
-    if (fault === "upgrade" || fault === "rollback") return [{ id: `event-${fault}-begins`, params }];
+    if (fault === "upgrade" || fault === "rollback" || fault === "graceful-stop")
+      return [{ id: `event-${fault}-begins`, params }];
     // Readers take the bare name for a fault of the network.
     if (fault === "short-transfer") return [{ id: "event-disk-fault-began", params }];
     const step = params["clockStepNs"];
@@ -88,6 +89,7 @@ function candidatesFor(event: TraceEvent, params: Message["params"]): Message[] 
     const id = params["value"] === NOTHING ? "trace-key-deleted" : "trace-key-stored";
     return [`${id}-for`, id].map((each) => ({ id: each, params }));
   }
+  if (kind === "program-exited") return [...plain, { id: "event-program-terminated", params }];
   if (kind === "program-ended")
     return ["panicked", "ended", "killed", "trapped"].map((how) => ({ id: `event-program-${how}`, params }));
   if (isEvent(event, "program-assertion-broken")) {

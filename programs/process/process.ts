@@ -9,6 +9,7 @@ import {
   type ProcessListener,
   type ProgramArguments,
   type ProgramProcess,
+  type StopSignalName,
 } from "../program.ts";
 import { CallError, DISK_ERRORS } from "./calls.ts";
 import { FileTree, type TreeLayout } from "./file-tree.ts";
@@ -67,6 +68,10 @@ export class GuestProcess implements ProgramProcess {
   writeLine(line: string): void {
     this.stdin += `${line}\n`;
     this.onInput?.();
+  }
+
+  signal(name: StopSignalName): void {
+    this.notify({ kind: "signal", name });
   }
 
   async run({ args, env, files }: ProgramArguments): Promise<Ending> {

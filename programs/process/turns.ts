@@ -5,7 +5,7 @@
 
 import type { MessagePort } from "node:worker_threads";
 import type { SystemCallEntry } from "../../host/system-call-log.ts";
-import type { Ending, HandlerPanic, Placement } from "../program.ts";
+import type { Ending, HandlerPanic, Placement, StopSignalName } from "../program.ts";
 import type { ErrorCode } from "./calls.ts";
 import type { FileTree } from "./file-tree.ts";
 import type { OpenFiles } from "./open-files.ts";
@@ -77,9 +77,10 @@ export type SocketNotice = { readonly fd: number } & (
   | { readonly kind: "broken"; readonly error: ErrorCode }
 );
 
-/** What has happened to a program's sockets, ordered calls and mapped memory. Notices travel with the next reply. */
+/** What has happened to a program, its sockets, ordered calls and mapped memory. Notices travel with the next reply. */
 export type Notice =
   | SocketNotice
+  | { readonly kind: "signal"; readonly name: StopSignalName }
   | { readonly kind: "done"; readonly ticket: number; readonly result: Result }
   | { readonly kind: "copy"; readonly address: number; readonly bytes: Uint8Array }
   | { readonly kind: "clear"; readonly address: number; readonly length: number };

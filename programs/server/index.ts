@@ -18,3 +18,5 @@ export type {
   WorkloadServerOptions,
 } from "./adapter/adapter.ts";
 export type { CompiledOptions, SettingsOfRun } from "./program-design.ts";
+export type { StopSignalName } from "../program.ts";
+export type { GracefulStopOptions } from "./graceful-stop.ts";

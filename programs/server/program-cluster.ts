@@ -3,6 +3,7 @@ import type { AssertionsOfRun } from "../../topologies/assertion.ts";
 import type { ProgramRun, TopologyNode } from "../../topologies/topology.ts";
 import type { Placement } from "../program.ts";
 import { RunAssertions } from "./assertions/run-assertions.ts";
+import type { GracefulStop } from "./graceful-stop.ts";
 import { LeaderGuess } from "./leader-guess.ts";
 import type { RunPrograms } from "./run-programs.ts";
 
@@ -16,6 +17,7 @@ export interface ClusterSettings extends Placement {
   readonly clientNodes: readonly string[];
   /** Called if a node was restarted although the program has kept its data only in memory. */
   readonly onMemoryLost: () => void;
+  readonly gracefulStop?: GracefulStop | undefined;
 }
 
 /** What the nodes of one run share, and what outlives their restarts. No program can see it. */

@@ -18,6 +18,7 @@ import type {
   SharedMount,
 } from "../../topologies/topology.ts";
 import type { Program } from "../program.ts";
+import type { GracefulStop } from "./graceful-stop.ts";
 import { CLIENT_ID } from "./maelstrom/protocol.ts";
 import type { ClusterSettings } from "./program-cluster.ts";
 import { RunPrograms, type OtherPrograms } from "./run-programs.ts";
@@ -57,6 +58,7 @@ interface ProgramDriver {
   readonly nameMessage: MessageNamer;
   /** What the runs of a server try in addition to those of any program. */
   readonly traits?: Pick<CompiledProgram, "dropsPages" | "keepsConnections">;
+  readonly gracefulStop?: GracefulStop | undefined;
   readonly createRun: (settings: ClusterSettings, config: ClusterConfig, values: SettingsOfRun) => ProgramRun;
 }
 
@@ -111,7 +113,7 @@ const OPTIONAL_ROLES = ROLES.map((rule, index): RoleRule => ({
 export function createProgramDesign(
   program: Program,
   options: CompiledOptions,
-  { work, nameMessage, createRun, traits }: ProgramDriver,
+  { work, nameMessage, createRun, traits, gracefulStop }: ProgramDriver,
   others: OtherPrograms = {},
 ): Design {
   const { nodes, disk = "local", mount = {}, mountPoint = "/data", clients = "any", oldBuild, ...fields } = options;
@@ -147,7 +149,7 @@ export function createProgramDesign(
     try {
       await programs.open(placement, config.build ?? "new");
       return createRun(
-        { ...placement, name, programs, primary, clientNodes: clientNodes ?? ids, onMemoryLost },
+        { ...placement, name, programs, primary, clientNodes: clientNodes ?? ids, onMemoryLost, gracefulStop },
         config,
         values,
       );
@@ -178,6 +180,7 @@ export function createProgramDesign(
       unsupportedFaults,
       others: describeOthers(others),
       upgrade: others.upgradeFrom && { canRollBack },
+      gracefulStop,
       ...traits,
       open,
     },

@@ -8,10 +8,14 @@ import { serveClients } from "../../topologies/serve.ts";
 import type { NodeState, Role, TopologyNode } from "../../topologies/topology.ts";
 import { ProgramStopped, type Ending, type ProgramArguments, type ProgramProcess } from "../program.ts";
 import { withAssertionFile } from "./assertions/run-assertions.ts";
+import { isCrashInShutdown, type GracefulStop } from "./graceful-stop.ts";
 import { MalformedOutput } from "./malformed-output.ts";
 import type { ProgramCluster } from "./program-cluster.ts";
 import { ProgramLog, type Stream } from "./program-log.ts";
 import type { ChosenProgram } from "./run-programs.ts";
+
+/** The time in which a node passes on the last replies of a program that has exited, as a real kernel would. */
+const LINGER = MILLISECOND;
 
 /** One incarnation of a node that runs a program. A subclass passes it the operations of clients, in its protocol. */
 export abstract class ProgramNode<Cluster extends ProgramCluster> implements TopologyNode {
@@ -22,6 +26,9 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
   protected readonly process: ProgramProcess;
   protected readonly log: ProgramLog;
   private isReady = false;
+  private hasStarted = false;
+  /** Defined once the program has been asked to stop. */
+  private onExit: ((ending: Ending) => void) | undefined;
   /** The features that the program did not get since it started, or since it became ready. */
   private readonly refused = new Set<string>();
   private role: Role;
@@ -51,6 +58,19 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
   inspect(): NodeState {
     const { isReady: ready, role, epoch } = this;
     return { ready, role: ready ? role : "none", fields: epoch === undefined ? {} : { epoch } };
+  }
+
+  async shutDown(): Promise<void> {
+    if (!this.hasStarted) return;
+    const { host } = this;
+    const { signal } = this.shared.settings.gracefulStop as GracefulStop;
+    trace(host, { kind: "program-signalled", signal });
+    const { status } = await new Promise<Ending>((resolve) => {
+      this.onExit = resolve;
+      this.process.signal(signal);
+    });
+    trace(host, { kind: "program-exited", signal, status });
+    await host.clock.sleep(LINGER);
   }
 
   abstract run(): Promise<void>;
@@ -158,6 +178,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     // Programs often seed their election timeouts from the clock. If all started at the same instant, no vote would
     // succeed.
     await host.clock.sleep(host.random("start of the program").below(MILLISECOND));
+    this.hasStarted = true;
     let ending: Ending;
     try {
       ending = await this.process.run(withAssertionFile(given));
@@ -166,6 +187,8 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
       throw new ProgramStopped(error.message + this.log.describeStop(error.frames), error.frames);
     }
     const words = this.log.reportEnd(ending) + (this.isUntested() ? this.log.describeFailedStart() : "");
+    if (this.onExit !== undefined && !isCrashInShutdown(ending, this.log.findFrames(ending)))
+      return this.onExit(ending);
     const failure = this.createFailure(words + this.suggestOption(given));
     throw withFrames(failure, this.log.findFrames(ending));
   }

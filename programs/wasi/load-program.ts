@@ -47,6 +47,8 @@ export function loadWasiProgram(path: string): Program {
     hash: contentHash(code),
     hasSockets,
     interleaves: hasSockets,
+    // WASI has no signals.
+    unsupportedFaults: ["graceful-stop"],
     findChangedSource: () => record && findChangedSource(realpathSync(path), record),
     async open(placement, ownNodes) {
       const threads = ownNodes.map(async (node) => [node, await ProgramThread.acquire()] as const);

@@ -1,4 +1,5 @@
 import type { MessageFate } from "../../sim/network/message-fate.ts";
+import type { Shutdown } from "./graceful-stop.ts";
 
 /** The effect of a fault on some hosts. */
 export interface Effect {
@@ -7,6 +8,8 @@ export interface Effect {
   fired(): boolean;
   /** Undoes what can be undone: a machine starts again, a link carries packets again. Damaged data stays damaged. */
   end(): void;
+  /** For a graceful stop, which lasts at least until the process has ended. */
+  readonly shutdown?: Shutdown;
   /** For a fault of the network: whether it lets nothing through on a link now. Has no side effects. */
   readonly blocks?: (from: string, to: string) => boolean;
   /** For a fault of single messages: those that it has struck so far. */

@@ -61,7 +61,7 @@ export class FaultAtlas {
   /** @param reportsRecovery whether {@link recovered} will be called for these hosts */
   began(kind: FaultKind, hosts: readonly string[], reportsRecovery = false): void {
     const { crash = false, damage } = definitionOf(kind);
-    const awaitsRecovery = reportsRecovery && crash && this.model.within.get(kind) !== "any";
+    const awaitsRecovery = reportsRecovery && crash && this.model.within.get(toleratedAs(kind)) !== "any";
     const now = this.struck.get(toleratedAs(kind)) ?? new Map<string, number>();
     this.struck.set(toleratedAs(kind), now);
     for (const host of hosts) {

@@ -9,6 +9,7 @@ import type { Build, NodeBuilds } from "../../topologies/topology.ts";
 import type { Conditions } from "./conditions.ts";
 import type { StruckDisk } from "./disk-faults.ts";
 import type { Effect } from "./effect.ts";
+import type { StopProcedure } from "./graceful-stop.ts";
 import type { Hosts } from "./network-faults.ts";
 
 /** What faults can strike, and what `strike` functions get for each host. */
@@ -65,6 +66,8 @@ export interface StrikeContext {
   readonly testsOnlyData: boolean;
   /** Returns a new name for the machine of a program that does not belong to the cluster. */
   readonly newForeignHost: () => string;
+  /** Undefined if the design has no graceful stop. */
+  readonly stopProcedure: StopProcedure | undefined;
   /** Returns the builds of a node that a fault with `startsBuild` strikes. */
   readonly buildsOf: (host: string) => NodeBuilds;
   /** Replaces the content of a host's disk by the snapshot that was taken for this fault; see `snapshotAge`. */
@@ -88,9 +91,11 @@ interface FaultTraits<Target extends keyof Targets, Of extends SettingDefinition
    * They never strike clients: a restarted client would do all its steps again.
    */
   readonly crash?: true;
+  /** Whether it lets the process end by itself, if the design has a graceful stop. Judges take it for a kill. */
+  readonly shutsDown?: true;
   /**
    * The build with which it restarts a node. It strikes only nodes that run the other build, and waits for its turn in
-   * rollout.ts. Judges take it for a kill.
+   * rollout.ts.
    */
   readonly startsBuild?: Build;
   /** Whether the fault makes a primary unreachable. Metrics then measure the time until the next change succeeds. */

@@ -21,6 +21,8 @@ export interface StrikeReport {
   readonly from: number;
   /** When the last of its effects ended; Infinity if the run ended before. */
   readonly to: number;
+  /** For a graceful stop: the true time at which the last of its processes ended, or Infinity. */
+  readonly stoppedAt?: number;
   /** For a fault of single messages: those that it struck. */
   readonly messages?: readonly StruckMessage[];
 }

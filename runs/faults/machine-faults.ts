@@ -1,9 +1,11 @@
 import type { SuspendedWallClock } from "../../sim/machine-clock.ts";
 import type { Machine } from "../../sim/machine.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
-import type { Build, NodeBuilds } from "../../topologies/topology.ts";
+import type { Build } from "../../topologies/topology.ts";
 import type { Conditions } from "./conditions.ts";
 import type { Effect } from "./effect.ts";
+import type { StrikeContext } from "./fault-definition.ts";
+import { Shutdown } from "./graceful-stop.ts";
 
 /**
  * Ends a machine's process, and starts it again when the fault ends. Does nothing to a machine that is down.
@@ -25,15 +27,35 @@ export function bringDown(machine: Machine, how: "kill" | "power-loss" | "wipe",
 }
 
 /**
- * Kills a node's process, and starts its other build when the fault ends. That has made a difference only once the build
+ * Stops a machine's process, and starts it again when the fault ends. The process is killed if its design has no graceful
+ * stop. Does nothing to a machine that is down or is stopping already.
+ */
+export function stop(machine: Machine, { simulation, stopProcedure }: StrikeContext): Effect {
+  if (stopProcedure === undefined) return bringDown(machine, "kill");
+  if (!machine.running || machine.stopping) return NOTHING;
+  const shutdown = new Shutdown(simulation, machine, stopProcedure);
+  return {
+    hosts: [machine.name],
+    shutdown,
+    fired: () => true,
+    end() {
+      // A fault that has interrupted the shutdown keeps the machine down for its own time.
+      if (!machine.running && !shutdown.wasInterrupted) machine.restart();
+    },
+  };
+}
+
+/**
+ * Stops a node's process, and starts its other build when the fault ends. That has made a difference only once the build
  * has served or crashed: a start that hangs, or that the end of the run cuts short, has tested nothing.
  */
-export function changeBuild(machine: Machine, builds: NodeBuilds, build: Build): Effect {
+export function changeBuild(machine: Machine, build: Build, context: StrikeContext): Effect {
   if (!machine.running) return NOTHING;
+  const builds = context.buildsOf(machine.name);
   const before = machine.incarnation;
   builds.next = build;
   return {
-    ...bringDown(machine, "kill"),
+    ...stop(machine, context),
     fired: () => builds.lastServed[build] > before || machine.crashes.some(({ incarnation }) => incarnation > before),
   };
 }

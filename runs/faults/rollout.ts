@@ -40,6 +40,9 @@ export class Rollout {
   private isEveryNodeReady(): boolean {
     const { population, machines } = this.world;
     const states = population.states();
-    return population.nodes.every((node) => states.get(node)?.ready === true && machines.get(node)?.paused === false);
+    return population.nodes.every((node) => {
+      const machine = machines.get(node);
+      return states.get(node)?.ready === true && machine?.paused === false && !machine.stopping;
+    });
   }
 }

@@ -10,6 +10,7 @@ import type { AnyDisk } from "./conditions.ts";
 import type { FaultSubject, PlannedFault } from "./fault.ts";
 import type { FaultDefinition, Targets } from "./fault-definition.ts";
 import { definitionOf } from "./fault-table.ts";
+import type { StopProcedure } from "./graceful-stop.ts";
 
 /** The cluster and its clients, as faults reach them. */
 export interface TargetCluster {
@@ -32,6 +33,8 @@ export interface TargetCluster {
   readonly meetsDroppedPages?: boolean;
   /** The nodes that can be upgraded, by host. Default none. */
   readonly builds?: ReadonlyMap<string, NodeBuilds> | undefined;
+  /** Default: the nodes have no graceful stop. */
+  readonly stopProcedure?: StopProcedure | undefined;
   /** What an operator can do to the cluster, by name. */
   readonly actions: ReadonlyMap<string, RunnableAction>;
 }
@@ -144,6 +147,7 @@ export function targetOn(
 
 function canBeStruck(host: string, definition: FaultDefinition, world: TargetCluster): boolean {
   if (definition.startsBuild !== undefined) return world.builds?.has(host) === true;
+  if (definition.shutsDown === true) return world.stopProcedure !== undefined && world.population.nodes.includes(host);
   if ("strikeDiskServer" in definition && host === world.sharedDisk?.server.host) return true;
   return targetOn(host, definition, world) !== undefined;
 }

@@ -30,10 +30,10 @@ function rollbacksOf(promise: LossBound, { strikes = [] }: Evidence): Rollback[]
   const faults = listLosingKinds(promise);
   return strikes
     .filter(({ kind }) => faults.includes(kind))
-    .map(({ kind, from, to }) => {
+    .map(({ kind, from, to, stoppedAt = from }) => {
       const delay = unless === undefined ? 0 : from - delayedSince(from, bound, strikes);
-      // A crash can lose data only at the moment when it strikes, however long the machine then stays down.
-      return { kind, from, to: definitionOf(kind).crash === true ? from : to, bound: bound + delay };
+      // A crash can lose data only until the process has ended, however long the machine then stays down.
+      return { kind, from, to: definitionOf(kind).crash === true ? stoppedAt : to, bound: bound + delay };
     })
     .sort((a, b) => a.from - b.from);
 }

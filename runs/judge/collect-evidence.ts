@@ -85,11 +85,17 @@ function strikesOnCluster(faults: readonly FaultReport[], plan: Plan): NonNullab
   return faults.flatMap(({ planned, strike }) =>
     strike === undefined || (strike.hosts.length > 0 && strike.hosts.every((host) => clients.includes(host)))
       ? []
-      : { kind: judgedKindOf(planned.fault), hosts: strike.hosts, from: strike.from, to: strike.to },
+      : {
+          kind: judgedKindOf(planned.fault),
+          hosts: strike.hosts,
+          from: strike.from,
+          to: strike.to,
+          stoppedAt: strike.stoppedAt,
+        },
   );
 }
 
-/** A change of the build kills the process, so a promise that lets a kill lose changes lets it lose them too. */
+/** A shutdown may end in a kill, so a promise that lets a kill lose changes lets it lose them too. */
 function judgedKindOf({ kind }: Fault): Fault["kind"] {
-  return definitionOf(kind).startsBuild === undefined ? kind : "kill";
+  return definitionOf(kind).shutsDown === true ? "kill" : kind;
 }

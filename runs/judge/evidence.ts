@@ -36,6 +36,8 @@ export interface Evidence {
     readonly hosts: readonly string[];
     readonly from: number;
     readonly to: number;
+    /** See `StrikeReport.stoppedAt`. */
+    readonly stoppedAt?: number | undefined;
   }[];
   /** The operator's steps during which nothing else happened to the cluster. Default none. */
   readonly steps?: readonly UndisturbedStep[];

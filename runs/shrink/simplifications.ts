@@ -188,6 +188,8 @@ function earlierThan(nth: number): number[] {
 }
 
 function* withSimplerSettings(fault: Fault): Generator<Fault> {
+  // A case should blame the shutdown only if the restart alone is harmless.
+  if (fault.kind === "graceful-stop") yield { kind: "kill" };
   const { settings = {} } = definitionOf(fault.kind);
   for (const [name, { simplest }] of Object.entries(settings)) {
     const value: unknown = Reflect.get(fault, name);

@@ -138,5 +138,5 @@ export function anyOf(...kinds: TraceKind[]): (kind: TraceValue) => boolean {
   return (kind) => kinds.includes(kind as TraceKind);
 }
 
-export const DOWN = /^host-(killed|lost-power|wiped|crashed)$/;
+export const DOWN = /^host-(stopped|killed|lost-power|wiped|crashed)$/;
 export const TAKEOVER: Pattern = { kind: anyOf("became-leader", "epoch-began"), part: undefined };

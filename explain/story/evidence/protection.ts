@@ -3,7 +3,7 @@ import { dropsTable, tablesIn, type StoryRecord } from "../../facts/events.ts";
 import { DOWN, TAKEOVER, type Evidence, type Proofs } from "./evidence.ts";
 import { applied, changeOf, had, hasRead, lacks, storeOf } from "./stores.ts";
 
-const FAULT = /^(fault-began|host-(killed|lost-power|wiped|crashed))$/;
+const FAULT = /^(fault-began|host-(stopped|killed|lost-power|wiped|crashed))$/;
 
 /** Proves the sentences of safe runs. Their marked step is the one in which the data is protected. */
 export const PROTECTION_PROOFS: Proofs = {

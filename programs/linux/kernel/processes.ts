@@ -1,4 +1,4 @@
-import { ProgramStopped, type Ending } from "../../program.ts";
+import { ProgramStopped, type Ending, type StopSignalName } from "../../program.ts";
 import {
   CAUSE,
   CRASHING,
@@ -22,6 +22,8 @@ import { NEVER, waitUninterruptibly, type Task } from "./task.ts";
 
 /** The first id differs between starts, so that the id in a pid file is seldom that of the restarted program. */
 const FIRST_IDS = [1000, 9000] as const;
+/** The id of the service manager. */
+const INIT = 1;
 
 /** Starts and ends the processes and threads of a machine. */
 export class Processes {
@@ -33,6 +35,7 @@ export class Processes {
   /** The process with which the program ends. */
   private main: Process | undefined;
   private lastId = 0;
+  private isAskedToStop = false;
 
   constructor(kernel: LinuxKernel) {
     this.kernel = kernel;
@@ -54,6 +57,7 @@ export class Processes {
     kernel.thread.name = loader.programName;
     for (const stream of [kernel.stdin, new StandardOutput(kernel, 1), new StandardOutput(kernel, 2)])
       process.descriptors.add(stream);
+    kernel.guest.onSignal = (name) => this.askToStop(name);
     loader.loadProgram();
   }
 
@@ -121,6 +125,11 @@ export class Processes {
     for (const { sealed, isZombie } of this.all.splice(0)) if (!isZombie) sealed.end();
   }
 
+  private askToStop(name: StopSignalName): void {
+    this.isAskedToStop = true;
+    if (this.main !== undefined) this.kernel.signals.send(this.main, createSignalFrom(INIT, SIGNAL[name]));
+  }
+
   private addThread(id: number, process: Process, slot: number): Thread {
     const thread = new Thread(id, process, slot);
     this.threads.push(thread);
@@ -139,11 +148,12 @@ export class Processes {
   private endMain(process: Process, status: number): void {
     this.main = status === 0 ? this.living[0] : undefined;
     if (this.main !== undefined) return;
-    this.kernel.refusals.stopIfRecent();
     const signal = status & 0x7f;
     const { crashStack } = process;
     const panicStack = this.kernel.panics.findStack(process);
     const stack = signal === SIGNAL.SIGABRT ? (panicStack ?? crashStack) : (crashStack ?? panicStack);
+    // A refused feature does not explain an exit that was asked for.
+    if (!this.isAskedToStop || (status !== 0 && stack !== undefined)) this.kernel.refusals.stopIfRecent();
     const frames = status === 0 || stack === undefined ? [] : nameFrames(process, stack);
     this.ending = signal === 0 ? { status: status >> 8, frames } : { signal: nameOfSignal(signal), frames };
   }

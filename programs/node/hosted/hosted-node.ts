@@ -7,6 +7,7 @@ import {
   type ProcessListener,
   type ProgramArguments,
   type ProgramProcess,
+  type StopSignalName,
 } from "../../program.ts";
 import type { NotSimulatedError } from "../process/refusal.ts";
 import { describeRefusal } from "./describe-end.ts";
@@ -62,6 +63,11 @@ export class HostedNode implements ProgramProcess {
   writeLine(line: string): void {
     if (this.started === undefined) this.earlyInput += `${line}\n`;
     else this.started.addInput(`${line}\n`);
+  }
+
+  signal(name: StopSignalName): void {
+    const process = this.started?.process;
+    process?.job(() => process.signal(name));
   }
 
   print(stream: "stdout" | "stderr", text: string): void {

@@ -185,7 +185,7 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
   }
 
   exited(_process: NodeProcess, status: number): void {
-    this.end({ status });
+    this.end({ status, hasCrashed: status === exitCodeOf("SIGABRT") });
   }
 
   terminated(_process: NodeProcess, signal: NodeJS.Signals): void {
@@ -196,7 +196,7 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
     if (!this.isAlive) return;
     const { lines, frames } = outside(() => describeCrash(process, error, this.start.code));
     this.print("stderr", `\n${lines.join("\n")}`);
-    this.end({ status, frames });
+    this.end({ status, frames, hasCrashed: true });
   }
 
   private end(ending: Ending): void {

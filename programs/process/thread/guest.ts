@@ -1,7 +1,7 @@
 import { StringDecoder } from "node:string_decoder";
 import { MILLISECOND } from "../../../host/time.ts";
 import { NamedStream } from "../../../sim/random.ts";
-import { ProgramStopped } from "../../program.ts";
+import { ProgramStopped, type StopSignalName } from "../../program.ts";
 import { CallError, FIRST_TICKET, STDOUT } from "../calls.ts";
 import { MAX_CALLS, MAX_PRINTED, MAX_WRITTEN, MEBIBYTE } from "../limits.ts";
 import type { Call, Exchange, FileCall, Notice, Order, Reply, Request, Result } from "../turns.ts";
@@ -34,6 +34,8 @@ export class Guest<Memory extends GuestMemory = GuestMemory> {
   wallOffset = 0n;
   input = Buffer.alloc(0);
   isInputBlocking = true;
+  /** Set by a runner that can deliver signals from outside the program. */
+  onSignal: ((name: StopSignalName) => void) | undefined;
   private readonly exchange: Exchange;
   private readonly stdout = { decoder: new StringDecoder(), text: "" };
   private readonly stderr = { decoder: new StringDecoder(), text: "" };
@@ -193,6 +195,7 @@ export class Guest<Memory extends GuestMemory = GuestMemory> {
 
   private take(notice: Notice): void {
     if (notice.kind === "done") this.ordered.set(notice.ticket, notice.result);
+    else if (notice.kind === "signal") this.onSignal?.(notice.name);
     else if (notice.kind === "copy") this.memory.copy(notice.address, notice.bytes);
     else if (notice.kind === "clear") this.memory.clear(notice.address, notice.length);
     else {

@@ -1,6 +1,7 @@
 /** The types of an adapter, which tells Faultline how to start a server and how to talk to it. */
 import type { ClientOperation, DataValue } from "../../../topologies/operation.ts";
 import type { Build } from "../../../topologies/topology.ts";
+import type { GracefulStopOptions } from "../graceful-stop.ts";
 import type { CompiledOptions, SettingsOfRun } from "../program-design.ts";
 import type { WorkloadOf } from "../../../topologies/workload.ts";
 
@@ -170,6 +171,11 @@ export interface StartOptions extends CompiledOptions {
    * Linux. With "stays-dirty", the next fsync always writes them.
    */
   readonly failedSync?: "marked-clean" | "stays-dirty";
+  /**
+   * Lets hunts and upgrades stop the server with a signal, and kill it only if it has not ended in time. It has no effect on
+   * a WASI program. Default false.
+   */
+  readonly gracefulStop?: boolean | GracefulStopOptions;
 }
 
 /** The options of {@link serverDesign} with a workload, which needs a method for each of its operations. */

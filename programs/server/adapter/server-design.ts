@@ -2,6 +2,7 @@ import * as v from "valibot";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
 import type { Design } from "../../../topologies/design.ts";
 import type { Program } from "../../program.ts";
+import { GRACEFUL_STOP_RULE, resolveGracefulStop } from "../graceful-stop.ts";
 import { loadProgram } from "../load-program.ts";
 import { checkOptions, COMMON_RULES, createProgramDesign, type OptionRules } from "../program-design.ts";
 import type { OtherPrograms } from "../run-programs.ts";
@@ -24,6 +25,7 @@ const ADAPTER_RULES = {
     v.strictObject({ user: v.optional(v.string()), database: v.optional(v.string()) }),
     'an object such as { user: "app", database: "shop" }, without a password',
   ],
+  gracefulStop: GRACEFUL_STOP_RULE,
   setup: METHOD,
   leads: METHOD,
   workload: undefined,
@@ -38,6 +40,8 @@ const SYNONYMS = {
   config: "files",
   upgrade: "upgradeFrom",
   downgrade: "rollback",
+  shutdown: "gracefulStop",
+  stopSignal: "gracefulStop",
 };
 
 /**
@@ -81,6 +85,7 @@ export function designOfServer(program: Program, adapter: StartOptions, others: 
       work,
       nameMessage: nameServerMessage,
       traits: { dropsPages: disk === "local" && failedSync === "marked-clean", keepsConnections },
+      gracefulStop: resolveGracefulStop(adapter.gracefulStop),
       createRun: (settings, config, values) => new ServerCluster(settings, adapter, methods, values, config),
     },
     others,

@@ -61,6 +61,12 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     await this.serve((operation, client) => this.answer(operation, client));
   }
 
+  override shutDown(): Promise<void> {
+    // Some servers wait for their idle connections too, and would never reach the end of their shutdown.
+    this.pool.stop();
+    return super.shutDown();
+  }
+
   protected takeOutput(line: string): void {
     this.takeLog(line, "stdout");
   }

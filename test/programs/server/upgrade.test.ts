@@ -58,6 +58,14 @@ test("an upgraded node starts the new build on the old files, with its own argum
   expect(starts.map(({ kind }) => kind)).toEqual(["old-build-started", "new-build-started"]);
 });
 
+test("with gracefulStop, each old build shuts down before the next node is touched", async () => {
+  const old = storeSource({ start: 'process.on("SIGTERM", () => setTimeout(process.exit, 50))' });
+  const design = designOf(storeSource(), { nodes: 2, clients: ["n0"], gracefulStop: true }, old);
+  const { events } = await runFromOld(design, [step("upgrade", 100, 0), step("upgrade", 100, 1)]);
+  const ofNode = ["program-signalled", "program-exited", "new-build-started"];
+  expect(events.map(({ kind }) => kind).filter((kind) => ofNode.includes(kind))).toEqual([...ofNode, ...ofNode]);
+});
+
 test("a plan that does not ask for the old build runs only the new one", async () => {
   const { verdict, events } = await run(designOf(storeSource(), {}, "process.exit(3)"));
   expect(verdict).toBe("holds");

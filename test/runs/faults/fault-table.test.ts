@@ -61,6 +61,7 @@ const ON_SINGLE: Readonly<Record<Exclude<FaultKind, "operator">, Expected>> = {
   // Only a server has two builds; see test/programs/server/upgrade.test.ts.
   upgrade: { fault: { kind: "upgrade" }, busy: "inapplicable", idle: "inapplicable" },
   rollback: { fault: { kind: "rollback" }, busy: "inapplicable", idle: "inapplicable" },
+  "graceful-stop": { fault: { kind: "graceful-stop" }, busy: "inapplicable", idle: "inapplicable" },
   "lost-locks": { fault: { kind: "lost-locks" }, busy: "inapplicable", idle: "inapplicable" },
 };
 

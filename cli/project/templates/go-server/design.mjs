@@ -7,6 +7,8 @@ export default serverDesign(new URL("./store.wasm", import.meta.url), {
   nodes: 1,
   port: 8080,
   args: ({ id }) => ["-listen", `${id}:8080`, "-dir", "/data"],
+  // Hunts also stop a native build with SIGTERM. WebAssembly has no signals, so its hunts list that as not tested.
+  gracefulStop: true,
   async read({ key }, { http }) {
     const { status, text } = await http("GET", `/keys/${encodeURIComponent(key)}`);
     if (status === 200) return { ok: true, value: text };

@@ -6,6 +6,8 @@ export default serverDesign(new URL("./store.mjs", import.meta.url), {
   nodes: 1,
   port: 8080,
   args: ["--port", "8080", "--dir", "/data"],
+  // Hunts also stop the server with SIGTERM, and kill it if it still runs after 10 seconds.
+  gracefulStop: true,
   async read({ key }, { http }) {
     const { status, text } = await http("GET", `/keys/${encodeURIComponent(key)}`);
     if (status === 200) return { ok: true, value: text };

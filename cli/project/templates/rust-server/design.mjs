@@ -14,6 +14,8 @@ export default serverDesign(new URL("./target/release/store", import.meta.url), 
   nodes: 1,
   port: 8080,
   args: ["0.0.0.0:8080", "/data"],
+  // Hunts also stop the server with SIGTERM. This store needs no handler, because it syncs each change before it answers.
+  gracefulStop: true,
   async read({ key }, client) {
     const reply = await ask(client, `GET ${key}`);
     if (reply.startsWith("VALUE ")) return { ok: true, value: reply.slice("VALUE ".length) };

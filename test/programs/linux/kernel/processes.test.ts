@@ -63,6 +63,20 @@ test("a child that has asked for it gets a signal when its parent ends", async (
   expect(endings).toMatchObject([{ signal: "SIGTERM" }]);
 });
 
+test("a signal from outside runs the handler of a daemon, and ends a program that has none", async () => {
+  const world = new LinuxWorld();
+  const withHandler: Script = function* (first) {
+    yield* first.handle(SIGNAL.SIGTERM, function* (handler) {
+      yield* handler.call("exit_group", 7);
+    });
+    yield* first.fork(sleepLong);
+  };
+  const nodes = [world.addNode([withHandler]), world.addNode([sleepLong])];
+  for (const { machine } of nodes) world.simulation.at(SECOND, () => machine.requestStop());
+  await world.run();
+  expect(nodes.flatMap(({ endings }) => endings)).toMatchObject([{ status: 7 }, { signal: "SIGTERM" }]);
+});
+
 test("the crash of a forked process is reported, although the program goes on", async () => {
   const errors: string[] = [];
   const abort: Script = function* (child) {

@@ -29,6 +29,7 @@ const EXECUTABLE: Image = {
 };
 
 interface ScriptedNode {
+  /** Its `requestStop` sends SIGTERM to the program. */
   readonly machine: Machine;
   readonly disk: VirtualDisk;
   /** One for each start that has ended by itself. */
@@ -83,6 +84,7 @@ export class LinuxWorld extends World {
       name,
       async (host) => {
         const process = launcher.createProcess(host, { stdout: print, stderr: print, ...options.listener });
+        void host.stop.whenRequested.then(() => process.signal("SIGTERM"));
         endings.push(await process.run({ args: [], env: {}, files: new Map() }));
       },
       { mounts: { local: disk } },

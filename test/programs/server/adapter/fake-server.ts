@@ -75,7 +75,7 @@ export function createProgram(handle: Handler): Program {
         ports.push(Number(started.env["PORT"] ?? 80));
         return new Promise(() => undefined);
       };
-      return { hasMetDiskError: false, isWaitingForDisk: false, ports, run, connect, writeLine() {} };
+      return { hasMetDiskError: false, isWaitingForDisk: false, ports, run, connect, writeLine() {}, signal() {} };
     },
   };
   return { path: "/fake", hash: "0", hasSockets: true, interleaves: false, open: () => Promise.resolve(launcher) };
