@@ -104,11 +104,13 @@ export function toCase({ report, finding, ...run }: FailingRun): Case {
 export function caseOfRun(run: CaseRun): Case {
   const { design, designWord, scenarioWord = "", plan, identity, fingerprint, idleFaults = [] } = run;
   const others = design.wasiProgram?.others ?? [];
+  const folders = design.wasiProgram?.hashFolders?.() ?? {};
   return {
     schema: CASE_SCHEMA,
     build,
     ...(design.wasiProgram && { program: design.wasiProgram.hash }),
     ...(design.wasiProgram?.libraries && { libraries: design.wasiProgram.libraries }),
+    ...(Object.keys(folders).length > 0 && { folders }),
     ...(others.length > 0 && { otherPrograms: Object.fromEntries(others.map(({ option, hash }) => [option, hash])) }),
     shows: showsOf(identity),
     ...(isScenarioModule(scenarioWord) && { scenarioFile: scenarioWord }),

@@ -21,6 +21,8 @@ export interface Program {
   readonly hash: string;
   /** The hashes of the libraries with which it starts, by their names. */
   readonly libraries?: Readonly<Record<string, string>>;
+  /** Hashes its host folders. That reads all their files, so it is done only for cases. */
+  readonly hashFolders?: () => readonly (readonly [at: string, hash: string])[];
   /** Whether the program can listen on a port. */
   readonly hasSockets: boolean;
   /** Whether other tasks of the program run while one waits for the disk or is about to take a lock. */

@@ -30,6 +30,7 @@ export interface FileSubject extends Subject {
   readonly program?: string | undefined;
   /** The hashes of its libraries, by their names. */
   readonly libraries?: Case["libraries"];
+  readonly folders?: Case["folders"];
   readonly otherPrograms?: Case["otherPrograms"];
 }
 
@@ -60,6 +61,7 @@ export function caseSubject(path: string, found: Case): FileSubject {
     shows: found.shows,
     program: found.program,
     libraries: found.libraries,
+    folders: found.folders,
     otherPrograms: found.otherPrograms,
     // Tests keep the shipped cases working, so their age is no reason for a warning.
     build: keptCases().has(path) ? undefined : found.build,

@@ -1,3 +1,4 @@
+import { listChangedFolders } from "../../cases/changed-folders.ts";
 import { MomentCodeError, parseMomentCode, type MomentCode } from "../../explain/timeline/moment-code.ts";
 import { unpackPlan } from "../../explain/timeline/plan-code.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
@@ -93,15 +94,17 @@ export function violationOf(subject: Subject, report: RunReport, kind: string | 
 }
 
 function noteOtherProgram(
-  { plan, program: saved, libraries: before = {}, otherPrograms = {} }: FileSubject,
+  { plan, program: saved, libraries: before = {}, folders, otherPrograms = {} }: FileSubject,
   { err }: CommandContext,
 ): void {
-  const { hash, libraries = {}, others = [] } = topologyOf(plan).wasiProgram ?? {};
+  const { hash, libraries = {}, hashFolders, others = [] } = topologyOf(plan).wasiProgram ?? {};
   if (saved === undefined || hash === undefined) return;
   const note = (words: string): void => void err.write(`${labelled(err.say("replay-note"), err.yellow, words)}\n`);
   if (saved !== hash) note(err.say("wasi-other-program", { saved, hash }));
   const changed = Object.keys({ ...before, ...libraries }).filter((name) => before[name] !== libraries[name]);
   if (changed.length > 0) note(err.say("linux-other-libraries", { names: changed.join(", ") }));
+  const differing = folders === undefined ? [] : listChangedFolders(folders, hashFolders?.() ?? {});
+  if (differing.length > 0) note(err.say("folder-other-content", { names: differing.join(", ") }));
   for (const [option, savedHash] of Object.entries(otherPrograms)) {
     const isSame = others.some((other) => other.option === option && other.hash === savedHash);
     if (!isSame) note(err.say("wasi-other-program-of", { option }));

@@ -8,6 +8,7 @@ import { LockTable } from "../../sim/fs/lock-table.ts";
 import { volumeOptions } from "../../sim/fs/virtual-disk.ts";
 import { Volume, type RenameMode } from "../../sim/fs/volume.ts";
 import { ProgramStopped } from "../program.ts";
+import type { HostTree } from "./host-tree.ts";
 import { MemoryHandle } from "./memory-handle.ts";
 import type { MountedFiles } from "./mount-table.ts";
 import { OutsideDiskWarning, SHARED_MEMORY_FOLDER, TEMPORARY_FOLDER } from "./outside-disk.ts";
@@ -71,6 +72,14 @@ export class MemoryTree implements MountedFiles {
     this.copied.add(path);
     const entry = originals.read(path);
     return entry && (entry instanceof Uint8Array ? this.addFile(path, entry) : this.makeFolders(path));
+  }
+
+  /** Creates the names that the mounts of host folders cover, so that the folders above them exist and list them. */
+  addMountPoints({ points, volume }: HostTree): void {
+    for (const point of points) {
+      this.makeFolders(volume.resolve(point).type === "directory" ? point : posix.dirname(point));
+      if (this.findAt(point) === undefined) this.addFile(point, new Uint8Array());
+    }
   }
 
   /** Copies all originals of a folder, so that a listing shows them. */

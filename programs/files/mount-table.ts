@@ -2,10 +2,14 @@ import { posix } from "node:path";
 import { DirectoryInode, type AnyInode } from "../../sim/fs/inode.ts";
 import { pathOfInode } from "../../sim/fs/path-of.ts";
 import type { SimulatedFileSystem } from "../../sim/fs/simulated-file-system.ts";
+import type { Volume } from "../../sim/fs/volume.ts";
 import { isWithin, type NameTree } from "./resolve-path.ts";
 
-/** What can be mounted: a disk, or a tree in memory. Its inode numbers must differ from those of the other mounts. */
-export interface MountedFiles extends Omit<SimulatedFileSystem, "watch" | "lock" | "statfs" | "syncAll"> {
+export type MountedVolume = Pick<Volume, "root" | "inodes" | "find" | "resolve">;
+
+/** What can be mounted: a disk, a tree in memory, or host folders. Its inode numbers must differ from those of the other mounts. */
+export interface MountedFiles extends Omit<SimulatedFileSystem, "watch" | "lock" | "statfs" | "syncAll" | "volume"> {
+  readonly volume: MountedVolume;
   /** Takes the place of the volume's `find`, if inodes are made only when they are looked up. */
   find?(directory: DirectoryInode, name: string, path: string): AnyInode | undefined;
 }
@@ -41,6 +45,10 @@ export class MountTable implements NameTree {
 
   isMountPoint(path: string): boolean {
     return this.mountOf(path).point === path;
+  }
+
+  filesAt(path: string): MountedFiles {
+    return this.mountOf(path).files;
   }
 
   /** Returns the file system that has a path, and the path within it. That keeps a final slash. */

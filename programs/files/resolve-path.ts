@@ -93,7 +93,7 @@ export function isDots(name: string): boolean {
 
 /** Whether a path is a folder, or lies below it. */
 export function isWithin(path: string, folder: string): boolean {
-  return path === folder || path.startsWith(folder === "/" ? folder : `${folder}/`);
+  return path.startsWith(folder) && (folder === "/" || path.length === folder.length || path[folder.length] === "/");
 }
 
 function namesOf(path: string): string[] {

@@ -1,5 +1,7 @@
 /** A Linux program in the form in which the kernel starts it. */
 
+import type { HostTree } from "../files/host-tree.ts";
+import type { RealFile } from "../files/real-file.ts";
 import type { Image } from "./elf/image.ts";
 import type { SealedProcess } from "./sealed/sealed-process.ts";
 
@@ -10,15 +12,24 @@ export interface LinkedProgram {
   readonly interpreter: Image | undefined;
   /** By the names under which they are needed. */
   readonly libraries: ReadonlyMap<string, Image>;
-  /** The real folders with the libraries that the program may open later. */
+  /** The real folders in which libraries are searched. */
   readonly libraryFolders: readonly string[];
 }
 
-export interface LinuxProgram extends LinkedProgram {
+/** The real files that a program sees. */
+export interface ProgramFiles {
+  readonly hostTree: HostTree;
+  /** Where the program finds its executable. */
+  readonly programPath: string;
+  /** The ELF files among them, by their real paths. */
+  readonly images: ReadonlyMap<string, Image>;
+  /** The files that sealed processes hold open, as descriptors 3, 4 and so on. */
+  readonly held: readonly RealFile[];
+}
+
+export interface LinuxProgram extends LinkedProgram, ProgramFiles {
   /** The process that is forked for each start of a node, or the reason why there is none. */
   readonly template: SealedProcess | string;
-  /** The files that sealed processes hold open, as descriptors 3, 4 and so on. */
-  readonly heldPaths: readonly string[];
 }
 
 /** The name under which shim/hooks.c is among the libraries. */

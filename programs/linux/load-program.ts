@@ -2,12 +2,15 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { contentHash } from "../../files/content-hash.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
+import type { HostFolder } from "../files/host-folders.ts";
+import { hashHostFolders } from "../files/host-tree.ts";
 import { createLauncher } from "../process/launcher.ts";
 import type { Launcher, Placement, Program } from "../program.ts";
-import { hasChanged, readImage, type Image } from "./elf/image.ts";
+import { readImage, type Image } from "./elf/image.ts";
 import { linkProgram } from "./elf/libraries.ts";
+import { mountProgramFiles } from "./elf/program-files.ts";
 import { KernelRunner } from "./kernel-runner.ts";
-import { HOOKS, type LinkedProgram, type LinuxProgram } from "./linux-program.ts";
+import { HOOKS, type LinuxProgram } from "./linux-program.ts";
 import { buildShim } from "./sealed/build-shim.ts";
 import { startSupervisor } from "./sealed/supervisor.ts";
 
@@ -15,7 +18,7 @@ import { startSupervisor } from "./sealed/supervisor.ts";
 const SHIM_SOURCES = fileURLToPath(new URL("../../programs/linux/shim/", import.meta.url));
 
 /** Reads an ELF executable and finds its libraries. No code of it runs. @throws MessageError that says why it cannot run */
-export function loadLinuxProgram(path: string): Program {
+export function loadLinuxProgram(path: string, hostFolders: readonly HostFolder[]): Program {
   if (process.platform !== "linux" || process.arch !== "x64")
     throw new MessageError(text("linux-other-machine", { machine: `${process.platform} on ${process.arch}` }));
   const executable = readImage(path);
@@ -23,13 +26,15 @@ export function loadLinuxProgram(path: string): Program {
   const linked = linkProgram(executable);
   const { supervisor, hooks } = buildShim(SHIM_SOURCES);
   const hooked = { ...linked, libraries: new Map(linked.libraries).set(HOOKS, readImage(hooks) as Image) };
+  const { listed, ...files } = mountProgramFiles(hooked, hostFolders);
   return {
     path,
     hash: hashOf(executable),
     libraries: Object.fromEntries([...linked.libraries].map(([name, image]) => [name, hashOf(image)])),
+    hashFolders: () => hashHostFolders(listed),
     hasSockets: true,
     interleaves: true,
-    open: (placement, ownNodes) => open(hooked, supervisor, placement, ownNodes),
+    open: (placement, ownNodes) => open({ ...hooked, ...files }, supervisor, placement, ownNodes),
   };
 }
 
@@ -38,21 +43,21 @@ function hashOf({ path }: Image): string {
 }
 
 async function open(
-  program: LinkedProgram,
+  program: Omit<LinuxProgram, "template">,
   supervisorPath: string,
   placement: Placement,
   ownNodes: readonly string[],
 ): Promise<Launcher> {
-  const images = [program.executable, program.interpreter ?? [], ...program.libraries.values()].flat();
-  const heldPaths = [...new Set(images.map(({ path }) => path))];
+  const { held, hostTree } = program;
+  const heldPaths = held.map(({ path }) => path);
   const supervisor = await startSupervisor(supervisorPath, heldPaths);
   try {
-    const changed = images.find(hasChanged);
+    const changed = held.find((file) => file.hasChanged());
     const template =
       changed === undefined ? supervisor.template : `${changed.path} has changed meanwhile; repeat the command`;
-    const module: LinuxProgram = { ...program, template, heldPaths };
+    const module: LinuxProgram = { ...program, template };
     const runners = new Map(ownNodes.map((node) => [node, new KernelRunner()]));
-    const launcher = createLauncher({ module, isDiskAlsoRoot: false }, placement, runners);
+    const launcher = createLauncher({ module, hostTree, isDiskAlsoRoot: false }, placement, runners);
     return {
       ...launcher,
       async close() {

@@ -7,6 +7,7 @@ import { Errno } from "../../sim/fs/errno.ts";
 import type { AnyInode, FileInode, NewFile } from "../../sim/fs/inode.ts";
 import { requireSimulated, type SimulatedFileSystem } from "../../sim/fs/simulated-file-system.ts";
 import type { RenameMode } from "../../sim/fs/volume.ts";
+import { HostTree } from "../files/host-tree.ts";
 import { MemoryTree } from "../files/memory-tree.ts";
 import { MountTable, type MountedFiles } from "../files/mount-table.ts";
 import { TEMPORARY_FOLDER } from "../files/outside-disk.ts";
@@ -28,12 +29,15 @@ export interface TreeLayout extends Pick<ProgramArguments, "files"> {
    * folder of the disk, because it cannot be told from a folder "tmp" among the program's data.
    */
   readonly isDiskAlsoRoot: boolean;
+  /** Default: the program can read no real file. */
+  readonly hostTree?: HostTree | undefined;
   readonly wroteAssertions?: ProcessListener["wroteAssertions"];
 }
 
 /**
- * All files that a compiled program sees. The disk lies at the mount point, and everything else is in memory. A given
- * file within the mount point covers that name of the disk, like a file that is mounted into a container.
+ * All files that a compiled program sees. The disk lies at the mount point, host folders are read-only mounts, and
+ * everything else is in memory. A given file within the mount point covers that name of the disk, like a file
+ * that is mounted into a container.
  *
  * Each call takes a path from {@link resolve}, and becomes one call of its mount. It is passed on without an `await`,
  * which would change the order of events in saved cases.
@@ -41,14 +45,16 @@ export interface TreeLayout extends Pick<ProgramArguments, "files"> {
 export class FileTree {
   readonly mountPoint: string;
   readonly disk: SimulatedFileSystem;
+  readonly host: HostTree;
   readonly mounts = new MountTable();
   /** The paths within the disk that given files cover. */
   private readonly covered: readonly string[];
 
   constructor(fs: FileSystem, clock: Pick<Clock, "wall">, layout: TreeLayout) {
-    const { mountPoint, files: given, isDiskAlsoRoot } = layout;
+    const { mountPoint, files: given, isDiskAlsoRoot, hostTree = new HostTree() } = layout;
     const { mounts } = this;
     this.mountPoint = mountPoint;
+    this.host = hostTree;
     this.disk = requireSimulated(fs);
     const { kernel, slabs } = this.disk.volume;
     const devices = { [ASSERTION_FILE]: (bytes: Uint8Array) => layout.wroteAssertions?.(bytes) };
@@ -58,8 +64,11 @@ export class FileTree {
     this.covered = [...given.keys()].flatMap((path) => (isWithin(path, mountPoint) ? mounts.locate(path).path : []));
     if (isDiskAlsoRoot) {
       for (const path of this.covered) mounts.mount(path, memory, posix.join(mountPoint, path));
-      for (const path of given.keys()) if (!isWithin(path, mountPoint)) mounts.uncover(memory, listParents(path));
+      for (const path of [...given.keys(), ...hostTree.points])
+        if (!isWithin(path, mountPoint)) mounts.uncover(memory, listParents(path));
     }
+    memory.addMountPoints(hostTree);
+    mounts.uncover(hostTree, hostTree.points);
     mounts.uncover(memory, memory.fixedPaths);
   }
 
@@ -90,7 +99,11 @@ export class FileTree {
   }
 
   isOnDisk(path: string): boolean {
-    return this.mounts.locate(path).files === this.disk;
+    return this.mounts.filesAt(path) === this.disk;
+  }
+
+  isInHostFolder(path: string): boolean {
+    return this.mounts.filesAt(path) === this.host;
   }
 
   open(path: string, flags: number, created?: NewFile): Promise<FileHandle> {

@@ -3,7 +3,7 @@ import { GuestProcess, type Setting } from "./process.ts";
 import type { Runner } from "./turns.ts";
 
 /** What differs between the front ends for WASI and for Linux. */
-type FrontEnd = Pick<Setting, "module" | "isDiskAlsoRoot">;
+type FrontEnd = Pick<Setting, "module" | "isDiskAlsoRoot" | "hostTree">;
 
 /** @param runners by the names of the program's nodes. All starts on a node use the same runner. */
 export function createLauncher(

@@ -21,7 +21,7 @@ import type { Call, FileCall, Launch, Notice, Order, Reply, Request, Result, Run
 
 /** The runner of a process, and what it needs apart from the arguments. */
 export interface Setting
-  extends Pick<Launch, "module" | "mount" | "mountPoint" | "hosts">, Pick<TreeLayout, "isDiskAlsoRoot"> {
+  extends Pick<Launch, "module" | "mount" | "mountPoint" | "hosts">, Pick<TreeLayout, "isDiskAlsoRoot" | "hostTree"> {
   readonly runner: Runner;
   readonly timeWait: boolean;
 }
@@ -77,10 +77,10 @@ export class GuestProcess implements ProgramProcess {
   async run({ args, env, files }: ProgramArguments): Promise<Ending> {
     const { host } = this;
     const { clock } = host;
-    const { runner, isDiskAlsoRoot, ...setting } = this.setting;
+    const { runner, isDiskAlsoRoot, hostTree, ...setting } = this.setting;
     const { hosts, mountPoint } = setting;
     const { sent, received, wroteAssertions } = this.listener;
-    const tree = new FileTree(this.disk, clock, { mountPoint, files, isDiskAlsoRoot, wroteAssertions });
+    const tree = new FileTree(this.disk, clock, { mountPoint, files, isDiskAlsoRoot, hostTree, wroteAssertions });
     this.files = new OpenFiles(tree, host, (notice) => void this.notices.push(notice));
     const start: Launch = {
       ...setting,

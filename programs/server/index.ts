@@ -17,6 +17,7 @@ export type {
   StartOptions,
   WorkloadServerOptions,
 } from "./adapter/adapter.ts";
+export type { FolderOptions } from "./folder-options.ts";
 export type { CompiledOptions, SettingsOfRun } from "./program-design.ts";
 export type { StopSignalName } from "../program.ts";
 export type { GracefulStopOptions } from "./graceful-stop.ts";

@@ -19,15 +19,16 @@ import type {
 } from "../../topologies/topology.ts";
 import type { Program } from "../program.ts";
 import type { GracefulStop } from "./graceful-stop.ts";
+import { FOLDER_RULES, type FolderOptions } from "./folder-options.ts";
 import { CLIENT_ID } from "./maelstrom/protocol.ts";
 import type { ClusterSettings } from "./program-cluster.ts";
 import { RunPrograms, type OtherPrograms } from "./run-programs.ts";
 
 /** The options of every compiled program. The fields taken from `Design` have the same meaning as in any design. */
-export interface CompiledOptions extends Pick<
-  Design,
-  "summary" | "promises" | "faultModel" | "route" | "cores" | "fileSystem" | "settings"
-> {
+export interface CompiledOptions
+  extends
+    FolderOptions,
+    Pick<Design, "summary" | "promises" | "faultModel" | "route" | "cores" | "fileSystem" | "settings"> {
   /** The number of nodes, whose ids are "n0", "n1" and so on, or the ids themselves. Default: as the scenario says. */
   readonly nodes?: number | readonly string[];
   /**
@@ -90,6 +91,7 @@ export const COMMON_RULES: OptionRules<CompiledOptions & { args: unknown; env: u
   ],
   clients: [v.union([v.picklist(["any", "first"]), nodeIds]), '"any", "first", or a list of ids such as "n1"'],
   oldBuild: [v.boolean(), "true or false"],
+  ...FOLDER_RULES,
 
   mount: undefined,
   summary: undefined,
@@ -116,7 +118,9 @@ export function createProgramDesign(
   { work, nameMessage, createRun, traits, gracefulStop }: ProgramDriver,
   others: OtherPrograms = {},
 ): Design {
-  const { nodes, disk = "local", mount = {}, mountPoint = "/data", clients = "any", oldBuild, ...fields } = options;
+  const { nodes, disk = "local", mount = {}, mountPoint = "/data", clients = "any", oldBuild, ...rest } = options;
+  // The programs were loaded with their host folders.
+  const { hostFolders: _, ...fields } = rest;
   const { path, hash, libraries, modules = [], isScript = false } = program;
   const name = basename(path);
   const current = [program, ...(others.ofNodes?.values() ?? [])];
@@ -172,6 +176,7 @@ export function createProgramDesign(
       path,
       hash,
       libraries,
+      hashFolders: () => combineHashes(all.flatMap((each) => each.hashFolders?.() ?? [])),
       modules,
       mountPoint,
       interleaves: all.some(({ interleaves }) => interleaves),
@@ -210,6 +215,16 @@ function describeOthers({ ofNodes = new Map<string, Program>(), upgradeFrom }: O
   });
   const ofOwnNodes = [...ofNodes].map(([node, program]) => describe(`programs.${node}`, program));
   return upgradeFrom === undefined ? ofOwnNodes : [...ofOwnNodes, describe("upgradeFrom", upgradeFrom)];
+}
+
+/** Several programs of a design may have different folders at one path. */
+function combineHashes(hashes: readonly (readonly [name: string, hash: string])[]): Record<string, string> {
+  const combined: Record<string, string> = {};
+  for (const [name, hash] of hashes) {
+    const known = combined[name] ?? hash;
+    combined[name] = known === hash ? hash : contentHash(Buffer.from(known + hash));
+  }
+  return combined;
 }
 
 function nameByRuntimes(programs: readonly Program[], message: SentMessage): MessageName | undefined {

@@ -2,6 +2,8 @@ import { readFileSync, realpathSync } from "node:fs";
 import { setFlagsFromString } from "node:v8";
 import { contentHash } from "../../files/content-hash.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
+import { listHostFolders, type HostFolder } from "../files/host-folders.ts";
+import { hashHostFolders, HostTree } from "../files/host-tree.ts";
 import { MAX_MEMORY, MEBIBYTE } from "../process/limits.ts";
 import { createLauncher } from "../process/launcher.ts";
 import { ProgramThread } from "../process/program-thread.ts";
@@ -20,7 +22,7 @@ const LARGE_PROGRAM = 32 * MEBIBYTE;
 const NEWEST_WITH_OPTIONS = 26;
 
 /** Compiles a program. @throws MessageError that says why the file is no WASI program with one thread */
-export function loadWasiProgram(path: string): Program {
+export function loadWasiProgram(path: string, hostFolders: readonly HostFolder[]): Program {
   const bytes = readFileSync(path);
   if (bytes.toString("latin1", 0, MAGIC.length) !== MAGIC) throw new MessageError(text("wasi-not-wasm"));
   if (bytes[LAYER_BYTE] === 1) throw new MessageError(text("wasi-component"));
@@ -42,9 +44,12 @@ export function loadWasiProgram(path: string): Program {
   const exported = wasm.Module.exports(module).map((each) => each.name);
   if (!exported.includes("_start") || !exported.includes("memory")) throw new MessageError(text("wasi-no-start"));
   const hasSockets = imports.some((each) => each.module === EXTENSION_MODULE);
+  const listed = listHostFolders(hostFolders);
+  const hostTree = new HostTree(listed);
   return {
     path: realpathSync(path),
     hash: contentHash(code),
+    hashFolders: () => hashHostFolders(listed),
     hasSockets,
     interleaves: hasSockets,
     // WASI has no signals.
@@ -52,7 +57,7 @@ export function loadWasiProgram(path: string): Program {
     findChangedSource: () => record && findChangedSource(realpathSync(path), record),
     async open(placement, ownNodes) {
       const threads = ownNodes.map(async (node) => [node, await ProgramThread.acquire()] as const);
-      return createLauncher({ module, isDiskAlsoRoot: true }, placement, new Map(await Promise.all(threads)));
+      return createLauncher({ module, hostTree, isDiskAlsoRoot: true }, placement, new Map(await Promise.all(threads)));
     },
   };
 }

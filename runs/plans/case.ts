@@ -28,6 +28,8 @@ export interface Case {
   readonly program?: string;
   /** The hashes of the libraries of a Linux program, by their names. */
   readonly libraries?: Readonly<Record<string, string>>;
+  /** The hashes of host folders, by the paths at which the program finds them, and of disk images, by their options. */
+  readonly folders?: Readonly<Record<string, string>>;
   /** The hashes of the further programs of a server, by the options that name them, such as "upgradeFrom". */
   readonly otherPrograms?: Readonly<Record<string, string>>;
   /** What the plan shows; see finding-identity.ts. */
@@ -55,6 +57,7 @@ export const caseSchema = v.strictObject({
   build: v.pipe(v.string(), v.maxLength(100)),
   program: v.exactOptional(contentHash),
   libraries: v.exactOptional(v.record(v.string(), contentHash)),
+  folders: v.exactOptional(v.record(v.string(), contentHash)),
   otherPrograms: v.exactOptional(v.record(v.string(), contentHash)),
   shows: v.strictObject({
     finding: v.picklist(FINDING_KINDS),

@@ -17,7 +17,7 @@ export function pathOfEntry(directory: DirectoryInode, name: string): string {
  * Returns a path of an inode, or its number if it has no name. Slow, since it searches all directories: use it only for
  * messages.
  */
-export function pathOfInode(volume: Volume, wanted: AnyInode): string {
+export function pathOfInode(volume: Pick<Volume, "inodes">, wanted: AnyInode): string {
   for (const directory of volume.inodes.values()) {
     if (directory.type !== "directory") continue;
     for (const [name, { inode }] of directory.entries) if (inode === wanted) return pathOfEntry(directory, name);

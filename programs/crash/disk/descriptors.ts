@@ -193,7 +193,7 @@ export class Descriptors {
   }
 
   /** Returns an existing file or folder that may be opened like this, and empties it if the flags say so. */
-  private find(place: ResolvedPath, flags: number): AnyInode {
+  protected find(place: ResolvedPath, flags: number): AnyInode {
     const inode = inodeAt(place);
     const empties = (flags & O_TRUNC) !== 0;
     const writes = mayWrite(flags) || empties;

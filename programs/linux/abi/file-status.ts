@@ -19,7 +19,7 @@ export interface FileStatus {
   readonly accessed?: number | undefined;
 }
 
-export const DEVICE = { tree: 1, system: 2, libraries: 3, memory: 4 } as const;
+export const DEVICE = { tree: 1, system: 2, hostFolders: 3, memory: 4 } as const;
 
 const BLOCK_BYTES = 4096;
 const STATX = { bytes: 256, basicFields: 0x7ff } as const;

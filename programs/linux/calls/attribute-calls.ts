@@ -18,24 +18,29 @@ export function createAttributeCalls(kernel: LinuxKernel): SystemCalls {
   /** Returns undefined for a file that keeps no attributes, such as a device. */
   function* findInode(fd: number, at: number, flags: number): Task<AnyInode | undefined> {
     const { device, inode = 0 } = yield* statAt(kernel, fd, at, flags);
+    if (device === DEVICE.hostFolders) fail("EROFS");
     return device === DEVICE.tree ? tree.mounts.findInode(inode) : undefined;
+  }
+  function findOpenInode(fd: number): AnyInode | undefined {
+    const { entry } = kernel.find(fd);
+    return entry !== undefined && tree.isInHostFolder(entry.path) ? fail("EROFS") : entry?.inode;
   }
   function* fchmodat(fd: number, at: number, mode: number): Task {
     setMode(yield* findInode(fd, at, 0), mode);
   }
   function* fchownat(fd: number, at: number, user: number, group: number, flags: number): Task {
-    yield* statAt(kernel, fd, at, flags);
+    yield* findInode(fd, at, flags);
     checkOwner(user, group);
   }
   return {
     fchmodat,
     chmod: (at, mode) => fchmodat(CURRENT_DIRECTORY, at, mode),
-    fchmod: (fd, mode) => setMode(kernel.find(fd).entry?.inode, mode),
+    fchmod: (fd, mode) => setMode(findOpenInode(fd), mode),
     fchownat,
     chown: (at, user, group) => fchownat(CURRENT_DIRECTORY, at, user, group, 0),
     lchown: (at, user, group) => fchownat(CURRENT_DIRECTORY, at, user, group, AT.SYMLINK_NOFOLLOW),
     fchown(fd, user, group) {
-      kernel.find(fd);
+      findOpenInode(fd);
       checkOwner(user, group);
     },
     *utimensat(fd, at, timesAt, flags) {
@@ -43,7 +48,7 @@ export function createAttributeCalls(kernel: LinuxKernel): SystemCalls {
       const words = timesAt === 0 ? [0, UTIME.NOW, 0, UTIME.NOW] : kernel.memory.readWords(timesAt, 4);
       const accessed = toFileTime(kernel, words);
       const modified = toFileTime(kernel, words.slice(2));
-      const inode = at === 0 ? kernel.find(fd).entry?.inode : yield* findInode(fd, at, flags);
+      const inode = at === 0 ? findOpenInode(fd) : yield* findInode(fd, at, flags);
       if (inode === undefined) return;
       inode.accessed = accessed ?? inode.accessed ?? inode.modified;
       inode.modified = modified ?? inode.modified;

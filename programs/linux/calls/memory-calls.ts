@@ -4,7 +4,8 @@ import { fail, stopAtGap } from "../abi/errors.ts";
 import { MAP, PROT } from "../abi/flags.ts";
 import { has, int } from "../abi/words.ts";
 import { ignoreFailure } from "../descriptors/descriptor-table.ts";
-import { Device, ImageFile } from "../descriptors/system-file.ts";
+import { HostFile } from "../descriptors/host-file.ts";
+import { Device } from "../descriptors/system-file.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { MapRequest } from "../kernel/memory/address-space.ts";
@@ -29,7 +30,7 @@ export function createMemoryCalls(kernel: LinuxKernel): SystemCalls {
         return yield* addressSpace.map(kernel.guest.memory.createAnonymous(length), request);
       const isChanging = request.isShared && has(protection, PROT.WRITE);
       if (!file.canRead || (isChanging && !file.canWrite)) fail("EACCES");
-      if (file instanceof ImageFile) return kernel.loader.mapImage(file.image, fixed, length, int(protection), offset);
+      if (file instanceof HostFile) return kernel.loader.mapFile(file, request, offset);
       if (!(file instanceof TreeFile)) fail("ENODEV");
       const isTable = isChanging || (request.isShared && kernel.guest.memory.isLockTable(file.entry));
       const backing = isTable ? shareLockTable(kernel, file, offset) : yield* copyFile(kernel, file, offset, request);

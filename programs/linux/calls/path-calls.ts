@@ -6,7 +6,7 @@ import { targetOf } from "../../files/resolve-path.ts";
 import type { TreeEntry } from "../../process/file-tree.ts";
 import { fail, refuse } from "../abi/errors.ts";
 import { encodePath } from "../abi/file-names.ts";
-import { encodeStat, encodeStatx, type FileStatus } from "../abi/file-status.ts";
+import { DEVICE, encodeStat, encodeStatx, type FileStatus } from "../abi/file-status.ts";
 import { AT, O } from "../abi/flags.ts";
 import { has, int, packWords } from "../abi/words.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
@@ -17,6 +17,7 @@ import type { LinuxKernel } from "../kernel/kernel.ts";
 import { tolerate, type SystemCall, type SystemCalls, type Task } from "../kernel/task.ts";
 
 const EXECUTABLE = { asked: 1, bits: 0o111 } as const;
+const W_OK = 2;
 const RENAME = { NOREPLACE: 1, EXCHANGE: 2, WHITEOUT: 4 } as const;
 const FILE_SYSTEM_TYPE = { local: 0xef53, shared: 0x6969, memory: 0x102_1994 } as const;
 const STATFS = { bytes: 120, blockBytes: 4096, inodes: 1 << 20, longestName: 255 } as const;
@@ -102,7 +103,8 @@ function createLookupCalls(kernel: LinuxKernel) {
       kernel.memory.write(resultAt, encodeStatx(status));
     },
     *faccessat2(fd, at, mode, flags) {
-      const { permissions } = yield* statAt(kernel, fd, at, flags);
+      const { permissions, device } = yield* statAt(kernel, fd, at, flags);
+      if (has(mode, W_OK) && device === DEVICE.hostFolders) fail("EROFS");
       if (has(mode, EXECUTABLE.asked) && !has(permissions, EXECUTABLE.bits)) fail("EACCES");
     },
     *readlinkat(fd, at, resultAt, room) {

@@ -1,10 +1,9 @@
-/** The open files of ../kernel/files/system-files.ts. */
+/** The open files that the kernel serves by itself: those of ../kernel/files/system-files.ts, and of host-file.ts. */
 
 import type { TreeEntry } from "../../process/file-tree.ts";
 import { fail } from "../abi/errors.ts";
-import { DEVICE, type DirectoryEntry, type FileStatus } from "../abi/file-status.ts";
+import type { DirectoryEntry, FileStatus } from "../abi/file-status.ts";
 import { O, SEEK } from "../abi/flags.ts";
-import { readRange, type Image } from "../elf/image.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Task } from "../kernel/task.ts";
 import { Description, type Transfer } from "./description.ts";
@@ -13,18 +12,24 @@ abstract class SystemFile extends Description {
   override readonly entry: TreeEntry;
   override readonly isSeekable = true;
 
-  constructor(kernel: LinuxKernel, flags: number, path: string) {
+  constructor(kernel: LinuxKernel, flags: number, entry: TreeEntry) {
     super(kernel, flags);
-    this.entry = { path };
+    this.entry = entry;
   }
 
-  /** Programs tell files apart by their inodes, so each path has its own. */
-  protected get inode(): number {
-    return Buffer.from(this.entry.path).reduce((hash, byte) => (Math.imul(hash, 31) + byte) >>> 0, 1);
+  override *stat(): Task<FileStatus> {
+    const { path, inode } = this.entry;
+    if (inode !== undefined) return this.kernel.files.describeHostFile(inode);
+    // Programs tell files apart by their inodes, so each path has its own.
+    const number = Buffer.from(path).reduce((hash, byte) => (Math.imul(hash, 31) + byte) >>> 0, 1);
+    return { ...this.describe(), inode: number };
   }
+
+  /** Returns the status of a file that no mount has. */
+  protected abstract describe(): FileStatus;
 }
 
-abstract class ReadOnlyFile extends SystemFile {
+export abstract class ReadOnlyFile extends SystemFile {
   private position = 0;
 
   protected abstract get size(): number;
@@ -40,8 +45,12 @@ abstract class ReadOnlyFile extends SystemFile {
     return position < 0 || whence > SEEK.END ? fail("EINVAL") : (this.position = position);
   }
 
-  override *stat(): Task<FileStatus> {
-    return { type: "file", permissions: 0o444, inode: this.inode, size: this.size };
+  override *countUnread(): Task<number> {
+    return Math.max(0, this.size - this.position);
+  }
+
+  protected describe(): FileStatus {
+    return { type: "file", permissions: 0o444, size: this.size };
   }
 
   protected abstract readAt(position: number, length: number): Uint8Array;
@@ -50,8 +59,8 @@ abstract class ReadOnlyFile extends SystemFile {
 export class TextFile extends ReadOnlyFile {
   private readonly content: Buffer;
 
-  constructor(kernel: LinuxKernel, path: string, content: string) {
-    super(kernel, O.RDONLY, path);
+  constructor(kernel: LinuxKernel, entry: TreeEntry, content: string) {
+    super(kernel, O.RDONLY, entry);
     this.content = Buffer.from(content);
   }
 
@@ -61,30 +70,6 @@ export class TextFile extends ReadOnlyFile {
 
   protected readAt(position: number, length: number): Uint8Array {
     return this.content.subarray(position, position + length);
-  }
-}
-
-/** The program itself, or a library. */
-export class ImageFile extends ReadOnlyFile {
-  readonly image: Image;
-
-  constructor(kernel: LinuxKernel, path: string, image: Image) {
-    super(kernel, O.RDONLY, path);
-    this.image = image;
-  }
-
-  protected get size(): number {
-    return this.image.size;
-  }
-
-  override *stat(): Task<FileStatus> {
-    return { ...(yield* super.stat()), device: DEVICE.libraries, permissions: 0o555 };
-  }
-
-  protected readAt(position: number, length: number): Uint8Array {
-    const { head, path } = this.image;
-    if (position + length <= head.length) return head.subarray(position, position + length);
-    return readRange(path, position, Math.min(length, this.size));
   }
 }
 
@@ -99,7 +84,7 @@ export class Device extends SystemFile {
   private readonly driver: DeviceDriver;
 
   constructor(kernel: LinuxKernel, flags: number, path: string, driver: DeviceDriver) {
-    super(kernel, flags, path);
+    super(kernel, flags, { path });
     this.driver = driver;
   }
 
@@ -115,19 +100,17 @@ export class Device extends SystemFile {
     return 0;
   }
 
-  override *stat(): Task<FileStatus> {
-    return { type: "device", permissions: 0o666, inode: this.inode, numbers: this.driver.numbers };
+  protected describe(): FileStatus {
+    return { type: "device", permissions: 0o666, numbers: this.driver.numbers };
   }
 }
 
 export class SystemDirectory extends SystemFile {
   private readonly entries: readonly DirectoryEntry[];
 
-  /** @param below the relative paths of all files in it and in its subdirectories */
-  constructor(kernel: LinuxKernel, path: string, below: readonly string[]) {
-    super(kernel, O.RDONLY, path);
-    const names = new Set([".", "..", ...below.map((each) => each.split("/")[0] as string)]);
-    this.entries = [...names].map((name) => ({ name, inode: 1, type: below.includes(name) ? "other" : "directory" }));
+  constructor(kernel: LinuxKernel, entry: TreeEntry, entries: readonly DirectoryEntry[]) {
+    super(kernel, O.RDONLY, entry);
+    this.entries = entries;
   }
 
   override *read(): Task<Uint8Array> {
@@ -142,7 +125,7 @@ export class SystemDirectory extends SystemFile {
     return this.entries.slice(this.listed);
   }
 
-  override *stat(): Task<FileStatus> {
-    return { type: "directory", permissions: 0o555, inode: this.inode };
+  protected describe(): FileStatus {
+    return { type: "directory", permissions: 0o555 };
   }
 }

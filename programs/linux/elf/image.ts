@@ -1,12 +1,12 @@
 /** Reads what it takes to load an ELF file for x86-64. The layouts are those of elf(5). */
 
-import { closeSync, openSync, readSync, statSync, type Stats } from "node:fs";
+import { closeSync, openSync, readSync, realpathSync, statSync, type Stats } from "node:fs";
+import { RealFile } from "../../files/real-file.ts";
 import { splitRecords } from "../abi/words.ts";
 
 export const ELF_MAGIC = "\u007FELF";
 
 const HEADER_BYTES = 64;
-const HEAD_BYTES = 1024;
 export const PROGRAM_HEADER_BYTES = 56;
 const CLASS_64 = 2;
 const X86_64 = 62;
@@ -27,11 +27,7 @@ export interface Segment {
 /** An executable or a library on the real disk. */
 export interface Image {
   readonly path: string;
-  readonly size: number;
-  /** Changes whenever the file does. */
-  readonly version: string;
-  /** The first bytes of the file, which the dynamic loader reads at each start. */
-  readonly head: Uint8Array;
+  readonly file: RealFile;
   readonly isRelocatable: boolean;
   readonly entry: number;
   readonly headersOffset: number;
@@ -56,11 +52,6 @@ export function readImage(path: string): Image | undefined {
   }
 }
 
-export function hasChanged({ path, version }: Image): boolean {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  return stats === undefined || versionOf(stats) !== version;
-}
-
 /** Returns fewer bytes at the end of the file. */
 export function readRange(path: string, offset: number, length: number): Buffer {
   const fd = openSync(path, "r");
@@ -81,10 +72,6 @@ export function readString(bytes: Buffer, at = 0): string {
   return bytes.toString("utf8", at, end < 0 ? bytes.length : end);
 }
 
-function versionOf({ ino, size, mtimeMs }: Stats): string {
-  return `${ino} ${size} ${mtimeMs}`;
-}
-
 function parseImage(path: string, stats: Stats): Image | undefined {
   const header = readRange(path, 0, HEADER_BYTES);
   if (header.toString("latin1", 0, ELF_MAGIC.length) !== ELF_MAGIC || header[4] !== CLASS_64) return undefined;
@@ -103,9 +90,7 @@ function parseImage(path: string, stats: Stats): Image | undefined {
   const interpreter = readSegment(SEGMENT.INTERPRETER);
   return {
     path,
-    size: stats.size,
-    version: versionOf(stats),
-    head: readRange(path, 0, HEAD_BYTES),
+    file: new RealFile(realpathSync(path), stats),
     isRelocatable: type === TYPE.SHARED,
     entry: readWord(header, 24),
     headersOffset,

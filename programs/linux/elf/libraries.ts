@@ -15,6 +15,8 @@ const USUAL_FOLDERS = [
   "/lib",
   "/usr/lib",
 ];
+/** glibc opens this library by itself, for pthread_exit, pthread_cancel and backtrace. */
+const UNWINDER = "libgcc_s.so.1";
 
 /** @throws MessageError if a library is missing */
 export function linkProgram(executable: Image): LinkedProgram {
@@ -41,8 +43,31 @@ export function linkProgram(executable: Image): LinkedProgram {
   return { executable, interpreter, libraries, libraryFolders };
 }
 
+/**
+ * Returns the further libraries that the program needs if it opens one of the ELF files in its host folders. A missing
+ * one is no error, because most of those files are never opened.
+ */
+export function linkPlugins(linked: LinkedProgram, plugins: readonly Image[]): Map<string, Image> {
+  const { libraries, libraryFolders } = linked;
+  const shown = new Set(plugins.map(({ file }) => file.path));
+  const found = new Map<string, Image>();
+  const users: Image[] = [{ ...linked.executable, needed: [UNWINDER] }, ...plugins];
+  for (const user of users) {
+    for (const name of user.needed.filter((each) => !libraries.has(each) && !found.has(each))) {
+      const beside = findLibrary(name, listOwnFolders(user));
+      // The dynamic loader finds this one in its host folder, from where the library may look for further files.
+      if (beside !== undefined && shown.has(user.file.path) && shown.has(beside.file.path)) continue;
+      const library = beside ?? findLibrary(name, libraryFolders);
+      if (library === undefined) continue;
+      found.set(name, library);
+      users.push(library);
+    }
+  }
+  return found;
+}
+
 /** @param name a path, or a name to look for in the folders */
-export function findLibrary(name: string, folders: readonly string[]): Image | undefined {
+function findLibrary(name: string, folders: readonly string[]): Image | undefined {
   for (const path of name.includes("/") ? [resolve(name)] : folders.map((folder) => join(folder, name))) {
     const image = readImage(path);
     if (image?.isRelocatable === true) return image;

@@ -5,9 +5,11 @@ import type { DiskCall as DeviceCall } from "../../../sim/fs/disk-fault.ts";
 import { Errno } from "../../../sim/fs/errno.ts";
 import type { AnyInode } from "../../../sim/fs/inode.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";
-import type { DiskCall } from "../../crash/disk/disk-call.ts";
+import { Access } from "../../crash/disk/attributes.ts";
+import { onlyReads, type DiskCall } from "../../crash/disk/disk-call.ts";
 import { SimulatedDisk, type Target } from "../../crash/disk/simulated-disk.ts";
 import { systemCall } from "../../crash/disk/system-error.ts";
+import type { HostTree } from "../../files/host-tree.ts";
 import type { MemoryTree } from "../../files/memory-tree.ts";
 import { MountTable } from "../../files/mount-table.ts";
 import { TEMPORARY_FOLDER } from "../../files/outside-disk.ts";
@@ -42,25 +44,29 @@ const EVENT_KINDS = {
   rmdir: "directory-removed",
 } as const;
 
-/** All files that one process sees. The disk of its node lies at the mount point, and everything else is in memory. */
+/** All files that one process sees. The disk of its node lies at the mount point, and all else but host folders is in memory. */
 export class HostedDisk extends SimulatedDisk {
   override readonly files: HostedFiles;
   /** A sync takes the time of the device, in one turn. */
   override readonly turns = { sync: 1, rename: 0 };
+  readonly host: HostTree;
   private readonly memory: MemoryTree;
   private readonly device: DeviceCalls;
   /** A disk is replaced only between two processes. */
   private readonly mounted: Volume;
   private readonly mounts: MountTable;
 
-  constructor(memory: MemoryTree, device: DeviceCalls, mountPoint: string) {
+  constructor(memory: MemoryTree, device: DeviceCalls, mountPoint: string, host: HostTree) {
     const { kernel, slabs } = memory.volume;
     const mounts = new MountTable();
     mounts.mount("/", memory);
     mounts.mount(mountPoint, device.mount);
+    memory.addMountPoints(host);
+    mounts.uncover(host, host.points);
     mounts.uncover(memory, mountPoint === "/" ? [TEMPORARY_FOLDER, ...memory.fixedPaths] : memory.fixedPaths);
     super({ kernel, slabs, cutBudget: 0, hasSampledCuts: false }, memory.volume, mounts);
     this.files = new HostedFiles(this, memory, device);
+    this.host = host;
     this.memory = memory;
     this.device = device;
     this.mounted = device.mount.volume;
@@ -100,12 +106,27 @@ export class HostedDisk extends SimulatedDisk {
 
   override access(target: string, access: number): void {
     this.lookUp(target, "access");
+    if ((access & Access.WRITE) !== 0) this.requireWritable(target, "access");
     super.access(target, access);
+  }
+
+  override chown(target: Target, syscall: string, uid: number, gid: number): void {
+    this.requireWritable(target, syscall);
+    super.chown(target, syscall, uid, gid);
+  }
+
+  override utimes(target: Target, syscall: string, accessed: number, modified: number): void {
+    this.requireWritable(target, syscall);
+    super.utimes(target, syscall, accessed, modified);
+  }
+
+  isInHostFolder(path: string): boolean {
+    return this.mounts.filesAt(path) === this.host;
   }
 
   override list(target: string, syscall = "scandir"): (readonly [name: string, inode: AnyInode])[] {
     const { inode, path } = this.on(target, syscall, (found) => found);
-    if (inode.type === "directory" && !this.isMounted(inode)) this.memory.copyEntries(inode, path);
+    if (inode.type === "directory" && this.mounts.filesAt(path) === this.memory) this.memory.copyEntries(inode, path);
     const entries = new Map(super.list(target, syscall));
     for (const fixed of this.isMounted(inode) ? this.memory.fixedPaths : [])
       if (dirname(fixed) === path) entries.set(basename(fixed), inodeAt(this.resolve(fixed, false)));
@@ -119,6 +140,7 @@ export class HostedDisk extends SimulatedDisk {
     const path = this.pathOnDevice(call.kind === "symlink" ? changed : call.path);
     const isRemoval = call.kind === "rmdir" || call.kind === "rename" || call.kind === "unlink";
     if (isRemoval && [call.path, changed].some((each) => this.mounts.isMountPoint(each))) throw new Errno("EBUSY");
+    if (!onlyReads(call) && call.kind !== "sync" && this.isInHostFolder(changed)) throw new Errno("EROFS");
     return super.perform(call, (max) => {
       if (path !== undefined) return this.performOnDevice(call, path, () => action(max));
       const result = action(max);
@@ -133,7 +155,14 @@ export class HostedDisk extends SimulatedDisk {
   }
 
   protected override deviceOf(path: string): number {
+    if (this.isInHostFolder(path)) return 3;
     return this.pathOnDevice(path) === undefined ? 2 : 1;
+  }
+
+  private requireWritable(target: Target, syscall: string): void {
+    this.on(target, syscall, ({ path }) => {
+      if (this.isInHostFolder(path)) throw new Errno("EROFS");
+    });
   }
 
   /** Lets faults strike a call that only looks at a name. */

@@ -1,13 +1,15 @@
 import { basename } from "node:path";
 import { OpenFlag } from "../../../host/file-system.ts";
-import type { FileInode } from "../../../sim/fs/inode.ts";
+import { Errno } from "../../../sim/fs/errno.ts";
+import type { AnyInode, FileInode } from "../../../sim/fs/inode.ts";
 import { LocalFileHandle } from "../../../sim/fs/local-file-handle.ts";
 import { pathOfEntry } from "../../../sim/fs/path-of.ts";
 import { Descriptors, type OpenFile } from "../../crash/disk/descriptors.ts";
-import { syncsWrites } from "../../crash/disk/open-flags.ts";
+import { mayWrite, syncsWrites } from "../../crash/disk/open-flags.ts";
 import { stamp } from "../../crash/disk/system-calls.ts";
 import { systemCall } from "../../crash/disk/system-error.ts";
 import type { MemoryTree } from "../../files/memory-tree.ts";
+import type { ResolvedPath } from "../../files/resolve-path.ts";
 import { outside } from "../process/current.ts";
 import type { DeviceCalls } from "./device-calls.ts";
 import type { HostedDisk } from "./hosted-disk.ts";
@@ -70,7 +72,14 @@ export class HostedFiles extends Descriptors {
     return () => systemCall(syscall, [], complete);
   }
 
+  protected override find(place: ResolvedPath, flags: number): AnyInode {
+    if (mayWrite(flags) && place.inode?.type === "file" && this.disk.isInHostFolder(place.path))
+      throw new Errno("EROFS");
+    return super.find(place, flags);
+  }
+
   protected override readAt(file: OpenFile, inode: FileInode, buffer: Uint8Array, position: number): number {
+    if (this.disk.isInHostFolder(file.path)) return outside(() => this.disk.host.read(inode, buffer, position));
     const handle = this.handles.get(file);
     if (handle === undefined) return super.readAt(file, inode, buffer, position);
     return this.device.perform(() => handle.read(buffer, 0, buffer.length, position));

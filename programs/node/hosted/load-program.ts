@@ -1,6 +1,8 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { extname, join, resolve } from "node:path";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
+import { listHostFolders, type HostFolder } from "../../files/host-folders.ts";
+import { hashHostFolders, HostTree } from "../../files/host-tree.ts";
 import type { Program } from "../../program.ts";
 import { forgetOwnFiles } from "../loader/file-cache.ts";
 import { forgetResolutions, packageFolders, PATH } from "../loader/resolve.ts";
@@ -39,16 +41,18 @@ export function findScript(given: string, path: string): string | undefined {
 }
 
 /** @throws MessageError if programs cannot be simulated in this Node */
-export function loadNodeProgram(script: string): Program {
+export function loadNodeProgram(script: string, hostFolders: readonly HostFolder[]): Program {
   const reason = whyUnsupported(thisPlatform());
   if (reason !== undefined) throw new MessageError(text("node-unsupported", { reason }));
   // A test runner that watches files loads a design again after a change.
   forgetOwnFiles();
   forgetResolutions();
-  const code = new ProgramCode(realpathSync(script));
+  const listed = listHostFolders(hostFolders);
+  const code = new ProgramCode(realpathSync(script), new HostTree(listed));
   return {
     path: code.entry,
     hash: code.hash,
+    hashFolders: () => hashHostFolders(listed),
     modules: code.ownFiles,
     hasSockets: true,
     // As in a model, tasks switch only where the program awaits something.

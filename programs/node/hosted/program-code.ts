@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join } from "node:path";
 import { contentHash } from "../../../files/content-hash.ts";
+import type { HostTree } from "../../files/host-tree.ts";
 import { isWithin } from "../../files/resolve-path.ts";
 import { oncePerFile } from "../loader/file-cache.ts";
 import { packageFolders, resolveModule } from "../loader/resolve.ts";
@@ -20,6 +21,7 @@ export type CodeEntry = readonly string[] | Buffer | undefined;
 /** The files of the real disk that belong to a program. It sees no others. */
 export class ProgramCode {
   readonly entry: string;
+  readonly hostTree: HostTree;
   /** Covers the modules that the entry names, directly or not, and the `package.json` of each. */
   readonly hash: string;
   /** Those of the modules that belong to no installed package. */
@@ -27,8 +29,9 @@ export class ProgramCode {
   /** The folders of those packages. */
   private readonly roots: readonly string[];
 
-  constructor(entry: string) {
+  constructor(entry: string, hostTree: HostTree) {
     this.entry = entry;
+    this.hostTree = hostTree;
     const files = new Set([entry]);
     const roots = new Set(packageFolders(dirname(entry)).filter((folder) => existsSync(folder)));
     const hashes: string[] = [];

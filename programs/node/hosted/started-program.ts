@@ -76,7 +76,7 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
       },
     };
     const memory = new MemoryTree(mount.volume, { mountPoint, given: given.files, devices, originals: code });
-    this.disk = new HostedDisk(memory, this.device, mountPoint);
+    this.disk = new HostedDisk(memory, this.device, mountPoint, code.hostTree);
     mount.onEnd = () => {
       this.process = undefined;
       this.device.abandonCalls();

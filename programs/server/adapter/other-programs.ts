@@ -2,6 +2,7 @@
 import * as v from "valibot";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
 import type { Program } from "../../program.ts";
+import { toHostFolders } from "../folder-options.ts";
 import { loadProgram } from "../load-program.ts";
 import { nameNodes } from "../program-design.ts";
 import type { OtherPrograms } from "../run-programs.ts";
@@ -28,11 +29,11 @@ export function loadOtherPrograms(adapter: StartOptions): OtherPrograms {
   const loaded = new Map<string, Program>();
   const ofNodes = new Map<string, Program>();
   for (const [node, file] of Object.entries(programs)) {
-    const program = loaded.get(String(file)) ?? loadFor(`programs.${node}`, file);
+    const program = loaded.get(String(file)) ?? loadFor(`programs.${node}`, file, adapter);
     loaded.set(String(file), program);
     ofNodes.set(node, program);
   }
-  const oldProgram = upgradeFrom === undefined ? undefined : loadFor("upgradeFrom", upgradeFrom);
+  const oldProgram = upgradeFrom === undefined ? undefined : loadFor("upgradeFrom", upgradeFrom, adapter);
   return { ofNodes, upgradeFrom: oldProgram, canRollBack: rollback };
 }
 
@@ -53,9 +54,9 @@ function checkCombination({ nodes, programs = {}, upgradeFrom, rollback }: Start
 }
 
 /** Most errors of a runtime do not name the file, so this names the option. */
-function loadFor(option: string, file: string | URL): Program {
+function loadFor(option: string, file: string | URL, adapter: StartOptions): Program {
   try {
-    return loadProgram(file);
+    return loadProgram(file, toHostFolders(adapter));
   } catch (error) {
     if (!(error instanceof MessageError)) throw error;
     throw new MessageError(text("wasi-of-option", { option }, { reason: error.said }));

@@ -3,6 +3,7 @@ import { MessageError, text } from "../../../terminal/usage-error.ts";
 import type { Design } from "../../../topologies/design.ts";
 import type { Program } from "../../program.ts";
 import { GRACEFUL_STOP_RULE, resolveGracefulStop } from "../graceful-stop.ts";
+import { toHostFolders } from "../folder-options.ts";
 import { loadProgram } from "../load-program.ts";
 import { checkOptions, COMMON_RULES, createProgramDesign, type OptionRules } from "../program-design.ts";
 import type { OtherPrograms } from "../run-programs.ts";
@@ -66,7 +67,7 @@ export function serverDesign(file: string | URL, adapter: StartOptions): Design 
     throw new TypeError("serverDesign needs 'port' (docs/servers.md)");
   // A missing method is named before the program is loaded, which may take long or fail.
   findMethods(adapter);
-  return designOfServer(loadProgram(file), adapter, loadOtherPrograms(adapter));
+  return designOfServer(loadProgram(file, toHostFolders(adapter)), adapter, loadOtherPrograms(adapter));
 }
 
 /** @param adapter its options have been checked */

@@ -2,6 +2,7 @@ import * as v from "valibot";
 import { defaultName, fieldsOf, type MessageName, type SentMessage } from "../../../host/message-name.ts";
 import type { Design } from "../../../topologies/design.ts";
 import type { ClusterConfig } from "../../../topologies/topology.ts";
+import { toHostFolders } from "../folder-options.ts";
 import { loadProgram } from "../load-program.ts";
 import {
   checkOptions,
@@ -54,7 +55,7 @@ export function wasiDesign(file: string | URL, options: WasiOptions = {}): Desig
   if (options.operations?.includes("scan") === true && options.strings !== true)
     throw new TypeError(`wasiDesign: "scan" needs strings: true, because numbered keys have another order`);
   const { args = [], env = {}, strings = false, operations = LIN_KV, ...common } = options;
-  return createProgramDesign(loadProgram(file), common, {
+  return createProgramDesign(loadProgram(file, toHostFolders(options)), common, {
     work: { operations },
     nameMessage,
     createRun(settings, cluster, values) {

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { packInts, packWords } from "../../../programs/linux/abi/words.ts";
-import { hasChanged, readImage, type Image } from "../../../programs/linux/elf/image.ts";
+import { readImage, type Image } from "../../../programs/linux/elf/image.ts";
 
 const X86_64 = 62;
 const ARM_64 = 183;
@@ -30,9 +30,9 @@ test("an executable is read without being run, and a later change is noticed", (
   const path = save(createExecutable(X86_64));
   const image = readImage(path) as Image;
   expect(image).toMatchObject({ entry: 0x40_0078, isRelocatable: false, interpreter: undefined, needed: [] });
-  expect(hasChanged(image)).toBe(false);
+  expect(image.file.hasChanged()).toBe(false);
   writeFileSync(path, "another");
-  expect(hasChanged(image)).toBe(true);
+  expect(image.file.hasChanged()).toBe(true);
 });
 
 test("a file for another processor is no image", () => {

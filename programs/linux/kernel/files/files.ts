@@ -12,6 +12,7 @@ import { O } from "../../abi/flags.ts";
 import { has, int } from "../../abi/words.ts";
 import type { Description } from "../../descriptors/description.ts";
 import { ignoreFailure } from "../../descriptors/descriptor-table.ts";
+import { findHostInode, openHostFile } from "../../descriptors/host-file.ts";
 import { TreeFile } from "../../descriptors/tree-file.ts";
 import type { LinuxKernel } from "../kernel.ts";
 import { tolerate, waitUninterruptibly, type Task } from "../task.ts";
@@ -23,8 +24,8 @@ export const CURRENT_DIRECTORY = -100;
 const UNUSUAL_PART = /\/(\.|\/|$)/;
 
 /**
- * The paths of a machine. Most lead into the tree of ../../../process/file-tree.ts, which has the disk, /tmp and the
- * adapter's files. The others are those of system-files.ts, whose content depends on the calling process.
+ * The paths of a machine. Most lead into the tree of ../../../process/file-tree.ts, which has the disk, /tmp, host
+ * folders and the adapter's files. The others are those of system-files.ts, whose content depends on the calling process.
  */
 export class Files {
   readonly tree: FileTree;
@@ -56,19 +57,18 @@ export class Files {
 
   /** @param follow whether to follow a symbolic link at the end of the path */
   resolve(directory: number, name: string, follow: boolean): TreeEntry {
-    const { process, loader } = this.kernel;
+    const { process } = this.kernel;
     if (name === "") fail("ENOENT");
-    // The tree would only fail for these, and each start opens hundreds.
+    // The tree would only fail for these.
     if (isSystemPath(this.kernel, name) && !UNUSUAL_PART.test(name)) return { path: name };
     const isInCwd = name.startsWith("/") || int(directory) === CURRENT_DIRECTORY;
     const start = isInCwd ? process.cwd : (process.descriptors.findAny(directory).entry ?? fail("ENOTDIR"));
     try {
       return this.tree.resolve(start, name, follow);
     } catch (error) {
-      // The tree lacks the folders of system files, through which a path such as $ORIGIN/../lib leads.
+      // The tree lacks the folders of system files, through which a path such as /proc/self/../stat leads.
       const path = posix.resolve(start.path, name);
-      if (codeOf(error) === "ENOENT" && (isSystemPath(this.kernel, path) || loader.findImage(path) !== undefined))
-        return { path };
+      if (codeOf(error) === "ENOENT" && isSystemPath(this.kernel, path)) return { path };
       throw error;
     }
   }
@@ -96,6 +96,7 @@ export class Files {
       if (specialTypeOf(inode) === "link") fail("ELOOP");
       if (specialTypeOf(inode) === "socket") fail("ENXIO");
     }
+    if (this.tree.isInHostFolder(path)) return openHostFile(this.kernel, path, flags);
     const created = { mode: this.applyUmask(permissions) };
     // The adapter's files come first, so that it can give a node its own /etc/hosts.
     const inTree = isSystemPath(this.kernel, path)
@@ -112,6 +113,7 @@ export class Files {
   }
 
   *stat({ path }: TreeEntry): Task<FileStatus> {
+    if (this.tree.isInHostFolder(path)) return this.describeHostFile(findHostInode(this.kernel, path));
     const stat = isSystemPath(this.kernel, path) ? undefined : yield* tolerate("ENOENT", this.call("stat", path));
     if (stat !== undefined) return this.describe(stat);
     return yield* (openSystemFile(this.kernel, path, O.PATH) ?? fail("ENOENT")).stat();
@@ -126,6 +128,11 @@ export class Files {
     return { ...stat, type, device, permissions: inode?.mode ?? 0o644, accessed: inode?.accessed };
   }
 
+  describeHostFile(inode: AnyInode): FileStatus {
+    const type = specialTypeOf(inode) ?? inode.type;
+    return { ...this.tree.host.describe(inode), type, device: DEVICE.hostFolders, permissions: inode.mode };
+  }
+
   applyUmask(mode: number): number {
     return mode & 0o7777 & ~this.kernel.process.umask;
   }
@@ -134,7 +141,7 @@ export class Files {
     if (!has(flags, O.DIRECTORY) || !has(flags, O.ACCMODE) || has(flags, O.CREAT)) fail("EINVAL");
     if (this.isOnSharedDisk(folder.path)) refuse("EOPNOTSUPP", "O_TMPFILE on a shared disk");
     if ((yield* this.stat(folder)).type !== "directory") fail("ENOTDIR");
-    if (folder.inode === undefined) fail("EROFS");
+    if (folder.inode === undefined || this.tree.isInHostFolder(folder.path)) fail("EROFS");
     const created: NewFile = {
       mode: this.applyUmask(permissions),
       unnamed: has(flags, O.EXCL) ? "for-ever" : "linkable",

@@ -1,4 +1,4 @@
-/** The read-only part of a machine's files: devices, libraries, and the files of system-texts.ts. */
+/** The files that no mount has: devices, and the files of system-texts.ts. */
 
 import { posix } from "node:path";
 import { SHARED_MEMORY_FOLDER } from "../../../files/outside-disk.ts";
@@ -9,12 +9,12 @@ import { O } from "../../abi/flags.ts";
 import { has } from "../../abi/words.ts";
 import { AssertionFile } from "../../descriptors/assertion-file.ts";
 import type { Description } from "../../descriptors/description.ts";
-import { Device, ImageFile, SystemDirectory, TextFile, type DeviceDriver } from "../../descriptors/system-file.ts";
+import { openHostFile } from "../../descriptors/host-file.ts";
+import { Device, SystemDirectory, TextFile, type DeviceDriver } from "../../descriptors/system-file.ts";
 import type { LinuxKernel } from "../kernel.ts";
-import { LIBRARY_FOLDER, OWN_FOLDER } from "../memory/loader.ts";
 import { SYSTEM_TEXTS } from "./system-texts.ts";
 
-const ROOTS = new RegExp(`^(/proc|/sys|/dev|${OWN_FOLDER})(/|$)`);
+const ROOTS = /^\/(proc|sys|dev)(\/|$)/;
 /** The dynamic loader asks for these at each start. Answering here saves the simulator two turns. */
 const LOADER_SETTINGS = ["/etc/ld.so.preload", "/etc/ld.so.cache"];
 const STREAMS = ["/dev/stdin", "/dev/stdout", "/dev/stderr"];
@@ -67,25 +67,24 @@ function toOwnPath({ process }: LinuxKernel, path: string): string {
 }
 
 function openReadOnly(kernel: LinuxKernel, path: string): Description | undefined {
-  const { loader } = kernel;
   const describe = SYSTEM_TEXTS[path];
-  if (describe !== undefined) return new TextFile(kernel, path, describe(kernel));
-  const image = loader.findImage(path === "/proc/self/exe" ? loader.programPath : path);
-  if (image !== undefined) return new ImageFile(kernel, path, image);
-  const below = listCandidates(kernel, path)
+  if (describe !== undefined) return new TextFile(kernel, { path }, describe(kernel));
+  if (path === "/proc/self/exe") return openHostFile(kernel, kernel.loader.programPath, O.RDONLY);
+  const below = listSystemFiles(kernel)
     .filter((each) => each.startsWith(`${path}/`))
     .map((each) => each.slice(path.length + 1));
-  return below.length === 0 ? undefined : new SystemDirectory(kernel, path, below);
+  if (below.length === 0) return undefined;
+  const names = new Set([".", "..", ...below.map((each) => each.split("/")[0] as string)]);
+  const entries = [...names].map(
+    (name) => ({ name, inode: 1, type: below.includes(name) ? "other" : "directory" }) as const,
+  );
+  return new SystemDirectory(kernel, { path }, entries);
 }
 
-/** Returns the files that may lie below a path. */
-function listCandidates({ loader, process }: LinuxKernel, path: string): string[] {
-  if (path.startsWith(`${LIBRARY_FOLDER}/`)) return [];
+function listSystemFiles({ process }: LinuxKernel): string[] {
   return [
     ...Object.keys(SYSTEM_TEXTS),
     ...Object.keys(DEVICES),
-    ...[...loader.program.libraries.keys()].map((name) => `${LIBRARY_FOLDER}/${posix.basename(name)}`),
-    loader.programPath,
     ...process.descriptors.numbers.map((fd) => `/proc/self/fd/${fd}`),
     ...process.threads.map(({ id }) => `/proc/self/task/${id}`),
   ];

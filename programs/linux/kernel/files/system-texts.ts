@@ -93,15 +93,9 @@ function listMappings({ loader }: LinuxKernel): string {
     const access = ["r", "w", "x"].map((letter, index) => ((flags & (4 >> index)) === 0 ? "-" : letter)).join("");
     return `${start.toString(16)}-${end.toString(16)} ${access}p ${offset.toString(16).padStart(8, "0")} 00:00 0 ${name}`;
   };
-  const images = loader.loaded.flatMap(({ image, bias }) =>
+  const images = loader.loaded.flatMap(({ image, path, bias }) =>
     image.segments.map(({ address, memoryBytes, flags, offset }) =>
-      format(
-        pageDown(bias + address),
-        pageUp(bias + address + memoryBytes),
-        flags,
-        pageDown(offset),
-        loader.pathOf(image),
-      ),
+      format(pageDown(bias + address), pageUp(bias + address + memoryBytes), flags, pageDown(offset), path),
     ),
   );
   return lines(...images, format(LAYOUT.stackEnd - STACK_BYTES, LAYOUT.stackEnd, 6, 0, "[stack]"));

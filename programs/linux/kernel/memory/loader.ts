@@ -1,16 +1,15 @@
-import { basename, posix } from "node:path";
+import { basename } from "node:path";
+import type { RealFile } from "../../../files/real-file.ts";
 import { ProgramStopped } from "../../../program.ts";
 import { MAP, PROT, USER } from "../../abi/flags.ts";
 import { has, packWords } from "../../abi/words.ts";
-import { PROGRAM_HEADER_BYTES, readRange, type Image, type Segment } from "../../elf/image.ts";
-import { findLibrary } from "../../elf/libraries.ts";
+import type { HostFile } from "../../descriptors/host-file.ts";
+import { PROGRAM_HEADER_BYTES, type Image, type Segment } from "../../elf/image.ts";
+import { LIBRARY_FOLDER } from "../../elf/program-files.ts";
 import { HOOKS, type LinuxProgram } from "../../linux-program.ts";
 import type { LinuxKernel } from "../kernel.ts";
+import type { MapRequest } from "./address-space.ts";
 import { LAYOUT, LIBRARY_ROOM, PAGE_BYTES, pageDown, pageUp, STACK_BYTES } from "./layout.ts";
-
-/** Where the program finds itself and its libraries. Their real folders would make a run depend on the machine. */
-export const OWN_FOLDER = "/faultline";
-export const LIBRARY_FOLDER = `${OWN_FOLDER}/lib`;
 
 /** The entries of the auxiliary vector; see getauxval(3). */
 // prettier-ignore
@@ -21,11 +20,12 @@ const AT = {
 /** The room for the strings on the stack grows in such steps, so that their lengths seldom move an address. */
 const STRING_ROOM = 1 << 16;
 const FIRST_HELD_FD = 3;
-const LIBRARY_NAME = /\.so(\.[^/]*)?$/;
 
 /** An executable or a library in the memory of the program. */
 export interface LoadedImage {
   readonly image: Image;
+  /** Where the program has found it. */
+  readonly path: string;
   /** What to add to the addresses in the file. */
   readonly bias: number;
 }
@@ -38,18 +38,17 @@ export class ElfLoader {
   readonly programPath: string;
   readonly loaded: LoadedImage[] = [];
   private readonly kernel: LinuxKernel;
-  private readonly openedLater = new Map<string, Image | undefined>();
   private hasStarted = false;
 
   constructor(kernel: LinuxKernel, program: LinuxProgram) {
     this.kernel = kernel;
     this.program = program;
     this.programName = basename(program.executable.path);
-    this.programPath = `${OWN_FOLDER}/bin/${this.programName}`;
+    this.programPath = program.programPath;
   }
 
   /** Whether the current call comes from the dynamic loader. With musl, that is the whole C library. */
-  get isCalling(): boolean {
+  private get isCalling(): boolean {
     const { ip } = this.kernel.thread;
     return ip >= LAYOUT.interpreter && ip < LAYOUT.libraries;
   }
@@ -71,40 +70,33 @@ export class ElfLoader {
   loadProgram(): void {
     const { thread } = this.kernel;
     const { executable, interpreter } = this.program;
-    const bias = this.loadImage(executable, LAYOUT.program);
-    const interpreterBias = interpreter === undefined ? 0 : this.loadImage(interpreter, LAYOUT.interpreter);
+    const bias = this.loadImage(executable, this.programPath, LAYOUT.program);
+    const interpreterBias =
+      interpreter === undefined
+        ? 0
+        : this.loadImage(interpreter, `${LIBRARY_FOLDER}/${basename(interpreter.path)}`, LAYOUT.interpreter);
     const rip = interpreter === undefined ? bias + executable.entry : interpreterBias + interpreter.entry;
     const rsp = this.fillStack(bias, interpreterBias);
     thread.writeRegisters(thread.readRegisters().clear().set({ rip, rsp }));
   }
 
-  /** Returns the real file behind a path. These are the only real files that a program can read. */
-  findImage(path: string): Image | undefined {
-    const { executable, libraries, libraryFolders } = this.program;
-    if (path === this.programPath) return executable;
-    const name = posix.dirname(path) === LIBRARY_FOLDER ? posix.basename(path) : path;
-    if (libraries.has(name) || !this.isCalling) return libraries.get(name);
-    // With musl, every call seems to come from the dynamic loader, so the path must look like that of a library too.
-    if (!LIBRARY_NAME.test(name) || this.kernel.files.isOnDisk(path)) return undefined;
-    // Our own folder is not on the real disk. The dynamic loader tries many subfolders of it.
-    if (name.startsWith(`${OWN_FOLDER}/`)) return undefined;
-    if (!this.openedLater.has(name)) this.openedLater.set(name, findLibrary(name, libraryFolders));
-    return this.openedLater.get(name);
+  /** Serves mmap on a file of a host folder. Returns the address, or a negated error number. */
+  mapFile(file: HostFile, { fixed, length, protection }: MapRequest, offset: number): number {
+    return this.mapContent(file.content, fixed ?? this.chooseAddress(file, length), length, protection, offset);
   }
 
-  /** Returns the path under which the program finds an image. */
-  pathOf(image: Image): string {
-    const { executable, libraries } = this.program;
-    const name = image === libraries.get(HOOKS) ? HOOKS : basename(image.path);
-    return image === executable ? this.programPath : `${LIBRARY_FOLDER}/${name}`;
+  private chooseAddress({ content, entry }: HostFile, length: number): number {
+    const image = this.program.images.get(content.path);
+    if (image === undefined) return LAYOUT.files + this.kernel.guest.memory.reserve(length);
+    const address = LAYOUT.libraries + this.loaded.length * LIBRARY_ROOM;
+    this.loaded.push({ image, path: entry.path, bias: address - pageDown(image.segments[0]?.address ?? 0) });
+    return address;
   }
 
-  /** Serves mmap on an image. Returns the address, or a negated error number. */
-  mapImage(image: Image, fixed: number | undefined, length: number, protection: number, offset: number): number {
-    const address = fixed ?? LAYOUT.libraries + this.loaded.length * LIBRARY_ROOM;
-    if (fixed === undefined) this.loaded.push({ image, bias: address - pageDown(image.segments[0]?.address ?? 0) });
+  /** The mapping is private, so that no store can reach the real file. */
+  private mapContent(file: RealFile, address: number, length: number, protection: number, offset: number): number {
     const { sealed } = this.kernel.process;
-    const held = this.program.heldPaths.indexOf(image.path);
+    const held = this.program.held.findIndex(({ path }) => path === file.path);
     if (held >= 0) {
       const args = [address, length, protection, MAP.PRIVATE | MAP.FIXED, FIRST_HELD_FD + held, offset];
       if (!this.isCalling || !this.isStarting) return sealed.perform("mmap", ...args);
@@ -113,7 +105,7 @@ export class ElfLoader {
       return address;
     }
     this.mapZeros(address, length, PROT.READ | PROT.WRITE);
-    sealed.memory.write(address, readRange(image.path, offset, pageUp(length)));
+    sealed.memory.write(address, file.read(offset, pageUp(length)));
     sealed.perform("mprotect", address, length, protection);
     return address;
   }
@@ -125,7 +117,7 @@ export class ElfLoader {
   }
 
   /** Returns the bias. */
-  private loadImage(image: Image, start: number): number {
+  private loadImage(image: Image, path: string, start: number): number {
     const bias = image.isRelocatable ? start : 0;
     for (const segment of image.segments) {
       const { offset, fileBytes, memoryBytes } = segment;
@@ -135,10 +127,10 @@ export class ElfLoader {
       const fileEnd = address + fileBytes;
       if (memoryBytes > fileBytes) this.mapZeros(first, address + memoryBytes - first, protection);
       if (fileBytes === 0) continue;
-      checkMapped(this.mapImage(image, first, fileEnd - first, protection, pageDown(offset)));
+      checkMapped(this.mapContent(image.file, first, fileEnd - first, protection, pageDown(offset)));
       if (memoryBytes > fileBytes) this.kernel.memory.write(fileEnd, Buffer.alloc(pageUp(fileEnd) - fileEnd));
     }
-    this.loaded.push({ image, bias });
+    this.loaded.push({ image, path, bias });
     return bias;
   }
 

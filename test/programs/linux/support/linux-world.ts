@@ -1,6 +1,10 @@
 /** Runs scripts as Linux programs: on the real kernel, disk and network of the simulator, but without a compiler or a process. */
+import type { Stats } from "node:fs";
 import { expect } from "vitest";
 import { MINUTE } from "../../../../host/time.ts";
+import { listHostFolders, type HostFolder } from "../../../../programs/files/host-folders.ts";
+import { HostTree } from "../../../../programs/files/host-tree.ts";
+import { RealFile } from "../../../../programs/files/real-file.ts";
 import type { Image } from "../../../../programs/linux/elf/image.ts";
 import { KernelRunner } from "../../../../programs/linux/kernel-runner.ts";
 import type { LinuxProgram } from "../../../../programs/linux/linux-program.ts";
@@ -15,9 +19,7 @@ import { ScriptedCode, type Script } from "./scripted-thread.ts";
 
 const EXECUTABLE: Image = {
   path: "/scripted",
-  size: 0,
-  version: "",
-  head: new Uint8Array(),
+  file: new RealFile("/scripted", { size: 0 } as Stats),
   isRelocatable: true,
   entry: 0,
   headersOffset: 0,
@@ -39,22 +41,27 @@ interface ScriptedNode {
 
 interface NodeOptions {
   readonly disk?: VirtualDiskOptions;
+  readonly hostFolders?: readonly HostFolder[];
   readonly listener?: Partial<ProcessListener>;
 }
 
 /** Each start runs the script. Closing the launcher throws what a script has thrown, and checks that no process is left. */
-function launchScript(script: Script, placement: Placement): Launcher {
+function launchScript(script: Script, placement: Placement, hostFolders: readonly HostFolder[] = []): Launcher {
+  const hostTree = new HostTree(listHostFolders(hostFolders));
   const code = new ScriptedCode(script);
   const module: LinuxProgram = {
     executable: EXECUTABLE,
     interpreter: undefined,
     libraries: new Map(),
     libraryFolders: [],
-    heldPaths: [],
+    hostTree,
+    programPath: "/faultline/bin/scripted",
+    images: new Map(),
+    held: [],
     template: new ScriptedProcess(code).asSealed,
   };
   const runners = new Map(placement.nodes.map((node) => [node, new KernelRunner()]));
-  const launcher = createLauncher({ module, isDiskAlsoRoot: false }, placement, runners);
+  const launcher = createLauncher({ module, hostTree, isDiskAlsoRoot: false }, placement, runners);
   return {
     ...launcher,
     async close() {
@@ -74,7 +81,7 @@ export class LinuxWorld extends World {
   addNode(scripts: readonly Script[], options: NodeOptions = {}): ScriptedNode {
     const name = `n${this.launchers.length}`;
     const waiting = [...scripts];
-    const launcher = launchScript((thread) => (waiting.shift() as Script)(thread), this.placement);
+    const launcher = launchScript((thread) => (waiting.shift() as Script)(thread), this.placement, options.hostFolders);
     this.launchers.push(launcher);
     const disk = new VirtualDisk(this.simulation.kernel, name, options.disk ?? {});
     const endings: Ending[] = [];

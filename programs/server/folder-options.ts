@@ -1,0 +1,52 @@
+/** The options that name folders of the real machine. */
+import { posix, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import * as v from "valibot";
+import { MessageError, text } from "../../terminal/usage-error.ts";
+import type { HostFolder } from "../files/host-folders.ts";
+import { isWithin } from "../files/resolve-path.ts";
+
+/** The real files of a program. A relative path begins in the working directory. */
+export interface FolderOptions {
+  /**
+   * The real folders and files that the program may read. It finds each at its real path, or at the path `at`. Give `at`
+   * for a folder of your project, so that a run does not depend on where the project lies.
+   */
+  readonly hostFolders?: readonly (string | URL | { readonly path: string | URL; readonly at: string })[];
+}
+
+/** The simulated machine has files of its own there. */
+const RESERVED = ["/dev", "/proc", "/sys", "/faultline"];
+
+const realPath = v.union([
+  v.pipe(v.string(), v.nonEmpty(), v.excludes("\0")),
+  v.pipe(
+    v.instance(URL),
+    v.check(({ protocol }) => protocol === "file:"),
+  ),
+]);
+
+export const FOLDER_RULES = {
+  hostFolders: [
+    v.array(v.union([realPath, v.strictObject({ path: realPath, at: v.pipe(v.string(), v.startsWith("/")) })])),
+    'a list of paths, file URLs, or objects such as { path: "plugins", at: "/opt/plugins" }',
+  ],
+} as const;
+
+export function toRealPath(file: string | URL): string {
+  return resolve(String(file).startsWith("file:") ? fileURLToPath(file) : String(file));
+}
+
+/** @throws MessageError if a folder would hide files of the simulated machine */
+export function toHostFolders(options: FolderOptions & { readonly mountPoint?: string }): HostFolder[] {
+  const { hostFolders = [], mountPoint = "/data" } = options;
+  const taken = mountPoint === "/" ? RESERVED : [...RESERVED, mountPoint];
+  return hostFolders.map((given) => {
+    const isPlain = typeof given === "string" || given instanceof URL;
+    const path = toRealPath(isPlain ? given : given.path);
+    const at = isPlain ? path : posix.resolve(given.at);
+    const folder = taken.find((each) => isWithin(at, each) || isWithin(each, at));
+    if (folder !== undefined) throw new MessageError(text("folder-overlaps", { at, folder }));
+    return { path, at };
+  });
+}
