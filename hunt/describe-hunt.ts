@@ -149,7 +149,7 @@ function printFindings(out: Terminal, outcome: HuntOutcome, verbose: boolean): v
 function printEvidence(out: Terminal, { report, finding, story }: FoundCase, verbose: boolean): void {
   if (story === undefined) printWrapped(out, `  ${out.render(finding.message)}`, "    ");
   // Omit the story's advice to shrink the run, because the hunt has already done so.
-  else printStory(out, story, { hasTwin: true });
+  else printStory(out, story);
   out.write("\n");
   printDataOfRun(out, report.data, verbose);
 }

@@ -4,8 +4,9 @@ import type { MessageId } from "../messages/english.ts";
 import { severityOfStory } from "../report/severity.ts";
 import { explainMarks, lifelinesAt, markLifeline, nameLifelines } from "../explain/story/copies/lifelines.ts";
 import { decisiveStep, timeInStory, type StepCause, type Story, type StoryStep } from "../explain/story/story.ts";
+import { fitStory, selectAll, type Excerpt } from "./fit-story.ts";
 import { paintOfSeverity } from "./print-data.ts";
-import { wrap, printWrapped, type Terminal } from "./terminal.ts";
+import { countLines, fit, wrap, printWrapped, type Terminal } from "./terminal.ts";
 
 /** The numbers of the rows of a sequence that was printed above the story. */
 export interface StoryRows {
@@ -14,29 +15,55 @@ export interface StoryRows {
 }
 
 interface StoryOptions {
-  /** Leaves out the advice on how to investigate, for callers that go on to compare the run with another run. */
-  readonly hasTwin?: boolean;
+  /** The most lines to print, including the empty line above the title. */
+  readonly maxLines?: number;
+  /** With these, the whole story is printed, with all its messages. */
   readonly rows?: StoryRows | undefined;
 }
 
+/** This leaves ten lines of a screen for what a command prints around the story. */
+const DEFAULT_LINES = 30;
+
 /** Prints a story: its title, its steps beside a line for each machine, the cause and the remedy. */
-export function printStory(out: Terminal, story: Story, { hasTwin = false, rows }: StoryOptions = {}): void {
+export function printStory(out: Terminal, story: Story, { maxLines = DEFAULT_LINES, rows }: StoryOptions = {}): void {
+  const fits = (excerpt: Excerpt): boolean =>
+    countLines(out.language, (draft) => printExcerpt(draft, story, excerpt)) <= maxLines;
+  printExcerpt(out, story, rows === undefined ? fitStory(story, fits) : selectAll(story), rows);
+}
+
+function printExcerpt(out: Terminal, story: Story, excerpt: Excerpt, rows?: StoryRows): void {
   const { title, claim, steps } = story;
   const why = story.harm?.beyondModel ? "story-beyond-model" : "story-allowed";
   const notes = [...(isAllowed(story) ? [out.say(why)] : []), ...(claim === undefined ? [] : [claim])];
   out.write(`\n  ${[out.bold(out.render(title)), ...notes].join(" · ")}\n\n`);
+  printSteps(out, story, excerpt, rows);
+  const origin = decisiveStep(story);
+  if (origin !== undefined)
+    out.write(`  ${out.dim(out.say("story-times-from", { step: steps.indexOf(origin) + 1, time: origin.time }))}\n`);
+  for (const note of [...footnotesOf(story, out), ...describeOmissions(story, excerpt, out)])
+    printWrapped(out, `  ${note}`, "    ", out.dim);
+  const conclusion = conclusionOf({ ...story, steps: excerpt.steps, facts: excerpt.facts }, out);
+  if (conclusion.length > 0) out.write("\n");
+  for (const sentence of conclusion)
+    out.write(`${wrapSentence(`  ${sentence}`, out.width, "    ", excerpt).join("\n")}\n`);
+}
+
+function printSteps(out: Terminal, story: Story, excerpt: Excerpt, rows: StoryRows | undefined): void {
+  const { steps } = story;
   const paint = paintOfSeverity(out, severityOfStory(story) ?? "severe");
   const moments = steps.map(({ time }) => timeInStory(steps, time));
   const width = Math.max(0, ...moments.map(({ length }) => length));
   const digits = String(steps.length).length;
   const margin = " ".repeat(digits + width + 6);
-  const lanes = story.copies === undefined ? drawMachines(story, out) : drawLifelines(story, story.copies.nodes, out);
-  // Who compares designs need not read their messages, but who looks for a bug does.
-  const causesOf = ({ causes = [] }: StoryStep) => (story.finding !== undefined || rows !== undefined ? causes : []);
+  const lanes =
+    story.copies === undefined ? drawMachines(story, excerpt, out) : drawLifelines(story, story.copies.nodes, out);
+  const causesOf = ({ causes = [] }: StoryStep) => causes.filter((cause) => excerpt.causes.includes(cause));
   for (const heading of lanes.headings) out.write(`${`${lanes.stem} `.padStart(margin.length)}${heading}\n`);
   for (const [at, step] of steps.entries()) {
+    // The other steps keep their numbers, which the page and the timeline use too.
+    if (!excerpt.steps.includes(step)) continue;
     const room = Math.max(20, out.width - margin.length - lanes.at(step).length - 2);
-    const lines = wrap(textOf(step, story, out) + nameRow(rows?.ofStep(step)), room, "  ");
+    const lines = wrapSentence(textOf(step, story, out) + nameRow(rows?.ofStep(step)), room, "  ", excerpt);
     for (const [row, line] of lines.entries()) {
       const left =
         row === 0
@@ -50,12 +77,20 @@ export function printStory(out: Terminal, story: Story, { hasTwin = false, rows 
         out.write(`${margin}${out.dim(`${lanes.below(step)}    ${line}`)}\n`);
     }
   }
-  const origin = decisiveStep(story);
-  if (origin !== undefined)
-    out.write(`  ${out.dim(out.say("story-times-from", { step: steps.indexOf(origin) + 1, time: origin.time }))}\n`);
-  for (const note of footnotesOf(story, out)) printWrapped(out, `  ${note}`, "    ", out.dim);
-  out.write("\n");
-  for (const sentence of conclusionOf(story, out, hasTwin)) printWrapped(out, `  ${sentence}`, "    ");
+}
+
+function wrapSentence(text: string, width: number, indent: string, { sentenceLines }: Excerpt): string[] {
+  const lines = wrap(text, width, indent);
+  if (lines.length <= sentenceLines) return lines;
+  return [...lines.slice(0, sentenceLines - 1), fit(`${lines[sentenceLines - 1]} …`, width).trimEnd()];
+}
+
+function describeOmissions(story: Story, excerpt: Excerpt, out: Terminal): string[] {
+  const all = selectAll(story);
+  if (excerpt.steps.length < all.steps.length)
+    return [out.say("story-note-more-steps", { shown: excerpt.steps.length, count: all.steps.length })];
+  const lacksMessages = story.finding !== undefined && excerpt.causes.length < all.causes.length;
+  return lacksMessages ? [out.say("story-note-more-messages")] : [];
 }
 
 function nameRow(row: number | undefined): string {
@@ -72,8 +107,10 @@ interface Lanes {
   below(step: StoryStep): string;
 }
 
-function drawMachines(story: Story, out: Terminal): Lanes {
-  const { machines } = story;
+function drawMachines(story: Story, excerpt: Excerpt, out: Terminal): Lanes {
+  const named = new Set(story.steps.flatMap(({ hosts }) => hosts));
+  const shown = new Set(excerpt.steps.flatMap(({ hosts }) => hosts));
+  const machines = story.machines.filter((machine) => shown.has(machine) || !named.has(machine));
   // Put each name on its own line, because the columns are too narrow for names side by side.
   const headings = machines.map((machine, at) => `${out.dim(`${"│ ".repeat(at)}┌`)} ${plainHost(story, machine)}`);
   return { stem: "", headings, at: (step) => lanesOf(step, machines), below: () => machines.map(() => "│").join(" ") };
@@ -109,16 +146,13 @@ function textOf({ message, wrong, protects }: StoryStep, story: Story, out: Term
   return `${out.render(plainMessage(story, message))}${mark === undefined ? "" : ` ${mark}`}`;
 }
 
-/** Returns the cause and the remedy. If the cause is unknown, it returns the observation and advice on how to investigate. */
-function conclusionOf(story: Story, out: Terminal, hasTwin = false): string[] {
+/** Returns the cause and the remedy. If the cause is unknown, it returns the observation. */
+function conclusionOf(story: Story, out: Terminal): string[] {
   const { steps, why, explained, safe, remedy } = story;
   const labelled = (label: MessageId, text: string): string => out.say(label) + out.colon + text;
   const sentence = out.render(plainMessage(story, why));
   const isTold = steps.some(({ message }) => out.render(message).includes(out.render(why)));
-  const seen = [
-    ...(isTold ? [] : [labelled("story-seen", sentence)]),
-    ...(hasTwin || isAllowed(story) ? [] : [out.say(story.isBuilt === true ? "story-dig-built" : "story-dig")]),
-  ];
+  const seen = isTold ? [] : [labelled("story-seen", sentence)];
   const facts = (story.facts ?? []).map((fact) => out.render(plainMessage(story, fact)));
   const cause = [...facts, ...(explained ? [labelled(safe ? "story-why-safe" : "story-why", sentence)] : seen)];
   if (remedy === undefined) return cause;

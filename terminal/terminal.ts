@@ -152,6 +152,13 @@ export function textTerminal(
   ) as Terminal & { readonly text: string };
 }
 
+/** Counts the lines that a function prints. They have the default width, so the count does not depend on the window. */
+export function countLines(language: Language, print: (out: Terminal) => void): number {
+  const out = textTerminal(language);
+  print(out);
+  return out.text.split("\n").length - 1;
+}
+
 function createTerminal(
   write: (text: string) => unknown,
   colours: boolean,

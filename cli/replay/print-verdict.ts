@@ -68,7 +68,7 @@ function printOthers(out: Terminal, count: number, others: readonly Finding[]): 
 function printLastLine(out: Terminal, verdict: Verdict, { data, fingerprint }: RunReport): void {
   // Below a line about lost writes, "holds" would read as a contradiction.
   if (verdict === "holds" && data.state === "allowed") {
-    printWrapped(out, `  ${out.say("summary-harm-unpromised", { fingerprint })}`, "    ");
+    printWrapped(out, `  ${out.say("summary-fingerprint", { fingerprint })}`, "    ");
     return;
   }
   const word = out.say(`run-is-${verdict}`);

@@ -51,6 +51,8 @@ export interface Trail {
   /** The record of copies from which `why` and `facts` were derived. */
   readonly copies?: CopyRecord;
   readonly facts?: readonly Message[];
+  /** The steps of the simulator that decided the finding, if the record of copies shows them. */
+  readonly turns?: readonly number[];
   /** The id of the claim that the story concerns, if it differs from the finding's claim. */
   readonly claim?: string | undefined;
 }

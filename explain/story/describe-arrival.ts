@@ -25,11 +25,8 @@ const MIN_LATENESS = 100 * MILLISECOND;
  */
 export function describeArrival(run: MessageFacts, arrival: StoryRecord, former?: StoryRecord, cut?: StoryRecord) {
   const { host, index, time, data } = arrival;
-  const sent = sendingOf(run, arrival);
-  const way = run.trace.records.slice(sent.index, index).filter((each) => each.data.number === data.number);
-  const age = time - sent.time;
-  const isLate = age >= MIN_LATENESS || way.some((each) => is(each, "message-delayed"));
-  const manner = way.some((each) => isHeard(each)) ? "cause-repeated" : isLate ? "cause-late" : "none";
+  const age = time - sendingOf(run, arrival).time;
+  const manner = classifyArrival(run, arrival);
   const body = run.contentOf(arrival)?.body;
   const got = storyMessage(
     "cause-got",
@@ -48,6 +45,15 @@ export function describeArrival(run: MessageFacts, arrival: StoryRecord, former?
   );
   if (decision === undefined) return told;
   return storyMessage("cause-with-decision", got.params, { got: told, decision: eventAt(decision) });
+}
+
+/** Says whether a message arrived for the second time, late, or neither. */
+export function classifyArrival(run: MessageFacts, arrival: StoryRecord): "cause-repeated" | "cause-late" | "none" {
+  const { index, time, data } = arrival;
+  const sent = sendingOf(run, arrival);
+  const way = run.trace.records.slice(sent.index, index).filter((each) => each.data.number === data.number);
+  if (way.some((each) => isHeard(each))) return "cause-repeated";
+  return time - sent.time >= MIN_LATENESS || way.some((each) => is(each, "message-delayed")) ? "cause-late" : "none";
 }
 
 export function heldBefore(run: MessageFacts, { host, index }: StoryRecord): HeldState {

@@ -51,6 +51,5 @@ export function withOnlyDisk(run: ToldRun, finding: Finding, trail: Trail): Trai
   // The picture finds the lost write by the parameters of the former cause.
   const why = storyMessage("why-only-disk", { ...trail.why?.params, host: wipe.host, wipeRecord: wipe.index });
   if (prove({ ...run, fields: [], reported: undefined }, why, wipe) === undefined) return trail;
-  // Without a record of copies, the facts say that the copies are not counted, which would contradict this cause.
-  return { ...trail, why, facts: trail.copies === undefined ? [] : (trail.facts ?? []) };
+  return { ...trail, why };
 }

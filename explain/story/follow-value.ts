@@ -3,7 +3,7 @@ import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { clueAt, endOf, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
 import { listFacts, listSenders, stateCause } from "./copies/copy-facts.ts";
-import { copyClues } from "./copies/copy-steps.ts";
+import { copyClues, listTurns } from "./copies/copy-steps.ts";
 import { exchangeOf, followCopies, type MissedWrite } from "./copies/follow-copies.ts";
 import { recordsIn, type StoryRecord } from "../facts/events.ts";
 import { ancestorsOf, includes, lineagesOf, type Lineage, type Version } from "../facts/lineage.ts";
@@ -136,17 +136,23 @@ async function explainOldRead(run: ToldRun, [read]: readonly RecordedOperation[]
   };
 }
 
-/** Explains a missed write by which nodes had a copy. If some copies are unknown, it says so and names no cause. */
+/** Explains a missed write by which nodes had a copy. If some copies are unknown, it names no cause. */
 async function countCopies(run: ToldRun, missed: MissedWrite): Promise<Trail | undefined> {
   const followed = await followCopies(run, missed);
   if (followed === undefined) return undefined;
-  if (typeof followed === "string") {
+  if (followed === "unknown") {
     const answer = exchangeOf(run, missed.read);
     const senders = answer === undefined ? [] : listSenders(run, answer);
-    return { clues: [], why: undefined, facts: [storyMessage(`copies-gap-${followed}`), ...senders] };
+    return { clues: [], why: undefined, facts: senders };
   }
   const facts = listFacts(run, followed);
-  return { clues: copyClues(run, followed), why: stateCause(followed), facts, copies: followed.record };
+  return {
+    clues: copyClues(run, followed),
+    why: stateCause(followed),
+    facts,
+    copies: followed.record,
+    turns: listTurns(followed),
+  };
 }
 
 /** Returns the operations of a finding as they are. */

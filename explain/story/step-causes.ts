@@ -6,7 +6,7 @@ import { exchangeBehind, requestOf, sendingOf, type Exchange } from "../facts/ex
 import { isTakeover } from "../facts/leaders.ts";
 import { isKeepAlive, isService } from "../wording/message-name.ts";
 import { Weight, type Clue } from "./clues.ts";
-import { describeArrival, describeState } from "./describe-arrival.ts";
+import { classifyArrival, describeArrival, describeState } from "./describe-arrival.ts";
 import type { StepCause, StoryStep } from "./story.ts";
 import type { ToldRun } from "./told-run.ts";
 import { isRead } from "../contents/shown-operations.ts";
@@ -25,17 +25,24 @@ const MAX_CAUSES = 14;
  * Returns the messages that led to a clue, if it shows an act of a node.
  *
  * @param told the more important steps
+ * @param turns the events that decided the finding. By default, it is the most important step that a message set off.
  */
-export function listCauses(run: Run, clue: Clue, told: readonly StoryStep[]): StepCause[] {
-  if (told.flatMap(({ causes = [] }) => causes).length >= MAX_CAUSES) return [];
+export function listCauses(run: Run, clue: Clue, told: readonly StoryStep[], turns?: readonly number[]): StepCause[] {
+  const listed = told.flatMap(({ causes = [] }) => causes);
+  const isTurn = turns?.includes((clue.observed ?? clue.record).event) ?? !listed.some((each) => each.isDecisive);
+  if (listed.length >= MAX_CAUSES) return [];
   const arrivals = [...new Set(findArrivals(run, clue))].sort((one, other) => one.index - other.index);
   const cut = clue.act && chainBehind(run.trace, clue.act, isHeard).find((each) => is(each, "log-shortened"));
+  const decisive = arrivals.length === 0 ? [] : findDecisive(run, clue, isTurn);
   const causes = arrivals.map((arrival, at) => {
-    const former = arrivals.slice(0, at).findLast(({ host }) => host === arrival.host);
+    const isDecisive = decisive.includes(arrival);
+    // A decisive message may be printed alone, so it gives the whole state of its receiver.
+    const former = isDecisive ? undefined : arrivals.slice(0, at).findLast(({ host }) => host === arrival.host);
     return {
       record: arrival.index,
       sent: sendingOf(run, arrival).index,
       message: describeArrival(run, arrival, former, arrival === arrivals.at(-1) ? cut : undefined),
+      ...(isDecisive && { isDecisive }),
     };
   });
   // The step itself says what its client asked for.
@@ -46,6 +53,18 @@ export function listCauses(run: Run, clue: Clue, told: readonly StoryStep[]): St
     ({ time, causes: [known] = [] }) => time === clue.record.time && known?.record === causes[0]?.record,
   );
   return isTold ? [] : causes;
+}
+
+/**
+ * Returns the message that set off a turn of the story, and the request that it answers. Before any other step, that
+ * message is suspect only if it came late or twice.
+ */
+function findDecisive(run: Run, { record, act }: Clue, isTurn: boolean): StoryRecord[] {
+  const exchange = act === undefined && is(record, ...ENDS) ? exchangeBehind(run, record) : undefined;
+  const trigger = arrivalBehind(run.trace, act ?? exchange?.reply ?? record);
+  if (trigger === undefined) return [];
+  if (!isTurn) return classifyArrival(run, trigger) === "none" ? [] : [trigger];
+  return [trigger, requestBehind(run, trigger) ?? []].flat();
 }
 
 function findArrivals(run: Run, { record, weight, act, host }: Clue): StoryRecord[] {

@@ -1,6 +1,6 @@
 import { storedDescriber } from "../../runs/describe-stored.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
-import { builtFileOf, isSlowProgram } from "../../runs/program-run.ts";
+import { isSlowProgram } from "../../runs/program-run.ts";
 import { runPlanOn, type RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
@@ -54,8 +54,7 @@ export async function storyOfRun(
   const story = await tell(run, traced, chosen, runner);
   if (story === undefined) return undefined;
   const hazard = HAZARDS.find(({ column }) => column.name === traced.plan.scenario);
-  const isBuilt = builtFileOf(traced.topology) !== undefined;
-  return { ...addOwnFiles(run, story, hazard?.id), names: plainNamesOf(story, run), ...(isBuilt && { isBuilt }) };
+  return { ...addOwnFiles(run, story, hazard?.id), names: plainNamesOf(story, run) };
 }
 
 async function tell(

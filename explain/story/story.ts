@@ -26,6 +26,8 @@ export interface StepCause {
   readonly sent: number;
   /** Gives its fields, and the receiver's state before it arrived. */
   readonly message: Message;
+  /** Present if it set off a step that decided the finding. A plain replay prints only such messages. */
+  readonly isDecisive?: true;
 }
 
 /** One thing that happened in a story. */
@@ -41,6 +43,8 @@ export interface StoryStep {
   readonly message: Message;
   /** Whether this is the step in which the finding or the harm shows, also if the mode allows that harm. */
   readonly wrong: boolean;
+  /** Its place in the order of importance, from 0. A terminal that lacks room leaves out the highest ranks. */
+  readonly rank?: number;
   /** Present in the step of a safe run in which the design protects the data. */
   readonly protects?: true;
   /** The indexes of the records that prove it; by default, its own. */
@@ -112,7 +116,7 @@ export interface Story {
   };
   /** The copies of the write that was lost, missed or protected, if they are all known. */
   readonly copies?: CopyRecord | undefined;
-  /** What stands between the steps and `why`: the count of the copies, or why there is none. */
+  /** What stands between the steps and `why`, such as the count of the copies. */
   readonly facts?: readonly Message[] | undefined;
   /** Present if the plan also has the finding when no node gets the new build of a server. */
   readonly build?: "old";
@@ -122,8 +126,6 @@ export interface Story {
   /** The features that programs asked for and did not get, if the story is about a finding or a harm. Default none. */
   readonly refused?: readonly string[];
   readonly names?: readonly PlainName[];
-  /** Present if the design runs a compiled file. No commit holds that, so `--against HEAD` cannot help. */
-  readonly isBuilt?: true;
 }
 
 /** A setting that was drawn for a run. The name of an option of the engine begins with "engine.". */

@@ -252,13 +252,16 @@ function compose(sources: Sources, trail: Trail, maxSteps = MAX_FOLLOWED): Body 
       clue.observed && clue.host !== undefined
         ? recordsIn(sources, time, time).findLast((each) => each.event === event)
         : undefined;
-    const causes = listCauses(sources, clue, steps).filter(({ message }) => proven(message, record) !== undefined);
+    const causes = listCauses(sources, clue, steps, trail.turns).filter(
+      ({ message }) => proven(message, record) !== undefined,
+    );
     steps.push({
       record: (last ?? record).index,
       time: clue.time ?? time,
       event,
       hosts,
       wrong,
+      rank: steps.length,
       ...found,
       ...(protects && { protects }),
       ...(causes.length > 0 && { causes }),

@@ -14,13 +14,17 @@ export function nameWrite({ key, value }: CopyRecord): Message["params"] {
   return { key, value: value ?? NOTHING, missed: storyMessage(value === null ? "deletion" : "assignment").id };
 }
 
+export function isSyncedByMost(record: CopyRecord, event: number): boolean {
+  const synced = record.nodes.filter((node) => copyAt(record, node, event).copy === "synced");
+  return 2 * synced.length > record.nodes.length;
+}
+
 export function stateCause(followed: FollowedCopies): Message {
   const { record, write, witness, promise, takeovers } = followed;
   const why = describeLack(followed);
-  const synced = record.nodes.filter((node) => copyAt(record, node, promise.reply.event).copy === "synced");
   // If most nodes had synced the write, it may have been committed, and a later leader is to blame for missing it.
   const isCommitted =
-    2 * synced.length > record.nodes.length && takeovers.some(({ index }) => index > promise.reply.index);
+    isSyncedByMost(record, promise.reply.event) && takeovers.some(({ index }) => index > promise.reply.index);
   const isEarly = witness !== undefined && witness.completed < write.completed && !isCommitted;
   return isEarly ? storyMessage("why-shown-early", { ...why.params, host: promise.node }, { why }) : why;
 }
@@ -106,12 +110,7 @@ function listFactsOfRun(run: ToldRun, followed: FollowedCopies): Message[] {
     facts.push(storyMessage(id, { host, successor: latest.host, age: reply.time - latest.time }));
   }
   const isLost = record.changes.some(({ lostBy, event }) => lostBy !== undefined && event > promise.reply.event);
-  if (takeover === undefined) return isLost ? facts : [...facts, ...listSenders(run, answer)];
-  const lacking = states.filter(({ copy }) => copy === "none" || copy === "unsynced").map(({ host }) => host);
-  const isLater = takeover.index > promise.reply.index && !resumesEpoch(takeover, takeovers);
-  if (witness === undefined && isLater && 2 * lacking.length > states.length)
-    facts.push(storyMessage("copies-no-majority", { host: promise.node, lacking: lacking.join(", ") }));
-  return facts;
+  return isLost || takeover !== undefined ? facts : [...facts, ...listSenders(run, answer)];
 }
 
 /** Says why a write that the final read lacked is not called lost, or is called lost although a node has a copy. */

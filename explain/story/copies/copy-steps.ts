@@ -9,7 +9,7 @@ import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { resumesEpoch } from "../../facts/leaders.ts";
 import { findStoppedMessages, stoppedClue } from "../stopped-messages.ts";
 import type { ToldRun } from "../told-run.ts";
-import { nameWrite } from "./copy-facts.ts";
+import { isSyncedByMost, nameWrite } from "./copy-facts.ts";
 import type { FollowedCopies } from "./follow-copies.ts";
 
 /** The changes in which a node itself gives up its copy. */
@@ -77,6 +77,19 @@ export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
           record,
         )),
   ];
+}
+
+/**
+ * Returns the events that decided the fate of the write: an acknowledgement before most nodes had synced it, each loss
+ * of a copy up to the takeover or answer that lacked it, and that takeover or answer.
+ */
+export function listTurns({ record, promise, answer, takeover }: FollowedCopies): number[] {
+  const last = (takeover ?? answer.end).event;
+  // A node may take over without a write that has not been acknowledged yet.
+  if (last < promise.reply.event) return [promise.end.event];
+  const losses = record.changes.filter(({ lostBy, event }) => lostBy !== undefined && event < last);
+  const early = isSyncedByMost(record, promise.reply.event) ? [] : [promise.end];
+  return [...[...early, ...losses].map(({ event }) => event), last];
 }
 
 /** Returns the rare decisions that led to some steps. */

@@ -7,7 +7,7 @@ import { exchangeBehind, type Exchange } from "../../facts/exchanges.ts";
 import { resumesOldEpoch, takeoversIn } from "../../facts/leaders.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import type { ToldRun } from "../told-run.ts";
-import { findGap, recordWrite, writesUntil, type CopyGap } from "./record-write.ts";
+import { hasUnknownCopies, recordWrite, writesUntil } from "./record-write.ts";
 
 /** A read lacks a write that was acknowledged, or that an earlier read, the witness, had returned. */
 export interface MissedWrite {
@@ -33,11 +33,10 @@ export interface FollowedCopies extends MissedWrite {
 /**
  * Records the copies of a missed write. Returns undefined if counting them for each node would not explain the read.
  */
-export async function followCopies(run: ToldRun, missed: MissedWrite): Promise<FollowedCopies | CopyGap | undefined> {
+export async function followCopies(run: ToldRun, missed: MissedWrite): Promise<FollowedCopies | "unknown" | undefined> {
   const { read, write } = missed;
   if (write.key === undefined || writtenBy(write) === undefined || write.by === "preparation") return undefined;
-  const gap = findGap(run, write);
-  if (gap !== undefined) return gap;
+  if (hasUnknownCopies(run, write)) return "unknown";
   const witness = write.outcome === "ok" && write.completed <= read.invoked ? undefined : missed.witness;
   const promise = exchangeOf(run, witness ?? write);
   const answer = exchangeOf(run, read);

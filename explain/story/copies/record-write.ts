@@ -7,9 +7,6 @@ import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import type { ToldRun } from "../told-run.ts";
 
-/** Why the copies of a value are not known. */
-export type CopyGap = "program" | "service" | "elsewhere";
-
 /** The copies of a write, with the stores of its group and the links that were cut. */
 export interface RecordedWrite extends Pick<Insides, "stores" | "cuts"> {
   readonly record: CopyRecord;
@@ -25,14 +22,13 @@ export interface CopyScope {
   readonly group?: number | undefined;
 }
 
-/** Returns a reason against counting the copies that the trace alone shows. */
-export function findGap({ isCompiled, trace }: ToldRun, write: RecordedOperation): CopyGap | undefined {
-  if (isCompiled) return "program";
+/** Whether the trace alone shows that some copies are not recorded: those of a program, or of a user's service. */
+export function hasUnknownCopies({ isCompiled, trace }: ToldRun, write: RecordedOperation): boolean {
+  if (isCompiled) return true;
   const value = writtenBy(write);
-  const isInService = trace.records.some(
+  return trace.records.some(
     (each) => is(each, "key-stored") && each.data.database === undefined && each.data.value === value,
   );
-  return isInService ? "service" : undefined;
 }
 
 /** Finds the copies of a write. Returns undefined if they cannot be counted for each node. */
@@ -40,7 +36,7 @@ export async function recordWrite(
   run: ToldRun,
   write: RecordedOperation,
   scope: CopyScope,
-): Promise<RecordedWrite | "elsewhere" | undefined> {
+): Promise<RecordedWrite | "unknown" | undefined> {
   const { key } = write;
   const { end } = scope;
   const value = writtenBy(write);
@@ -60,7 +56,7 @@ export async function recordWrite(
   const { records, insides } = await run.sampledUntil(end.event);
   const { changes, stores, hasGap } = findCopies({ records, insides }, { key, value, group, isUnique }, end.event);
   if (hasGap || (stores.length === 0 && insides.stores.length > 0)) return undefined;
-  if (!showsValues(run, insides, end.time) || (!isUnique && !changes.some(hasCopy))) return "elsewhere";
+  if (!showsValues(run, insides, end.time) || (!isUnique && !changes.some(hasCopy))) return "unknown";
   const hosts = [...scope.hosts, ...stores.map(({ host }) => host)];
   const nodes = run.machines.nodes.filter((node) => hosts.includes(node));
   return { record: { key, value, changes, nodes }, stores, cuts: insides.cuts, group };

@@ -5,7 +5,7 @@ import { copyAt, hasCopy, type CopyChange, type CopyRecord } from "../../facts/c
 import { isOutage } from "../../facts/outages.ts";
 import { faultClues, storyMessage, Weight, type Clue } from "../clues.ts";
 import { describeChange } from "../copies/copy-steps.ts";
-import { findGap, recordWrite, type CopyScope, type RecordedWrite } from "../copies/record-write.ts";
+import { hasUnknownCopies, recordWrite, type CopyScope, type RecordedWrite } from "../copies/record-write.ts";
 import type { SafeRun } from "./protection.ts";
 
 /** A record may repeat the run from its start. Beyond this many events, a run without harm is not worth that wait. */
@@ -17,7 +17,7 @@ export async function recordSafeWrite(
   write: RecordedOperation,
   scope: CopyScope,
 ): Promise<RecordedWrite | undefined> {
-  if (scope.end.event > MAX_EVENTS || findGap(run, write) !== undefined) return undefined;
+  if (scope.end.event > MAX_EVENTS || hasUnknownCopies(run, write)) return undefined;
   if (run.lineageOf({ space: "register", key: write.key ?? "" }).isShared) return undefined;
   const recorded = await recordWrite(run, write, scope);
   return typeof recorded === "object" ? recorded : undefined;

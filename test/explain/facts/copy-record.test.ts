@@ -65,7 +65,6 @@ test("no node is said to lack a value that a service stores", async () => {
   const design = register("./slatedb.ts", slateDb("collected"));
   const { story, text } = await firstTold(plansOf("hazard-partition", design), { kind: "lost-write" });
   expect(story.copies).toBeUndefined();
-  expect(text).toContain("The copies are not counted: the value is in a service");
   expect(text).not.toContain("without");
 });
 
@@ -102,19 +101,6 @@ test.each([
     answer: { node: "b", arrival: { event: 6 } },
   };
   expect(render(stateCause(followed as FollowedCopies))).toContain(cause);
-});
-
-test("an acknowledgement without a synced copy on most nodes is pointed out before a takeover", () => {
-  const followed: unknown = {
-    record: { key: "x", value: "1", nodes: ["a", "b", "c"], changes: [{ host: "a", event: 2, copy: "synced" }] },
-    promise: { node: "a", reply: { event: 3, index: 0 } },
-    takeover: { host: "c", event: 6, time: 6, index: 2, data: {} },
-    answer: { node: "c" },
-    read: {},
-    takeovers: [],
-  };
-  const facts = listFacts({} as ToldRun, followed as FollowedCopies);
-  expect(render(facts.at(-1))).toBe("a acknowledged it while b, c had no synced copy.");
 });
 
 test.each([

@@ -190,7 +190,7 @@ function expectLastLossTold(story: Story, text: string): void {
 /** Checks the length of any story, and what it says about copies. Returns whether it was compared with the disks. */
 export async function checkStory(story: Story, run: Run): Promise<boolean> {
   const out = textTerminal();
-  printStory(out, { ...story, steps: story.steps.map((step) => ({ ...step, causes: [] })) });
+  printStory(out, { ...story, steps: story.steps.map((step) => ({ ...step, causes: [] })) }, { maxLines: Infinity });
   expect(story.steps.flatMap(({ causes = [] }) => causes).length).toBeLessThanOrEqual(20);
   const text = `${run.plan.scenario}, seed ${run.plan.seed}:${out.text}`;
   expect.soft(out.text.trim().split("\n").length, text).toBeLessThanOrEqual(34);

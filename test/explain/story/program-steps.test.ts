@@ -83,7 +83,6 @@ test.each([false, true])("an answer is said to precede a sync only if it does (s
   expect(story).toMatch(/\/data\/\w+ has \d+ of its \d+ bytes zeroed, garbled or cut off/);
   expect(story).not.toMatch(/first sent to|sent now/);
   expect(story).not.toMatch(/applied|stored/);
-  expect(story).toContain("The copies of the write are not counted");
 });
 
 test("after a redirect, a story names the node that answered, and quotes its log", async () => {

@@ -161,10 +161,9 @@ test("a client's lost message is not shown beside a partition that cuts only ser
   expect(text).not.toContain("the link is cut");
 });
 
-test("the loss of the only disk is not said to be uncounted, even if its files have an unknown format", async () => {
+test("the loss of the only disk is named as the cause, even if its files have an unknown format", async () => {
   const run = await firstRun(plainPlansOf("primary-disk-lost", "single"), { kind: "lost-writes" });
   const compiled = { ...toldRunOf(run, { drain: new NodeDrain(), searchEvents: 0 }), isCompiled: true };
   const text = textOf(await tellFinding(compiled, run.finding, run.report.data.harms[0], false));
   expect(text).toContain("only one durable copy");
-  expect(text).not.toContain("The copies are not counted");
 });

@@ -3,10 +3,14 @@ import { expect } from "vitest";
 import { caseSubject, planSubject } from "../../../cli/inputs/read-case.ts";
 import { describePlan } from "../../../cli/replay/describe-plan.ts";
 import { mainFinding } from "../../../cli/replay/main-finding.ts";
+import { printResult } from "../../../cli/replay/print-result.ts";
 import type { Subject } from "../../../cli/replay/replay-plan.ts";
 import { chooseEvents, printEvents, rowsOfStory, selectEvents } from "../../../cli/replay/show-events.ts";
 import { RunRecorder } from "../../../explain/facts/run-recorder.ts";
-import { storyOfRun } from "../../../explain/story/story-of-run.ts";
+import { storyOfRun, type TracedRun } from "../../../explain/story/story-of-run.ts";
+import type { Story } from "../../../explain/story/story.ts";
+import type { Language } from "../../../messages/render.ts";
+import type { Finding } from "../../../runs/scenario.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { findShown, parseCase } from "../../../runs/plans/case.ts";
 import { lanesOf } from "../../../runs/plans/machine-names.ts";
@@ -20,8 +24,9 @@ import type { Topology } from "../../../topologies/topology.ts";
 import { expectTrueTo } from "../story/told.ts";
 
 /**
- * Returns the sequence and the story that `replay FILE --messages` prints, and the story in Chinese. It leaves out the
- * build, the fingerprint and the lines of a design's source, because they change although the run is told as before.
+ * Returns the sequence and the story that `replay FILE --messages` prints, and the story of a plain replay in Chinese. It
+ * leaves out the build, the verdict and the lines of a design's source, because they change although the run is told as
+ * before.
  *
  * @param design replaces the design that the file names
  */
@@ -36,21 +41,34 @@ export async function transcribe(file: string, design?: Topology): Promise<strin
   if (shows !== undefined)
     expect(findShown(report.findings, shows), `${file} no longer shows its finding; save it again`).toBeDefined();
   const traced = { topology, plan, report, trace };
-  const story = await storyOfRun(traced, mainFinding(report, subject, undefined), { drain });
+  const finding = mainFinding(report, subject, undefined);
+  const story = await storyOfRun(traced, finding, { drain });
   await expectTrueTo(story, traced);
 
-  const out = textTerminal("en");
-  out.write(`${plan.scenario} · ${plan.topology}\n`);
-  printWrapped(out, describePlan(plan, lanesOf(topology, plan), out), "  ");
+  const out = startReplay(traced, "en");
   const source = { ...trace.recordingOf(report), story };
   const shown = selectEvents(chooseEvents({ messages: true }), source);
   expect(shown.sequence.rows.length).toBeLessThanOrEqual(40);
   printEvents(out, shown);
   printStory(out, story, { rows: rowsOfStory(shown) });
   if (story.omitted.length > 0) out.write(`\nLeft out for lack of proof: ${story.omitted.join(", ")}\n`);
-  const chinese = textTerminal("zh-CN");
-  printStory(chinese, story);
-  return out.text + chinese.text;
+  const plain = [replayPlainly(traced, story, finding, "en"), replayPlainly(traced, story, finding, "zh-CN")];
+  for (const replay of plain) expect(replay.trimEnd().split("\n").length, replay).toBeLessThanOrEqual(40);
+  return `${out.text}\n${plain[1].split("\n\n").slice(1, -1).join("\n\n")}\n`;
+}
+
+function startReplay({ plan, topology }: TracedRun, language: Language) {
+  const out = textTerminal(language);
+  out.write(`${plan.scenario} · ${plan.topology}\n`);
+  printWrapped(out, describePlan(plan, lanesOf(topology, plan), out), "  ");
+  return out;
+}
+
+function replayPlainly(traced: TracedRun, story: Story, finding: Finding | undefined, language: Language): string {
+  const out = startReplay(traced, language);
+  const linesAbove = out.text.split("\n").length - 1;
+  printResult(out, story, traced.report, { linesAbove, finding, isCase: false, verbose: false });
+  return out.text;
 }
 
 /** A case must show a broken promise, so a safe run and an allowed harm are saved as bare plans. */

@@ -1,0 +1,49 @@
+import { expect, test } from "vitest";
+import { storyMessage } from "../../explain/story/clues.ts";
+import type { Story, StoryStep } from "../../explain/story/story.ts";
+import { printStory } from "../../terminal/print-story.ts";
+import { textTerminal } from "../../terminal/terminal.ts";
+
+const said = (text: string) => storyMessage("host", { host: text });
+
+function createStep(rank: number, text = `rank ${rank}`): StoryStep {
+  return { record: 0, time: 0, hosts: [`client-${rank}`], message: said(text), wrong: rank === 0, rank };
+}
+
+function print(steps: StoryStep[], options: Parameters<typeof printStory>[2]): string {
+  const story: Partial<Story> = {
+    finding: "lost-write",
+    title: said("title"),
+    steps,
+    why: said("the cause"),
+    explained: true,
+    machines: steps.flatMap(({ hosts }) => hosts),
+  };
+  const out = textTerminal();
+  printStory(out, story as Story, options);
+  expect(out.text.split("\n").length - 1).toBeLessThanOrEqual(options.maxLines ?? Infinity);
+  return out.text;
+}
+
+test("a story that is too long keeps its most important steps under their own numbers, and says so", () => {
+  const steps = [1, 4, 3, 2, 0].map((rank) => createStep(rank));
+  const text = print(steps, { maxLines: 13 });
+  expect([...text.matchAll(/^ +(\d) .* rank/gm)].map(([, number]) => number)).toEqual(["1", "4", "5"]);
+  expect(text).toContain("These are 3 of 5 steps");
+  expect(text).toContain("Why: the cause");
+});
+
+test("a very long sentence is cut before any step is left out", () => {
+  expect(print([createStep(1), createStep(0, "word ".repeat(2_000))], { maxLines: 20 })).toMatch(/rank 1[^]*…/);
+});
+
+test("a message that did not decide the finding is printed only beside the rows, even if there is room", () => {
+  const causes: StoryStep["causes"] = [
+    { record: 1, sent: 0, message: said("heartbeat") },
+    { record: 2, sent: 0, message: said("vote"), isDecisive: true },
+  ];
+  const steps = [{ ...createStep(0), causes }];
+  expect(print(steps, {}).match(/← \w+/g)).toEqual(["← vote"]);
+  const rows = { ofStep: () => 3, ofCause: () => undefined };
+  expect(print(steps, { rows }).match(/← \w+/g)).toEqual(["← heartbeat", "← vote"]);
+});
