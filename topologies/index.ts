@@ -36,6 +36,7 @@ export type { RecoveryMode } from "../engine/recovery.ts";
 export type { Version } from "../engine/version/version.ts";
 export type { Clock, Timer } from "../host/clock.ts";
 export { Codec, CodecError } from "../host/codec.ts";
+export type { DiskImageEntry } from "../host/disk-image.ts";
 export {
   type FileHandle,
   type FileLock,

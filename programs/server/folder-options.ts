@@ -13,6 +13,11 @@ export interface FolderOptions {
    * for a folder of your project, so that a run does not depend on where the project lies.
    */
   readonly hostFolders?: readonly (string | URL | { readonly path: string | URL; readonly at: string })[];
+  /**
+   * A real folder whose content is durable on each new disk, or such a folder for some nodes, by their ids. A node changes
+   * only its own copy. A disk that replaces a lost one has this content again.
+   */
+  readonly diskImage?: string | URL | Readonly<Record<string, string | URL>>;
 }
 
 /** The simulated machine has files of its own there. */
@@ -31,7 +36,21 @@ export const FOLDER_RULES = {
     v.array(v.union([realPath, v.strictObject({ path: realPath, at: v.pipe(v.string(), v.startsWith("/")) })])),
     'a list of paths, file URLs, or objects such as { path: "plugins", at: "/opt/plugins" }',
   ],
+  diskImage: [
+    v.union([
+      realPath,
+      v.pipe(
+        v.custom((given) => !Array.isArray(given) && !isPath(given)),
+        v.record(v.string(), realPath),
+      ),
+    ]),
+    'the path or file URL of a folder, or an object with one for some nodes, such as { n0: "images/primary" }',
+  ],
 } as const;
+
+export function isPath(given: unknown): given is string | URL {
+  return typeof given === "string" || given instanceof URL;
+}
 
 export function toRealPath(file: string | URL): string {
   return resolve(String(file).startsWith("file:") ? fileURLToPath(file) : String(file));
@@ -42,9 +61,8 @@ export function toHostFolders(options: FolderOptions & { readonly mountPoint?: s
   const { hostFolders = [], mountPoint = "/data" } = options;
   const taken = mountPoint === "/" ? RESERVED : [...RESERVED, mountPoint];
   return hostFolders.map((given) => {
-    const isPlain = typeof given === "string" || given instanceof URL;
-    const path = toRealPath(isPlain ? given : given.path);
-    const at = isPlain ? path : posix.resolve(given.at);
+    const path = toRealPath(isPath(given) ? given : given.path);
+    const at = isPath(given) ? path : posix.resolve(given.at);
     const folder = taken.find((each) => isWithin(at, each) || isWithin(each, at));
     if (folder !== undefined) throw new MessageError(text("folder-overlaps", { at, folder }));
     return { path, at };

@@ -18,8 +18,9 @@ import type {
   SharedMount,
 } from "../../topologies/topology.ts";
 import type { Program } from "../program.ts";
+import { DiskImages } from "./disk-images.ts";
 import type { GracefulStop } from "./graceful-stop.ts";
-import { FOLDER_RULES, type FolderOptions } from "./folder-options.ts";
+import { FOLDER_RULES, isPath, type FolderOptions } from "./folder-options.ts";
 import { CLIENT_ID } from "./maelstrom/protocol.ts";
 import type { ClusterSettings } from "./program-cluster.ts";
 import { RunPrograms, type OtherPrograms } from "./run-programs.ts";
@@ -120,7 +121,8 @@ export function createProgramDesign(
 ): Design {
   const { nodes, disk = "local", mount = {}, mountPoint = "/data", clients = "any", oldBuild, ...rest } = options;
   // The programs were loaded with their host folders.
-  const { hostFolders: _, ...fields } = rest;
+  const { hostFolders: _, diskImage, ...fields } = rest;
+  const images = new DiskImages(diskImage);
   const { path, hash, libraries, modules = [], isScript = false } = program;
   const name = basename(path);
   const current = [program, ...(others.ofNodes?.values() ?? [])];
@@ -176,7 +178,8 @@ export function createProgramDesign(
       path,
       hash,
       libraries,
-      hashFolders: () => combineHashes(all.flatMap((each) => each.hashFolders?.() ?? [])),
+      hashFolders: () => combineHashes([...all.flatMap((each) => each.hashFolders?.() ?? []), ...images.hash()]),
+      findDiskImage: (ofDisk) => images.find(ofDisk),
       modules,
       mountPoint,
       interleaves: all.some(({ interleaves }) => interleaves),
@@ -239,6 +242,19 @@ export function nameNodes(nodes: number | readonly string[]): readonly string[] 
   return typeof nodes === "object" ? nodes : Array.from({ length: nodes }, (_, index) => `n${index}`);
 }
 
+/** @throws TypeError if an option names a node that the design lacks */
+export function checkNodeNames(
+  where: string,
+  option: string,
+  named: readonly string[],
+  nodes: number | readonly string[],
+): void {
+  const ids = nameNodes(nodes);
+  const stranger = named.find((id) => !ids.includes(id));
+  if (stranger !== undefined)
+    throw new TypeError(`${where}: '${option}' names ${JSON.stringify(stranger)}, but the nodes are ${ids.join(", ")}`);
+}
+
 /** @throws TypeError that names the function `where`, the option, and what it must be */
 export function checkOptions<Options extends CompiledOptions>(
   where: string,
@@ -262,10 +278,12 @@ export function checkOptions<Options extends CompiledOptions>(
   }
   if (typeof options.clients === "object") {
     if (options.nodes === undefined) throw new TypeError(`${where}: a list in 'clients' needs 'nodes'`);
-    const ids = nameNodes(options.nodes);
-    const stranger = options.clients.find((id) => !ids.includes(id));
-    if (stranger !== undefined)
-      throw new TypeError(`${where}: 'clients' names ${JSON.stringify(stranger)}, but the nodes are ${ids.join(", ")}`);
+    checkNodeNames(where, "clients", options.clients, options.nodes);
+  }
+  if (options.diskImage !== undefined && !isPath(options.diskImage)) {
+    if (options.disk === "shared") throw new TypeError(`${where}: 'diskImage' must be one folder for a shared disk`);
+    if (options.nodes === undefined) throw new TypeError(`${where}: a 'diskImage' for single nodes needs 'nodes'`);
+    checkNodeNames(where, "diskImage", Object.keys(options.diskImage), options.nodes);
   }
   if (options.mount === undefined) return;
   if (options.disk !== "shared") throw new TypeError(`${where}: 'mount' needs disk: "shared"`);

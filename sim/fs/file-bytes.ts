@@ -20,6 +20,16 @@ export class FileBytes {
     return bytes;
   }
 
+  /** Uses the array itself until the first write, and never changes it. */
+  static share(content: Uint8Array): FileBytes {
+    const bytes = new FileBytes();
+    bytes.content = content;
+    bytes.length = content.length;
+    bytes.stored = content.length;
+    bytes.shared = true;
+    return bytes;
+  }
+
   /** Returns a new file with the first `length` bytes of this one. */
   copy(length: number): FileBytes {
     const copied = new FileBytes();

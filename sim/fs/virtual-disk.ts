@@ -5,6 +5,7 @@
  *
  * Nodes reach the disk through `local-file-system.ts`. `disk-faults.ts` injects errors.
  */
+import type { DiskImageEntry } from "../../host/disk-image.ts";
 import type { FileSystem, Watcher, WatchEvent } from "../../host/file-system.ts";
 import { SECOND } from "../../host/time.ts";
 import type { RandomStream } from "../../host/random.ts";
@@ -21,6 +22,7 @@ import { DiskCounters } from "./disk-counters.ts";
 import { traceDisk, type DiskEvent } from "./disk-events.ts";
 import type { DiskCall } from "./disk-fault.ts";
 import { DiskFaults } from "./disk-faults.ts";
+import { writeImage } from "./disk-image.ts";
 import { NVME, type DiskProfile } from "./disk-profile.ts";
 import type { DirectoryInode } from "./inode.ts";
 import { LocalFileSystem } from "./local-file-system.ts";
@@ -52,6 +54,8 @@ export interface VirtualDiskOptions {
   readonly writeBack?: WriteBackOptions;
   /** Holds unsynced data. Disks whose volumes are copied from each other must share one pool. Default: a new pool. */
   readonly slabs?: SlabPool;
+  /** What the disk has at the start, and again after it was wiped. Default: nothing. */
+  readonly image?: readonly DiskImageEntry[] | undefined;
 }
 
 const GIBIBYTE = 1024 ** 3;
@@ -243,7 +247,8 @@ export class VirtualDisk implements MountableDisk {
   }
 
   private format(): Volume {
-    return this.attach(new Volume(this.kernel, volumeOptions(this.options), this.options.slabs));
+    const { kernel, options } = this;
+    return this.attach(writeImage(new Volume(kernel, volumeOptions(options), options.slabs), options.image));
   }
 
   private attach(volume: Volume): Volume {

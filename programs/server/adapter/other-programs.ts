@@ -4,7 +4,7 @@ import { MessageError, text } from "../../../terminal/usage-error.ts";
 import type { Program } from "../../program.ts";
 import { toHostFolders } from "../folder-options.ts";
 import { loadProgram } from "../load-program.ts";
-import { nameNodes } from "../program-design.ts";
+import { checkNodeNames, nameNodes } from "../program-design.ts";
 import type { OtherPrograms } from "../run-programs.ts";
 import type { StartOptions } from "./adapter.ts";
 
@@ -43,13 +43,8 @@ function checkCombination({ nodes, programs = {}, upgradeFrom, rollback }: Start
   const named = Object.keys(programs);
   if (named.length === 0) return;
   if (nodes === undefined) throw new TypeError("serverDesign: 'programs' needs 'nodes'");
-  const ids = nameNodes(nodes);
-  const stranger = named.find((id) => !ids.includes(id));
-  if (stranger !== undefined)
-    throw new TypeError(
-      `serverDesign: 'programs' names ${JSON.stringify(stranger)}, but the nodes are ${ids.join(", ")}`,
-    );
-  if (named.length === ids.length)
+  checkNodeNames("serverDesign", "programs", named, nodes);
+  if (named.length === nameNodes(nodes).length)
     throw new TypeError("serverDesign: 'programs' names every node; leave out those that run the first argument");
 }
 

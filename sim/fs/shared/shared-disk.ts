@@ -22,6 +22,7 @@ import { DeviceQueue } from "../device-queue.ts";
 import { DiskCounters } from "../disk-counters.ts";
 import { traceDisk, type DiskEvent } from "../disk-events.ts";
 import { DiskFaults } from "../disk-faults.ts";
+import { writeImage } from "../disk-image.ts";
 import { NETWORK, NVME } from "../disk-profile.ts";
 import { Media } from "../media.ts";
 import { changedNames, filesByPath } from "../path-of.ts";
@@ -136,7 +137,7 @@ export class SharedDisk implements MountableDisk {
     this.media = new Media(() => this.volume, kernel.random(`disk/${name}/media`), report);
     this.gate = new StallGate(kernel);
     this.crashRandom = kernel.random(`disk/${name}/crash`);
-    this.volume = new Volume(kernel, volumeOptions(options));
+    this.volume = writeImage(new Volume(kernel, volumeOptions(options)), options.image);
     const writeBack = options.writeBack ?? DEFAULT_WRITE_BACK;
     const { volume, queue, counters, faults, gate } = this;
     new WriteBack(kernel, volume, queue, gate, faults, writeBack, kernel.random(`disk/${name}/write-back`));
