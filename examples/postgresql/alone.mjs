@@ -1,0 +1,36 @@
+// Debian's PostgreSQL on one node. Run make-images.sh first. README.md explains the exceptions.
+import { serverDesign } from "faultline/server";
+import { COMMON_FAULTS, tolerates } from "faultline/topologies";
+
+export const POSTGRES = "/usr/lib/postgresql/15/bin/postgres";
+
+/** What all designs in this folder share. @satisfies {import("faultline/server").ServerOptions} */
+export const options = {
+  port: 5432,
+  args: ["-D", "/data"],
+  // PostgreSQL finds its other files from its own path, so the executable is among them.
+  hostFolders: [POSTGRES, "/usr/lib/postgresql/15/lib/libpqwalreceiver.so", "/usr/share/postgresql/15/timezonesets"],
+  diskImage: new URL("./images/primary", import.meta.url),
+  // With SIGTERM, PostgreSQL would wait for its clients. Its packages stop it with this signal.
+  gracefulStop: { signal: "SIGINT" },
+  // A crash can leave this file empty, and PostgreSQL then refuses to start.
+  removeAtStart: ["postmaster.pid"],
+  // PostgreSQL takes a short write for a full disk, and ends. TCP hides duplicates from every server.
+  faultModel: tolerates(...COMMON_FAULTS.filter((kind) => kind !== "short-transfer" && kind !== "duplication")),
+
+  async read({ key }, { postgres }) {
+    const { error, rows } = await postgres`select v from kv where k = ${key}`;
+    return error === undefined ? { ok: true, value: rows[0]?.[0] ?? null } : undefined;
+  },
+  async write({ key, value }, { postgres }) {
+    const { error } =
+      await postgres`insert into kv values (${key}, ${value}) on conflict (k) do update set v = excluded.v`;
+    return error === undefined ? { ok: true } : undefined;
+  },
+  async delete({ key }, { postgres }) {
+    const { error } = await postgres`delete from kv where k = ${key}`;
+    return error === undefined ? { ok: true } : undefined;
+  },
+};
+
+export default serverDesign(POSTGRES, { ...options, nodes: 1 });

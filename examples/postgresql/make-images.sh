@@ -1,0 +1,54 @@
+#!/bin/sh
+# Prepares the disks in the folder "images" beside this script: "primary" for a server alone or a primary, and "standby".
+set -eu
+bin=/usr/lib/postgresql/15/bin
+images=$(cd "$(dirname "$0")" && pwd)/images
+if [ ! -x $bin/initdb ]; then
+  echo "$bin/initdb is missing; install Debian's package postgresql-15" >&2
+  exit 1
+fi
+
+# PostgreSQL refuses to run as root, and another user may be unable to enter the project or root's own TMPDIR.
+work=$(mktemp -d /tmp/postgresql-images.XXXXXX)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+as_user=
+if [ "$(id -u)" = 0 ]; then
+  chown postgres .
+  as_user="setpriv --reuid postgres --regid postgres --clear-groups"
+fi
+
+$as_user $bin/initdb -D data -U postgres -A trust --no-locale -E UTF8 --wal-segsize=1 --no-sync >/dev/null
+echo "host all,replication all all trust" | $as_user tee data/pg_hba.conf >/dev/null
+$as_user tee data/postgresql.conf >/dev/null <<CONF
+listen_addresses = '*'
+unix_socket_directories = ''
+max_connections = 40
+shared_buffers = 4MB
+max_wal_size = 2MB
+min_wal_size = 2MB
+wal_keep_size = 64MB
+autovacuum = off
+jit = off
+max_files_per_process = 64
+recovery_init_sync_method = syncfs
+CONF
+
+# This start also records the settings in pg_control, where a standby compares them with its own.
+$as_user $bin/postgres --single -D data -c exit_on_error=on -c log_checkpoints=off postgres >/dev/null <<SQL
+create table kv (k text collate "C" primary key, v text)
+update pg_database set datistemplate = false
+drop database template0
+drop database template1
+vacuum freeze
+SQL
+
+rm -rf "$images"
+mkdir "$images"
+cp -R data "$images/primary"
+# A copy of a server that has shut down cleanly is a valid base backup.
+cp -R data "$images/standby"
+touch "$images/standby/standby.signal"
+echo "primary_conninfo = 'host=n0 user=postgres'" >"$images/standby/postgresql.auto.conf"
+# Another user may run the hunts. The simulated disks get only the owner's permissions.
+chmod -R go+rX "$images"
