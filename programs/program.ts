@@ -35,6 +35,8 @@ export interface Program {
   readonly modules?: readonly string[];
   /** Whether the program runs from its sources, without a build. Default false. */
   readonly isScript?: boolean;
+  /** Whether its runtime replaces functions of Node during a run. Default false. */
+  readonly patchesNode?: boolean;
   /** Names the messages of protocols that only this runtime knows. */
   readonly nameMessage?: MessageNamer;
   /**
@@ -127,6 +129,8 @@ export interface Ending {
   readonly hasCrashed?: boolean;
   /** What else has ended the program, if it did not exit by itself. */
   readonly trap?: string;
+  /** The exception that the program has not caught, if the runtime knows it. */
+  readonly error?: string;
   /** The innermost functions of the program, if the runtime knows them. */
   readonly frames?: readonly string[];
 }

@@ -48,7 +48,7 @@ export class SettingError extends Error {
  * @throws SettingError for a value of another type, and for a negative or fractional number
  */
 export function resolveSettings<Declared extends DeclaredSettings>(
-  { settings = {} }: ClusterConfig,
+  { settings = {} }: Pick<ClusterConfig, "settings">,
   declared: Declared,
 ): SettingValues<Declared> {
   const resolved: Record<string, SettingValue> = {};

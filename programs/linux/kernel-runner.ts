@@ -24,7 +24,7 @@ export class KernelRunner implements Runner {
   resume(_module: object, reply: Reply, answer: Exchange, files: ProcessFiles): Request {
     if (reply.start !== undefined) {
       this.release();
-      this.turns = execute(reply.start as Launch<LinuxProgram>, reply, markErrors(answer), files);
+      this.turns = execute(adaptToLanguage(reply.start as Launch<LinuxProgram>), reply, markErrors(answer), files);
     }
     return this.turns?.next(reply).value as Request;
   }
@@ -54,6 +54,15 @@ function* execute(launch: Launch<LinuxProgram>, first: Reply, answer: Exchange, 
     kernel?.processes.endAll();
     guest?.memory.close();
   }
+}
+
+function adaptToLanguage(launch: Launch<LinuxProgram>): Launch<LinuxProgram> {
+  const { language } = launch.module;
+  if (language === undefined) return launch;
+  const [name = "", ...given] = launch.args;
+  const variables = launch.env.map((variable) => variable.split(/=(.*)/s, 2) as [string, string]);
+  const { args, env } = language.adapt({ args: given, env: Object.fromEntries(variables) });
+  return { ...launch, args: [name, ...args], env: Object.entries(env).map((pair) => pair.join("=")) };
 }
 
 function markErrors(answer: Exchange): Exchange {

@@ -3,6 +3,7 @@
 import type { HostTree } from "../files/host-tree.ts";
 import type { RealFile } from "../files/real-file.ts";
 import type { Image } from "./elf/image.ts";
+import type { Language } from "./languages/language.ts";
 import type { SealedProcess } from "./sealed/sealed-process.ts";
 
 /** A program and the libraries with which it starts. */
@@ -30,6 +31,8 @@ export interface ProgramFiles {
 export interface LinuxProgram extends LinkedProgram, ProgramFiles {
   /** The process that is forked for each start of a node, or the reason why there is none. */
   readonly template: SealedProcess | string;
+  /** Absent for a program without a runtime of its own, as in C or Rust. */
+  readonly language?: Language | undefined;
 }
 
 /** The name under which shim/hooks.c is among the libraries. */

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { contentHash } from "../../files/content-hash.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
-import type { HostFolder } from "../files/host-folders.ts";
+import { listHostFolders, type HostFolder } from "../files/host-folders.ts";
 import { hashHostFolders } from "../files/host-tree.ts";
 import { createLauncher } from "../process/launcher.ts";
 import type { Launcher, Placement, Program } from "../program.ts";
@@ -10,6 +10,8 @@ import { readImage, type Image } from "./elf/image.ts";
 import { linkProgram } from "./elf/libraries.ts";
 import { mountProgramFiles } from "./elf/program-files.ts";
 import { KernelRunner } from "./kernel-runner.ts";
+import { recogniseGo } from "./languages/go.ts";
+import type { InterpretedProgram, Language, ProgramUse } from "./languages/language.ts";
 import { HOOKS, type LinuxProgram } from "./linux-program.ts";
 import { buildShim } from "./sealed/build-shim.ts";
 import { startSupervisor } from "./sealed/supervisor.ts";
@@ -18,15 +20,15 @@ import { startSupervisor } from "./sealed/supervisor.ts";
 const SHIM_SOURCES = fileURLToPath(new URL("../../programs/linux/shim/", import.meta.url));
 
 /** Reads an ELF executable and finds its libraries. No code of it runs. @throws MessageError that says why it cannot run */
-export function loadLinuxProgram(path: string, hostFolders: readonly HostFolder[]): Program {
-  if (process.platform !== "linux" || process.arch !== "x64")
-    throw new MessageError(text("linux-other-machine", { machine: `${process.platform} on ${process.arch}` }));
+export function loadLinuxProgram(path: string, hostFolders: readonly HostFolder[], known?: Language): Program {
+  checkMachine();
   const executable = readImage(path);
   if (executable === undefined || executable.entry === 0) throw new MessageError(text("linux-no-executable", { path }));
   const linked = linkProgram(executable);
   const { supervisor, hooks } = buildShim(SHIM_SOURCES);
   const hooked = { ...linked, libraries: new Map(linked.libraries).set(HOOKS, readImage(hooks) as Image) };
   const { listed, ...files } = mountProgramFiles(hooked, hostFolders);
+  const language = known ?? recogniseGo(executable);
   return {
     path,
     hash: hashOf(executable),
@@ -34,8 +36,29 @@ export function loadLinuxProgram(path: string, hostFolders: readonly HostFolder[
     hashFolders: () => hashHostFolders(listed),
     hasSockets: true,
     interleaves: true,
-    open: (placement, ownNodes) => open({ ...hooked, ...files }, supervisor, placement, ownNodes),
+    open: (placement, ownNodes) => open({ ...hooked, ...files, language }, supervisor, placement, ownNodes),
   };
+}
+
+/** Loads a program of Python or Java. Its hash is that of the user's code. @throws MessageError */
+export function loadInterpretedProgram(interpret: (use: ProgramUse) => InterpretedProgram, use: ProgramUse): Program {
+  checkMachine();
+  const { language, executable, installation, code, path, sources } = interpret(use);
+  const interpreter = loadLinuxProgram(executable, [...installation, ...code, ...use.hostFolders], language);
+  const ofCode = new Map(hashHostFolders(listHostFolders(code)));
+  return {
+    ...interpreter,
+    path,
+    hash: contentHash(Buffer.from([...ofCode.values()].join())),
+    hashFolders: () => interpreter.hashFolders?.().filter(([at]) => !ofCode.has(at)) ?? [],
+    modules: sources ?? [],
+    isScript: sources !== undefined,
+  };
+}
+
+function checkMachine(): void {
+  if (process.platform !== "linux" || process.arch !== "x64")
+    throw new MessageError(text("linux-other-machine", { machine: `${process.platform} on ${process.arch}` }));
 }
 
 function hashOf({ path }: Image): string {

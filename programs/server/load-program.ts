@@ -1,20 +1,34 @@
-import { statSync } from "node:fs";
+import { extname } from "node:path";
 import { MessageError, text } from "../../terminal/usage-error.ts";
-import type { HostFolder } from "../files/host-folders.ts";
 import { ELF_MAGIC, readRange } from "../linux/elf/image.ts";
-import { loadLinuxProgram } from "../linux/load-program.ts";
+import { chooseInterpreter, isInterpreter } from "../linux/languages/interpreters.ts";
+import type { ProgramUse } from "../linux/languages/language.ts";
+import { findOnPath, isFile } from "../linux/languages/real-files.ts";
+import { loadInterpretedProgram, loadLinuxProgram } from "../linux/load-program.ts";
 import { findScript, loadNodeProgram } from "../node/hosted/load-program.ts";
 import type { Program } from "../program.ts";
 import { loadWasiProgram } from "../wasi/load-program.ts";
 import { toRealPath } from "./folder-options.ts";
 
 /** Loads a file with the runtime that can run it. @throws MessageError that says why no runtime can */
-export function loadProgram(file: string | URL, hostFolders: readonly HostFolder[]): Program {
-  const path = toRealPath(file);
-  const script = findScript(String(file), path);
+export function loadProgram(file: string | URL, use: ProgramUse): Program {
+  const { hostFolders } = use;
+  const script = findScript(String(file), toRealPath(file));
   if (script !== undefined) return loadNodeProgram(script, hostFolders);
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
-    throw new MessageError(text("wasi-missing", { path }));
-  if (readRange(path, 0, ELF_MAGIC.length).toString("latin1") === ELF_MAGIC) return loadLinuxProgram(path, hostFolders);
-  return loadWasiProgram(path, hostFolders);
+  const path = findFile(file);
+  const interpret = chooseInterpreter(path);
+  if (interpret !== undefined) return loadInterpretedProgram(interpret, use);
+  const start = readRange(path, 0, ELF_MAGIC.length).toString("latin1");
+  if (start.startsWith("#!")) throw new MessageError(text("linux-other-script", { path }));
+  return start === ELF_MAGIC ? loadLinuxProgram(path, hostFolders) : loadWasiProgram(path, hostFolders);
+}
+
+function findFile(file: string | URL): string {
+  const path = toRealPath(file);
+  if (isFile(path)) return path;
+  const name = String(file).includes("/") ? undefined : String(file);
+  const installed = name === undefined ? undefined : findOnPath(name);
+  if (installed !== undefined) return installed;
+  if (isInterpreter(path)) throw new MessageError(text("linux-no-interpreter", { name: name ?? path }));
+  throw new MessageError(text(extname(path) === ".py" ? "node-missing" : "wasi-missing", { path }));
 }

@@ -99,13 +99,14 @@ export class ProgramLog {
   }
 
   /** Returns where a program was when it ended, innermost first. Go tells that only in its log. */
-  findFrames({ frames = readGoStack(this.panicLines) }: Ending): readonly string[] {
-    return frames;
+  findFrames({ frames = [] }: Ending): readonly string[] {
+    return frames.length > 0 ? frames : readGoStack(this.panicLines);
   }
 
   /** Traces the end of the program, and returns the words for it that follow "the program". */
   reportEnd(ending: Ending): string {
-    const { status, signal, trap } = ending;
+    const { status, signal, trap, error } = ending;
+    if (error !== undefined) this.panic = excerpt(error);
     const { panic } = this;
     const frames = joinFrames(this.findFrames(ending));
     if (frames !== "") this.host.recorder?.trace({ kind: "program-stack", frames } satisfies CommonEvent);

@@ -60,11 +60,11 @@ export class RunPrograms {
       assign(upgradeFrom, node);
       this.builds.set(node, { next: "old", lastServed: { old: 0, new: 0 } });
     }
-    // Scripts come last, because their runtime replaces functions of Node with which the others start their processes.
-    const scriptsLast = [...nodesByProgram].sort(
-      ([a], [b]) => Number(a.isScript === true) - Number(b.isScript === true),
+    // Programs for Node come last, because their runtime replaces functions of Node with which the others start their processes.
+    const nodeLast = [...nodesByProgram].sort(
+      ([a], [b]) => Number(a.patchesNode === true) - Number(b.patchesNode === true),
     );
-    for (const [program, nodes] of scriptsLast) this.launchers.set(program, await program.open(placement, nodes));
+    for (const [program, nodes] of nodeLast) this.launchers.set(program, await program.open(placement, nodes));
   }
 
   choose(node: string): ChosenProgram {

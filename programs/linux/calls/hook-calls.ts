@@ -8,7 +8,7 @@ import type { SystemCalls } from "../kernel/task.ts";
 
 const RUNTIME_LIBRARY = /^(libc[.-]|libpthread[.-]|ld-musl|libgcc_s[.-]|libunwind[.-])/;
 /** A place may skip one more visit for each `every` that it has reported, so that only busy locks are sampled. */
-const SKIPPED = { every: 16, most: 256, whileAlone: 32 } as const;
+const SKIPPED = { every: 16, most: 256, whileAlone: 32, always: 2 ** 30 } as const;
 
 export function createHookCalls(kernel: LinuxKernel): SystemCalls {
   const visits = new Map<number, number>();
@@ -28,6 +28,7 @@ export function createHookCalls(kernel: LinuxKernel): SystemCalls {
       return 0;
     },
     *before_lock(place) {
+      if (kernel.launch.module.language?.hidesLocks === true) return SKIPPED.always;
       if (kernel.processes.threads.length === 1) return SKIPPED.whileAlone;
       const count = (visits.get(place) ?? 0) + 1;
       visits.set(place, count);

@@ -9,7 +9,7 @@ import { readImage, type Image } from "./image.ts";
 import { linkPlugins } from "./libraries.ts";
 
 /** Where the program finds itself and its libraries. Their real folders would make a run depend on the machine. */
-const OWN_FOLDER = "/faultline";
+export const OWN_FOLDER = "/faultline";
 export const LIBRARY_FOLDER = `${OWN_FOLDER}/lib`;
 
 /** Mapping a file that is held open copies nothing, but each costs a descriptor in every process. */

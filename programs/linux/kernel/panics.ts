@@ -3,6 +3,7 @@ import { nameFrames } from "../stack/name-frames.ts";
 import { unwind } from "../stack/unwind.ts";
 import type { LinuxKernel } from "./kernel.ts";
 import type { Process, Thread } from "./process.ts";
+import { UncaughtExceptions } from "./uncaught-exceptions.ts";
 
 /**
  * Rust prints this before it unwinds or aborts. The report gives a story its message and its stack, but no verdict depends
@@ -22,19 +23,22 @@ interface Panic {
   isUnwinding?: boolean;
 }
 
-/** Reports the failures that a program survives: a panic of Rust in a thread or task, and the crash of a forked process. */
+/** Reports the failures that a program survives: a panic or an exception in a thread or task, and the crash of a forked process. */
 export class Panics {
+  readonly exceptions: UncaughtExceptions;
   private readonly kernel: LinuxKernel;
   /** The latest panic of each process, until it is known whether the process survives it. */
   private readonly pending = new Map<Process, Panic>();
 
   constructor(kernel: LinuxKernel) {
     this.kernel = kernel;
+    this.exceptions = new UncaughtExceptions(kernel);
   }
 
   /** Takes what the current thread writes to its standard error. */
   noteOutput(bytes: Buffer): void {
     const { thread, process } = this.kernel;
+    this.exceptions.noteOutput(bytes);
     const at = bytes.indexOf(RUST_PANIC);
     const panic = this.pending.get(process);
     if (panic?.isUnwinding === true) return;
@@ -63,13 +67,14 @@ export class Panics {
    * Returns whether the simulator may have had a turn.
    */
   reportSurvived(): boolean {
-    const { pending, kernel } = this;
-    if (pending.size === 0 || kernel.processes.threads.some(({ wait }) => wait?.isInterruptible === false))
-      return false;
+    const { pending, exceptions, kernel } = this;
+    if (pending.size === 0 && !exceptions.hasPending) return false;
+    if (kernel.processes.threads.some(({ wait }) => wait?.isInterruptible === false)) return false;
     for (const [process, { stack, text, isUnwinding = false }] of pending)
       if (isUnwinding)
         this.report(process, PLACE_AND_MESSAGE.exec(text)?.[0].replaceAll("\n", " ") ?? "a panic of Rust", stack);
     pending.clear();
+    exceptions.reportSurvived();
     return true;
   }
 

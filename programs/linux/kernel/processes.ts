@@ -85,6 +85,7 @@ export class Processes {
   endThread(status: number): void {
     const { thread, process, futexes } = this.kernel;
     if (process.threads.every((each) => each === thread || each.isEnding)) return this.end(process, status);
+    this.kernel.panics.exceptions.noteThreadEnd();
     thread.isEnding = true;
     futexes.releaseAtExit(thread);
   }
@@ -155,7 +156,9 @@ export class Processes {
     // A refused feature does not explain an exit that was asked for.
     if (!this.isAskedToStop || (status !== 0 && stack !== undefined)) this.kernel.refusals.stopIfRecent();
     const frames = status === 0 || stack === undefined ? [] : nameFrames(process, stack);
-    this.ending = signal === 0 ? { status: status >> 8, frames } : { signal: nameOfSignal(signal), frames };
+    const exception = status === 0 ? undefined : this.kernel.panics.exceptions.findFatal();
+    this.ending =
+      signal === 0 ? { status: status >> 8, frames, ...exception } : { signal: nameOfSignal(signal), frames };
   }
 
   private *cleanUp(process: Process): Task {

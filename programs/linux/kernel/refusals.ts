@@ -22,12 +22,13 @@ export class Refusals {
     this.kernel.guest.orders.push({ kind: "refused", feature });
   }
 
-  /** Takes the error of a failed call. A program that ends after an error of its disk ends because of that error. */
+  /** Takes the error of a failed call. If any thread ends the program after an error of the disk, that error is the cause. */
   noteFailure(error: unknown): void {
     if (error instanceof RefusedFeature) {
+      if (this.kernel.launch.module.language?.probes?.includes(error.feature) === true) return;
       this.recent.set(this.kernel.thread, { refusal: error, workers: new WeakSet() });
       this.report(error.feature);
-    } else if (error instanceof CallError && DISK_ERRORS.includes(error.code)) this.noteWork();
+    } else if (error instanceof CallError && DISK_ERRORS.includes(error.code)) this.recent.clear();
   }
 
   /**

@@ -58,6 +58,7 @@ export function loadNodeProgram(script: string, hostFolders: readonly HostFolder
     // As in a model, tasks switch only where the program awaits something.
     interleaves: false,
     isScript: true,
+    patchesNode: true,
     nameMessage: nameWebSocketMessage,
     // Designs of compiled programs need not load the emulation of Node.
     open: async (placement) => (await import("./hosted-world.ts")).openLauncher(code, placement),

@@ -1,12 +1,13 @@
 /** The options of an adapter that name further programs. */
 import * as v from "valibot";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
+import type { ProgramUse } from "../../linux/languages/language.ts";
 import type { Program } from "../../program.ts";
-import { toHostFolders } from "../folder-options.ts";
 import { loadProgram } from "../load-program.ts";
 import { checkNodeNames, nameNodes } from "../program-design.ts";
 import type { OtherPrograms } from "../run-programs.ts";
 import type { StartOptions } from "./adapter.ts";
+import { describeUse } from "./command-lines.ts";
 
 const programFile = v.union([v.pipe(v.string(), v.nonEmpty()), v.instance(URL)]);
 
@@ -29,11 +30,12 @@ export function loadOtherPrograms(adapter: StartOptions): OtherPrograms {
   const loaded = new Map<string, Program>();
   const ofNodes = new Map<string, Program>();
   for (const [node, file] of Object.entries(programs)) {
-    const program = loaded.get(String(file)) ?? loadFor(`programs.${node}`, file, adapter);
+    const program = loaded.get(String(file)) ?? loadFor(`programs.${node}`, file, describeUse(adapter, "new", file));
     loaded.set(String(file), program);
     ofNodes.set(node, program);
   }
-  const oldProgram = upgradeFrom === undefined ? undefined : loadFor("upgradeFrom", upgradeFrom, adapter);
+  const oldProgram =
+    upgradeFrom === undefined ? undefined : loadFor("upgradeFrom", upgradeFrom, describeUse(adapter, "old"));
   return { ofNodes, upgradeFrom: oldProgram, canRollBack: rollback };
 }
 
@@ -49,9 +51,9 @@ function checkCombination({ nodes, programs = {}, upgradeFrom, rollback }: Start
 }
 
 /** Most errors of a runtime do not name the file, so this names the option. */
-function loadFor(option: string, file: string | URL, adapter: StartOptions): Program {
+function loadFor(option: string, file: string | URL, use: ProgramUse): Program {
   try {
-    return loadProgram(file, toHostFolders(adapter));
+    return loadProgram(file, use);
   } catch (error) {
     if (!(error instanceof MessageError)) throw error;
     throw new MessageError(text("wasi-of-option", { option }, { reason: error.said }));

@@ -3,12 +3,12 @@ import { MessageError, text } from "../../../terminal/usage-error.ts";
 import type { Design } from "../../../topologies/design.ts";
 import type { Program } from "../../program.ts";
 import { GRACEFUL_STOP_RULE, resolveGracefulStop } from "../graceful-stop.ts";
-import { toHostFolders } from "../folder-options.ts";
 import { loadProgram } from "../load-program.ts";
 import { checkOptions, COMMON_RULES, createProgramDesign, type OptionRules } from "../program-design.ts";
 import type { OtherPrograms } from "../run-programs.ts";
 import type { ServerOptions, StartOptions, WorkloadServerOptions } from "./adapter.ts";
 import { findMethods, listMethodNames } from "./adapter-methods.ts";
+import { describeUse } from "./command-lines.ts";
 import { nameServerMessage } from "./name-message.ts";
 import { loadOtherPrograms, PROGRAM_RULES } from "./other-programs.ts";
 import { ServerCluster } from "./server-cluster.ts";
@@ -47,9 +47,10 @@ const SYNONYMS = {
 
 /**
  * Makes a design of an ordinary server. One for Node is a file of JavaScript or TypeScript, or a package with a `bin`.
- * A server in Go must first be compiled with `faultline build`.
+ * Any other is an executable for Linux, the result of `faultline build`, a `.py` file, a `.jar`, or `python3` or `java`
+ * with the program in `args`.
  *
- * @param file a URL such as `new URL("./store.wasm", import.meta.url)`, or a path from the working directory
+ * @param file a URL such as `new URL("./store.wasm", import.meta.url)`, a path from the working directory, or a name on the PATH
  * @throws TypeError for a wrong option, and an Error if the file is no such program
  */
 export function serverDesign(file: string | URL, adapter: ServerOptions): Design;
@@ -67,7 +68,7 @@ export function serverDesign(file: string | URL, adapter: StartOptions): Design 
     throw new TypeError("serverDesign needs 'port' (docs/servers.md)");
   // A missing method is named before the program is loaded, which may take long or fail.
   findMethods(adapter);
-  return designOfServer(loadProgram(file, toHostFolders(adapter)), adapter, loadOtherPrograms(adapter));
+  return designOfServer(loadProgram(file, describeUse(adapter, "new")), adapter, loadOtherPrograms(adapter));
 }
 
 /** @param adapter its options have been checked */

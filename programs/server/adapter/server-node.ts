@@ -273,7 +273,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
   }
 }
 
-function evaluateOption<Value>(
+export function evaluateOption<Value>(
   name: keyof typeof START_RULES,
   option: Value | ((node: StartingNode) => Value),
   node: StartingNode,

@@ -1,7 +1,9 @@
 import * as v from "valibot";
 import { defaultName, fieldsOf, type MessageName, type SentMessage } from "../../../host/message-name.ts";
 import type { Design } from "../../../topologies/design.ts";
+import { resolveSettings } from "../../../topologies/settings.ts";
 import type { ClusterConfig } from "../../../topologies/topology.ts";
+import type { CommandLine } from "../../linux/languages/language.ts";
 import { toHostFolders } from "../folder-options.ts";
 import { loadProgram } from "../load-program.ts";
 import {
@@ -32,6 +34,8 @@ export interface WasiOptions extends CompiledOptions {
   readonly strings?: boolean;
 }
 
+/** The arguments for this cluster tell which code an interpreter runs. */
+const USUAL_CLUSTER: ClusterConfig = { replicas: 2, engine: {}, settings: {} };
 const LIN_KV = ["read", "write", "cas"] as const;
 const OPERATIONS = [...LIN_KV, "delete", "scan", "txn"] as const;
 
@@ -45,7 +49,8 @@ const RULES: OptionRules<WasiOptions> = {
 };
 
 /**
- * Makes a design of a program that is compiled for WASI preview 1 and speaks Maelstrom's protocol for lin-kv.
+ * Makes a design of a program that speaks Maelstrom's protocol for lin-kv. It is compiled for WASI preview 1, or is any
+ * other file that `serverDesign` takes, such as a `.py` file or a `.jar`.
  *
  * @param file a URL such as `new URL("./store.wasm", import.meta.url)`, or a path from the working directory
  * @throws TypeError for a wrong option, and an Error if the file is no such program
@@ -55,18 +60,23 @@ export function wasiDesign(file: string | URL, options: WasiOptions = {}): Desig
   if (options.operations?.includes("scan") === true && options.strings !== true)
     throw new TypeError(`wasiDesign: "scan" needs strings: true, because numbered keys have another order`);
   const { args = [], env = {}, strings = false, operations = LIN_KV, ...common } = options;
-  return createProgramDesign(loadProgram(file, toHostFolders(options)), common, {
+  function evaluate(cluster: ClusterConfig, values: SettingsOfRun): CommandLine {
+    const config = { ...cluster, settings: { ...cluster.settings, ...values } };
+    const given = {
+      args: typeof args === "function" ? args(config) : args,
+      env: typeof env === "function" ? env(config) : env,
+    };
+    checkOptions<WasiOptions>("wasiDesign", given, RULES);
+    return given;
+  }
+  const program = loadProgram(file, {
+    hostFolders: toHostFolders(options),
+    listCommandLines: () => [evaluate(USUAL_CLUSTER, resolveSettings(USUAL_CLUSTER, options.settings ?? {}))],
+  });
+  return createProgramDesign(program, common, {
     work: { operations },
     nameMessage,
-    createRun(settings, cluster, values) {
-      const config = { ...cluster, settings: { ...cluster.settings, ...values } };
-      const given = {
-        args: typeof args === "function" ? args(config) : args,
-        env: typeof env === "function" ? env(config) : env,
-      };
-      checkOptions<WasiOptions>("wasiDesign", given, RULES);
-      return new MaelstromCluster(settings, given, strings);
-    },
+    createRun: (settings, cluster, values) => new MaelstromCluster(settings, evaluate(cluster, values), strings),
   });
 }
 

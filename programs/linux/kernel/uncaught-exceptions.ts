@@ -1,0 +1,57 @@
+import type { HandlerPanic } from "../../program.ts";
+import type { UncaughtException } from "../languages/language.ts";
+import type { LinuxKernel } from "./kernel.ts";
+import type { Thread } from "./process.ts";
+
+/** This holds the 1,024 frames that the JVM prints at most. */
+const KEPT_LENGTH = 1 << 17;
+
+/**
+ * Notices the exceptions that end a thread of Python or Java. The runtime's report alone proves nothing, because a
+ * program may print one and go on. It counts only if its thread then ends.
+ */
+export class UncaughtExceptions {
+  private readonly kernel: LinuxKernel;
+  /** The latest output of each thread. In the log, the lines of several threads are mixed. */
+  private readonly printed = new WeakMap<Thread, string>();
+  /** The exceptions of threads that have ended, until it is known whether the program survives them. */
+  private readonly pending: HandlerPanic[] = [];
+
+  constructor(kernel: LinuxKernel) {
+    this.kernel = kernel;
+  }
+
+  get hasPending(): boolean {
+    return this.pending.length > 0;
+  }
+
+  /** Takes what the current thread writes to its standard error. */
+  noteOutput(bytes: Buffer): void {
+    const { thread, launch } = this.kernel;
+    if (launch.module.language?.readException === undefined) return;
+    const text = (this.printed.get(thread) ?? "") + bytes.toString();
+    this.printed.set(thread, text.length > 2 * KEPT_LENGTH ? text.slice(-KEPT_LENGTH) : text);
+  }
+
+  /** Call this when the current thread ends, and its process does not. @throws ProgramStopped */
+  noteThreadEnd(): void {
+    const exception = this.readCurrent();
+    if (exception?.failsThread !== true) return;
+    this.kernel.refusals.stopIfRecent();
+    this.pending.push(exception);
+  }
+
+  /** Returns the exception with which the program exits. Java's `main` has its own thread, which has ended by then. */
+  findFatal(): HandlerPanic | undefined {
+    return this.readCurrent() ?? this.pending.at(-1);
+  }
+
+  reportSurvived(): void {
+    for (const { error, frames } of this.pending.splice(0)) this.kernel.guest.ask({ kind: "recovered", error, frames });
+  }
+
+  private readCurrent(): UncaughtException | undefined {
+    const { thread, launch } = this.kernel;
+    return launch.module.language?.readException?.(this.printed.get(thread) ?? "");
+  }
+}

@@ -1,0 +1,45 @@
+/** What the runtimes of Python, Java and Go need beyond their executable, so that an adapter need not say it. */
+
+import type { HostFolder } from "../../files/host-folders.ts";
+import type { HandlerPanic, ProgramArguments } from "../../program.ts";
+
+export type CommandLine = Pick<ProgramArguments, "args" | "env">;
+
+/** How the kernel treats the programs of a language. */
+export interface Language {
+  /** Adds the runtime's options to the adapter's, and replaces real paths by those that the program sees. */
+  readonly adapt: (given: CommandLine) => CommandLine;
+  /** The features that the runtime asks for at each start, only to learn whether they exist. Default none. */
+  readonly probes?: readonly string[];
+  /** Whether only the runtime takes the locks of pthread, so that a pause at them tests nothing. Default false. */
+  readonly hidesLocks?: boolean;
+  /** Reads the report of an uncaught exception with which a thread's output ends. */
+  readonly readException?: (printed: string) => UncaughtException | undefined;
+}
+
+export interface UncaughtException extends HandlerPanic {
+  /** Whether it is a finding if only its thread ends. The program may also have caught and logged it. */
+  readonly failsThread: boolean;
+}
+
+/** A program that an interpreter runs. */
+export interface InterpretedProgram {
+  readonly language: Language;
+  /** The real executable of the interpreter. */
+  readonly executable: string;
+  /** The files of the interpreter, and the installed packages. */
+  readonly installation: readonly HostFolder[];
+  /** The user's modules or classes. */
+  readonly code: readonly HostFolder[];
+  /** The file or folder by which people know the program. */
+  readonly path: string;
+  /** The user's source files. Absent if the program must be built before it runs. */
+  readonly sources?: readonly string[];
+}
+
+/** What an adapter says about a program. */
+export interface ProgramUse {
+  readonly hostFolders: readonly HostFolder[];
+  /** Returns the command line of each node. Those of an interpreter name the code that it runs. */
+  readonly listCommandLines: () => readonly CommandLine[];
+}
