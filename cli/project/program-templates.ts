@@ -97,12 +97,29 @@ const NODE_SERVER: ProgramTemplate = {
   hasDelete: true,
 };
 
+const PYTHON_SERVER: ProgramTemplate = {
+  files: [{ name: "store.py", from: "python-server/", purpose: "init-program-main" }],
+  outputs: ["__pycache__/"],
+  hasDelete: true,
+  ownServer: { manifest: "pyproject.toml", adapt: "init-next-adapt-project", hunt: "init-next-own-hunt-script" },
+};
+
+const JAVA_SERVER: ProgramTemplate = {
+  files: [{ name: "Store.java", from: "java-server/", purpose: "init-program-main" }],
+  // GitHub's runners come with a JDK.
+  build: () => "javac -d classes Store.java && jar cfe store.jar Store -C classes .",
+  outputs: ["/classes/", "/store.jar"],
+  hasDelete: true,
+};
+
 /** Each has a folder of its name among the templates, with its `design.mjs`. */
 export const PROGRAM_TEMPLATES: ReadonlyMap<string, ProgramTemplate> = new Map([
   ["node-server", NODE_SERVER],
   ["go-server", GO_SERVER],
   ["go", GO_MAELSTROM],
   ["rust-server", RUST_SERVER],
+  ["python-server", PYTHON_SERVER],
+  ["java-server", JAVA_SERVER],
 ]);
 
 /** Fits a common template to a project whose store is a program. Its workflow must build that program. */

@@ -1,0 +1,28 @@
+// Build the server first, and again after each change: javac -d classes Store.java && jar cfe store.jar Store -C classes .
+import { serverDesign } from "faultline/server";
+
+// The keys and values of the built-in scenarios have neither spaces nor line breaks.
+async function ask({ connect }, request) {
+  const server = await connect();
+  await server.write(`${request}\n`);
+  return await server.readLine();
+}
+
+// A method that returns nothing leaves the outcome unknown, which is right for any reply that you are unsure of.
+export default serverDesign(new URL("./store.jar", import.meta.url), {
+  // Remove `nodes` once your server replicates its data. Each scenario then chooses the number of nodes.
+  nodes: 1,
+  port: 8080,
+  args: ["8080", "/data"],
+  async read({ key }, client) {
+    const reply = await ask(client, `GET ${key}`);
+    if (reply.startsWith("VALUE ")) return { ok: true, value: reply.slice("VALUE ".length) };
+    if (reply === "NONE") return { ok: true, value: null };
+  },
+  async write({ key, value }, client) {
+    if ((await ask(client, `SET ${key} ${value}`)) === "OK") return { ok: true };
+  },
+  async delete({ key }, client) {
+    if ((await ask(client, `DEL ${key}`)) === "OK") return { ok: true };
+  },
+});
