@@ -22,7 +22,7 @@ export function nameFrames(process: Process, stack: readonly number[]): string[]
   const { loader } = process.addressSpace;
   const places = stack.flatMap((address) => {
     const loaded = loader.findLoaded(address);
-    const isOwn = loaded !== undefined && !RUNTIME_LIBRARY.test(basename(loader.pathOf(loaded.image)));
+    const isOwn = loaded !== undefined && !RUNTIME_LIBRARY.test(basename(loaded.path));
     return isOwn ? [{ image: loaded.image, offset: address - loaded.bias }] : [];
   });
   for (const image of new Set(places.map((place) => place.image))) {
