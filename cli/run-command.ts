@@ -13,6 +13,8 @@ import { MessageError, text, UsageError, wordsOf } from "../terminal/usage-error
 
 const HELP_WORDS: ReadonlySet<string> = new Set(["help", "--help", "-h"]);
 const VERSION_WORDS: ReadonlySet<string> = new Set(["version", "--version", "-v"]);
+/** The trial of a fast server fails within this time, and its error says more than the warning. */
+const TRIAL_WARNING_DELAY_MS = 5000;
 
 /** Runs the command that the arguments name, and prints errors in one line. @returns the exit code */
 export async function runCommand(words: readonly string[], context: Omit<CommandContext, "commands">): Promise<number> {
@@ -24,9 +26,13 @@ export async function runCommand(words: readonly string[], context: Omit<Command
     const out = withLanguage(context.out, language);
     err = withLanguage(err, language);
     warnings.printWith(({ kind, where, key, known = [] }) => {
-      // A line of progress may be showing.
-      if (err.interactive) err.write(CLEAR_LINE);
-      err.write(`${err.say(`warning-${kind}`, { where, key, known: known.join(", ") })}\n`);
+      const print = (): void => {
+        // A line of progress may be showing.
+        if (err.interactive) err.write(CLEAR_LINE);
+        err.write(`${err.say(`warning-${kind}`, { where, key, known: known.join(", ") })}\n`);
+      };
+      if (kind === "trial-repeats") setTimeout(print, TRIAL_WARNING_DELAY_MS).unref();
+      else print();
     });
     if (name !== undefined && VERSION_WORDS.has(name)) {
       out.write(`faultline ${version}, build ${build}\n`);

@@ -12,6 +12,7 @@ export interface Warning {
     | "never-compacted"
     | "loopback-only"
     | "unknown-outcomes"
+    | "trial-repeats"
     | "change-not-shown"
     | "late-import";
   /** The file, field or function that was given it, or the address of a listener. */
@@ -57,6 +58,7 @@ export function printToConsole({ kind, where, key, known = [] }: Warning): void 
       "is not on the server's disk, so a restart loses what it writes there; if that is data, set 'mountPoint'",
     "never-compacted": `renamed or removed no file in ${key} writes; if it flushes or compacts, lower its limits so that the hunt tests that; if it never does, ignore this`,
     "unknown-outcomes": `has had no fault, but many calls of the adapter's '${key}' gave no result (${known.join(", ")}); little can be checked about those, so return a result for each reply that is certain`,
+    "trial-repeats": `has not passed the trial yet, because the adapter's '${key}' keeps failing (${known.join(", ")}); it is repeated for up to 30 simulated seconds`,
     "change-not-shown": `has had no fault, but reads in the trial did not show an acknowledged '${key}' (${known.join(", ")}); if the server is right, correct the adapter`,
     "loopback-only": `is the only address on which ${known.join(", ")} listens at port ${key}, so it refused another node; make it listen on :${key}, for example through 'args'`,
   }[kind];

@@ -14,7 +14,11 @@ import { fitToWorkload } from "./workloads/fit-plan.ts";
  */
 export function fitToDesign(scenario: Scenario, design: Topology, wasEngineOpened = false): Scenario {
   const fitted = withGracefulStops(fitToWorkload(withoutBuiltInTuning(scenario, design), design), design);
-  return withDrawnSettings(withKeptConnections(fitted, design), design, design.opensEngine ?? wasEngineOpened);
+  return withDrawnSettings(
+    withOperator(withKeptConnections(fitted, design), design),
+    design,
+    design.opensEngine ?? wasEngineOpened,
+  );
 }
 
 /** Real clients keep their connections, which also saves many system calls. The other plans test accepting and closing. */
@@ -28,6 +32,12 @@ function withKeptConnections(scenario: Scenario, { wasiProgram }: Topology): Sce
       return { ...plan, cluster: { keepsConnections: true, ...plan.cluster } };
     },
   };
+}
+
+/** A server may need its operator as much as its nodes, so that one runs in every scenario. It chooses its own pace. */
+function withOperator(scenario: Scenario, design: Topology): Scenario {
+  if (design.wasiProgram === undefined || design.onCall === undefined) return scenario;
+  return { ...scenario, plan: (random, seed) => ({ onCall: { reaction: 0 }, ...scenario.plan(random, seed) }) };
 }
 
 function withoutBuiltInTuning(scenario: Scenario, design: Topology): Scenario {

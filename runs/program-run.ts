@@ -1,4 +1,11 @@
-import type { ClusterConfig, NodeState, ProgramRun, RoleRule, Topology } from "../topologies/topology.ts";
+import type {
+  ClusterConfig,
+  NodeState,
+  OperatorAction,
+  ProgramRun,
+  RoleRule,
+  Topology,
+} from "../topologies/topology.ts";
 import type { World } from "./world.ts";
 
 /**
@@ -23,8 +30,14 @@ export async function withProgram<Result>(
     ...rule,
     holders: (nodes) => rule.holders(withLeader(nodes, program.likelyLeader)),
   }));
+  const { operator } = program;
+  const actions = topology.actions.map((action): OperatorAction =>
+    operator === undefined
+      ? action
+      : { ...action, run: (host, _config, node) => operator.perform(host, action.name, node) },
+  );
   const design = Object.setPrototypeOf(
-    { ...topology, roles, startNode: program.startNode.bind(program) },
+    { ...topology, roles, actions, startNode: program.startNode.bind(program) },
     topology,
   ) as Topology;
   try {

@@ -245,6 +245,7 @@ export const PAGES = {
       Operations: ["ServerOptions", "WorkloadServerOptions", "AdapterMethod", "AdapterResult"],
       Requests: ["ServerClient", "HttpReply", "RedisReply", "RedisValue", "ServerConnection"],
       "PostgreSQL's protocol": ["PostgresClient", "PostgresValue", "PostgresReply", "PostgresLogin"],
+      Operators: ["Operator", "StartChanges", "NodeFiles"],
     },
   },
   wasi: {

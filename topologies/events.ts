@@ -70,6 +70,18 @@ export type CommonEvent = Events<{
   "program-signalled": { signal: string };
   /** A program has ended without a crash after that signal. `status` is missing if a signal has ended it. */
   "program-exited": { signal: string; status: number | undefined };
+  /** The operator of an adapter has sent a request, or has got a reply. Only recorded runs have these two. */
+  "operator-asked": { node: string; text: string };
+  "operator-answered": { node: string; text: string };
+  "operator-unanswered": { node: string; exchange: string };
+  /** That operator tells a step in its own words. */
+  "operator-reported": { text: string };
+  "operator-stops": { node: string };
+  "operator-restarts": { node: string };
+  /** It restarts a node with the arguments, variables and files that `text` lists. */
+  "operator-reconfigures": { node: string; text: string };
+  /** The machine of a node is up, but the operator has stopped its server. */
+  "start-withheld": NoFields;
   /** An operator names either a `step` of a procedure, or a whole `action` with its `outcome`. */
   "operator-step": {
     step?: string;

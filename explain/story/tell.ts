@@ -23,6 +23,7 @@ import { lineagesOf } from "../facts/lineage.ts";
 import { isDown } from "../facts/outages.ts";
 import { lostFileClues } from "./lost-files.ts";
 import { neededFaults } from "./needed-faults.ts";
+import { operatorClues } from "./operator-steps.ts";
 import {
   followBrokenAssertion,
   followHandlerPanic,
@@ -126,6 +127,7 @@ export async function tellFinding(
   // A likely mistake in a user's code proves no cause, but it is the first thing to look at.
   const suspect = recordsIn(run, 0, finding.time).find((record) => is(record, "promise-read", "unknown-field-read"));
   own.push(...clueAt(isBroken ? suspect : undefined, Weight.ESSENTIAL));
+  if (run.isCompiled && at !== undefined) own.push(...operatorClues(run, at));
   const sources = { ...run, fields, reported: finding.message };
   const story = compose(
     sources,

@@ -25,7 +25,7 @@ export async function readEverything(
   if (surroundings.custom !== undefined) return finishKeys(host, client, surroundings.custom, surroundings, result);
   const { clock } = host;
   const carry = async (read: FinalRead): Promise<string | undefined> => {
-    const recorded = await performRead(host, client, read, { role: "primary", choice: 0 }, surroundings);
+    const recorded = await readFromPrimary(host, client, read, surroundings);
     if (result.recovered === undefined) doubtUnlessInCharge(recorded, surroundings);
     return recorded.error;
   };
@@ -51,6 +51,23 @@ export async function readEverything(
   }
 }
 
+/**
+ * The clients of a server spread over its nodes, so a deposed primary may answer some final reads. What it lacks is not
+ * lost, and what only it has is not kept. Its answer stays in the history, and its successor is asked too.
+ */
+async function readFromPrimary(
+  host: Host,
+  client: ClusterClient,
+  read: FinalRead,
+  surroundings: VerifierSurroundings,
+): Promise<RecordedOperation> {
+  const recorded = await performRead(host, client, read, { role: "primary", choice: 0 }, surroundings);
+  const leaders = surroundings.isLeaderless ? surroundings.findLeaders() : undefined;
+  if (leaders?.deposed.some((node) => node === recorded.node) !== true) return recorded;
+  surroundings.log.markUnconfirmed(recorded);
+  return performRead(host, client, read, { role: "replica", choice: 0, node: leaders.newest }, surroundings);
+}
+
 /** Lets a user's workload make the final reads of each key, and gives up if its calls fail for too long. */
 async function finishKeys(
   host: Host,
@@ -63,7 +80,11 @@ async function finishKeys(
   // Clients may outlast the faults, and would take messages or locks from under the final reads.
   while (!surroundings.clientsFinished()) await clock.sleep(RETRY);
   result.firstFinal = surroundings.log.operations.length;
-  const perform = performerOf(host, client, { wait: 0 }, callerOf("custom", surroundings), surroundings);
+  // These calls may change data, so none can be repeated on the successor of a deposed primary that has answered it.
+  const leaders = surroundings.isLeaderless ? surroundings.findLeaders() : undefined;
+  const hasDeposed = leaders !== undefined && leaders.deposed.length > 0;
+  const target: ReadTarget = { role: "primary", choice: 0, ...(hasDeposed && { via: leaders.place }) };
+  const perform = performerOf(host, client, { wait: 0, target }, callerOf("custom", surroundings), surroundings);
   for (const key of [...(surroundings.used().get("custom") ?? [])].sort()) {
     const began = clock.monotonic();
     let failingSince: number | undefined;

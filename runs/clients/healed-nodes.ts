@@ -21,6 +21,33 @@ export function listAwaited(
   return core.filter((node) => machines.get(node)?.running === true && !damaged.includes(node));
 }
 
+/** The nodes that act as the primary. */
+export interface Leaders {
+  /** The one with the highest epoch. */
+  readonly newest: string;
+  /** Its place among the nodes that clients ask. */
+  readonly place: number;
+  /** Those with a lower epoch, or none. */
+  readonly deposed: readonly string[];
+}
+
+/** Returns undefined unless a node that clients ask leads in a known epoch. */
+export function findLeaders(cluster: Cluster): Leaders | undefined {
+  const leaders = [...cluster.inspect()].flatMap(([node, { role, fields }]) => {
+    const epoch = typeof fields["epoch"] === "number" ? fields["epoch"] : -Infinity;
+    return role === "primary" || role === "leader" ? { node, epoch } : [];
+  });
+  const highest = Math.max(...leaders.map(({ epoch }) => epoch));
+  const newest = leaders.find(({ epoch }) => epoch === highest && epoch > -Infinity)?.node;
+  const asked = cluster.topology.wasiProgram?.clientNodes ?? [...cluster.machines.keys()];
+  if (newest === undefined || !asked.includes(newest)) return undefined;
+  return {
+    newest,
+    place: asked.indexOf(newest),
+    deposed: leaders.filter(({ epoch }) => epoch < highest).map(({ node }) => node),
+  };
+}
+
 /** See `VerifierSurroundings.speaksForCluster`. If the cluster has only one disk, no node has another copy. */
 export function speaksForCluster(cluster: Cluster, node: string): boolean {
   const { role } = cluster.inspect().get(node) ?? {};

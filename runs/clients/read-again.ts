@@ -10,6 +10,7 @@ import { classifyAnswer } from "../judge/repeated-answers.ts";
 import type { RecordedOperation } from "./operation-log.ts";
 import type { SimulatePlanOptions } from "../simulate-plan.ts";
 import { runAfterEnd } from "./after-run.ts";
+import { findLeaders } from "./healed-nodes.ts";
 import { repeatReads, type RepeatedReads } from "./repeat-reads.ts";
 import type { World } from "../world.ts";
 
@@ -51,14 +52,8 @@ export async function readAgain(
 
 /** Returns the primary of the newest epoch, if a node that answered a read still acts as that of an older one. */
 function findSuccessor({ cluster }: World, reads: readonly RecordedOperation[]): string | undefined {
-  const primaries = [...cluster.inspect()].flatMap(([node, { role, fields }]) =>
-    (role === "primary" || role === "leader") && typeof fields["epoch"] === "number"
-      ? { node, epoch: fields["epoch"] }
-      : [],
-  );
-  const [newest] = primaries.toSorted((a, b) => b.epoch - a.epoch);
-  const deposed = primaries.filter(({ epoch }) => epoch !== newest?.epoch);
-  return deposed.some(({ node }) => reads.some((read) => read.node === node)) ? newest?.node : undefined;
+  const { newest, deposed = [] } = findLeaders(cluster) ?? {};
+  return deposed.some((node) => reads.some((read) => read.node === node)) ? newest : undefined;
 }
 
 function withLaterValue({ laterValues = [], ...operation }: RecordedOperation): RecordedOperation {

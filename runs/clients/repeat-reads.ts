@@ -42,22 +42,23 @@ export async function repeatReads(
     }
     return undefined;
   };
-  // A copy on a replica does not count, because the primary's data will replace it.
-  const peers = isLeaderless ? (healed() ?? []) : [];
-  const targets: ReadTarget[] = [
-    primary === undefined ? { role: "primary", choice: 0 } : { role: "replica", choice: 0, node: primary },
-    ...peers.map((node, choice) => ({ role: "replica", choice, node }) as const),
-  ];
   await clock.sleep(CATCH_UP);
   // A change leads the client away from a deposed primary. A deposit would alter the balances that are in question.
   if (probed !== "bank") await insist(probed, { wait: 0, operation: probeOf(surroundings, 0) });
+  const leader = primary ?? (isLeaderless ? surroundings.findLeaders()?.newest : undefined);
+  // A copy on a replica does not count, because the primary's data will replace it.
+  const peers = isLeaderless && leader === undefined ? (healed() ?? []) : [];
+  const targets: ReadTarget[] = [
+    leader === undefined ? { role: "primary", choice: 0 } : { role: "replica", choice: 0, node: leader },
+    ...peers.map((node, choice) => ({ role: "replica", choice, node }) as const),
+  ];
   for (const target of targets) {
     for (const read of reads) {
       for (const { workload, operation } of readsOf(read.workload, keysRead(read), surroundings)) {
         const { value, lacks, node } = (await insist(workload, { wait: 0, operation, target })) ?? {};
         if (value === undefined || lacks !== undefined) continue;
         // A peer without a value may never have had the key, so its answer does not show that a deletion was kept.
-        if (isLeaderless && value === null && node !== read.node) continue;
+        if (peers.length > 0 && value === null && node !== read.node) continue;
         const others = answers.get(read.index) ?? [];
         if (JSON.stringify(value) !== JSON.stringify(read.value)) others.push({ value, node });
         answers.set(read.index, others);

@@ -6,6 +6,7 @@ import type { Build, ClusterClient, NodeBuilds, ReplicaReport } from "../../topo
 import type { ClientWorkload } from "../plans/plan.ts";
 import type { WorkloadRun } from "../workloads/workload-run.ts";
 import type { OperationRecorder } from "./client.ts";
+import type { Leaders } from "./healed-nodes.ts";
 
 /** The verifier's pause between two attempts. */
 export const RETRY: Duration = 200 * MILLISECOND;
@@ -39,6 +40,7 @@ export interface VerifierSurroundings extends OperationRecorder {
   readonly isReady: (node: string) => boolean;
   /** Whether what a node lacks is lost, although no change succeeds. Another node may only not have applied it yet. */
   readonly speaksForCluster: (node: string) => boolean;
+  readonly findLeaders: () => Leaders | undefined;
   /** Ends all network partitions, inside and outside the core. */
   readonly reconnect: () => void;
   /**

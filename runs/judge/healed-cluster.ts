@@ -90,7 +90,10 @@ export function findDirtyReads(operations: readonly RecordedOperation[], since: 
 
 /** Whether final reads lack a change, but prove no loss, because no leader has confirmed them. */
 export function hasUnprovenLoss(operations: readonly RecordedOperation[], since: number): boolean {
-  const unconfirmed = withReads(operations, ({ isUnconfirmed }) => isUnconfirmed === true);
+  const confirmed = withFinalReads(operations).filter(({ readOnly, outcome }) => readOnly && outcome === "ok");
+  const isRepeated = ({ op, key, index }: RecordedOperation): boolean =>
+    confirmed.some((later) => later.index > index && later.op === op && later.key === key);
+  const unconfirmed = withReads(operations, (read) => read.isUnconfirmed === true && !isRepeated(read));
   return unconfirmed.some(({ isUnconfirmed }) => isUnconfirmed) && checkFinalReads(unconfirmed, since).length > 0;
 }
 

@@ -33,7 +33,9 @@ const LOOPBACK = /^(localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\])$/;
 
 /** The server of a node, as its adapter reaches it. */
 export interface ServerAccess {
+  /** The machine on which the call runs: that of the node, or the operator's. */
   readonly host: Host;
+  readonly node: string;
   readonly nodes: readonly string[];
   /** Undefined if the adapter gives the node no port. */
   readonly port: number | undefined;
@@ -222,7 +224,7 @@ export class AdapterCall {
     const { method, url } = request;
     const channel = await this.open(url, "http");
     const stream = new ByteStream(channel);
-    const place = this.findNode(url) === this.access.host.name ? "" : url.origin;
+    const place = this.findNode(url) === this.access.node ? "" : url.origin;
     this.noteRequest(url, quoteMessage(`${method} ${place}${url.pathname}${url.search}`, request.body));
     await stream.write(encodeRequest(request, channel.release !== undefined));
     const { isPersistent, ...sent } = await readReply(stream, method);
@@ -250,17 +252,17 @@ export class AdapterCall {
   }
 
   private resolve(target: string): URL {
-    const { host, port } = this.access;
+    const { node, port } = this.access;
     if (port === undefined && !/^(\w+:)?\/\//.test(target))
-      throw new TypeError(`'port' gives ${host.name} no port, so it needs a whole address`);
-    const url = new URL(target, `http://${host.name}:${port ?? HTTP_PORT}`);
+      throw new TypeError(`'port' gives ${node} no port, so it needs a whole address`);
+    const url = new URL(target, `http://${node}:${port ?? HTTP_PORT}`);
     if (url.protocol !== "http:") throw new TypeError(`${previewValue(target)} must begin with "/" or "http://"`);
     return url;
   }
 
   private findNode({ hostname }: URL): string | undefined {
-    const { host, nodes } = this.access;
-    if (LOOPBACK.test(hostname)) return host.name;
+    const { node: own, nodes } = this.access;
+    if (LOOPBACK.test(hostname)) return own;
     return nodes.find((node) => hostname === node.toLowerCase() || hostname === ipOfHost(nodes, node));
   }
 
@@ -271,7 +273,7 @@ export class AdapterCall {
     const port = Number(url.port || HTTP_PORT);
     let channel: BorrowedChannel | undefined;
     try {
-      if (node !== host.name) channel = await host.net.connect({ host: node, port });
+      if (node !== this.access.node) channel = await host.net.connect({ host: node, port });
       else channel = pool.borrow(port, protocol);
     } catch (error) {
       if (!isNetworkError(error)) throw error;
@@ -308,18 +310,24 @@ export class AdapterCall {
   }
 
   private traceMessage(url: URL, kind: "server-asked" | "server-replied", text: string): void {
+    const { name, recorder } = this.access.host;
+    const node = this.findNode(url);
+    if (recorder === undefined || node === undefined) return;
+    if (name !== this.access.node) {
+      const ofOperator = kind === "server-asked" ? "operator-asked" : "operator-answered";
+      recorder.trace({ kind: ofOperator, node, text } satisfies CommonEvent);
+    }
     // The network traces what goes to another node.
-    if (this.findNode(url) !== this.access.host.name) return;
+    if (node !== name) return;
     const request = excerpt(this.request?.split(" ", 2).join(" ") ?? "SYN", 60);
-    const event: CommonEvent = { kind, request, text };
-    this.access.host.recorder?.trace(event);
+    recorder.trace({ kind, request, text } satisfies CommonEvent);
   }
 
   /** If several servers have replied, only the adapter knows whose reply counts. */
   private noteRelay(): void {
     const { host, callId } = this.access;
     const [node] = this.answering;
-    if (this.answering.size === 1 && node !== undefined && node !== host.name)
+    if (this.answering.size === 1 && node !== undefined && node !== this.access.node)
       host.recorder?.trace({ kind: "answer-relayed", node, callId } satisfies CommonEvent);
   }
 

@@ -135,6 +135,43 @@ export type AdapterMethod<Name, Operation = ClientOperation> = (
   client: ServerClient,
 ) => Promise<AdapterResult | undefined>;
 
+/** What an operator changes when it restarts a node. The changes also hold for later starts. */
+export interface StartChanges {
+  /** They replace the adapter's arguments. */
+  readonly args?: readonly string[];
+  /** They are added to the adapter's variables. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** They are added to the adapter's files. A new one below the mount point is written to the disk, once and durably. */
+  readonly files?: NodeFiles;
+}
+
+/** What the `operator` and the `actions` of an adapter can do. They run on a machine of their own. */
+export interface Operator {
+  readonly ids: readonly string[];
+  readonly settings: SettingsOfRun;
+  /** What the operator and the actions remember and share. It is empty at the start of each run. */
+  readonly state: Record<string, unknown>;
+  /**
+   * Reaches a node's server over the network, and returns what `work` returns. Returns undefined if a connection fails, or
+   * after `milliseconds` (default 1000). A request may then still take effect.
+   */
+  readonly ask: <Result>(
+    id: string,
+    work: (client: ServerClient) => Promise<Result>,
+    milliseconds?: number,
+  ) => Promise<Result | undefined>;
+  /** Waits in simulated time. */
+  readonly sleep: (milliseconds: number) => Promise<void>;
+  /** Ends a node's server at once, and keeps it from starting until `restart`. No partition hinders this. */
+  readonly kill: (id: string) => Promise<void>;
+  /** Like `kill`, but if the adapter has `gracefulStop`, it sends that signal first and waits for the server's end. */
+  readonly stop: (id: string) => Promise<void>;
+  /** Stops a node's server if it runs, and starts it again. It does not wait until the server listens. */
+  readonly restart: (id: string, changes?: StartChanges) => Promise<void>;
+  /** Adds a step to the trace and to stories, in words such as "promotes n1". */
+  readonly report: (text: string) => void;
+}
+
 /** The options of {@link serverDesign} that say how its server is started and reached. */
 export interface StartOptions extends CompiledOptions {
   /** The port on which each node's server listens for clients. A node that clients skip needs none. */
@@ -159,9 +196,14 @@ export interface StartOptions extends CompiledOptions {
   readonly setup?: (node: StartingNode, client: ServerClient) => Promise<boolean>;
   /**
    * Says whether a node leads after it has logged this line; undefined for other lines. Without it, faults for the
-   * leader strike the node that sends most.
+   * leader strike the node that sends most. `{ epoch }` says that it leads in this epoch, which deposes the leaders of
+   * lower epochs and those without one.
    */
-  readonly leads?: (line: string) => boolean | undefined;
+  readonly leads?: (line: string) => boolean | { readonly epoch: number } | undefined;
+  /** Called once in each run, when the cluster has started. It may watch the nodes in an endless loop, and promote one. */
+  readonly operator?: (operator: Operator) => Promise<void>;
+  /** What hunts do to a node between and during faults, by name. An action returns false if it was not possible. */
+  readonly actions?: Readonly<Record<string, (id: string, operator: Operator) => Promise<unknown>>>;
   /** Whether values lose their padding, for a server that takes only a few dozen bytes. Default false. */
   readonly shortValues?: boolean;
   /** Whether `http`, `redis` and `postgres` may keep their connections for later calls. Default true. */

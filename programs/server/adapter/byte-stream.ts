@@ -77,5 +77,5 @@ export class ByteStream implements Omit<ServerConnection, "redis" | "postgres"> 
 }
 
 function throwBroken(cause: unknown): never {
-  throw new NoReplyError("the connection broke", { cause });
+  throw cause instanceof NoReplyError ? cause : new NoReplyError("the connection broke", { cause });
 }

@@ -6,7 +6,7 @@ import { ProgramStopped } from "../../program.ts";
 import { toHostFolders } from "../folder-options.ts";
 import { nameNodes } from "../program-design.ts";
 import type { StartingNode, StartOptions } from "./adapter.ts";
-import { evaluateOption } from "./server-node.ts";
+import { evaluateOption } from "./start-options.ts";
 
 /** The size of most clusters whose adapter leaves it to the scenario. */
 const USUAL_NODES = 3;

@@ -18,6 +18,10 @@ export class GivenFiles {
   private readonly current = new Map<string, Uint8Array>();
   private given = new Map<string, Buffer>();
 
+  has(path: string): boolean {
+    return this.given.has(path);
+  }
+
   /**
    * Returns the files for a start. A file is written again only if the adapter gives other content than for the previous
    * start, because a server such as Redis Sentinel keeps its state in its configuration file.

@@ -2,8 +2,11 @@ import type { Host } from "../../../host/host.ts";
 import type { ClusterConfig } from "../../../topologies/topology.ts";
 import { ProgramCluster, type ClusterSettings } from "../program-cluster.ts";
 import type { SettingsOfRun } from "../program-design.ts";
+import type { ServerAccess } from "./adapter-call.ts";
 import type { StartOptions } from "./adapter.ts";
-import { GivenFiles } from "./given-files.ts";
+import { NodeConfiguration } from "./node-configuration.ts";
+import { needsOperator } from "./operator/operator-options.ts";
+import { ServerOperator } from "./operator/server-operator.ts";
 import { ServerNode } from "./server-node.ts";
 import { ShortValues } from "./short-values.ts";
 import { CHANGED_KEYS } from "./trial-changes.ts";
@@ -25,9 +28,10 @@ export class ServerCluster extends ProgramCluster {
   readonly shortValues: ShortValues | undefined;
   /** The nodes that have completed their first start. */
   readonly started = new Set<string>();
-  readonly files: ReadonlyMap<string, GivenFiles>;
+  readonly configurations: ReadonlyMap<string, NodeConfiguration>;
+  readonly operator: ServerOperator | undefined;
   /** The number of calls of the adapter's methods so far. */
-  calls = 0;
+  private calls = 0;
 
   constructor(
     settings: ClusterSettings,
@@ -41,12 +45,20 @@ export class ServerCluster extends ProgramCluster {
     this.methods = methods;
     this.settingValues = settingValues;
     this.keepsConnections = keepsConnections && adapter.keepsConnections !== false;
-    this.files = new Map(settings.nodes.map((node) => [node, new GivenFiles()]));
+    this.configurations = new Map(
+      settings.nodes.map((node) => [node, new NodeConfiguration(adapter, settings.mountPoint)]),
+    );
+    this.operator = needsOperator(adapter) ? new ServerOperator(this) : undefined;
     this.trial = new AdapterTrial(methods);
     // The further changes of the trial are those of registers.
     if (trialVersion === 1 || this.trial.stepOfJoin !== READ_BACK) this.trial.changes = "skipped";
     this.trialKeys = trialVersion === 1 ? [TRIAL_KEY] : [TRIAL_KEY, ...CHANGED_KEYS];
     this.shortValues = adapter.shortValues === true ? new ShortValues() : undefined;
+  }
+
+  /** Returns what a new call of the adapter needs. */
+  createAccess(route: Pick<ServerAccess, "host" | "node" | "port" | "pool">): ServerAccess {
+    return { ...route, nodes: this.settings.nodes, callId: ++this.calls, login: this.adapter.postgres };
   }
 
   override close(): Promise<void> {

@@ -10,14 +10,16 @@ import type { ServerOptions, StartOptions, WorkloadServerOptions } from "./adapt
 import { findMethods, listMethodNames } from "./adapter-methods.ts";
 import { describeUse } from "./command-lines.ts";
 import { nameServerMessage } from "./name-message.ts";
+import { declareOperator, OPERATOR_RULES } from "./operator/operator-options.ts";
 import { loadOtherPrograms, PROGRAM_RULES } from "./other-programs.ts";
 import { ServerCluster } from "./server-cluster.ts";
-import { START_RULES } from "./server-node.ts";
+import { START_RULES } from "./start-options.ts";
 
 const METHOD = [v.function(), "a function"] as const;
 const ADAPTER_RULES = {
   ...START_RULES,
   ...PROGRAM_RULES,
+  ...OPERATOR_RULES,
   joins: [v.boolean(), "true or false"],
   shortValues: [v.boolean(), "true or false"],
   keepsConnections: [v.boolean(), "true or false"],
@@ -38,6 +40,7 @@ const SYNONYMS = {
   set: "write",
   remove: "delete",
   init: "setup",
+  onCall: "operator",
   config: "files",
   upgrade: "upgradeFrom",
   downgrade: "rollback",
@@ -80,7 +83,7 @@ export function designOfServer(program: Program, adapter: StartOptions, others: 
   const common = Object.fromEntries(
     Object.entries(adapter).filter(([option]) => Object.hasOwn(COMMON_RULES, option) && !(option in ADAPTER_RULES)),
   );
-  return createProgramDesign(
+  const design = createProgramDesign(
     program,
     common,
     {
@@ -92,4 +95,5 @@ export function designOfServer(program: Program, adapter: StartOptions, others: 
     },
     others,
   );
+  return { ...design, ...declareOperator(adapter) };
 }

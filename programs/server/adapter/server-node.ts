@@ -1,13 +1,13 @@
-import * as v from "valibot";
+import { fieldsOf } from "../../../host/message-name.ts";
 import { MILLISECOND, MINUTE, SECOND, type Duration } from "../../../host/time.ts";
 import { warnings } from "../../../host/warnings.ts";
 import { REQUEST_TIMEOUT } from "../../../topologies/cluster-client.ts";
+import { trace } from "../../../topologies/events.ts";
 import { isReadOnly, type ClientOperation } from "../../../topologies/operation.ts";
 import { previewValue } from "../../../topologies/preview-value.ts";
 import { CLIENT_PORT, type ClientReply } from "../../../topologies/protocol.ts";
 import { failed } from "../../../topologies/refusal.ts";
 import { ProgramStopped, type ProgramArguments } from "../../program.ts";
-import { COMMON_RULES } from "../program-design.ts";
 import type { Stream } from "../program-log.ts";
 import { ProgramNode } from "../program-node.ts";
 import { AdapterCall } from "./adapter-call.ts";
@@ -15,9 +15,10 @@ import { decodeResult } from "./adapter-result.ts";
 import type { StartingNode } from "./adapter.ts";
 import { blameAdapter, callOption } from "./blame-adapter.ts";
 import { ConnectionPool } from "./connection-pool.ts";
-import { FILES_RULE, type GivenFiles } from "./given-files.ts";
-import { removeFiles } from "./remove-files.ts";
+import type { NodeConfiguration } from "./node-configuration.ts";
+import { prepareDisk } from "./prepare-disk.ts";
 import type { ServerCluster } from "./server-cluster.ts";
+import { evaluateOption, listStalePaths } from "./start-options.ts";
 import { TrialOfChanges } from "./trial-changes.ts";
 import { describeReply, isExpected } from "./trial.ts";
 import { isFlattened } from "../../../topologies/custom-operation.ts";
@@ -25,6 +26,8 @@ import type { MethodDefinition } from "./adapted-operations.ts";
 
 /** The time for each stage of a first start: to listen, to be set up, and to pass the trial. */
 const STAGE_TIMEOUT = 30 * SECOND;
+/** A slow server may need minutes of real time for that, so a step is named once it has failed for this long. */
+const WARN_AFTER = 5 * SECOND;
 /** How long the cluster waits for a node that may rightly never answer, such as a follower or a standby. */
 const GRACE = 2 * SECOND;
 /** Clients give up much earlier. This timeout only frees the connections of a server that never answers. */
@@ -32,24 +35,9 @@ const OPERATION_TIMEOUT = MINUTE;
 const FIRST_RETRY = MILLISECOND;
 const LONGEST_RETRY = 200 * MILLISECOND;
 
-const PORT_RULE = [
-  v.union([v.function(), v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535))]),
-  "a number from 1 to 65535",
-] as const;
-
-/** The options that may be functions of the starting node. */
-export const START_RULES = {
-  port: PORT_RULE,
-  args: COMMON_RULES.args,
-  env: COMMON_RULES.env,
-  files: FILES_RULE,
-  removeAtStart: COMMON_RULES.args,
-};
-
 /** One incarnation of a node that runs an ordinary server, and the adapter that passes it the operations of clients. */
 export class ServerNode extends ProgramNode<ServerCluster> {
-  /** Undefined before the start, and for a node without a port. */
-  private port: number | undefined;
+  private readonly configuration = this.shared.configurations.get(this.host.name) as NodeConfiguration;
   private readonly pool = new ConnectionPool(this.host.clock, (port) => this.process.connect(port));
 
   async run(): Promise<void> {
@@ -76,7 +64,14 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     const { adapter, settings } = this.shared;
     if (settings.primary !== undefined) return;
     const leads = callOption("leads", () => adapter.leads?.(line));
-    if (typeof leads === "boolean") this.takeRole(leads ? "leader" : "replica");
+    const { epoch } = fieldsOf(leads);
+    if (epoch !== undefined) {
+      if (typeof epoch !== "number" || !Number.isSafeInteger(epoch))
+        throw blameAdapter("leads", `returned ${previewValue(leads)}; its epoch must be a whole number`);
+      this.configuration.epoch = epoch;
+    }
+    if (leads === false) this.takeRole("replica");
+    else if (leads === true || epoch !== undefined) this.takeRole("leader", this.configuration.epoch);
   }
 
   protected suggestOption({ args }: ProgramArguments): string {
@@ -94,7 +89,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
 
   private async start(): Promise<void> {
     const { adapter, settings, started } = this.shared;
-    const { args = [], env = {}, files = {}, removeAtStart = [], joins = false } = adapter;
+    const { configuration } = this;
     const id = this.host.name;
     const node: StartingNode = {
       id,
@@ -106,17 +101,18 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     };
     const isAsked = settings.clientNodes.includes(id);
     const port = evaluateOption("port", adapter.port, node, isAsked);
-    this.port = port;
-    const previous = joins ? node.ids[node.index - 1] : undefined;
+    configuration.port = port;
+    const previous = adapter.joins === true ? node.ids[node.index - 1] : undefined;
     if (previous !== undefined) await this.retry(() => started.has(previous));
-    const stale = evaluateOption("removeAtStart", removeAtStart, node);
-    if (stale.length > 0) await this.retry(() => removeFiles(this.host.fs(settings.mount), settings.mountPoint, stale));
-    const given = this.shared.files.get(id) as GivenFiles;
-    this.startProgram({
-      args: evaluateOption("args", args, node),
-      env: evaluateOption("env", env, node),
-      files: given.update(evaluateOption("files", files, node), settings.mountPoint),
-    });
+    const mayStart = (): boolean => this.shared.operator?.hasStopped(id) !== true;
+    if (!mayStart()) {
+      trace(this.host, { kind: "start-withheld" });
+      await this.retry(mayStart);
+    }
+    const stale = listStalePaths(adapter, node, settings.mountPoint);
+    if (stale.length > 0 || configuration.unwritten.size > 0)
+      await this.retry(() => prepareDisk(this.host.fs(settings.mount), stale, configuration.unwritten));
+    this.startProgram(configuration.createArguments(node));
     await (isAsked ? this.awaitListener(port as number) : this.retry(() => this.process.ports.length > 0, GRACE));
     if (!node.restarted) await this.setUp(node);
     if (!node.restarted && isAsked) {
@@ -146,10 +142,13 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     const { adapter } = this.shared;
     if (adapter.setup === undefined) return;
     let call: AdapterCall;
+    const noteFailure = this.watchStep("setup");
     await this.completeStage(
       async () => {
         call = this.createCall(REQUEST_TIMEOUT);
-        return (await call.run("setup", (client) => adapter.setup?.(node, client))) === true;
+        const isDone = (await call.run("setup", (client) => adapter.setup?.(node, client))) === true;
+        if (!isDone) noteFailure(call);
+        return isDone;
       },
       () => blameAdapter("setup", `did not return true within ${STAGE_TIMEOUT / SECOND} s (${call.describe()})`),
     );
@@ -162,16 +161,28 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     const isCutShort = (): boolean => shared.hasShownBug || (!this.isUntested() && shared.hasTakenChange);
     for (let current = trial.step; current !== undefined && !isCutShort(); current = trial.step) {
       const step = current;
+      const noteFailure = this.watchStep(step.operation.op);
       await this.completeStage(
         async () => {
           if (trial.step !== step) return true;
           const call = this.createCall(REQUEST_TIMEOUT);
           trial.judge(step, this.host.name, await this.execute(step.operation, call), call);
+          if (trial.step === step) noteFailure(call);
           return trial.step !== step || isCutShort();
         },
         () => blameAdapter(step.operation.op, trial.problem ?? ""),
       );
     }
+  }
+
+  /** Returns the function to call after each failed attempt at a step of the first start. */
+  private watchStep(method: string): (call: AdapterCall) => void {
+    const { clock } = this.host;
+    const deadline = clock.monotonic() + WARN_AFTER;
+    return (call) => {
+      if (clock.monotonic() >= deadline && this.isUntested())
+        warnings.add({ kind: "trial-repeats", where: this.program.name, key: method, known: [call.describe()] });
+    };
   }
 
   private async tryChanges(): Promise<void> {
@@ -266,23 +277,10 @@ export class ServerNode extends ProgramNode<ServerCluster> {
   }
 
   private createCall(timeout: Duration): AdapterCall {
-    const { host, port, pool } = this;
-    const { settings, adapter } = this.shared;
-    const callId = ++this.shared.calls;
-    return new AdapterCall({ host, nodes: settings.nodes, port, callId, pool, login: adapter.postgres }, timeout);
+    const { host, configuration, pool } = this;
+    return new AdapterCall(
+      this.shared.createAccess({ host, node: host.name, port: configuration.port, pool }),
+      timeout,
+    );
   }
-}
-
-export function evaluateOption<Value>(
-  name: keyof typeof START_RULES,
-  option: Value | ((node: StartingNode) => Value),
-  node: StartingNode,
-  isRequired = true,
-): Value {
-  const isFunction = (given: typeof option): given is (node: StartingNode) => Value => typeof given === "function";
-  const value = isFunction(option) ? callOption(name, () => option(node)) : option;
-  const [schema = v.unknown(), expected] = START_RULES[name] ?? [];
-  if (!v.safeParse(isRequired ? schema : v.optional(schema), value).success)
-    throw blameAdapter(name, `returned ${previewValue(value)}; it must be ${expected}`);
-  return value;
 }

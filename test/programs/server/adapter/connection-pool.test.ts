@@ -30,7 +30,7 @@ function createPool(reply: string) {
   const pool = new ConnectionPool(host.clock, connect);
   pool.manage("http", "redis", "raw");
   const call = (method: (client: ServerClient) => unknown) =>
-    new AdapterCall({ host, nodes: ["n0"], port: 80, callId: 1, pool }, SECOND).run("read", method);
+    new AdapterCall({ host, node: "n0", nodes: ["n0"], port: 80, callId: 1, pool }, SECOND).run("read", method);
   return { pool, call, connections, timers };
 }
 

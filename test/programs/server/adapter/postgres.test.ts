@@ -27,7 +27,10 @@ function createServer(replies: string[], greeting = WELCOME) {
   });
   pool.manage("postgres");
   async function ask(method: (client: ServerClient) => unknown) {
-    const call = new AdapterCall({ host, nodes: ["n0"], port: 5432, callId: 1, pool, login: { user: "app" } }, 1);
+    const call = new AdapterCall(
+      { host, node: "n0", nodes: ["n0"], port: 5432, callId: 1, pool, login: { user: "app" } },
+      1,
+    );
     return { result: await call.run("read", method), call };
   }
   return { ask, logins };

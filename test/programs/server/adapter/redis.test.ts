@@ -19,7 +19,7 @@ async function ask(replies: string, method: (client: ServerClient) => unknown) {
     };
   };
   const call = new AdapterCall(
-    { host, nodes: ["n0"], port: 6379, callId: 1, pool: new ConnectionPool(host.clock, connect) },
+    { host, node: "n0", nodes: ["n0"], port: 6379, callId: 1, pool: new ConnectionPool(host.clock, connect) },
     1,
   );
   return { result: await call.run("read", method), call, sent, connections };

@@ -26,7 +26,14 @@ test.each([
     recorder: { trace: (event: TraceEvent) => events.push(event) },
   } as unknown as Host;
   const call = new AdapterCall(
-    { host, nodes: ["n0", "n1"], port: 80, callId: 1, pool: new ConnectionPool(host.clock, () => replyWith(ownReply)) },
+    {
+      host,
+      node: host.name,
+      nodes: ["n0", "n1"],
+      port: 80,
+      callId: 1,
+      pool: new ConnectionPool(host.clock, () => replyWith(ownReply)),
+    },
     1,
   );
   await call.run("read", ({ http }) => Promise.all(targets.map((target) => http("GET", target))));

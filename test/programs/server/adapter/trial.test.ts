@@ -187,3 +187,10 @@ test("a case keeps the version of its trial, and one of release 1.1.0 has the fi
   await runServer(({ key }) => void keys.add(key), {}, cluster);
   expect([...keys].filter((key) => key.startsWith("~trial"))).toEqual(["~trial-0", "~trial-1"]);
 });
+
+test("a step that keeps failing is named long before the trial gives up", async () => {
+  let attempts = 0;
+  const { warned, refusal } = await runServer(() => (++attempts <= 40 ? "400 bad key" : undefined));
+  expect(warned).toEqual([expect.stringMatching(/^trial-repeats write PUT \/~trial-0 .* → 400 bad key$/)]);
+  expect(refusal).toBeUndefined();
+});
