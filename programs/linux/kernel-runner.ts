@@ -52,6 +52,7 @@ function* execute(launch: Launch<LinuxProgram>, first: Reply, answer: Exchange, 
     return guest?.createRequest(call) ?? { call, orders: [], stdout: "", stderr: "" };
   } finally {
     kernel?.processes.endAll();
+    kernel?.mappedFiles.close();
     guest?.memory.close();
   }
 }

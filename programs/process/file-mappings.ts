@@ -19,7 +19,9 @@ interface Mapping extends MappedRange {
 
 /**
  * The read-only mappings of one program. WebAssembly has no page faults, so a mapping is a copy of its file, to which
- * every change is applied. Methods throw ProgramStopped if more than `MAX_MAPPED` of a file would have to be shown.
+ * every change is applied. A native program uses them only on a shared disk.
+ *
+ * Methods throw ProgramStopped if more than `MAX_MAPPED` of a file would have to be shown.
  */
 export class FileMappings {
   private readonly mappings = new Map<number, Mapping>();

@@ -147,6 +147,10 @@ export class OpenFiles {
     return this.find(fd).type === "file" ? this.findFile(fd) : this.findDirectory(fd);
   }
 
+  handleOf(fd: number): FileHandle {
+    return this.findFile(fd).handle;
+  }
+
   describe(fd: number): Pick<Descriptor, "type" | "flags" | "rights"> {
     const { type, flags, rights } = this.find(fd);
     return { type, flags, rights };

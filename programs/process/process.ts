@@ -130,6 +130,8 @@ export class GuestProcess implements ProgramProcess {
     for (const order of orders) {
       if (order.kind === "file") void this.performOrder(order);
       else if (order.kind === "refused") this.listener.refused?.(order.feature);
+      else if (order.kind === "stored") this.listener.wroteFile?.();
+      else if (order.kind === "store-failed") this.hasMetDiskError = true;
       else if ("fd" in order) sockets.perform(order);
     }
   }

@@ -21,7 +21,7 @@ export interface ThreadData {
 /** A runner on the simulator's thread can look at these directly. Whatever takes time is a {@link FileCall}. */
 export interface ProcessFiles {
   readonly tree: FileTree;
-  readonly opened: Pick<OpenFiles, "entryOf">;
+  readonly opened: Pick<OpenFiles, "entryOf" | "handleOf">;
 }
 
 export interface FileCall {
@@ -65,6 +65,8 @@ export type Order =
   | SocketOrder
   | (FileCall & { readonly ticket: number; readonly delay: number })
   | { readonly kind: "logged"; readonly entry: SystemCallEntry }
+  /** Stores into a mapping have reached the cache of the disk, or have found the disk full. */
+  | { readonly kind: "stored" | "store-failed" }
   | { readonly kind: "refused"; readonly feature: string }
   | { readonly kind: "assertions"; readonly bytes: Uint8Array };
 

@@ -77,6 +77,12 @@ export interface PageFate {
  */
 const MAX_SIZES_INSIDE = 16;
 
+/**
+ * Zeros stay zeros whether or not their truncation survives, so a file that ends in more of them gets no choices for
+ * their pages. Fewer do get choices, because saved outcomes count them.
+ */
+const MAX_LISTED_ZEROS = 64 * 2 ** 20;
+
 const SECTORS_A_PAGE = 8;
 /** The number of sector sets that are neither empty nor the whole page. */
 const TEARS = (1 << SECTORS_A_PAGE) - 2;
@@ -172,6 +178,11 @@ function sizesInside({ position, length, sizeAfter, direct }: DataEntry, sizeBef
   return Array.from({ length: Math.max(0, count) }, (_, at) => (first + Math.round(at * stride)) * PAGE_BYTES);
 }
 
+/** Returns the page at which the durable image ends, or at which a long sparse end of it begins. */
+export function findEndOfListedPages({ bytes: { endOfData }, unsynced: { durableSize } }: FileInode): number {
+  return pagesOf(durableSize - endOfData > MAX_LISTED_ZEROS ? endOfData : durableSize);
+}
+
 /** Lists the pages that unsynced entries touch, in order, each with the indexes of those entries in the log. */
 export function touchedPages(file: FileInode): [page: number, touching: number[]][] {
   const pages = new Map<number, number[]>();
@@ -180,11 +191,11 @@ export function touchedPages(file: FileInode): [page: number, touching: number[]
     if (touching === undefined) pages.set(page, [at]);
     else touching.push(at);
   };
-  const { entries, durableSize } = file.unsynced;
-  entries.forEach((entry, at) => {
+  const endPage = findEndOfListedPages(file);
+  file.unsynced.entries.forEach((entry, at) => {
     if (entry.length === TRUNCATION) {
       const cut = Math.floor(entry.position / PAGE_BYTES);
-      for (let page = cut; page < pagesOf(durableSize); page++) if (!pages.has(page)) pages.set(page, []);
+      for (let page = cut; page < endPage; page++) if (!pages.has(page)) pages.set(page, []);
       for (const page of pages.keys()) if ((page + 1) * PAGE_BYTES > entry.position) touch(page, at);
       return;
     }

@@ -5,6 +5,7 @@ import {
   pageFate,
   sizesOf,
   touchedPages,
+  findEndOfListedPages,
   type CrashChoice,
   type PageFate,
   type SizeAfterCrash,
@@ -146,10 +147,13 @@ function crashFile(
     if (length > 0) file.bytes.write(content, 0, length, from);
   }
   file.bytes.truncate(chosen.size);
-  file.size = chosen.size;
   file.change++;
   file.changedBy = volume.kernel.event;
   volume.releaseEntries(unsynced.reset(chosen.size));
+  // A sparse end that comes back takes no space, or it could fill the disk.
+  const hole = { from: Math.max(file.endPage, findEndOfListedPages(file)), to: pagesOf(chosen.size) };
+  if (hole.from < hole.to) file.holes = [...file.holes, hole];
+  file.size = chosen.size;
 }
 
 /** Removes damage records for overwritten ranges. */

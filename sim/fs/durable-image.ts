@@ -43,6 +43,13 @@ export class DurableImage {
     return this.damages !== undefined;
   }
 
+  /** Returns a position after which both the disk and the page cache have only zeros. */
+  findEndOfData(): number {
+    let end = this.bytes.endOfData;
+    for (const page of this.masks?.keys() ?? []) end = Math.max(end, (page + 1) * PAGE_BYTES);
+    return end;
+  }
+
   /** Reads the first `end` bytes as the page cache returns them, with zeros after them. */
   read(buffer: Uint8Array, offset: number, length: number, position: number, end: number): void {
     this.readDevice(buffer, offset, length, position, end);

@@ -30,6 +30,11 @@ export class FileBytes {
     return bytes;
   }
 
+  /** Only zeros follow this position. */
+  get endOfData(): number {
+    return this.stored;
+  }
+
   /** Returns a new file with the first `length` bytes of this one. */
   copy(length: number): FileBytes {
     const copied = new FileBytes();

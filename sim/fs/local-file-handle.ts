@@ -3,10 +3,13 @@ import type { Duration } from "../../host/time.ts";
 import { never } from "../incarnation.ts";
 import type { DiskCall } from "./disk-fault.ts";
 import { traceDisk } from "./disk-events.ts";
+import { Errno } from "./errno.ts";
+import { holesWithin } from "./holes.ts";
 import type { DirectoryInode, FileInode } from "./inode.ts";
 import { FunctionCall, ReadCall, WriteCall } from "./local-call.ts";
 import type { LocalFileSystem } from "./local-file-system.ts";
 import { isTransfer } from "../../host/file-arguments.ts";
+import { pagesOf } from "./page.ts";
 import { SyncCall } from "./sync-call.ts";
 
 /** A file opened on a virtual disk. */
@@ -83,6 +86,29 @@ export class LocalFileHandle implements FileHandle {
     const written = call.submit(delay);
     if (disk.watched) void written.then(this.announce, () => undefined);
     return written;
+  }
+
+  /** Gives whole pages their space before the first store of a mapping. Returns false if the disk is full. */
+  reserveMapped(position: number, length: number): boolean {
+    const { mount, file, path } = this;
+    if (holesWithin(file.holes, pagesOf(position), pagesOf(position + length)).length === 0) return true;
+    try {
+      mount.disk.volume.allocate(file, position, Math.min(length, file.size - position));
+      return true;
+    } catch (thrown) {
+      if (!(thrown instanceof Errno)) throw thrown;
+      mount.incarnation.noteFailedCall(thrown.code);
+      mount.report({ kind: "pwrite-failed", path, code: thrown.code, injected: false, applied: false });
+      return false;
+    }
+  }
+
+  /** Puts the stores of a mapping into the page cache. They are no call, so they take no time and cannot fail. */
+  writeMapped(bytes: Uint8Array, position: number): void {
+    const { mount, file, path } = this;
+    if (!mount.incarnation.alive) return;
+    mount.disk.volume.cache.load(file, position, bytes.length);
+    new WriteCall(mount, path, file, bytes, 0, bytes.length, position, false).performWithoutFaults();
   }
 
   sync(): Promise<void> {

@@ -28,6 +28,8 @@ export class UnsyncedData {
    * loses each as a whole.
    */
   rewrites: readonly { readonly from: number; readonly to: number }[] = [];
+  /** Set while a program has mapped the file. */
+  onAppend: ((entry: DataEntry) => void) | undefined;
   /** The lowest byte position that any entry touches. */
   private touchedFrom = Infinity;
   private index: PageIndex | undefined;
@@ -72,6 +74,14 @@ export class UnsyncedData {
     if (this.entries.length === 0) this.entries = [entry];
     else this.entries.push(entry);
     if (entry.position < this.touchedFrom) this.touchedFrom = entry.position;
+    this.onAppend?.(entry);
+  }
+
+  /** Returns a position after which the live image has only zeros. */
+  findEndOfData(): number {
+    let end = this.durable.findEndOfData();
+    for (const { position, length } of this.entries) if (length > 0) end = Math.max(end, position + length);
+    return end;
   }
 
   /** Fills a buffer from the live image. The range must lie within the file. */

@@ -33,6 +33,8 @@ export interface NameInDirectory {
  */
 export class Volume extends InodeTable {
   onChange: VolumeListener | undefined;
+  /** The size to which a truncation can extend a file. Programs that map sparse files need more than data can fill. */
+  maxSparseBytes = this.options.maxFileBytes;
 
   // Names
 
@@ -309,7 +311,7 @@ export class Volume extends InodeTable {
 
   /** As on Linux, a file that grows in this way takes no space until it is written. @throws Errno EFBIG */
   truncate(file: FileInode, length: number): void {
-    if (length > this.options.maxFileBytes) throw new Errno("EFBIG");
+    if (length > this.maxSparseBytes) throw new Errno("EFBIG");
     const from = file.endPage;
     const to = pagesOf(length);
     if (length <= file.size) this.resize(file, length, holesOutside(file.holes, to, Infinity), 0);
@@ -351,7 +353,7 @@ export class Volume extends InodeTable {
 
   /** Until a sync, a power loss can bring the old bytes back, as after a write of zeros. */
   private clear(file: FileInode, position: number, end: number): void {
-    const length = Math.min(end, file.size) - position;
+    const length = Math.min(end, file.size, this.options.maxFileBytes) - position;
     if (length <= 0) return;
     const slab = this.slabs.copy(new Uint8Array(length), 0, length);
     file.unsynced.append({ position, length, slab, start: this.slabs.start, sizeAfter: file.size, direct: false });

@@ -32,7 +32,7 @@ export const MSG = {
   CMSG_CLOEXEC: 0x4000_0000,
 } as const;
 
-export const PROT = { READ: 1, WRITE: 2, EXEC: 4 } as const;
+export const PROT = { NONE: 0, READ: 1, WRITE: 2, EXEC: 4 } as const;
 export const MAP = {
   SHARED: 1,
   PRIVATE: 2,

@@ -57,10 +57,10 @@ class Segments {
     const segment = this.byId.get(id) ?? fail("EINVAL");
     if (address !== 0) stopAtGap("called shmat with an address");
     if (has(flags, ATTACH.REMAP)) fail("EINVAL");
-    const protection =
-      PROT.READ | (has(flags, ATTACH.RDONLY) ? 0 : PROT.WRITE) | (has(flags, ATTACH.EXEC) ? PROT.EXEC : 0);
+    const isReadOnly = has(flags, ATTACH.RDONLY);
+    const protection = PROT.READ | (isReadOnly ? 0 : PROT.WRITE) | (has(flags, ATTACH.EXEC) ? PROT.EXEC : 0);
     segment.lastUser = process.id;
-    return process.addressSpace.map(segment, { length: segment.size, protection, isShared: true });
+    return process.addressSpace.map(segment, { length: segment.size, protection, isShared: true, isReadOnly });
   }
 
   *detach(address: number): Task {

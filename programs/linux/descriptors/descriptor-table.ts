@@ -74,7 +74,7 @@ export class DescriptorTable {
 }
 
 /** Runs a task whose failure Linux does not report, such as closing a file by another call than close(2). */
-export function* ignoreFailure(task: Task): Task {
+export function* ignoreFailure(task: Task<unknown>): Task {
   try {
     yield* task;
   } catch (error) {

@@ -1,4 +1,5 @@
 import { MILLISECOND } from "../../../host/time.ts";
+import { LocalFileHandle } from "../../../sim/fs/local-file-handle.ts";
 import type { TreeEntry } from "../../process/file-tree.ts";
 import type { OpenFiles } from "../../process/open-files.ts";
 import { fail } from "../abi/errors.ts";
@@ -7,7 +8,6 @@ import { FLOCK, O, SEEK } from "../abi/flags.ts";
 import { has } from "../abi/words.ts";
 import { toDescriptorFlags } from "../kernel/files/open-flags.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
-import { refuseWritableMapping } from "../kernel/memory/shared-memory.ts";
 import type { Process } from "../kernel/process.ts";
 import { tolerate, waitUninterruptibly, type Task } from "../kernel/task.ts";
 import { Description, type Transfer } from "./description.ts";
@@ -40,6 +40,10 @@ export class TreeFile extends Description {
     return this.kernel.files.tree.pathOf(this.entry);
   }
 
+  get isOnLocalDisk(): boolean {
+    return this.kernel.files.opened.handleOf(this.handle) instanceof LocalFileHandle;
+  }
+
   /** Calls a method of OpenFiles on this file. */
   *call<Method extends keyof OpenFiles>(
     method: Method,
@@ -47,10 +51,8 @@ export class TreeFile extends Description {
   ): Task<Awaited<ReturnType<OpenFiles[Method]>>> {
     // The simulator may have given the handle to another file.
     if (this.isClosed) fail("EBADF");
-    if (method === "read" || method === "sync") {
-      if (this.kernel.guest.memory.isLockTable(this.entry)) refuseWritableMapping(this.path);
-      this.kernel.refusals.noteWork();
-    }
+    if (method === "read" || method === "sync" || method === "syncRange") this.kernel.refusals.noteWork();
+    if (method === "read") this.kernel.mappedFiles.flush(this.entry.inode);
     this.callsUnderWay++;
     try {
       return yield* this.kernel.files.call(
@@ -119,7 +121,20 @@ export class TreeFile extends Description {
   *truncate(size: number): Task {
     if (!this.canWrite) fail("EINVAL");
     yield* this.call("truncate", size);
-    this.kernel.guest.memory.truncateLockTable(this.entry, size);
+  }
+
+  /** Takes the space that a store into a mapping needs. Returns false if the disk is full. */
+  reserveMapped(position: number, length: number): boolean {
+    const handle = this.kernel.files.opened.handleOf(this.handle);
+    return !(handle instanceof LocalFileHandle) || handle.reserveMapped(position, length);
+  }
+
+  /** Puts stores into the file at once. In memory, every write does so. */
+  writeMapped(bytes: Uint8Array, position: number): void {
+    const handle = this.kernel.files.opened.handleOf(this.handle);
+    if (handle instanceof LocalFileHandle) return handle.writeMapped(bytes, position);
+    handle.setAppend?.(false);
+    void handle.write(bytes, 0, bytes.length, position);
   }
 
   /**

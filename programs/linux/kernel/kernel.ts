@@ -16,6 +16,7 @@ import { Files } from "./files/files.ts";
 import { RangeLocks } from "./files/range-locks.ts";
 import { Futexes } from "./futexes.ts";
 import type { ElfLoader } from "./memory/loader.ts";
+import { MappedFiles } from "./memory/mapped-files.ts";
 import type { SharedMemory } from "./memory/shared-memory.ts";
 import { Panics } from "./panics.ts";
 import type { Process, Thread } from "./process.ts";
@@ -35,6 +36,7 @@ export class LinuxKernel {
   readonly random: Readonly<Record<"scheduler" | "program", NamedStream>>;
   readonly clocks = new Clocks(this);
   readonly files: Files;
+  readonly mappedFiles: MappedFiles;
   /** Defined only for `replay --syscalls`. */
   readonly log: CallLog | undefined;
   readonly processes = new Processes(this);
@@ -60,6 +62,7 @@ export class LinuxKernel {
     this.random = { scheduler: new NamedStream(`scheduler ${seed}`), program: new NamedStream(`program ${seed}`) };
     this.heldPorts = guest.ask({ kind: "held-ports" }) as HeldPorts | undefined;
     this.files = new Files(this, files);
+    this.mappedFiles = new MappedFiles(this);
   }
 
   get process(): Process {

@@ -17,17 +17,12 @@ export class Refusals {
     this.kernel = kernel;
   }
 
-  /** Tells the judge and the story. Call this directly if a call succeeds, but does only a part of its work. */
-  report(feature: string): void {
-    this.kernel.guest.orders.push({ kind: "refused", feature });
-  }
-
   /** Takes the error of a failed call. If any thread ends the program after an error of the disk, that error is the cause. */
   noteFailure(error: unknown): void {
     if (error instanceof RefusedFeature) {
       if (this.kernel.launch.module.language?.probes?.includes(error.feature) === true) return;
       this.recent.set(this.kernel.thread, { refusal: error, workers: new WeakSet() });
-      this.report(error.feature);
+      this.kernel.guest.orders.push({ kind: "refused", feature: error.feature });
     } else if (error instanceof CallError && DISK_ERRORS.includes(error.code)) this.recent.clear();
   }
 

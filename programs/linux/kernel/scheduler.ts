@@ -4,6 +4,7 @@ import type { Ending } from "../../program.ts";
 import type { Report } from "../sealed/protocol.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import type { LinuxKernel } from "./kernel.ts";
+import { runThroughPageFaults } from "./memory/page-faults.ts";
 import type { Thread } from "./process.ts";
 
 /** A thread that could continue after a system call is set aside at one in so many. The seed picks one. */
@@ -75,7 +76,7 @@ export class Scheduler {
     const { guest, signals } = this.kernel;
     signals.deliver(thread);
     if (thread.isEnding) return undefined;
-    const report = thread.process.sealed.resume(thread.slot, thread.result, guest);
+    const report = runThroughPageFaults(this.kernel, thread);
     thread.result = undefined;
     thread.ip = report.ip;
     const used = this.kernel.loader.isStarting ? 0 : CALL_TIME + report.now - guest.now;

@@ -87,5 +87,5 @@ function formatResult(name: string, result: number | undefined): string {
   if (result === undefined) return "?";
   if (result === -numberOfError("ERESTART")) return "? ERESTARTSYS";
   if (result < 0) return `-1 ${nameOfError(-result)}`;
-  return name === "mmap" ? formatPointer(result) : String(result);
+  return ["mmap", "mremap", "shmat"].includes(name) ? formatPointer(result) : String(result);
 }

@@ -9,6 +9,8 @@ const LONGEST_PATH = 4096;
 
 /** Reads the arguments of calls from a sealed process, and writes their results. A bad address fails with EFAULT. */
 export class ProcessMemory {
+  /** Does for mapped files what a page fault would do. */
+  beforeAccess: ((at: number, length: number, writes: boolean) => void) | undefined;
   private readonly fd: number;
 
   /** @param fd is open on /proc/PID/mem */
@@ -17,6 +19,7 @@ export class ProcessMemory {
   }
 
   read(at: number, length: number): Buffer {
+    this.beforeAccess?.(at, length, false);
     const bytes = Buffer.allocUnsafe(length);
     this.transfer(readOwn, at, bytes);
     return bytes;
@@ -24,6 +27,7 @@ export class ProcessMemory {
 
   /** Returns the number of bytes. */
   write(at: number, bytes: Uint8Array): number {
+    this.beforeAccess?.(at, bytes.length, true);
     this.transfer(writeOwn, at, bytes);
     return bytes.length;
   }

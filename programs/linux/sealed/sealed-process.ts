@@ -18,6 +18,9 @@ import { Registers, THREAD_BYTES } from "./registers.ts";
 /** The calls that the simulator makes through the shim. shim/seal.c allows each of them. */
 type RealCall = "mmap" | "munmap" | "mprotect" | "madvise" | "memfd_create" | "ftruncate" | "fallocate";
 
+/** A pipe delivers 4,096 bytes in one piece. With more, the shim might read a part of an order. */
+const MAX_PREPARED = 50;
+
 const LOST =
   "has lost its real process, which was killed from outside, could not map a library, or has broken its seal";
 
@@ -25,6 +28,7 @@ const LOST =
 export interface MemoryFile {
   /** Its descriptor in those processes. */
   readonly fd: number;
+  read(offset: number, length: number): Uint8Array;
   write(offset: number, bytes: Uint8Array): void;
   close(): void;
 }
@@ -62,6 +66,10 @@ export class SealedProcess {
 
   /** Makes a call before the next order, which saves a round trip. If the call fails, the process ends. */
   prepare(call: RealCall, ...args: number[]): void {
+    if (this.prepared.length === MAX_PREPARED) {
+      if (this.perform(call, ...args) < 0) throw new ProgramStopped(LOST);
+      return;
+    }
     this.message.setOrder(ORDER.PREPARE, [numberOfCall(call), ...args]);
     this.prepared.push(this.message.bytes.slice());
   }
@@ -77,7 +85,16 @@ export class SealedProcess {
     const fd = this.perform("memfd_create", this.addressOfSlot(1), 0);
     this.perform("ftruncate", fd, size);
     const ownFd = openSync(`/proc/${this.address.pid}/fd/${fd}`, "r+");
-    return { fd, write: (offset, bytes) => void writeOwn(ownFd, bytes, offset), close: () => closeSync(ownFd) };
+    return {
+      fd,
+      read(offset, length) {
+        const bytes = new Uint8Array(length);
+        readOwn(ownFd, bytes, offset);
+        return bytes;
+      },
+      write: (offset, bytes) => void writeOwn(ownFd, bytes, offset),
+      close: () => closeSync(ownFd),
+    };
   }
 
   readRegisters(slot: number): Registers {

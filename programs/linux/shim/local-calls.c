@@ -61,14 +61,34 @@ static long move_break(long wanted) {
   return end = wanted;
 }
 
+// This range covers the shared mappings that the program has placed among its private memory.
+static long placed_start = FILES_START, placed_end;
+
+static void note_placed(long address, long size) {
+  if (address < placed_start) placed_start = address;
+  if (address + size > placed_end) placed_end = address + size;
+}
+
+// The simulator protects the pages of mapped files, so it must know of each change to a range that may have some.
+static int is_private_range(long address, long size) {
+  return address < FILES_START && (address >= placed_end || size <= placed_start - address);
+}
+
+static int changes_mapping(int advice) {
+  return advice == MADV_FREE || advice == MADV_REMOVE || advice == MADV_DONTFORK || advice == MADV_DOFORK;
+}
+
 // Returns 0 if the simulator must answer. The program has no vDSO, so readings of a clock arrive here.
 int answer_locally(long number, const long *a, long *result) {
-  int is_private = a[0] < FILES_START;
+  int is_private = is_private_range(a[0], a[1]);
   int is_anonymous = a[3] & MAP_ANONYMOUS && !(a[3] & MAP_SHARED);
-  if (number == SYS_mmap && is_anonymous) *result = map_anonymous(a[0], a[1], (int)a[2], (int)a[3]);
+  int is_placed = a[3] & MAP_SHARED && a[3] & (MAP_FIXED | MAP_FIXED_NOREPLACE) && a[0] < FILES_START;
+  if (number == SYS_mmap && is_placed) note_placed(a[0], a[1]);
+  if (number == SYS_mmap && is_anonymous && (is_private || !(a[3] & MAP_FIXED)))
+    *result = map_anonymous(a[0], a[1], (int)a[2], (int)a[3]);
   else if ((number == SYS_munmap || number == SYS_mprotect) && is_private) *result = gate(number, a[0], a[1], a[2], 0, 0, 0);
   else if (number == SYS_mremap && is_private) *result = remap(a[0], a[1], a[2], (int)a[3], a[4]);
-  else if (number == SYS_madvise) *result = advise(a[0], a[1], (int)a[2]);
+  else if (number == SYS_madvise && (is_private || !changes_mapping((int)a[2]))) *result = advise(a[0], a[1], (int)a[2]);
   else if (number == SYS_brk) *result = move_break(a[0]);
   else return answer_clock(number, a, result);
   return 1;

@@ -15,6 +15,12 @@ export interface GuestMemory {
   clear(address: number, length: number): void;
 }
 
+/** Is called around each turn of the simulator. */
+export interface TurnListener {
+  beforeTurn(): void;
+  afterTurn(): void;
+}
+
 /** A program that polls in a loop would stop the simulated time, so this many polls take a millisecond. */
 const POLLS_PER_MILLISECOND = 1000;
 
@@ -36,6 +42,7 @@ export class Guest<Memory extends GuestMemory = GuestMemory> {
   isInputBlocking = true;
   /** Set by a runner that can deliver signals from outside the program. */
   onSignal: ((name: StopSignalName) => void) | undefined;
+  turnListener: TurnListener | undefined;
   private readonly exchange: Exchange;
   private readonly stdout = { decoder: new StringDecoder(), text: "" };
   private readonly stderr = { decoder: new StringDecoder(), text: "" };
@@ -62,6 +69,7 @@ export class Guest<Memory extends GuestMemory = GuestMemory> {
 
   /** Hands over what the program has ordered and printed since the previous request. */
   createRequest(call: Call): Request {
+    this.turnListener?.beforeTurn();
     const { stdout, stderr } = this;
     const request = { call, orders: this.orders.splice(0), stdout: stdout.text, stderr: stderr.text };
     stdout.text = stderr.text = "";
@@ -180,6 +188,7 @@ export class Guest<Memory extends GuestMemory = GuestMemory> {
   }
 
   accept({ monotonic, wall, stdin, notices }: Reply): void {
+    this.turnListener?.afterTurn();
     for (const notice of notices) this.take(notice);
     this.now = Math.max(this.now, monotonic);
     // The host's wall clock is rounded to microseconds, which must not look like a clock that steps back.

@@ -21,9 +21,9 @@ void try_mappings(void) {
   IN_CHILD(*counter = 7);
   SHOW(*counter);
 
-  // SQLite's processes lock a byte of such a file, and each map it by themselves.
+  // SQLite's processes each map such a file by themselves.
   fd = open("readers", O_RDWR | O_CREAT, 0600);
-  SHOW(ftruncate(fd, 4096)), SHOW(fcntl(fd, F_SETLK, (&(struct flock){.l_type = F_RDLCK, .l_start = 128, .l_len = 1})));
+  SHOW(ftruncate(fd, 4096));
   counter = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
   IN_CHILD(*(int *)mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, open("readers", O_RDWR), 0) = 8);
   SHOW(*counter), SHOW(ftruncate(fd, 0)), SHOW(ftruncate(fd, 4096)), SHOW(*counter);

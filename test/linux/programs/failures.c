@@ -24,7 +24,7 @@ static void apply_entry(const char *how, volatile int *entry) {
   if (!strcmp(how, "inotify_init") && syscall(SYS_inotify_init) < 0) perror("inotify_init");
   if (!strcmp(how, "system") && system("true") < 0) perror("system");
   if (!strcmp(how, "io_uring") && syscall(SYS_io_uring_setup, 8, (char[120]){0}) < 0) perror("io_uring_setup");
-  if (!strcmp(how, "mapping")) mmap(NULL, 4096, PROT_WRITE, MAP_SHARED, open("table", O_RDWR | O_CREAT, 0600), 0);
+  if (!strcmp(how, "mapping")) mmap(NULL, 2L << 40, PROT_WRITE, MAP_SHARED, open("table", O_RDWR | O_CREAT, 0600), 0);
   if (!strcmp(how, "ipv6") && socket(AF_INET6, SOCK_STREAM, 0) < 0) perror("socket");
   if (!strcmp(how, "collapse") && fallocate(open("table", O_RDWR | O_CREAT, 0600), 8 /* FALLOC_FL_COLLAPSE_RANGE */, 0, 4096) < 0) abort();
 }

@@ -9,7 +9,7 @@ import type { SystemCall } from "../../../programs/linux/kernel/task.ts";
 const SOURCES = new URL("../../../programs/linux/", import.meta.url);
 const MANUAL = readFileSync(new URL("../../../docs/servers.md", import.meta.url), "utf8");
 const SECTION = /^## What cannot run$[^]*?^## /m.exec(MANUAL)?.[0] ?? "";
-const ANSWERED_BY_SHIM = ["brk", "madvise", "time", "gettimeofday"];
+const ANSWERED_BY_SHIM = ["brk", "time", "gettimeofday"];
 /** The table needs its kernel only when a call is served. */
 const CALLS = createCallTable({ files: {} } as LinuxKernel);
 
@@ -17,9 +17,7 @@ const CALLS = createCallTable({ files: {} } as LinuxKernel);
 function listRefusals(): string[] {
   const files = readdirSync(SOURCES, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".ts"));
   const code = files.map((name) => readFileSync(new URL(name, SOURCES), "utf8")).join("\n");
-  const uses = code.matchAll(
-    /(?<!function )\b(?:stopAtGap\(|refuse\([^,]+,|refusals\.report\()\s*(?:(["`])(.*?)\1|.*)/g,
-  );
+  const uses = code.matchAll(/(?<!function )\b(?:stopAtGap\(|refuse\([^,]+,)\s*(?:(["`])(.*?)\1|.*)/g);
   return [...uses].map(([use, , words = use]) => words.replaceAll(/\$\{.*?\}/g, "…"));
 }
 

@@ -29,7 +29,7 @@ const UNUSUAL_PART = /\/(\.|\/|$)/;
  */
 export class Files {
   readonly tree: FileTree;
-  private readonly opened: ProcessFiles["opened"];
+  readonly opened: ProcessFiles["opened"];
   private readonly kernel: LinuxKernel;
 
   constructor(kernel: LinuxKernel, { tree, opened }: ProcessFiles) {

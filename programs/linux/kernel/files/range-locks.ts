@@ -61,10 +61,6 @@ export class RangeLocks {
     yield* this.change({ owner, file, inode, type: LOCK_TYPE.NONE, start: 0, end: Infinity }, false);
   }
 
-  isPartLocked({ entry }: TreeFile): boolean {
-    return this.held.some(({ file, end }) => file.entry.inode === entry.inode && end !== Infinity);
-  }
-
   private findConflict({ owner, inode, type, start, end }: RangeLock): RangeLock | undefined {
     if (type === LOCK_TYPE.NONE) return undefined;
     const overlapping = this.held.filter((each) => each.inode === inode && each.start < end && start < each.end);

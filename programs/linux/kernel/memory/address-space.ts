@@ -1,24 +1,38 @@
-import { MAP } from "../../abi/flags.ts";
+import { fail } from "../../abi/errors.ts";
+import { MAP, PROT } from "../../abi/flags.ts";
+import { has } from "../../abi/words.ts";
 import type { SealedProcess } from "../../sealed/sealed-process.ts";
 import type { Task } from "../task.ts";
 import { LAYOUT, pageUp } from "./layout.ts";
 import type { ElfLoader } from "./loader.ts";
+import { PageProtection } from "./page-protection.ts";
 import type { Backing, SharedMemory } from "./shared-memory.ts";
 
-export interface MapRequest {
-  /** The address that the program demands, if any. */
-  readonly fixed?: number | undefined;
-  readonly length: number;
+const MADV_NORMAL = 0;
+
+interface Attributes {
+  /** What the program has asked for. The real process may have less; see page-protection.ts. */
   readonly protection: number;
   readonly isShared: boolean;
+  /** Whether its file or segment was opened only for reading. */
+  readonly isReadOnly?: boolean;
+  /** Set by MADV_DONTFORK. */
+  readonly skipsFork?: boolean;
 }
 
-interface Mapping {
+export interface MapRequest extends Omit<Attributes, "skipsFork"> {
+  /** The address that the program demands, if any. */
+  readonly fixed?: number | undefined;
+  /** Whether the call fails if something is mapped at that address. */
+  readonly mustBeFree?: boolean;
+  readonly length: number;
+}
+
+export interface Mapping extends Attributes {
   readonly start: number;
   readonly end: number;
   /** Where its first byte lies in the shared memory. */
   readonly offset: number;
-  readonly isShared: boolean;
   readonly backing: Backing;
 }
 
@@ -29,31 +43,52 @@ interface Mapping {
 export class AddressSpace {
   readonly sealed: SealedProcess;
   readonly loader: ElfLoader;
+  readonly pages: PageProtection;
   private readonly shared: SharedMemory;
   private readonly mappings = new Set<Mapping>();
 
-  constructor(sealed: SealedProcess, loader: ElfLoader, shared: SharedMemory) {
+  constructor(sealed: SealedProcess, loader: ElfLoader, shared: SharedMemory, parent?: AddressSpace) {
     this.sealed = sealed;
     this.loader = loader;
     this.shared = shared;
+    this.pages = new PageProtection(this, parent?.pages);
   }
 
   fork(): AddressSpace {
-    const copy = new AddressSpace(this.sealed.fork(), this.loader.fork(), this.shared);
-    for (const mapping of this.mappings) copy.add(mapping);
+    const copy = new AddressSpace(this.sealed.fork(), this.loader.fork(), this.shared, this);
+    for (const mapping of this.mappings) if (mapping.skipsFork !== true) copy.add(mapping);
     return copy;
   }
 
-  /** Returns the address, or a negated error number. */
-  *map(backing: Backing, { fixed, length, protection, isShared }: MapRequest): Task<number> {
-    const { offset } = backing;
+  /**
+   * Returns the address, or a negated error number.
+   *
+   * @param backing undefined for private memory
+   * @param from where the mapping begins within the backing
+   */
+  *map(backing: Backing | undefined, request: MapRequest, from = 0): Task<number> {
+    const { fixed, length, protection, isShared, mustBeFree = false, isReadOnly = false } = request;
+    const offset = (backing?.offset ?? 0) + from;
     // An address mirrors a fresh offset, and so is free in every process.
     const start = fixed ?? LAYOUT.files + this.shared.reserve(length);
-    const flags = MAP.FIXED | MAP.NORESERVE | (isShared ? MAP.SHARED : MAP.PRIVATE);
-    const result = this.sealed.perform("mmap", start, length, protection, flags, this.shared.fd, offset);
     const end = start + pageUp(length);
-    const unused = result < 0 ? [backing] : this.cut(start, end);
-    if (result >= 0) this.add({ start, end, offset, isShared, backing });
+    const flags =
+      MAP.NORESERVE |
+      (mustBeFree ? MAP.FIXED_NOREPLACE : MAP.FIXED) |
+      (isShared ? MAP.SHARED : MAP.PRIVATE) |
+      (backing === undefined ? MAP.ANONYMOUS : 0);
+    const fd = backing === undefined ? -1 : this.shared.fd;
+    const result = this.sealed.perform("mmap", start, length, protection, flags, fd, offset);
+    if (result < 0) {
+      if (backing?.users === 0) yield* backing.release();
+      return result;
+    }
+    const unused = this.cut(start, end);
+    if (backing !== undefined) {
+      const mapping = { start, end, offset, protection, isShared, isReadOnly, backing };
+      this.add(mapping);
+      this.pages.restrict(mapping);
+    }
     for (const each of unused) yield* each.release();
     return result;
   }
@@ -65,14 +100,40 @@ export class AddressSpace {
     return result;
   }
 
+  /** Returns 0, or a negated error number. */
+  protect(start: number, length: number, protection: number): number {
+    const end = start + pageUp(length);
+    for (const { isShared, isReadOnly = false, backing } of this.list(start, end)) {
+      if (!isShared || !has(protection, PROT.WRITE)) continue;
+      if (isReadOnly) fail("EACCES");
+      backing.refuseStores?.();
+    }
+    const result = this.sealed.perform("mprotect", start, length, protection);
+    if (result === 0) this.change(start, end, { protection });
+    // A call that fails at a gap has changed the pages before it.
+    for (const mapping of this.list(pageUp(start), pageUp(end))) this.pages.restrict(mapping);
+    return result;
+  }
+
+  change(start: number, end: number, attributes: Partial<Attributes>): void {
+    const parts = this.list(start, end);
+    if (parts.length > 0) this.cut(start, end);
+    for (const part of parts) this.add({ ...part, ...attributes });
+  }
+
+  /** Returns 0 if a whole range has memory of any kind, or else a negated error number. */
+  checkMapped(start: number, length: number): number {
+    return this.sealed.perform("madvise", start, length, MADV_NORMAL);
+  }
+
   /** Forgets the mappings in a range, and releases what no process maps any more. */
   *forget(start: number, end: number): Task {
     for (const backing of this.cut(start, end)) yield* backing.release();
   }
 
-  /** Returns the parts of mappings that lie in a range. */
+  /** Returns the parts of mappings that lie in a range, in the order of their addresses. */
   list(start: number, end: number): Mapping[] {
-    return [...this.mappings].flatMap((mapping) => clip(mapping, start, end));
+    return [...this.mappings].flatMap((mapping) => clip(mapping, start, end)).sort((a, b) => a.start - b.start);
   }
 
   /** Returns where a byte lies that other processes may see; undefined for private memory. */

@@ -1,5 +1,7 @@
 /** Where the parts of a program lie. The addresses are fixed, so that a seed repeats. shim/shim.h has the heap's. */
 
+import { MAX_MAPPED_TIB } from "../../limits.ts";
+
 export const PAGE_BYTES = 4096;
 
 export const LAYOUT = {
@@ -14,6 +16,8 @@ export const LAYOUT = {
 
 /** Each library has this much room, so that its size moves no other. */
 export const LIBRARY_ROOM = 2 ** 32;
+/** Each mapped file has this much room in the shared memory. */
+export const FILE_ROOM = MAX_MAPPED_TIB * 2 ** 40;
 export const STACK_BYTES = 8 << 20;
 
 export function pageDown(address: number): number {

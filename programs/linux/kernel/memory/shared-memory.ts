@@ -1,26 +1,37 @@
-import type { TreeEntry } from "../../../process/file-tree.ts";
 import type { GuestMemory } from "../../../process/thread/guest.ts";
-import { fail, stopAtGap } from "../../abi/errors.ts";
+import { ProgramStopped } from "../../../program.ts";
+import { MAX_MAPPED_FILES } from "../../limits.ts";
 import type { MemoryFile, SealedProcess } from "../../sealed/sealed-process.ts";
 import type { Task } from "../task.ts";
-import { LAYOUT, pageUp } from "./layout.ts";
+import { FILE_ROOM, LAYOUT, pageUp } from "./layout.ts";
+import type { MappedFile } from "./mapped-file.ts";
 
 const PUNCH_HOLE = 3;
-const SIZE = LAYOUT.filesEnd - LAYOUT.files;
-/** The room for a file whose mappings share their memory. Tables of locks are far smaller. */
-const LOCK_TABLE_ROOM = 2 ** 30;
+/** The offsets below this one mirror addresses. The copies of files lie above it. */
+const MIRRORED = LAYOUT.filesEnd - LAYOUT.files;
+const SIZE = MIRRORED + MAX_MAPPED_FILES * FILE_ROOM;
 
-/** The part of the shared memory that one call of mmap shows. Forked processes use it too. */
+/**
+ * The part of the shared memory that one call of mmap shows. Forked processes use it too. The ranges that its methods
+ * take count from {@link offset}.
+ */
 export interface Backing {
-  /** "copy": the simulator keeps it equal to a file. "lock table": it belongs to a file, but is never stored. */
-  readonly kind: "anonymous" | "copy" | "lock table";
   readonly offset: number;
   /** The number of mappings that show some of it. */
   users: number;
   /** Called when the last of them has gone. */
   release(): Task;
-  /** Serves msync, for a range that counts from {@link offset}. */
+  /** Serves msync. */
   sync?(from: number, length: number): Task;
+  /** Serves MADV_REMOVE. */
+  punchHole?(from: number, length: number): Task;
+  /** Defined if stores into it are not simulated. */
+  refuseStores?(): never;
+  /** This and the next two are defined for a file on a local disk or in memory. */
+  readonly file?: MappedFile;
+  load?(from: number, length: number): Task;
+  /** Returns false if the disk is full. */
+  markDirty?(from: number, length: number): boolean;
 }
 
 /**
@@ -31,8 +42,8 @@ export class SharedMemory implements GuestMemory {
   /** An empty process that holds the file. */
   private readonly holder: SealedProcess;
   private readonly file: MemoryFile;
-  /** The offsets of the tables of locks by the inodes of their files. */
-  private readonly lockTables = new Map<TreeEntry["inode"], number>();
+  private readonly freeFileOffsets: number[] = [];
+  private nextFileOffset = MIRRORED;
   private used = 0;
 
   constructor(template: SealedProcess) {
@@ -54,6 +65,10 @@ export class SharedMemory implements GuestMemory {
     return this.holder.fork();
   }
 
+  read(offset: number, length: number): Uint8Array {
+    return this.file.read(offset, length);
+  }
+
   copy(offset: number, bytes: Uint8Array): void {
     this.file.write(offset, bytes);
   }
@@ -64,41 +79,41 @@ export class SharedMemory implements GuestMemory {
 
   /** Returns the offset of fresh memory. Offsets are never used twice. */
   reserve(length: number): number {
-    if (length > SIZE - this.used) fail("ENOMEM");
+    if (length > MIRRORED - this.used)
+      throw new ProgramStopped(
+        `has mapped more than ${MIRRORED / 2 ** 40} TiB since its start; configure smaller mappings`,
+      );
     this.used += pageUp(length);
     return this.used - pageUp(length);
   }
 
   createAnonymous(length: number): Backing {
     const offset = this.reserve(length);
-    const clear = (): void => this.clear(offset, length);
+    const clear = (from: number, count: number): void => this.clear(offset + from, count);
     return {
-      kind: "anonymous",
       offset,
       users: 0,
+      *punchHole(from, count) {
+        clear(from, count);
+      },
       *release() {
-        clear();
+        clear(0, length);
       },
     };
   }
 
-  isLockTable({ inode }: TreeEntry): boolean {
-    return this.lockTables.has(inode);
+  /** Returns the offset of zeros in which the copy of a file can grow to any allowed size. */
+  reserveForFile(): number {
+    const free = this.freeFileOffsets.pop();
+    if (free !== undefined) return free;
+    if (this.nextFileOffset === SIZE)
+      throw new ProgramStopped(`has mapped more than ${MAX_MAPPED_FILES} files at once; configure fewer`);
+    this.nextFileOffset += FILE_ROOM;
+    return this.nextFileOffset - FILE_ROOM;
   }
 
-  /** Returns the offset of the memory that all mappings of a file share. */
-  reserveLockTable({ inode }: TreeEntry): number {
-    const offset = this.lockTables.get(inode) ?? this.reserve(LOCK_TABLE_ROOM);
-    this.lockTables.set(inode, offset);
-    return offset;
+  releaseFile(offset: number): void {
+    this.clear(offset, FILE_ROOM);
+    this.freeFileOffsets.push(offset);
   }
-
-  truncateLockTable({ inode }: TreeEntry, size: number): void {
-    const offset = this.lockTables.get(inode);
-    if (offset !== undefined && size < LOCK_TABLE_ROOM) this.clear(offset + size, LOCK_TABLE_ROOM - size);
-  }
-}
-
-export function refuseWritableMapping(name: string): never {
-  return stopAtGap(`mapped ${name} shared and writable`, "configure it to use write calls");
 }

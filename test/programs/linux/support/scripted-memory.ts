@@ -10,7 +10,10 @@ interface Region {
   readonly isUnmapped?: boolean;
 }
 
-/** Sparse memory in JavaScript. It knows no protection, and a private mapping of a file is like a shared one. */
+/**
+ * Sparse memory in JavaScript. It knows no protection, so a script reaches a mapped file as a system call does. A private
+ * mapping of a file is like a shared one.
+ */
 export class ScriptedMemory extends ProcessMemory {
   /** A later region hides the earlier ones. */
   private readonly regions: Region[];
@@ -32,8 +35,8 @@ export class ScriptedMemory extends ProcessMemory {
   }
 
   isMapped(start: number, length: number): boolean {
-    for (let at = start; at < start + length; at += PAGE_BYTES) if (this.findRegion(at) === undefined) return false;
-    return true;
+    const edges = [start, ...this.regions.flatMap((region) => [region.start, region.end])];
+    return edges.every((at) => at < start || at >= start + length || this.findRegion(at) !== undefined);
   }
 
   clear(start: number, length: number): void {
@@ -42,12 +45,14 @@ export class ScriptedMemory extends ProcessMemory {
   }
 
   override read(at: number, length: number): Buffer {
+    this.beforeAccess?.(at, length, false);
     const bytes = Buffer.alloc(length);
     for (let done = 0; done < length;) done += this.findRestOfPage(at + done).copy(bytes, done);
     return bytes;
   }
 
   override write(at: number, bytes: Uint8Array): number {
+    this.beforeAccess?.(at, bytes.length, true);
     const source = Buffer.from(bytes);
     for (let done = 0; done < source.length;) done += source.copy(this.findRestOfPage(at + done), 0, done);
     return source.length;

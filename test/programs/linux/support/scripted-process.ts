@@ -71,6 +71,7 @@ export class ScriptedProcess implements Pick<SealedProcess, keyof SealedProcess>
     this.file = file;
     return {
       fd: MEMORY_FILE_FD,
+      read: (offset, length) => file.read(offset, length),
       write: (offset, bytes) => void file.write(offset, bytes),
       close: () => file.unmap(0, size),
     };
