@@ -7,6 +7,7 @@ import { AssertionFile } from "../descriptors/assertion-file.ts";
 import { EventCounter } from "../descriptors/counters.ts";
 import type { Description } from "../descriptors/description.ts";
 import { Pipe, PIPE_CAPACITY } from "../descriptors/pipe.ts";
+import { answerSocketRequest } from "../descriptors/network-interfaces.ts";
 import { Socket } from "../descriptors/socket.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { SystemCalls, Task } from "../kernel/task.ts";
@@ -112,7 +113,7 @@ function* controlDevice(kernel: LinuxKernel, fd: number, request: number, at: nu
     const count = yield* description.countUnread();
     kernel.memory.writeInts(at, count);
   } else if (description instanceof Socket && (request >> 8 === SOCKET_REQUESTS || request === IOCTL.TIOCOUTQ))
-    stopAtGap(`called ioctl with request 0x${request.toString(16)} on a socket`);
+    answerSocketRequest(kernel, request, at);
   // musl knows a terminal by the answer to this request.
   else if (description instanceof AssertionFile && request === IOCTL.TIOCGWINSZ) kernel.memory.writeInts(at, 0, 0);
   // Nothing else is a terminal or a block device, and a file system need not know any request.

@@ -72,15 +72,15 @@ export function* changeDirectory(kernel: LinuxKernel, { path, inode }: TreeEntry
 }
 
 /** Describes what the arguments of fstatat(2), or of a call with the same flags, refer to. */
-export function statAt(
-  { files, memory, process }: LinuxKernel,
-  fd: number,
-  at: number,
-  flags: number,
-): Task<FileStatus> {
+export function statAt(kernel: LinuxKernel, fd: number, at: number, flags: number): Task<FileStatus> {
+  const { files, memory, process } = kernel;
   const name = at === 0 && has(flags, AT.EMPTY_PATH) ? "" : memory.readText(at);
-  if (name !== "" || !has(flags, AT.EMPTY_PATH))
-    return files.stat(files.resolve(fd, name, !has(flags, AT.SYMLINK_NOFOLLOW) || name.endsWith("/")));
+  if (name !== "" || !has(flags, AT.EMPTY_PATH)) {
+    const follow = !has(flags, AT.SYMLINK_NOFOLLOW) || name.endsWith("/");
+    const entry = files.resolve(fd, name, follow);
+    const unnamed = follow && entry.inode === undefined ? followDescriptorLink(kernel, entry.path) : undefined;
+    return unnamed?.stat() ?? files.stat(entry);
+  }
   return int(fd) === CURRENT_DIRECTORY
     ? files.stat(files.resolve(fd, ".", true))
     : process.descriptors.findAny(fd).stat();

@@ -1,4 +1,3 @@
-import { ipOfHost, LOOPBACK } from "../../process/sockets/addresses.ts";
 import { fail, stopAtGap } from "../abi/errors.ts";
 import { READABLE, WRITABLE } from "../abi/flags.ts";
 import { FAMILY, SOCKET_TYPE } from "../abi/socket-address.ts";
@@ -7,6 +6,7 @@ import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Task } from "../kernel/task.ts";
 import { Channel } from "./channel.ts";
 import type { Transfer } from "./description.ts";
+import { listInterfaces, type NetworkInterface } from "./network-interfaces.ts";
 import { Socket } from "./socket.ts";
 
 const MESSAGE = { DONE: 3, NEW_LINK: 16, GET_LINK: 18, NEW_ADDRESS: 20, GET_ADDRESS: 22, GET_ROUTE: 26 } as const;
@@ -16,13 +16,6 @@ const HEADER_BYTES = 16;
 const IS_PART = 2;
 const WANTS_LIST = 0x300;
 const PERMANENT = 0x80;
-
-/** The numbers are those of rtnetlink(7) and netdevice(7). Both interfaces are up and running. */
-const INTERFACES = [
-  { index: 1, name: "lo", hardware: 772, flags: 0x49, mtu: 65_536, prefix: 8, scope: 254 },
-  { index: 2, name: "eth0", hardware: 1, flags: 0x41, mtu: 1500, prefix: 16, scope: 0 },
-] as const;
-type Interface = (typeof INTERFACES)[number];
 
 /** A socket of rtnetlink(7) that lists the interfaces and their addresses, as getifaddrs and getaddrinfo need. */
 export class NetlinkSocket extends Socket {
@@ -68,29 +61,27 @@ export class NetlinkSocket extends Socket {
     const [type, family] = [request.readUInt16LE(4), request.readUInt8(HEADER_BYTES)];
     const isKnown = type === MESSAGE.GET_LINK || type === MESSAGE.GET_ADDRESS || type === MESSAGE.GET_ROUTE;
     if (!isKnown || !has(request.readUInt16LE(6), WANTS_LIST)) stopAtGap(`sent the netlink message ${type}`);
-    const { hosts, hostName } = this.kernel.launch;
-    const parts = INTERFACES.flatMap((each) => {
-      const ip = Buffer.from((each.name === "lo" ? LOOPBACK : ipOfHost(hosts, hostName)).split(".").map(Number));
-      if (type === MESSAGE.GET_LINK) return [encode(MESSAGE.NEW_LINK, describeLink(each, ip))];
+    const parts = listInterfaces(this.kernel).flatMap((each) => {
+      if (type === MESSAGE.GET_LINK) return [encode(MESSAGE.NEW_LINK, describeLink(each))];
       // The machine has no gateway, so its list of routes is empty.
       const isWanted = type === MESSAGE.GET_ADDRESS && (family === FAMILY.UNSPECIFIED || family === FAMILY.INET);
-      return isWanted ? [encode(MESSAGE.NEW_ADDRESS, describeAddress(each, ip))] : [];
+      return isWanted ? [encode(MESSAGE.NEW_ADDRESS, describeAddress(each))] : [];
     });
     this.replies.put(Buffer.concat([...parts, encode(MESSAGE.DONE, packInts(0))]));
     return request.length;
   }
 }
 
-function describeLink({ index, name, hardware, flags, mtu }: Interface, ip: Buffer): Buffer {
+function describeLink({ index, name, hardware, flags, mtu, mac }: NetworkInterface): Buffer {
   return Buffer.concat([
     packInts(hardware << 16, index, flags, 0),
     encodeAttribute(LINK_ATTRIBUTE.NAME, Buffer.from(`${name}\0`)),
-    encodeAttribute(LINK_ATTRIBUTE.ADDRESS, name === "lo" ? Buffer.alloc(6) : Buffer.of(2, 0, ...ip)),
+    encodeAttribute(LINK_ATTRIBUTE.ADDRESS, mac),
     encodeAttribute(LINK_ATTRIBUTE.MTU, packInts(mtu)),
   ]);
 }
 
-function describeAddress({ index, name, prefix, scope }: Interface, ip: Buffer): Buffer {
+function describeAddress({ index, name, prefix, scope, ip }: NetworkInterface): Buffer {
   return Buffer.concat([
     Buffer.of(FAMILY.INET, prefix, PERMANENT, scope),
     packInts(index),

@@ -36,6 +36,7 @@ const SETTABLE = {
   IP_TTL: [IP, 2, packInts(64)],
   IP_MTU_DISCOVER: [IP, 10, packInts(1)],
   IP_RECVERR: [IP, 11, INT],
+  IP_FREEBIND: [IP, 15, INT],
   IP_BIND_ADDRESS_NO_PORT: [IP, 24, INT],
   TCP_NODELAY: [TCP, 1, INT],
   TCP_MAXSEG: [TCP, 2, packInts(1448)],

@@ -96,7 +96,7 @@ export class TcpSocket extends Socket implements PortHolder {
   *bind(address: Buffer): Task {
     const { ip, port } = decodeInternetAddress(address);
     if (this.bound !== undefined || this.state !== "new") fail("EINVAL");
-    checkOwnAddress(this.kernel, ip);
+    checkOwnAddress(this.kernel, this, ip);
     if (this.findRivals({ ip, port }).some((rival) => !this.mayShareWith(rival.heldPort, rival.isListening)))
       fail("EADDRINUSE");
     if (this.findHeld({ ip, port }).some((held) => !this.mayShareWith(held, false))) fail("EADDRINUSE");
@@ -279,8 +279,10 @@ export class TcpSocket extends Socket implements PortHolder {
   }
 }
 
-export function checkOwnAddress({ launch }: LinuxKernel, ip: string): void {
-  if (!isWildcard(ip) && !isLoopback(ip) && ip !== ipOfHost(launch.hosts, launch.hostName)) fail("EADDRNOTAVAIL");
+export function checkOwnAddress({ launch }: LinuxKernel, socket: Socket, ip: string): void {
+  if (isWildcard(ip) || isLoopback(ip) || ip === ipOfHost(launch.hosts, launch.hostName)) return;
+  if (socket.isSet("IP_FREEBIND")) stopAtGap("bound a socket to a foreign address with IP_FREEBIND");
+  fail("EADDRNOTAVAIL");
 }
 
 function overlaps(one: InternetAddress, other: InternetAddress): boolean {

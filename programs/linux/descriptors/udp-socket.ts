@@ -46,7 +46,7 @@ export class UdpSocket extends Socket {
 
   *bind(address: Buffer): Task {
     const { ip, port } = decodeInternetAddress(address);
-    checkOwnAddress(this.kernel, ip);
+    checkOwnAddress(this.kernel, this, ip);
     this.local = { ip, port: port || SOME_PORT };
   }
 

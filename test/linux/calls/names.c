@@ -93,7 +93,18 @@ static void try_open_directories(void) {
   SHOW(openat(folder, "new", O_CREAT | O_WRONLY, 0600));
 }
 
+static void try_descriptor_links(void) {
+  char path[32];
+  struct stat status;
+  int fd = open("reopened", O_WRONLY | O_CREAT, 0600);
+  snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+  SHOW(write(fd, "again", 5)), SHOW(rename("reopened", "moved away")), TEXT(take(open(path, O_RDONLY)));
+  SHOW(stat(path, &status)), SHOW(status.st_size);
+  SHOW(unlink("moved away")), SHOW(stat(path, &status)), SHOW(status.st_nlink), SHOW(close(fd)), SHOW(stat(path, &status));
+}
+
 void try_names(void) {
+  try_descriptor_links();
   SHOW(mkdir("names", 0700)), SHOW(chdir("names"));
   try_hard_links();
   try_symbolic_links();

@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <net/if.h>
+#include <net/if.h>
 #include <netinet/tcp.h>
 
 static struct sockaddr_in address;
@@ -101,7 +102,24 @@ static void try_interfaces(void) {
   }
 }
 
+// Only the first interface, the loopback, is the same on all machines.
+static void try_interface_requests(void) {
+  int fd = socket(AF_INET, SOCK_STREAM, 0);
+  struct ifreq first;
+  struct ifconf list = {.ifc_len = sizeof first + 1, .ifc_req = &first};
+  struct sockaddr_in address;
+  SHOW(ioctl(fd, SIOCGIFCONF, &list)), SHOW(list.ifc_len), TEXT(first.ifr_name);
+  memcpy(&address, &first.ifr_addr, sizeof address), SHOW(address.sin_addr.s_addr);
+  SHOW(setsockopt(fd, IPPROTO_IP, IP_FREEBIND, &(int){1}, sizeof(int))), SHOW(bind(fd, &first.ifr_addr, sizeof address));
+  SHOW(ioctl(fd, SIOCGIFNETMASK, &first));
+  memcpy(&address, &first.ifr_netmask, sizeof address), SHOW(address.sin_addr.s_addr);
+  SHOW(ioctl(fd, SIOCGIFFLAGS, &first)), SHOW(first.ifr_flags), SHOW(ioctl(fd, SIOCGIFINDEX, &first)), SHOW(first.ifr_ifindex);
+  SHOW(ioctl(fd, SIOCGIFHWADDR, &first)), SHOW(first.ifr_hwaddr.sa_family);
+  strcpy(first.ifr_name, "missing"), SHOW(ioctl(fd, SIOCGIFMTU, &first)), close(fd);
+}
+
 void try_sockets(void) {
+  try_interface_requests();
   try_interfaces();
   signal(SIGPIPE, SIG_IGN);
   try_shared_port();

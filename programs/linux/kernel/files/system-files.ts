@@ -4,7 +4,7 @@ import { posix } from "node:path";
 import { SHARED_MEMORY_FOLDER } from "../../../files/outside-disk.ts";
 import { isWithin } from "../../../files/resolve-path.ts";
 import { ASSERTION_FILE } from "../../../program.ts";
-import { fail } from "../../abi/errors.ts";
+import { fail, refuse } from "../../abi/errors.ts";
 import { O } from "../../abi/flags.ts";
 import { has } from "../../abi/words.ts";
 import { AssertionFile } from "../../descriptors/assertion-file.ts";
@@ -36,6 +36,8 @@ export function openSystemFile(kernel: LinuxKernel, given: string, flags: number
   const path = toOwnPath(kernel, given);
   const fd = STREAMS.includes(path) ? STREAMS.indexOf(path) : /^\/(?:dev|proc\/self)\/fd\/([012])$/.exec(path)?.[1];
   if (fd !== undefined) return kernel.find(Number(fd));
+  if (followDescriptorLink(kernel, path) !== undefined && !has(flags, O.PATH | O.NOFOLLOW))
+    refuse("ENOENT", "reopening a file without a name");
   if (path === ASSERTION_FILE) return new AssertionFile(kernel, flags);
   const driver = DEVICES[path];
   if (driver !== undefined) return new Device(kernel, flags, path, driver);
