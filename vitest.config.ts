@@ -30,6 +30,8 @@ export default defineConfig({
         description: "Takes more than about a quarter of a second, so `npm test` leaves it to the gate.",
       },
     ],
+    // Hunts would otherwise write their page into the checkout.
+    env: { FAULTLINE_HUNT_PAGE: "off" },
     setupFiles: ["test/support/property-seed.ts"],
     // Load modules once per worker rather than once per test file, which took a sixth of the time.
     isolate: false,

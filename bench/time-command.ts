@@ -35,7 +35,7 @@ export function timeCommand(root: string, words: readonly string[], cwd = ".", m
   const command = ["--import", watchTime(maxSeconds), resolve(root, "cli/faultline.js"), ...words];
   const { status, stdout, stderr, output } = spawnSync(process.execPath, command, {
     cwd,
-    env: { ...process.env, LC_ALL: "C" },
+    env: { ...process.env, LC_ALL: "C", FAULTLINE_HUNT_PAGE: "off" },
     encoding: "utf8",
     stdio: ["ignore", "pipe", "pipe", "pipe"],
   });

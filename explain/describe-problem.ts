@@ -7,7 +7,7 @@ import { render, say, wordFor, type Language } from "../messages/render.ts";
 type Noun =
   | ("seed" | "run" | "design" | "entry" | "case" | "worker" | "shard" | "client" | "class" | "finding" | "new-finding")
   | ("pair" | "try" | "variant" | "fault" | "promise" | "workload" | "bug" | "seed-tried" | "state-tried")
-  | ("upgrade" | "rollback");
+  | ("upgrade" | "rollback" | "problem" | "node" | "operation");
 
 /** Returns the title of a finding, such as "read failed: SSTable vanished (SD-2)". */
 export function findingTitle(kind: string, claim: string | undefined, language: Language = "en"): string {

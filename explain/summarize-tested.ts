@@ -16,7 +16,7 @@ const MAIN_PROMISES: ReadonlySet<string> = new Set<ModePromise["property"]>([
 ]);
 
 /** The failures that every store meets in production, with the kinds of faults that test each. */
-const MAIN_FAILURES = [
+export const MAIN_FAILURES = [
   { name: "power-loss", kinds: ["power-loss"] },
   { name: "partition", kinds: ["partition"] },
   { name: "lost-disk", kinds: ["wipe", "device-lost"] },

@@ -6,9 +6,11 @@ import { MessageError, text, type Text } from "../terminal/usage-error.ts";
 /** A requested file could not be written. */
 export class OutputError extends MessageError {
   override readonly name = "OutputError";
+  readonly path: string;
 
   constructor(path: string, cause: unknown) {
     super(text("output-unwritable", { path }, { reason: reason(cause) }), { cause });
+    this.path = path;
   }
 }
 

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import type { PackedRun } from "../explain/recording/saved-run.ts";
 import type { Plan } from "../runs/plans/plan.ts";
+import type { ShownRun } from "../report/hunt/shown-run.ts";
 import type { SuiteReport } from "../report/suite-report.ts";
 import type { ProgramTrace } from "../explain/timeline/program-trace.ts";
 import { build } from "./build.ts";
@@ -32,12 +33,17 @@ export class PageError extends MessageError {
   override readonly name = "PageError";
 }
 
+/** The limit on the recordings in one page, so that it can be sent by mail. */
+export const MAX_RECORDED_BYTES = 6_000_000;
+
 /** What a page contains in place of the user's code. */
 export interface OwnParts {
   /** The plans of the user's scenarios, which the page cannot draw itself. */
   readonly plans: readonly Plan[];
   /** Runs of the user's designs, which the page cannot repeat. */
   readonly runs: readonly PackedRun[];
+  /** The runs that the first screen of a hunt shows. */
+  readonly shown?: readonly ShownRun[];
 }
 
 /**
@@ -46,7 +52,7 @@ export interface OwnParts {
  * @throws PageError if the page's program is missing, or cannot be rebuilt from changed sources in a checkout
  */
 export function reportPage(report: SuiteReport, own: OwnParts = { plans: [], runs: [] }): string {
-  return pageWith({ report, plans: own.plans, "saved-runs": own.runs });
+  return pageWith({ report, plans: own.plans, "saved-runs": own.runs, "shown-runs": own.shown ?? [] });
 }
 
 /** Returns a page that shows only the timeline of one run. @throws PageError */

@@ -2,26 +2,10 @@
 import type { AssertionCount } from "../runs/results/tested.ts";
 import { printWrapped, type Terminal } from "../terminal/terminal.ts";
 import { describePlace } from "../topologies/assertion.ts";
-import type { UnmetAssertion } from "./hunt-result.ts";
+import { listUnmetAssertions } from "../report/hunt/unmet-assertions.ts";
 
 /** Without `verbose`, no more are listed. */
 const MAX_LISTED = 10;
-
-/** Lists the assertions that the runs have not satisfied, although none of them is a finding. */
-export function listUnmetAssertions(assertions: readonly AssertionCount[] = []): UnmetAssertion[] {
-  return assertions.flatMap((count) => {
-    const { reached: _reached, held: _held, excused: _excused, ...assertion } = count;
-    const reason = findReason(count);
-    return reason === undefined ? [] : { ...assertion, reason };
-  });
-}
-
-function findReason({ type, reached, held, excused }: AssertionCount): UnmetAssertion["reason"] | undefined {
-  if (excused > 0) return "broken-beyond-model";
-  if (type === "Unreachable" || type === "AlwaysOrUnreachable") return undefined;
-  if (reached === 0) return "never-reached";
-  return type === "Sometimes" && held === 0 ? "never-held" : undefined;
-}
 
 /** Prints nothing for a design without assertions. */
 export function printAssertions(out: Terminal, assertions: readonly AssertionCount[] = [], verbose = false): void {

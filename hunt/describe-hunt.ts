@@ -1,32 +1,33 @@
-import { basename } from "node:path";
 import { DATA_MARKS } from "../explain/describe-data.ts";
 import { counted, findingTitle, problemText } from "../explain/describe-problem.ts";
 import type { HuntResult } from "./hunt-result.ts";
 import type { Attempt } from "./search.ts";
 import { gravestFinding } from "../runs/judge/finding-table.ts";
-import type { MessageId } from "../messages/english.ts";
-import { fileReplay, seedReplay, shellWord } from "../explain/replay-command.ts";
+import type { Message } from "../host/text/message.ts";
+import { checkedMessage } from "../messages/english.ts";
+import { fileReplay } from "../explain/replay-command.ts";
 import { listUntested } from "../explain/summarize-tested.ts";
 import { countUntestedRuns, DataTally } from "../runs/results/data-tally.ts";
 import type { FindingIdentity } from "../runs/judge/finding-identity.ts";
 import { toleratesKind } from "../topologies/fault-model.ts";
-import { builtFileOf } from "../runs/program-run.ts";
+import { listUnmetAssertions } from "../report/hunt/unmet-assertions.ts";
+import type { HuntAdvice } from "../report/suite-report.ts";
 import { isGap } from "../runs/results/gaps.ts";
 import { planSize } from "../runs/shrink/items.ts";
-import { SURVEY_SCENARIO } from "../scenarios/design-survey.ts";
 import { printDataOfRun, printDataOfRuns, printUntestedRuns } from "../terminal/print-data.ts";
 import { printStory } from "../terminal/print-story.ts";
 import { countRow, printShortList, printTested, printTestedSummary, withSeed } from "../terminal/print-tested.ts";
-import { printWrapped, type Terminal } from "../terminal/terminal.ts";
+import { countLines, displayWidth, printWrapped, type Terminal } from "../terminal/terminal.ts";
 import { wordsOf } from "../terminal/usage-error.ts";
-import { listUnmetAssertions, printAssertions } from "./describe-assertions.ts";
-import { knownOptions, printKnown, printNewFindings, printNothingNew } from "./describe-known.ts";
-import type { FoundCase, HuntOutcome } from "./hunt-design.ts";
+import { listAdvice, repeatCommand } from "./advice.ts";
+import { printAssertions } from "./describe-assertions.ts";
+import { printKnown, printNewFindings, printNothingNew } from "./describe-known.ts";
+import type { FoundCase, HuntOutcome, NewFinding } from "./hunt-design.ts";
 
-/** A plan with this many operations and faults is easy to read, so more shrinking is not worth the wait. */
-const SMALL_ENOUGH = 10;
-/** Most flaws of docs/benchmarks.md show within this many runs. */
-const WANTED_RUNS = 1000;
+/** The output of a hunt with one finding fits a window of this many lines. */
+const MAX_LINES = 40;
+/** The command itself prints its heading, announces the finding, and names the page. */
+const COMMAND_LINES = 3;
 
 export function resultOfHunt(outcome: HuntOutcome): HuntResult {
   const { request, runs, entries, allowedHarms, untried, untestedActions, known, knownRuns } = outcome;
@@ -50,14 +51,6 @@ export function resultOfHunt(outcome: HuntOutcome): HuntResult {
   };
 }
 
-/** Returns a command that repeats the hunt exactly. It limits runs and tries, even if the hunt had a time limit. */
-export function repeatCommand({ request, runs, findings }: HuntOutcome): string {
-  const needed = findings.map(({ tries, minimal }) => tries + Number(minimal));
-  const tries = needed.length === 0 ? "" : ` --tries ${Math.max(...needed)}`;
-  const limits = `--seed ${request.seed} --runs ${Math.max(1, runs)}${tries}`;
-  return `npx faultline hunt ${shellWord(request.word)} ${limits}${knownOptions(request)}`;
-}
-
 /** Names a run that broke a promise, and its finding: by default the gravest. */
 export function describeAttempt(out: Terminal, { number, plan, run }: Attempt, finding?: FindingIdentity): string {
   const { scenario, seed } = plan;
@@ -65,96 +58,58 @@ export function describeAttempt(out: Terminal, { number, plan, run }: Attempt, f
   return out.say("hunt-attempt", { number, scenario, seed, title: findingTitle(kind, claim, out.language) });
 }
 
-/**
- * Prints the evidence of a hunt, then its verdict, and then the commands with which to go on. The output of a hunt that
- * went on past new findings is long, so its verdict comes last, where it stays on the screen.
- */
+/** Prints the evidence of a hunt, and the commands with which to go on. Its findings are listed last, to stay on the screen. */
 export function printHunt(out: Terminal, outcome: HuntOutcome, verbose = false): void {
-  const { request, verdict, attempt, stalled, findings } = outcome;
-  if (findings.length > 0) printFindings(out, outcome, verbose);
+  for (const found of outcome.findings) {
+    const { story, finding } = found;
+    if (story === undefined) printWrapped(out, `  ${out.render(finding.message)}`, "    ");
+    else printStory(out, story, { maxLines: verbose ? Infinity : measureRoom(out, outcome, found) });
+    printFound(out, found, verbose);
+  }
+  printEnding(out, outcome, verbose);
+}
+
+/** Returns the number of lines that would be left for a story if its finding were the only one. */
+function measureRoom(out: Terminal, outcome: HuntOutcome, found: NewFinding): number {
+  const others = countLines(out.language, (trial) => {
+    printFound(trial, found, false);
+    printEnding(trial, { ...outcome, findings: [found], known: [] }, false);
+  });
+  return MAX_LINES - COMMAND_LINES - others;
+}
+
+function printEnding(out: Terminal, outcome: HuntOutcome, verbose: boolean): void {
+  const { verdict, attempt, findings } = outcome;
+  if (findings.length > 0 && verbose) printEffort(out, outcome);
   if (verdict === "failed" && attempt !== undefined) printFailed(out, attempt);
   else if (findings.length === 0) printSearched(out, outcome, verbose);
   out.write("\n");
-  const suggest = (id: MessageId, command: string): void => out.write(`${out.say(id)}\n  ${out.cyan(command)}\n`);
-  const replay = ({ plan }: Attempt): string => seedReplay(plan.scenario, request.word, plan.seed);
-  const saved = findings.flatMap(({ file, minimal, plan }) =>
-    typeof file === "string" ? [{ file, isLarge: !minimal && planSize(plan) > SMALL_ENOUGH }] : [],
-  );
-  if (saved.length > 0) {
-    const built = builtFileOf(request.design);
-    const replays = saved.map(({ file }) => `${fileReplay(file)} --messages`).join("\n  ");
-    suggest(built === undefined ? "hunt-next-replay" : "hunt-next-replay-built", replays);
-    const large = saved.filter(({ isLarge }) => isLarge).map(({ file }) => shellWord(file));
-    if (large.length > 0)
-      suggest("hunt-next-shrink", large.map((file) => `npx faultline shrink ${file} --out ${file}`).join("\n  "));
-    if (built !== undefined) printWrapped(out, out.say("hunt-next-build", { file: basename(built) }));
-    suggest("hunt-next-cases", `npx faultline run --cases ${shellWord(request.cases)}`);
-  }
-  const isUnsaved = saved.length === 0 || verdict === "failed";
-  if (isUnsaved && attempt !== undefined && attempt.plan.scenario !== SURVEY_SCENARIO)
-    suggest("hunt-next-run", replay(attempt));
-  if (stalled !== undefined && stalled.plan.scenario !== SURVEY_SCENARIO) suggest("hunt-next-stalled", replay(stalled));
-  const harms = attempt === undefined || verdict === "undecided" ? listHarmReplays(outcome) : [];
-  if (harms.length > 0) suggest("hunt-next-harm", harms.slice(0, verbose ? undefined : 1).join("\n  "));
-  suggestInvariants(out, outcome);
-  suggestLongerHunt(out, outcome);
-  if (request.known === undefined && saved[0] !== undefined)
-    out.write(`${out.say("hunt-next-known", { option: out.cyan(`--known ${shellWord(saved[0].file)}`) })}\n`);
-  suggest("hunt-next-repeat", repeatCommand(outcome));
-  if (request.known === undefined || findings.length === 0) return;
-  out.write("\n");
+  for (const advice of listAdvice(outcome, verbose)) printAdvice(out, advice);
+  printAdvice(out, { message: checkedMessage("hunt-next-repeat"), lines: [repeatCommand(outcome)] });
+  if (findings.length === 0) return;
+  printKnown(out, outcome);
   printNewFindings(out, outcome);
 }
 
-function suggestInvariants(out: Terminal, { suggestedInvariants }: HuntOutcome): void {
-  if (suggestedInvariants.length === 0) return;
-  printWrapped(out, out.say("hunt-next-invariants"));
-  out.write(`  ${out.cyan(`invariants: [${suggestedInvariants.join(", ")}],`)}\n`);
+function printAdvice(out: Terminal, { message, lines }: HuntAdvice): void {
+  const label = out.render(message);
+  const [only = "", second] = lines;
+  if (second === undefined && displayWidth(`${label} ${only}`) <= out.width)
+    return out.write(`${label} ${out.cyan(only)}\n`);
+  printWrapped(out, label);
+  for (const line of lines) out.write(`  ${out.cyan(line)}\n`);
 }
 
-/** Suggests a time if the time limit has ended the hunt of a program after few runs. */
-function suggestLongerHunt(out: Terminal, { request, verdict, runs }: HuntOutcome): void {
-  const { design, word, search } = request;
-  const hasMadeFew = runs < Math.min(search.runs, WANTED_RUNS / 2);
-  const hasPassed = verdict === "nothing-found" || verdict === "nothing-new";
-  if (design.wasiProgram === undefined || !hasPassed || !hasMadeFew) return;
-  const minutes = Math.ceil((search.seconds * WANTED_RUNS) / runs / 60);
-  const time = minutes < 120 ? `${minutes}m` : `${Math.round(minutes / 60)}h`;
-  printWrapped(out, out.say("hunt-next-longer", { runs: counted("run", runs, out.language), wanted: WANTED_RUNS }));
-  out.write(`  ${out.cyan(`npx faultline hunt ${shellWord(word)} --time ${time}${knownOptions(request)}`)}\n`);
-}
-
-/** The only finding of a hunt is also its verdict. */
-function printFindings(out: Terminal, outcome: HuntOutcome, verbose: boolean): void {
-  const hasGoneOn = outcome.request.known !== undefined;
-  const printEffort = (): void => {
-    printUntestedRuns(out, outcome.entries, "  ");
-    if (verbose) printLists(out, outcome);
-    else printTestedSummary(out, outcome.counts);
-  };
-  for (const found of outcome.findings) {
-    printEvidence(out, found, verbose);
-    if (!hasGoneOn) printEffort();
-    printFound(out, found);
-    if (found.runs > 1)
-      out.write(`  ${out.say("hunt-met-again", { runs: counted("run", found.runs, out.language) })}\n`);
-  }
-  if (!hasGoneOn) return;
+function printEffort(out: Terminal, outcome: HuntOutcome): void {
   out.write("\n");
-  printEffort();
-  printAssertions(out, outcome.counts.tested?.assertions, verbose);
-  printKnown(out, outcome);
+  printUntestedRuns(out, outcome.entries, "  ");
+  printLists(out, outcome);
+  printAssertions(out, outcome.counts.tested?.assertions, true);
 }
 
-function printEvidence(out: Terminal, { report, finding, story }: FoundCase, verbose: boolean): void {
-  if (story === undefined) printWrapped(out, `  ${out.render(finding.message)}`, "    ");
-  // Omit the story's advice to shrink the run, because the hunt has already done so.
-  else printStory(out, story);
+function printFound(out: Terminal, { attempt, identity, plan, file, report }: FoundCase, verbose: boolean): void {
   out.write("\n");
   printDataOfRun(out, report.data, verbose);
-}
-
-function printFound(out: Terminal, { attempt, identity, plan, file }: FoundCase): void {
   printWrapped(out, `${DATA_MARKS.broken} ${describeAttempt(out, attempt, identity)}`, "  ", out.red);
   const [before, after] = [planSize(attempt.plan), planSize(plan)];
   const saved =
@@ -162,12 +117,18 @@ function printFound(out: Terminal, { attempt, identity, plan, file }: FoundCase)
       ? out.say(after < before ? "hunt-shrunk" : "hunt-saved", { before, after, file })
       : wordsOf(file.said, out.language);
   printWrapped(out, `  ${saved}`, "  ");
+  if (typeof file === "string") out.write(`  ${out.cyan(fileReplay(file))}\n`);
 }
 
-function printFailed(out: Terminal, { plan: { scenario, seed }, run: { failure } }: Attempt): void {
+/** Says why a run could not be judged or repeated. */
+export function describeFailure({ plan: { scenario, seed }, run: { failure } }: Attempt): Message {
   const id = failure === undefined ? "hunt-nondeterministic" : "hunt-failed";
+  return checkedMessage(id, { scenario, seed, reason: failure?.message ?? "" });
+}
+
+function printFailed(out: Terminal, attempt: Attempt): void {
   out.write("\n");
-  printWrapped(out, `! ${out.say(id, { scenario, seed, reason: failure?.message ?? "" })}`, "  ", out.red);
+  printWrapped(out, `! ${out.render(describeFailure(attempt))}`, "  ", out.red);
 }
 
 /** Prints the verdict of a hunt without a finding. Without `verbose`, that takes at most five lines, apart from assertions and untested runs. */
@@ -240,13 +201,4 @@ function printLists(out: Terminal, outcome: HuntOutcome): void {
 /** Returns the scenarios whose runs tested nothing. */
 function findEmptyScenarios({ entries }: HuntOutcome): string[] {
   return entries.filter(({ problems }) => problems.some(isGap)).map(({ scenario }) => scenario);
-}
-
-/** Returns a command for each harm that the design allows, the worst first. */
-function listHarmReplays({ allowedHarms, entries, request }: HuntOutcome): string[] {
-  return allowedHarms.flatMap(({ harm, smallestSeed: seed }) => {
-    // No two runs that a hunt has drawn have the same seed.
-    const { scenario = "" } = entries.find(({ data }) => data?.harms.some((each) => each.smallestSeed === seed)) ?? {};
-    return scenario === SURVEY_SCENARIO ? [] : `${seedReplay(scenario, request.word, seed)} --finding ${harm}`;
-  });
 }

@@ -19,7 +19,7 @@ export function printNothingNew(out: Terminal, { runs, knownRuns }: HuntOutcome)
   printWrapped(out, `${DATA_MARKS.allowed} ${out.say("hunt-nothing-new", params)}`, "  ", out.bold);
 }
 
-/** Prints the verdict of a hunt that has gone on past its new findings, and a line for each of them. */
+/** Prints the verdict of a hunt with new findings, and a line for each of them. */
 export function printNewFindings(out: Terminal, { findings, runs, knownRuns }: HuntOutcome): void {
   const verdict = out.say(knownRuns === 0 ? "hunt-new" : "hunt-new-and-known", {
     findings: counted("new-finding", findings.length, out.language),

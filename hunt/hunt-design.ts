@@ -49,6 +49,8 @@ export interface HuntRequest {
   readonly onStalled?: (attempt: Attempt) => void;
   /** Called when a finding that has ended the search has been saved, and before it is shrunk. */
   readonly onFound?: (attempt: Attempt, finding: FindingIdentity) => void;
+  /** Called when a finding has been shrunk and told. The search waits for it. */
+  readonly onCase?: (found: FoundCase) => Promise<void> | undefined;
   readonly onTry?: Shrinking["onTry"];
 }
 
@@ -177,6 +179,7 @@ async function findCases(request: HuntRequest, search: Search, schedule?: Survey
         return found;
       }
       found.push(reduced);
+      await request.onCase?.(reduced);
       draft = new DraftCase(request.cases);
       search.known.add(next);
       if (known === undefined) return found;

@@ -1,5 +1,8 @@
+import { basename } from "node:path";
 import { build } from "../files/build.ts";
-import { repeatCommand, resultOfHunt } from "./describe-hunt.ts";
+import { FAULT_KINDS, toleratesKind } from "../topologies/fault-model.ts";
+import { listAdvice, repeatCommand } from "./advice.ts";
+import { describeFailure, resultOfHunt } from "./describe-hunt.ts";
 import type { HuntOutcome, NewFinding } from "./hunt-design.ts";
 import { dataResult } from "../explain/data-result.ts";
 import { problemText } from "../explain/describe-problem.ts";
@@ -7,8 +10,10 @@ import { beginEntry, type Attempt } from "./search.ts";
 import { render, type Language } from "../messages/render.ts";
 import { nameFinding } from "../report/describe-known.ts";
 import { DataTally, type DataSummary } from "../runs/results/data-tally.ts";
-import { REPORT_SCHEMA, type SuiteReport, type SuiteReportEntry } from "../report/suite-report.ts";
+import { REPORT_SCHEMA, type HuntDetails, type SuiteReport, type SuiteReportEntry } from "../report/suite-report.ts";
 import { storyJson } from "../explain/story/story-json.ts";
+import type { Sources } from "../report/changed-source.ts";
+import { ownTopologies } from "../scenarios/own-topologies.ts";
 import { sourcesOf } from "../loading/sources.ts";
 import type { Finding } from "../runs/scenario.ts";
 import { identityOf } from "../runs/judge/finding-identity.ts";
@@ -87,12 +92,42 @@ export function huntReport(outcome: HuntOutcome, startedAt: Date): SuiteReport {
     claims: [],
     tables: [],
     options: { scenario: null, scenarioHash: null, topology: word, seeds: null, firstSeed, time: null, bail: true },
-    sources: sourcesOf([], [word]),
+    sources: listSources(word),
     ended: outcome.interrupted ? "interrupted" : "complete",
     verdict: VERDICTS[outcome.verdict],
     entries,
     ...(outcome.known.length > 0 && { known: [...outcome.known] }),
+    hunt: detailsOf(outcome),
     timings: { startedAt: startedAt.toISOString(), seconds, workers, entrySeconds: entries.map(() => 0) },
+  };
+}
+
+/** Returns the files of a design. They are not known if a test has given the design as an object. */
+export function listSources(word: string): Sources {
+  return ownTopologies.named(word) === undefined ? [] : sourcesOf([], [word]);
+}
+
+function detailsOf(outcome: HuntOutcome): HuntDetails {
+  const { request, verdict, attempt, untried, untestedActions, problems } = outcome;
+  const { wasiProgram, faultModel } = request.design;
+  return {
+    ...(wasiProgram && { program: basename(wasiProgram.path) }),
+    findings: outcome.findings.map(({ finding, file, runs, attempt: { number, plan } }) => ({
+      ...nameFinding(identityOf(finding)),
+      message: finding.message,
+      case: typeof file === "string" ? file : null,
+      runs,
+      number,
+      scenario: plan.scenario,
+      seed: plan.seed,
+    })),
+    ...(verdict === "failed" && attempt && { failure: describeFailure(attempt) }),
+    problems,
+    tolerated: FAULT_KINDS.filter((kind) => toleratesKind(faultModel, kind)),
+    untried,
+    untestedActions,
+    advice: listAdvice(outcome, true),
+    repeat: repeatCommand(outcome),
   };
 }
 

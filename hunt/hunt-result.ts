@@ -1,12 +1,7 @@
 import type { UpgradeCount } from "../runs/faults/upgrade-count.ts";
 import type { Harm, UntestedReason } from "../runs/judge/data-outcome.ts";
 import type { FindingKind } from "../runs/scenario.ts";
-import type { Assertion } from "../topologies/assertion.ts";
-
-/** An assertion inside a server that a hunt has not satisfied, and that is no finding. */
-export interface UnmetAssertion extends Assertion {
-  readonly reason: "never-reached" | "never-held" | "broken-beyond-model";
-}
+import type { UnmetAssertion } from "../report/hunt/unmet-assertions.ts";
 
 /** What a hunt has tested: its runs and scenarios, and the allowed harms that it found. */
 export interface HuntResult {

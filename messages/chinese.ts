@@ -10,6 +10,7 @@ import debugging from "./zh-CN/debugging.json" with { type: "json" };
 import goBuild from "./zh-CN/go-build.json" with { type: "json" };
 import help from "./zh-CN/help.json" with { type: "json" };
 import hunt from "./zh-CN/hunt.json" with { type: "json" };
+import huntPage from "./zh-CN/hunt-page.json" with { type: "json" };
 import input from "./zh-CN/input.json" with { type: "json" };
 import lessons from "./zh-CN/lessons.json" with { type: "json" };
 import marks from "./zh-CN/marks.json" with { type: "json" };
@@ -39,6 +40,7 @@ const messages: Catalogue & { readonly __proto__: null } = {
   ...goBuild,
   ...help,
   ...hunt,
+  ...huntPage,
   ...input,
   ...lessons,
   ...marks,

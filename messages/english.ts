@@ -11,6 +11,7 @@ import debugging from "./en/debugging.json" with { type: "json" };
 import goBuild from "./en/go-build.json" with { type: "json" };
 import help from "./en/help.json" with { type: "json" };
 import hunt from "./en/hunt.json" with { type: "json" };
+import huntPage from "./en/hunt-page.json" with { type: "json" };
 import input from "./en/input.json" with { type: "json" };
 import lessons from "./en/lessons.json" with { type: "json" };
 import marks from "./en/marks.json" with { type: "json" };
@@ -41,6 +42,7 @@ const messages = {
   ...goBuild,
   ...help,
   ...hunt,
+  ...huntPage,
   ...input,
   ...lessons,
   ...marks,

@@ -2,6 +2,7 @@ import { render } from "preact";
 import { checkedMessage } from "../messages/english.ts";
 import { render as renderMessage } from "../messages/render.ts";
 import type { PackedRun } from "../explain/recording/saved-run.ts";
+import type { ShownRun } from "../report/hunt/shown-run.ts";
 import { readSuiteReport, ReportFormatError } from "../report/suite-report.ts";
 import type { ProgramTrace } from "../explain/timeline/program-trace.ts";
 import { parsePlan, PlanShapeError } from "../runs/plans/plan-schema.ts";
@@ -43,6 +44,7 @@ async function show(preferences: Preferences): Promise<void> {
   const report = stored === undefined ? undefined : readSuiteReport(stored);
   const plans = (await readJson<unknown[]>("plans"))?.map(parsePlan) ?? [];
   const savedRuns = (await readJson<PackedRun[]>("saved-runs")) ?? [];
+  const shownRuns = (await readJson<ShownRun[]>("shown-runs")) ?? [];
   if (isAboutRuns(report) && location.hash === "") location.replace("#verdicts");
   const page = new Page({
     preferences,
@@ -50,6 +52,7 @@ async function show(preferences: Preferences): Promise<void> {
     report,
     plans,
     savedRuns,
+    shownRuns,
     build,
   });
   render(<App page={page} />, document.getElementById("page") as HTMLElement);

@@ -252,6 +252,47 @@ const namedFinding = v.strictObject({
 
 export type NamedFinding = v.InferOutput<typeof namedFinding>;
 
+const names = v.pipe(v.array(v.string()), v.readonly());
+
+/** What a hunt knows beyond the results of its scenarios. */
+const hunt = v.strictObject({
+  /** The name of the server's file. */
+  program: v.exactOptional(v.string()),
+  /** Each new finding, with the number of runs that had it, and the first of them. */
+  findings: rows({
+    ...namedFinding.entries,
+    message: v.exactOptional(message),
+    case: v.nullable(v.string()),
+    runs: count,
+    number: v.exactOptional(count),
+    scenario: v.string(),
+    seed: count,
+  }),
+  /** Why a run could not be judged or repeated. */
+  failure: v.exactOptional(message),
+  /** Why all runs together are no pass. */
+  problems: v.pipe(v.array(problem), v.readonly()),
+  /** The kinds of faults in the design's fault model. */
+  tolerated: names,
+  untried: rows({ scenario: v.string(), reason: v.picklist(["not-possible", "beyond-model", "no-engine"]) }),
+  untestedActions: names,
+  unreached: v.exactOptional(
+    v.strictObject({
+      functions: v.exactOptional(
+        v.strictObject({ total: count, uncalled: rows({ name: v.string(), file: v.string(), line: count }) }),
+      ),
+      points: v.exactOptional(v.strictObject({ total: count, unreached: names })),
+    }),
+  ),
+  /** What to do next: a sentence, and the commands or the code that it introduces. */
+  advice: rows({ message, lines: names }),
+  repeat: v.string(),
+});
+
+export type HuntDetails = v.InferOutput<typeof hunt>;
+export type HuntFinding = HuntDetails["findings"][number];
+export type HuntAdvice = HuntDetails["advice"][number];
+
 const entry = v.strictObject({
   scenario: v.string(),
   topology: v.string(),
@@ -360,6 +401,8 @@ const suiteReport = v.strictObject({
   ),
   /** Missing if the suite does not explore the engine, and in all shards but the first. */
   engine: v.exactOptional(engine),
+  /** Present only in the report of a hunt, and not in older ones. */
+  hunt: v.exactOptional(hunt),
   /** The cases that a hunt was to go on past, each with its finding and the number of runs that met it. */
   known: v.exactOptional(v.array(v.strictObject({ case: v.string(), ...namedFinding.entries, runs: count }))),
   /** The results of testing the Raft core alone on random clusters. Missing under the same conditions as `engine`. */

@@ -1,14 +1,17 @@
 import { randomInt } from "node:crypto";
 import { existsSync, statSync } from "node:fs";
 import { JSON_FILE } from "../../cases/read-case.ts";
-import { checkWritable, OutputError } from "../../files/output-file.ts";
+import { checkWritable, OutputError, writeOutput } from "../../files/output-file.ts";
+import { PageError, reportPage, type OwnParts } from "../../files/report-page.ts";
 import { describeAttempt, printHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign, type HuntOutcome, type HuntRequest } from "../../hunt/hunt-design.ts";
 import { readKnownCases } from "../../hunt/known-cases.ts";
+import { PageRecorder } from "../../hunt/page-recorder.ts";
+import type { SuiteReport } from "../../report/suite-report.ts";
 import { isSlowProgram } from "../../runs/program-run.ts";
 import { numberOfWorkers, wholeNumber } from "../../terminal/arguments.ts";
 import { DESIGN_ARGUMENT, REPORTER_OPTIONS, WORKERS_OPTION, type Arguments } from "../../terminal/syntax.ts";
-import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
+import { highlighted, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { text, UsageError, wordsOf, type Sentence } from "../../terminal/usage-error.ts";
 import { counted } from "../../explain/describe-problem.ts";
 import { loadDesigns } from "../compare/own-designs.ts";
@@ -29,6 +32,7 @@ const SEARCH_SECONDS = 120;
 const SHRINKING = { runs: 500, seconds: 20 };
 const SLOW_SHRINKING_SECONDS = 60;
 const CASES = "cases";
+const PAGE = "out/hunt.html";
 
 const FORMS = [
   {
@@ -58,7 +62,11 @@ export const hunt = defineCommand({
   name: "hunt",
   forms: FORMS,
   maxWords: Infinity,
-  notes: [{ help: "help-hunt-stop" }, { help: "help-hunt-exit-codes" }],
+  notes: [
+    { help: "help-hunt-page", params: { path: PAGE } },
+    { help: "help-hunt-stop" },
+    { help: "help-hunt-exit-codes" },
+  ],
 
   async run(parsed, given) {
     const { json = false } = parsed.values;
@@ -81,21 +89,41 @@ export const hunt = defineCommand({
       counted("worker", workers, out.language),
     );
     const startedAt = new Date();
+    const wantsPage = process.env["FAULTLINE_HUNT_PAGE"] !== "off";
+    const recorder =
+      wantsPage || reporters?.has("html") === true
+        ? new PageRecorder({ ...settings, interrupted: context.interrupted })
+        : undefined;
     const outcome = await withWatchedRunner(context.interrupted, (run) =>
-      huntWithProgress({ ...settings, run }, context),
+      huntWithProgress({ ...settings, run }, recorder, context),
     );
     if (json) given.out.write(`${huntJson(outcome, given.namedLanguage ?? "en")}\n`);
     else printHunt(out, outcome, parsed.values.verbose);
     const report = huntReport(outcome, startedAt);
-    // Recording a run for the page takes seconds, so only new findings are recorded, or else the allowed harms.
-    const entries = report.entries.filter(({ data, found }) =>
-      outcome.findings.length > 0 ? found !== undefined : data?.state === "allowed",
-    );
-    const errors = reporters?.end(report, await extrasFor({ ...report, entries }, reporters, context)) ?? [];
+    const own = await recorder?.finish();
+    // Reporters replay the entries that they explain, and the cases say all that the scenarios would.
+    const cases = { ...report, entries: report.entries.filter(({ found }) => found !== undefined) };
+    const errors = reporters?.end(report, await extrasFor(cases, reporters, context, own)) ?? [];
     for (const { file } of outcome.findings) if (file instanceof OutputError) errors.push(file);
-    return conclude(errors, exitCodeOf(report), context);
+    const exitCode = conclude(errors, exitCodeOf(report), context);
+    const path = reporters?.pathOf("html") ?? (wantsPage ? tryToWritePage(report, own, given.err) : undefined);
+    if (path !== undefined && !errors.some((error) => error.path === path))
+      out.write(`${highlighted(out.say("hunt-page-written", { path }), path, out.cyan)}\n`);
+    return exitCode;
   },
 });
+
+/** Returns the path of the page. Nobody has asked for this file, so a failure costs only a warning. */
+function tryToWritePage(report: SuiteReport, own: OwnParts | undefined, err: Terminal): string | undefined {
+  try {
+    writeOutput(PAGE, reportPage(report, own));
+    return PAGE;
+  } catch (error) {
+    if (!(error instanceof OutputError || error instanceof PageError)) throw error;
+    err.write(`${err.yellow(err.say("hunt-page-unwritten", { reason: wordsOf(error.said, err.language) }))}\n`);
+    return undefined;
+  }
+}
 
 /** @throws UsageError, or OutputError if the folder of cases cannot be written */
 async function readSettings({ values, lists, words }: Arguments<typeof FORMS>, err: Terminal): Promise<Settings> {
@@ -131,7 +159,11 @@ function isCaseOrFolder(word: string): boolean {
   return JSON_FILE.test(word) || (existsSync(word) && statSync(word).isDirectory());
 }
 
-async function huntWithProgress(request: HuntRequest, { err, interrupted }: CommandContext): Promise<HuntOutcome> {
+async function huntWithProgress(
+  request: HuntRequest,
+  recorder: PageRecorder | undefined,
+  { err, interrupted }: CommandContext,
+): Promise<HuntOutcome> {
   const progress = new ProgressLine(err);
   const begun = performance.now();
   let runs = 0;
@@ -154,7 +186,9 @@ async function huntWithProgress(request: HuntRequest, { err, interrupted }: Comm
       onCounted(attempt) {
         runs = attempt.number;
         describe = describeSearch;
+        recorder?.noteRun(attempt);
       },
+      onCase: (found) => recorder?.addFinding(found),
       onStalled: (attempt) => announce(err.say("hunt-goes-on", { found: describeAttempt(err, attempt) })),
       onFound(attempt, finding) {
         const found = describeAttempt(err, attempt, finding);

@@ -16,13 +16,13 @@ import { text, UsageError, wordsOf, type Text } from "../../terminal/usage-error
 import { findTopology } from "../../loading/find-topology.ts";
 import { topologyFound } from "../../loading/found-again.ts";
 import { packForPage } from "../../files/pack-for-page.js";
+import { MAX_RECORDED_BYTES } from "../../files/report-page.ts";
 import { subjectOfEntry } from "../replay/entry-subject.ts";
 import { placeOfCrash } from "../../loading/thrown-at.ts";
 import { callLocatorOf } from "../../loading/user-frames.ts";
 
-/** Limits on the recordings in one page, so that it is made in seconds and can be sent by mail. */
+/** The limit on the recordings in one page, so that it is made in seconds. */
 const MAX_RUNS = 24;
-const MAX_BYTES = 6_000_000;
 
 interface WantedRun {
   readonly entry: SuiteReportEntry;
@@ -64,7 +64,7 @@ export async function recordUserDesignRuns(
     return [];
   }
   const runs: PackedRun[] = [];
-  let room = MAX_BYTES;
+  let room = MAX_RECORDED_BYTES;
   for (const { entry, seed } of wanted) {
     if (interrupted.aborted) break;
     try {

@@ -73,6 +73,11 @@ export class ReporterSet {
     return this.placed.some((each) => each.name === name);
   }
 
+  /** Returns the file that a reporter writes; undefined if it was not chosen, or prints to the terminal. */
+  pathOf(name: string): string | undefined {
+    return this.placed.find((each) => each.name === name && each.file !== undefined)?.file?.path;
+  }
+
   get showMetrics(): boolean {
     return WITH_METRICS.some((name) => this.has(name));
   }

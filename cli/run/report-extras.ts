@@ -16,11 +16,12 @@ import { replayPlan } from "../replay/replay-plan.ts";
 /** The maximum number of violations to explain. Each needs up to four more runs. */
 const MAX_EXPLAINED = 3;
 
-/** Collects what the chosen reporters show besides the report itself. */
+/** Collects what the chosen reporters show besides the report itself. @param own what the caller has recorded for the page */
 export async function extrasFor(
   report: SuiteReport,
   reporters: ReporterSet,
   context: CommandContext,
+  own?: OwnParts,
 ): Promise<ReportExtras> {
   // A report has only the kinds of findings, which do not say which assertion broke, or where.
   const hasBrokenAssertion = report.entries.some(({ counts }) =>
@@ -28,7 +29,7 @@ export async function extrasFor(
   );
   const needsStories = reporters.has("github") || (reporters.has("junit") && hasBrokenAssertion);
   return {
-    own: reporters.has("html") ? await ownParts(report, context) : undefined,
+    own: reporters.has("html") ? (own ?? (await ownParts(report, context))) : undefined,
     explained: needsStories ? await explainViolations(report, context) : [],
   };
 }

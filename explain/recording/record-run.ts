@@ -3,11 +3,12 @@ import type { Drain } from "../../host/drain.ts";
 import { conclusionOf } from "../../runs/results/gaps.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
-import type { RunReport } from "../../runs/run.ts";
+import { runPlanOn, type RunReport } from "../../runs/run.ts";
 import { selectFinding, type Expectation, type Finding } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
+import { topologyOf } from "../../scenarios/run-plan.ts";
 import type { NodeCrash } from "../../sim/machine.ts";
+import type { Topology } from "../../topologies/topology.ts";
 import type { CallLocator } from "../contents/call-places.ts";
 import { gapMessage } from "../describe-problem.ts";
 import { isMessageId } from "../../messages/english.ts";
@@ -31,6 +32,8 @@ export interface Surroundings {
   readonly placeOfCrash?: (crashes: readonly NodeCrash[], finding: Finding | undefined) => string | undefined;
   /** Finds the lines of a user's design. Not available in a browser. */
   readonly locateCall?: CallLocator | undefined;
+  /** The design to run. Default: the one that the plan names. */
+  readonly design?: Topology;
 }
 
 /**
@@ -43,12 +46,12 @@ type Teller = (topic: string | undefined, isDraft?: boolean) => Promise<Story | 
  * Runs a plan, and returns its outcome as plain data.
  *
  * @param wanted "recording" includes everything that the screens show, with the story of `topic`. "draft" is the
- * same, but its story lacks what only runs of changed plans can tell.
+ * same, but its story lacks what only runs of changed plans can tell. "facts" has no story.
  * @throws PlanError for an unknown topology
  */
 export async function recordRun(
   plan: Plan,
-  wanted: "verdict" | "draft" | "recording",
+  wanted: "verdict" | "facts" | "draft" | "recording",
   around: Surroundings,
   topic?: string,
 ): Promise<{ readonly outcome: RunOutcome; readonly tell: Teller }> {
@@ -58,7 +61,7 @@ export async function recordRun(
   // If the problem shows only when some of the faults are left out, show the run without them.
   const { recording, tell } =
     report.shownBy === undefined || first.recording === undefined ? first : await run(report.shownBy, true, around);
-  const story = await tell(topic, wanted === "draft");
+  const story = wanted === "facts" ? undefined : await tell(topic, wanted === "draft");
   const { verdict, gaps } = conclusionOf(report);
   const outcome = {
     build: around.build,
@@ -110,7 +113,7 @@ interface Carried {
 
 async function run(plan: Plan, recorded: boolean, around: Surroundings): Promise<Carried> {
   const { drain, onProgress, placeOfCrash, locateCall } = around;
-  const topology = topologyOf(plan);
+  const topology = around.design ?? topologyOf(plan);
   let [next, last] = [REPORT_EVERY, 0];
   const crashes: NodeCrash[] = [];
   const watched = {
@@ -127,9 +130,13 @@ async function run(plan: Plan, recorded: boolean, around: Surroundings): Promise
     },
   };
   if (!recorded)
-    return { report: await runPlan(plan, watched), recording: undefined, tell: () => Promise.resolve(undefined) };
+    return {
+      report: await runPlanOn(topology, plan, watched),
+      recording: undefined,
+      tell: () => Promise.resolve(undefined),
+    };
   const trace = new RunRecorder(topology, plan, locateCall);
-  const report = await runPlan(plan, { ...watched, trace, onStep: trace.onStep });
+  const report = await runPlanOn(topology, plan, { ...watched, trace, onStep: trace.onStep });
   const recording = trace.recordingOf(report);
   const tell: Teller = (topic, isDraft = false) => {
     const finding = chosenFinding(plan, report, topic);

@@ -15,8 +15,8 @@ export interface SavedRun {
 
 /** A saved run that has not been unpacked. */
 export interface PackedRun extends Pick<Plan, "scenario" | "topology" | "seed"> {
-  /** Undefined if the run comes from a seed and not from a saved case. */
-  readonly case?: { readonly file: string; readonly plan: Plan } | undefined;
+  /** Undefined if the run is known by its seed. A run of a hunt is known by its plan, even without a file. */
+  readonly case?: { readonly file: string | undefined; readonly plan: Plan } | undefined;
   /** The result of {@link savedRunText}, packed like all data of a page. */
   readonly packed: string;
 }

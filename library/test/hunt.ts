@@ -3,6 +3,10 @@ import { runOnThisThread } from "../../cases/plan-runner.ts";
 import { printHunt, resultOfHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign } from "../../hunt/hunt-design.ts";
 import { readKnownCases } from "../../hunt/known-cases.ts";
+import { huntReport } from "../../hunt/hunt-report.ts";
+import { PageRecorder } from "../../hunt/page-recorder.ts";
+import { checkOutput, writeOutput } from "../../files/output-file.ts";
+import { reportPage } from "../../files/report-page.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 import { DEFAULT_CASES, DEFAULT_TRIES, UNKNOWN_FILE, type FailureOptions } from "./failure.ts";
 import { designNamed, wordFor } from "../../loading/subjects.ts";
@@ -12,17 +16,23 @@ interface HuntSettings extends FailureOptions {
   readonly runs: number;
   /** The paths of known cases and folders; undefined if the hunt is to end at its first finding. */
   readonly known: readonly string[] | undefined;
+  readonly page?: string;
 }
 
 /** Hunts on the test's own thread. @returns the result if nothing new was found, and otherwise the text of the failure */
 export async function huntOnThisThread(
   id: string,
-  { seed, runs, tries = DEFAULT_TRIES, cases = DEFAULT_CASES, known }: HuntSettings,
+  { seed, runs, tries = DEFAULT_TRIES, cases = DEFAULT_CASES, known, page }: HuntSettings,
 ): Promise<HuntResult | string> {
   const design = await designNamed(id);
+  // A page tells a user's design from a built-in one by its path.
+  const word = wordFor(id) ?? (page === undefined ? UNKNOWN_FILE : `./${UNKNOWN_FILE}`);
+  if (page !== undefined) checkOutput(page);
+  const startedAt = new Date();
+  const recorder = page === undefined ? undefined : new PageRecorder({ design, word });
   const outcome = await huntDesign({
     design,
-    word: wordFor(id) ?? UNKNOWN_FILE,
+    word,
     seed,
     cases,
     known: known && readKnownCases(known, wordFor(id)),
@@ -30,10 +40,15 @@ export async function huntOnThisThread(
     search: { runs, seconds: Infinity },
     shrinking: { runs: tries, seconds: Infinity },
     run: runOnThisThread(design),
+    onCounted: (attempt) => recorder?.noteRun(attempt),
+    onCase: (found) => recorder?.addFinding(found),
   });
+  if (page !== undefined) writeOutput(page, reportPage(huntReport(outcome, startedAt), await recorder?.finish()));
   if (outcome.verdict === "nothing-found" || outcome.verdict === "nothing-new") return resultOfHunt(outcome);
   const out = textTerminal();
   printHunt(out, outcome);
-  if (wordFor(id) === undefined) out.write(`The design's file is not known, so a case needs --design ${UNKNOWN_FILE}.`);
+  if (wordFor(id) === undefined)
+    out.write(`The design's file is not known, so a case needs --design ${UNKNOWN_FILE}.\n`);
+  if (page !== undefined) out.write(out.say("hunt-page-written", { path: page }));
   return out.text.trim();
 }

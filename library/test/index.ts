@@ -46,7 +46,8 @@ export type { DataState, Harm, UntestedReason } from "../../runs/judge/data-outc
 export type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 export type { Verdict } from "../../runs/run.ts";
 export type { FailureOptions } from "./failure.ts";
-export type { HuntResult, UnmetAssertion } from "../../hunt/hunt-result.ts";
+export type { HuntResult } from "../../hunt/hunt-result.ts";
+export type { UnmetAssertion } from "../../report/hunt/unmet-assertions.ts";
 export { ASSERTION_TYPES, type Assertion } from "../../topologies/assertion.ts";
 export type { CaseResult, Design, FindingKind, Plan, ScenarioFile };
 
@@ -82,6 +83,8 @@ export interface HuntOptions extends FailureOptions {
   readonly keepGoing?: boolean;
   /** Saved cases, or folders of them, whose findings do not fail the test. */
   readonly known?: string | readonly string[];
+  /** The path at which to write the page of the hunt. Default: no page. */
+  readonly page?: string;
 }
 
 /**
@@ -97,11 +100,13 @@ async function huntOrThrow(design: DesignGiven, options: HuntOptions): Promise<H
   if (isDesign(options) || "design" in options || "topology" in options)
     throw new TypeError("hunt takes the design as its first argument, and no scenario");
   const synonyms = { seeds: "runs", numRuns: "runs", time: "runs", firstSeed: "seed" } as const;
-  checkKeys("hunt", options, { runs: 0, seed: 0, tries: 0, cases: 0, keepGoing: 0, known: 0 }, { synonyms });
+  checkKeys("hunt", options, { runs: 0, seed: 0, tries: 0, cases: 0, keepGoing: 0, known: 0, page: 0 }, { synonyms });
   const { runs = 100, seed = 1, tries = 0 } = options;
   checkCount("runs", runs, 1);
   checkCount("seed", seed, 0);
   checkCount("tries", tries, 0);
+  if (options.page !== undefined && (typeof (options.page as unknown) !== "string" || options.page === ""))
+    throw new TypeError(`hunt: 'page' takes the path of a file, such as "out/hunt.html"`);
   const result = await huntOnThisThread(registered(design), { ...options, runs, seed, known: knownPaths(options) });
   if (typeof result === "string") throw new FaultlineError(result);
   return result;

@@ -13,7 +13,9 @@ export function withSavedRuns(engine: Engine, runs: readonly PackedRun[]): Engin
       if (!isOwnDesign(("plan" in subject ? subject.plan : subject).topology))
         return engine.run(request, onProgress, onDraft);
       engine.cancel();
-      const found = runs.find((run) => isRunOf(run, subject));
+      // Two findings of a hunt may have equal plans, and each has the recording with its own story.
+      const own = runs.find((run) => "plan" in subject && run.case?.plan === subject.plan);
+      const found = own ?? runs.find((run) => isRunOf(run, subject));
       if (found === undefined) return { type: "refused", reason: "" };
       return { type: "done", outcome: outcomeAbout(parseSavedRun(await unpackText(found.packed)), finding) };
     },

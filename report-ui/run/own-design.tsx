@@ -34,7 +34,7 @@ export function NotRecorded({ opened }: { readonly opened: OpenedRun }) {
               {run.case === undefined ? (
                 <SeedLink of={run}>{`${run.scenario} #${run.seed}`}</SeedLink>
               ) : (
-                <a href={planAddress(run.case.plan, run.case.file)}>{run.case.file}</a>
+                <a href={planAddress(run.case.plan, run.case.file)}>{run.case.file ?? run.scenario}</a>
               )}
             </Fragment>
           ))}

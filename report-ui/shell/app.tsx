@@ -1,8 +1,10 @@
 import { useLayoutEffect } from "preact/hooks";
+import { isHunt } from "../../report/hunt/hunt-summary.ts";
 import { ComparisonScreen } from "../comparison/comparison-screen.tsx";
 import { FiguresScreen } from "../comparison/figures-screen.tsx";
 import { NeedsScreen } from "../decision/needs-screen.tsx";
 import { DocumentScreen } from "../document/document-screen.tsx";
+import { HuntScreen } from "../hunt/hunt-screen.tsx";
 import { LessonScreen } from "../lesson/lesson-screen.tsx";
 import { PairRedirect } from "../story/pair-redirect.ts";
 import { PlaygroundScreen } from "../playground/playground-screen.tsx";
@@ -61,7 +63,8 @@ function Screen() {
     case "document":
       return <DocumentScreen report={report} />;
     case "verdicts":
-      return report === undefined ? <NoReport /> : <VerdictsScreen report={report} />;
+      if (report === undefined) return <NoReport />;
+      return isHunt(report) ? <HuntScreen report={report} /> : <VerdictsScreen report={report} />;
     case "pair":
       return <PairRedirect />;
     case "playground":

@@ -1,6 +1,8 @@
 import { languages, type Language } from "../../messages/render.ts";
+import { isHunt } from "../../report/hunt/hunt-summary.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { comparison } from "../../scenarios/comparison-suite.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
 import { usePage } from "./page.ts";
 import { THEMES, type Theme } from "./preferences.ts";
 
@@ -21,7 +23,13 @@ const THEME_ICONS: Readonly<Record<Theme, string>> = {
  * runs first.
  */
 export function isAboutRuns(report: SuiteReport | undefined): boolean {
-  return report !== undefined && report.suite !== comparison.name && report.entries.length > 0;
+  return report !== undefined && report.suite !== comparison.name && (report.entries.length > 0 || isHunt(report));
+}
+
+/** All tabs but the first are about the built-in designs, which do not concern someone who has hunted their own. */
+function listTabs(report: SuiteReport | undefined): (typeof TABS)[number][] {
+  if (isHunt(report) && isOwnDesign(report?.options.topology ?? "")) return ["verdicts"];
+  return TABS.filter((tab) => tab !== "verdicts" || isAboutRuns(report));
 }
 
 /** The page's title, its tabs, and the reader's preferences. */
@@ -31,14 +39,14 @@ export function Header() {
   const { at } = page.route.value;
   return (
     <header class="page-head">
-      <a class="page-name" href="#comparison">
+      <a class="page-name" href={isHunt(page.report) ? "#verdicts" : "#comparison"}>
         <Icon path="M1 5h6l-2 6h10" />
         Faultline
       </a>
       <nav class="page-nav" aria-label={page.say("page-screens")}>
-        {TABS.filter((tab) => tab !== "verdicts" || isAboutRuns(page.report)).map((tab) => (
+        {listTabs(page.report).map((tab) => (
           <a key={tab} href={page.linkTo(tab)} aria-current={at === tab ? "page" : undefined}>
-            {page.say(`screen-${tab}`)}
+            {page.say(tab === "verdicts" && isHunt(page.report) ? "screen-hunt" : `screen-${tab}`)}
           </a>
         ))}
       </nav>

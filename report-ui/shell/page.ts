@@ -6,6 +6,7 @@ import type { MessageId } from "../../messages/english.ts";
 import { render, type Language } from "../../messages/render.ts";
 import { momentAtTime, timeOf } from "../../explain/facts/history.ts";
 import type { PackedRun } from "../../explain/recording/saved-run.ts";
+import type { ShownRun } from "../../report/hunt/shown-run.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
@@ -28,6 +29,8 @@ export interface PageParts {
   readonly plans: readonly Plan[];
   /** The recorded runs of the user's designs. Default: none. */
   readonly savedRuns?: readonly PackedRun[];
+  /** The runs that the screen of a hunt shows. Default: none. */
+  readonly shownRuns?: readonly ShownRun[];
   readonly build: string;
 }
 
@@ -48,6 +51,7 @@ export class Page {
   readonly referee: Referee;
   readonly run: RunSession;
   readonly savedRuns: readonly PackedRun[];
+  readonly shownRuns: readonly ShownRun[];
   /** A file that the reader has dropped on the page; the playground opens it. */
   readonly dropped = signal<File | undefined>(undefined);
   private readonly plans: readonly Plan[];
@@ -60,7 +64,7 @@ export class Page {
    */
   private readonly shown = new Map<string, OpenedRun>();
 
-  constructor({ preferences, makeEngine, report, plans, savedRuns = [], build }: PageParts) {
+  constructor({ preferences, makeEngine, report, plans, savedRuns = [], shownRuns = [], build }: PageParts) {
     this.language = preferences.language;
     this.theme = preferences.theme;
     this.projector = preferences.projector;
@@ -71,6 +75,7 @@ export class Page {
     this.plans = plans;
     this.build = build;
     this.savedRuns = savedRuns;
+    this.shownRuns = shownRuns;
     this.engine = withSavedRuns(makeEngine(), savedRuns);
     this.helper = makeEngine();
     this.live = makeEngine();
@@ -205,7 +210,11 @@ export class Page {
     const now = this.run.opened.peek()?.subject;
     const code = codeOf(plan);
     if (now !== undefined && "plan" in now && codeOf(now.plan) === code && this.run.tells(finding)) return;
-    void this.run.open({ ...(this.shown.get(code) ?? { subject: { plan }, file }), finding });
+    const saved = this.savedRuns.find((run) => run.case && run.case.file === file && codeOf(run.case.plan) === code);
+    void this.run.open({
+      ...(this.shown.get(code) ?? { subject: { plan: saved?.case?.plan ?? plan }, file }),
+      finding,
+    });
   }
 
   /** Goes to the moment of the code in the address once its run has finished. */

@@ -36,12 +36,11 @@ export function ReportVerdict({
   }, [word]);
   const counts = useMemo(() => {
     const tally = new Tally();
-    // The case of a hunt is no further run of its search.
-    for (const entry of entries) if (suite !== "hunt" || entry.case === null) tally.merge(entry.counts);
+    for (const entry of entries) tally.merge(entry.counts);
     return tally.counts;
-  }, [entries, suite]);
+  }, [entries]);
   const count = results.filter((result) => result.agreement === agreement).length;
-  const [toHunt] = agreement === "met" && suite !== "hunt" ? ownDesignsOf(report) : [];
+  const [toHunt] = agreement === "met" ? ownDesignsOf(report) : [];
   const facts = [
     suite === null ? options.scenario : page.say("console-suite", { suite }),
     options.topology,
@@ -65,7 +64,8 @@ export function ReportVerdict({
   return (
     <header class="report-verdict" data-agreement={agreement}>
       <h1>
-        <b>{word}</b> {describeShare(report, count, counts.seeds, language)}
+        <b>{word}</b>{" "}
+        {count > 0 && page.say("results-share", { count, all: counted("entry", entries.length, language) })}
       </h1>
       <p>{facts.filter(Boolean).join(" · ")}</p>
       <Sentences texts={describeLimits(report, language)} />
@@ -89,26 +89,6 @@ export function ReportVerdict({
       </Fold>
     </header>
   );
-}
-
-/** Says how many entries have the report's verdict. Nobody has chosen the entries of a hunt, so it counts its runs. */
-function describeShare(
-  { suite, verdict, entries }: SuiteReport,
-  count: number,
-  seeds: number,
-  language: Language,
-): string {
-  const all = counted("entry", entries.length, language);
-  if (suite !== "hunt") return count === 0 ? "" : say(language, "results-share", { count, all });
-  const runs = counted("run", seeds, language);
-  if (verdict !== "unexpected") return say(language, "results-hunt-runs", { runs });
-  // Each finding has an entry of its own, unless its case could not be saved.
-  const findings = entries.filter((entry) => entry.case !== null).length;
-  if (findings === 0) return say(language, "results-hunt-runs", { runs });
-  return say(language, findings === 1 ? "results-hunt-findings-one" : "results-hunt-findings", {
-    count: findings,
-    runs,
-  });
 }
 
 /** Says what the verdict does not cover. An entry can pass although its data came to harm, or was never tested. */

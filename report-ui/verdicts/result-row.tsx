@@ -1,7 +1,6 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { agreementText, crashTexts, dataTexts, entryName, untestedTexts } from "../../report/describe-entry.ts";
 import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
-import { describeFinding } from "../../report/describe-known.ts";
 import type { EntryResult } from "../../report/entry-result.ts";
 import { SEVERITY_MARKS } from "../../report/hazard-text.ts";
 import { scenarioSummary } from "../../messages/catalogue.ts";
@@ -28,8 +27,8 @@ export function ResultRow({ report, result, isOpen, onToggle }: Props) {
   const page = usePage();
   const language = page.language.value;
   const { entry, agreement, label, severity, runs, seed, finding } = result;
-  const { scenario, topology, counts, found } = entry;
-  const all = counted("run", found?.huntRuns ?? counts.seeds, language);
+  const { scenario, topology, counts } = entry;
+  const all = counted("run", counts.seeds, language);
   const summary = entry.case === null ? scenarios.get(scenario)?.summary : undefined;
   const run = { subject: { scenario, topology, seed }, file: entry.case ?? undefined, finding };
   const head = useRef<HTMLButtonElement>(null);
@@ -40,9 +39,7 @@ export function ResultRow({ report, result, isOpen, onToggle }: Props) {
   return (
     <li class="result" data-agreement={agreement} data-topology={topology}>
       <button ref={head} type="button" class="result-head" aria-expanded={isOpen} onClick={onToggle}>
-        <b class="result-name">
-          {found === undefined ? entryName(entry) : capitalise(describeFinding(found, language))}
-        </b>
+        <b class="result-name">{entryName(entry)}</b>
         {/* A green tick would make an entry look passed. */}
         {(agreement === "met" || severity !== "none") && (
           <span class="result-data" data-severity={severity}>

@@ -52,7 +52,15 @@ export class Project {
 
   /** @param {Readonly<Record<string, string>>} [more] */
   environment(more = {}) {
-    return { ...process.env, NO_COLOR: "1", GITHUB_ACTIONS: "", COLUMNS: "1000", XDG_CACHE_HOME: this.cache, ...more };
+    return {
+      ...process.env,
+      NO_COLOR: "1",
+      GITHUB_ACTIONS: "",
+      COLUMNS: "1000",
+      FAULTLINE_HUNT_PAGE: "off",
+      XDG_CACHE_HOME: this.cache,
+      ...more,
+    };
   }
 
   /**

@@ -55,14 +55,7 @@ test("a hunt's finding counts once and comes first, and the scenario that met it
   ]);
   const [saved, ...scenarios] = report.entries;
   const found = { kind: "node-crashed", detail: "torn", stack: ["recover", "main"], huntRuns: 3 } as const;
-  const { terminal, junit, page } = show({ ...report, suite: "hunt", entries: [...scenarios, { ...saved, found }] });
-  expect(page("h1")).toEqual(["Failed with 1 finding in 3 runs"]);
-  expect(page(".result-name")).toEqual([
-    "Node crashed in recover ← main",
-    "compaction-race · single",
-    "register · single",
-  ]);
-  expect(page(".result-data")[0]).toContain("1 of 3 runs");
+  const { terminal, junit } = show({ ...report, suite: "hunt", entries: [...scenarios, { ...saved, found }] });
   for (const text of [terminal, junit]) expect(text).toContain("node crashed in recover ← main");
   expect(junit).toContain('failures="2"');
 });

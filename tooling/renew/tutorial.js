@@ -83,6 +83,7 @@ async function shootStories(home) {
       const page = await browser.newPage({ locale: "en-GB", colorScheme: "light", reducedMotion: "reduce" });
       await page.setViewportSize({ width: 1200, height: 700 });
       await page.goto(pathToFileURL(join(home, report)).href);
+      await page.getByRole("link", { name: "Animation", exact: true }).click();
       await page.locator(".story-steps .is-wrong button").last().click();
       const story = page.locator(".story");
       const shown = await story.getAttribute("data-harm");

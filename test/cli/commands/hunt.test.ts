@@ -25,7 +25,7 @@ test("the printed command repeats a hunt on more workers, and a test saves the s
   expect([first.code, again.code, JSON.parse(again.out)]).toMatchObject([1, 1, { verdict: "found" }]);
   await expect(hunt(VOLATILE, { tries: 15, cases: `${home}/test` })).rejects.toThrow("Shrunk from");
   expect([casesIn("three"), casesIn("test")]).toEqual([casesIn("one"), casesIn("one")]);
-  expect(first.out).toMatch(/hunt with --known \S+one\S+json\n/);
+  expect(first.out).toMatch(/\n {2}1 run · .* · \S+one\S+json\n$/);
   expect((await answer(/npx faultline (replay .*)/.exec(first.out)[1])).code).toBe(1);
 });
 

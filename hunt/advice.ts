@@ -1,0 +1,115 @@
+/** What to do after a hunt. The page shows all of it, and the terminal only the next steps. */
+import { basename } from "node:path";
+import { fileReplay, seedReplay, shellWord } from "../explain/replay-command.ts";
+import { checkedMessage } from "../messages/english.ts";
+import type { HuntAdvice } from "../report/suite-report.ts";
+import { builtFileOf } from "../runs/program-run.ts";
+import { planSize } from "../runs/shrink/items.ts";
+import { SURVEY_SCENARIO } from "../scenarios/design-survey.ts";
+import { knownOptions } from "./describe-known.ts";
+import type { HuntOutcome, NewFinding } from "./hunt-design.ts";
+import type { Attempt } from "./search.ts";
+
+/** A plan with this many operations and faults is easy to read, so more shrinking is not worth the wait. */
+const SMALL_ENOUGH = 10;
+/** Most flaws of docs/benchmarks.md show within this many runs. */
+const WANTED_RUNS = 1000;
+
+/** Returns a command that repeats the hunt exactly. It limits runs and tries, even if the hunt had a time limit. */
+export function repeatCommand({ request, runs, findings }: HuntOutcome): string {
+  const needed = findings.map(({ tries, minimal }) => tries + Number(minimal));
+  const tries = needed.length === 0 ? "" : ` --tries ${Math.max(...needed)}`;
+  const limits = `--seed ${request.seed} --runs ${Math.max(1, runs)}${tries}`;
+  return `npx faultline hunt ${shellWord(request.word)} ${limits}${knownOptions(request)}`;
+}
+
+/** @param isComplete whether to go beyond the next steps */
+export function listAdvice(outcome: HuntOutcome, isComplete: boolean): HuntAdvice[] {
+  const harms = listHarmReplays(outcome);
+  return [
+    adviseCheck(outcome),
+    ...(isComplete ? adviseOnCases(outcome) : []),
+    ...adviseReplays(outcome),
+    { message: checkedMessage("hunt-next-harm"), lines: isComplete ? harms : harms.slice(0, 1) },
+    ...adviseInvariants(outcome),
+    ...adviseLongerHunt(outcome),
+  ].filter(({ lines }) => lines.length > 0);
+}
+
+function listCases(findings: readonly NewFinding[]): string[] {
+  return findings.flatMap(({ file }) => (typeof file === "string" ? file : []));
+}
+
+function adviseCheck({ request, findings }: HuntOutcome): HuntAdvice {
+  const built = builtFileOf(request.design);
+  return {
+    message:
+      built === undefined
+        ? checkedMessage("hunt-next-cases")
+        : checkedMessage("hunt-next-build", { file: basename(built) }),
+    lines: listCases(findings).length === 0 ? [] : [`npx faultline run --cases ${shellWord(request.cases)}`],
+  };
+}
+
+function adviseOnCases({ request, findings }: HuntOutcome): HuntAdvice[] {
+  const cases = listCases(findings);
+  const large = listCases(findings.filter(({ minimal, plan }) => !minimal && planSize(plan) > SMALL_ENOUGH));
+  const stoppedAt = request.known === undefined ? cases : [];
+  return [
+    {
+      message: checkedMessage(
+        builtFileOf(request.design) === undefined ? "hunt-next-replay" : "hunt-next-replay-built",
+      ),
+      lines: cases.map((file) => `${fileReplay(file)} --messages`),
+    },
+    {
+      message: checkedMessage("hunt-next-shrink"),
+      lines: large.map(shellWord).map((file) => `npx faultline shrink ${file} --out ${file}`),
+    },
+    {
+      message: checkedMessage("hunt-next-known"),
+      lines: stoppedAt.map((file) => `npx faultline hunt ${shellWord(request.word)} --known ${shellWord(file)}`),
+    },
+  ];
+}
+
+/** Names the runs that matter, but have no saved case. */
+function adviseReplays({ request, verdict, findings, attempt, stalled }: HuntOutcome): HuntAdvice[] {
+  const replay = (run: Attempt | undefined): string[] =>
+    run === undefined || run.plan.scenario === SURVEY_SCENARIO
+      ? []
+      : [seedReplay(run.plan.scenario, request.word, run.plan.seed)];
+  const isUnsaved = listCases(findings).length === 0 || verdict === "failed";
+  return [
+    { message: checkedMessage("hunt-next-run"), lines: isUnsaved ? replay(attempt) : [] },
+    { message: checkedMessage("hunt-next-stalled"), lines: replay(stalled) },
+  ];
+}
+
+/** Returns a command for each harm that the design allows, the worst first, unless the hunt has found worse. */
+function listHarmReplays({ allowedHarms, entries, request, attempt, verdict }: HuntOutcome): string[] {
+  if (attempt !== undefined && verdict !== "undecided") return [];
+  return allowedHarms.flatMap(({ harm, smallestSeed: seed }) => {
+    // No two runs that a hunt has drawn have the same seed.
+    const { scenario = "" } = entries.find(({ data }) => data?.harms.some((each) => each.smallestSeed === seed)) ?? {};
+    return scenario === SURVEY_SCENARIO ? [] : `${seedReplay(scenario, request.word, seed)} --finding ${harm}`;
+  });
+}
+
+function adviseInvariants({ suggestedInvariants: names }: HuntOutcome): HuntAdvice[] {
+  if (names.length === 0) return [];
+  return [{ message: checkedMessage("hunt-next-invariants"), lines: [`invariants: [${names.join(", ")}],`] }];
+}
+
+/** Suggests a time if the time limit has ended the hunt of a program after few runs. */
+function adviseLongerHunt({ request, verdict, runs }: HuntOutcome): HuntAdvice[] {
+  const { design, word, search } = request;
+  const hasMadeFew = runs < Math.min(search.runs, WANTED_RUNS / 2);
+  const hasPassed = verdict === "nothing-found" || verdict === "nothing-new";
+  if (design.wasiProgram === undefined || !hasPassed || !hasMadeFew) return [];
+  const minutes = Math.ceil((search.seconds * WANTED_RUNS) / runs / 60);
+  const time = minutes < 120 ? `${minutes}m` : `${Math.round(minutes / 60)}h`;
+  const params = { runs: runs === 1 ? "count-run-one" : "count-run", count: runs, wanted: WANTED_RUNS };
+  const command = `npx faultline hunt ${shellWord(word)} --time ${time}${knownOptions(request)}`;
+  return [{ message: checkedMessage("hunt-next-longer", params), lines: [command] }];
+}

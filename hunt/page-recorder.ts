@@ -1,0 +1,103 @@
+import { thisThread } from "../cases/plan-runner.ts";
+import { recordRun } from "../explain/recording/record-run.ts";
+import type { RunOutcome } from "../explain/recording/run-outcome.ts";
+import { savedRunText, type PackedRun } from "../explain/recording/saved-run.ts";
+import { build } from "../files/build.ts";
+import { packForPage } from "../files/pack-for-page.js";
+import { MAX_RECORDED_BYTES, type OwnParts } from "../files/report-page.ts";
+import { callLocatorOf } from "../loading/user-frames.ts";
+import { overviewOf, type ShownRun } from "../report/hunt/shown-run.ts";
+import type { Plan } from "../runs/plans/plan.ts";
+import { total } from "../runs/results/tested.ts";
+import { isOwnDesign } from "../topologies/family.ts";
+import type { FoundCase, HuntRequest } from "./hunt-design.ts";
+import { listSources } from "./hunt-report.ts";
+import type { Attempt } from "./search.ts";
+import { findSourceExcerpt } from "./source-excerpt.ts";
+
+/** A longer trace would not fit into a page, so no time is spent on packing it. */
+const MAX_RECORDS = 200_000;
+/** A run with this much is a good example. A larger one would only take longer to record. */
+const ENOUGH = { operations: 60, kindsOfFaults: 3 };
+
+type RecordedHunt = Pick<HuntRequest, "design" | "word" | "interrupted">;
+
+/** Collects the runs that the page of a hunt shows: one for each finding, or else one example. */
+export class PageRecorder {
+  private readonly shown: ShownRun[] = [];
+  private readonly recordings: PackedRun[] = [];
+  private readonly startedAt = new Date();
+  private readonly hunt: RecordedHunt;
+  private example: Attempt | undefined;
+
+  constructor(hunt: RecordedHunt) {
+    this.hunt = hunt;
+  }
+
+  /** Considers a run as the example. One that could not be judged may never end, so it is not repeated. */
+  noteRun(attempt: Attempt): void {
+    if (attempt.run.verdict === "failed" || attempt.otherFingerprint !== undefined) return;
+    if (this.example === undefined || rateExample(attempt) > rateExample(this.example)) this.example = attempt;
+  }
+
+  /** Records a finding at once, because a hunt that is interrupted later has no time for that. */
+  async addFinding(found: FoundCase): Promise<void> {
+    const { story, finding, report, file } = found;
+    const plan = { ...found.plan, topology: this.hunt.word };
+    const { frames = [] } = finding;
+    const paths = frames.length === 0 ? [] : listSources(this.hunt.word).map(({ path }) => path);
+    const source = findSourceExcerpt(frames, paths, this.startedAt);
+    const facts = await this.record(plan, report.fingerprint, "facts");
+    const outcome = facts?.recording && { ...facts, recording: { ...facts.recording, story } };
+    const overview = outcome && overviewOf(outcome);
+    this.shown.push({ finding: this.shown.length, plan, story, frames, source, overview });
+    if (outcome !== undefined) this.pack(outcome, { plan, file: typeof file === "string" ? file : undefined });
+  }
+
+  async finish(): Promise<OwnParts> {
+    if (this.shown.length === 0 && this.example !== undefined) await this.addExample(this.example);
+    return { plans: [], runs: this.recordings, shown: this.shown };
+  }
+
+  private async addExample(example: Attempt): Promise<void> {
+    const plan = { ...example.plan, topology: this.hunt.word };
+    const outcome = await this.record(plan, example.run.fingerprint, "draft");
+    const story = outcome?.recording?.story;
+    this.shown.push({ plan, story, overview: outcome && overviewOf(outcome) });
+    if (outcome !== undefined) this.pack(outcome, { plan, file: undefined });
+  }
+
+  /** Returns undefined for a built-in design, which the page runs itself, and for a run that goes differently now. */
+  private async record(plan: Plan, fingerprint: string, wanted: "facts" | "draft"): Promise<RunOutcome | undefined> {
+    if (!isOwnDesign(plan.topology)) return undefined;
+    const { design, interrupted } = this.hunt;
+    const onProgress = (): void => interrupted?.throwIfAborted();
+    const locateCall = callLocatorOf(plan.topology);
+    const around = { design, drain: thisThread.drain, build, now: () => performance.now(), onProgress, locateCall };
+    try {
+      onProgress();
+      const { outcome } = await recordRun(plan, wanted, around);
+      return outcome.fingerprint === fingerprint ? outcome : undefined;
+    } catch (error) {
+      if (interrupted?.aborted !== true) throw error;
+      return undefined;
+    }
+  }
+
+  private pack(outcome: RunOutcome, origin: PackedRun["case"]): void {
+    const { recording, plan } = outcome;
+    if (recording === undefined || recording.records.length > MAX_RECORDS) return;
+    const packed = packForPage(savedRunText({ outcome, stories: [] }));
+    if (total(this.recordings, (each) => each.packed.length) + packed.length > MAX_RECORDED_BYTES) return;
+    this.recordings.push({ scenario: plan.scenario, topology: plan.topology, seed: plan.seed, case: origin, packed });
+  }
+}
+
+/** Prefers a run that harmed the data within the fault model, and then one with both operations and faults. */
+function rateExample({ run: { data, tested, faults } }: Attempt): number {
+  const isHarmed = data?.harms.some(({ beyondModel }) => beyondModel !== true) === true;
+  const operations = total(tested?.operations ?? [], ({ succeeded }) => succeeded);
+  const kindsOfFaults = faults.filter(({ fired }) => fired > 0).length;
+  const activity = Math.min(1, operations / ENOUGH.operations) + Math.min(1, kindsOfFaults / ENOUGH.kindsOfFaults);
+  return Number(isHarmed) + activity / 2;
+}

@@ -1,0 +1,63 @@
+import { counted, findingTitle } from "../../explain/describe-problem.ts";
+import { render, type Language } from "../../messages/render.ts";
+import type { ShownRun, SourceExcerpt } from "../../report/hunt/shown-run.ts";
+import type { HuntFinding } from "../../report/suite-report.ts";
+import { capitalise } from "../shell/data-words.tsx";
+import { usePage } from "../shell/page.ts";
+
+interface Props {
+  readonly finding: HuntFinding;
+  readonly run: ShownRun | undefined;
+  readonly isChosen: boolean;
+  readonly onChoose: () => void;
+}
+
+/** Returns the title of a finding's story, which says more than its kind does. */
+export function titleFinding({ kind, claim }: HuntFinding, run: ShownRun | undefined, language: Language): string {
+  return capitalise(run?.story === undefined ? findingTitle(kind, claim, language) : render(run.story.title, language));
+}
+
+/** Names a finding, and tells it from the others. A crash has its source and its stack here. */
+export function FindingCard({ finding, run, isChosen, onChoose }: Props) {
+  const page = usePage();
+  const language = page.language.value;
+  const { story, source, frames = finding.stack ?? [] } = run ?? {};
+  const { runs, number, scenario, detail, message } = finding;
+  const facts = [
+    story?.faults?.needed === 0 && page.say("hunt-page-no-fault"),
+    story?.ext4?.recurs === true && page.say("hunt-page-also-ext4"),
+    number !== undefined && page.say("hunt-page-first-run", { number }),
+    scenario,
+  ];
+  return (
+    <li class="hunt-card" data-chosen={isChosen}>
+      <button type="button" aria-pressed={isChosen} onClick={onChoose}>
+        <b class="hunt-card-title">{titleFinding(finding, run, language)}</b>
+        <b class="hunt-card-runs">{counted("run", runs, language)}</b>
+      </button>
+      <p class="hint">{capitalise(facts.filter(Boolean).join(" · "))}</p>
+      {detail !== undefined && <p class="hunt-card-detail">{message === undefined ? detail : page.words(message)}</p>}
+      {source !== undefined && <Source source={source} />}
+      {frames.length > 0 && (
+        <ol class="hunt-stack" aria-label={page.say("hunt-page-stack")}>
+          {frames.slice(0, isChosen ? undefined : 1).map((frame, depth) => (
+            <li key={depth}>{frame}</li>
+          ))}
+        </ol>
+      )}
+    </li>
+  );
+}
+
+function Source({ source: { file, line, lines } }: { readonly source: SourceExcerpt }) {
+  const first = line - lines.length + 1;
+  return (
+    <ol class="hunt-source" aria-label={file}>
+      {lines.map((text, place) => (
+        <li key={place}>
+          <span class="faint">{first + place}</span> <code>{text}</code>
+        </li>
+      ))}
+    </ol>
+  );
+}

@@ -1,0 +1,94 @@
+import { useEffect } from "preact/hooks";
+import { describeHarm } from "../../explain/describe-data.ts";
+import { counted, problemText } from "../../explain/describe-problem.ts";
+import { render, say, type Language } from "../../messages/render.ts";
+import { describeKnown } from "../../report/describe-known.ts";
+import type { HuntSummary } from "../../report/hunt/hunt-summary.ts";
+import type { SuiteReport } from "../../report/suite-report.ts";
+import { NOTHING_TESTED, total } from "../../runs/results/tested.ts";
+import { CopyButton } from "../shell/copy-button.tsx";
+import { usePage } from "../shell/page.ts";
+
+type Result = "found" | "nothing-found" | "nothing-new" | "interrupted" | "undecided" | "failed";
+
+/** Gives the verdict of a hunt, its effort, and all that qualifies the verdict. */
+export function HuntHead({ report, hunt }: { readonly report: SuiteReport; readonly hunt: HuntSummary }) {
+  const page = usePage();
+  const language = page.language.value;
+  const { design, program, counts, findings, repeat } = hunt;
+  const result = classify(report);
+  const verdict =
+    result === "found" && findings.length > 0
+      ? counted(report.known === undefined ? "problem" : "new-finding", findings.length, language)
+      : page.say(`hunt-result-${result}`);
+  const subject = page.say("hunt-page-subject", { name: program ?? design.replace(/^\.\//, "") });
+  useEffect(() => {
+    document.title = `${subject}${verdict} · Faultline`;
+    return () => void (document.title = "Faultline");
+  }, [subject, verdict]);
+  const { operations } = counts.tested ?? NOTHING_TESTED;
+  const { violated } = counts.verdicts;
+  const facts = [
+    program !== undefined && design,
+    violated > 0 && page.say("hunt-page-failed-runs", { runs: counted("run", violated, language) }),
+    page.say("hunt-page-operations", {
+      succeeded: total(operations, ({ succeeded }) => succeeded),
+      attempted: total(operations, ({ attempted }) => attempted),
+    }),
+    counted(
+      "fault",
+      total(counts.faults, ({ fired }) => fired),
+      language,
+    ),
+    page.say("replay-seed", { seed: report.options.firstSeed }),
+  ];
+  const isDecided = report.verdict === "as-expected" || report.verdict === "unexpected";
+  const notes = listNotes(report, hunt, language);
+  return (
+    <header class="hunt-head" data-result={result} data-harmed={hunt.allowedHarms.length > 0}>
+      <h1>
+        {subject}
+        <b>{verdict}</b>
+        {page.say(isDecided ? "hunt-page-in" : "hunt-page-after", { runs: counted("run", counts.seeds, language) })}
+      </h1>
+      <p>
+        {facts.filter(Boolean).join(" · ")}
+        {repeat !== undefined && (
+          <>
+            {" · "}
+            <CopyButton label={page.say("hunt-page-copy-repeat")} text={() => repeat} />
+          </>
+        )}
+      </p>
+      {notes.length > 0 && (
+        <ul class="hunt-notes">
+          {notes.map((note) => (
+            <li key={note}>{note}</li>
+          ))}
+        </ul>
+      )}
+    </header>
+  );
+}
+
+function classify({ verdict, ended, known = [] }: SuiteReport): Result {
+  if (verdict === "unexpected") return "found";
+  if (verdict === "as-expected") return known.some(({ runs }) => runs > 0) ? "nothing-new" : "nothing-found";
+  return verdict === "undecided" && ended === "interrupted" ? "interrupted" : verdict;
+}
+
+function listNotes({ verdict, ended, known = [] }: SuiteReport, hunt: HuntSummary, language: Language): string[] {
+  const { failure, scenarios, findings, allowedHarms } = hunt;
+  const { problems = scenarios.flatMap((entry) => entry.problems) } = hunt;
+  const harms = allowedHarms.map((harm) =>
+    say(language, "hunt-page-harm", { runs: counted("run", harm.runs, language), harm: describeHarm(harm, language) }),
+  );
+  const notes = [
+    ...(verdict === "failed" ? [failure ? render(failure, language) : say(language, "results-unreliable")] : []),
+    ...(ended === "interrupted" ? [say(language, "hunt-page-interrupted")] : []),
+    ...(verdict === "undecided" ? problems.map((problem) => problemText(problem, language)) : []),
+    ...known.map((each) => describeKnown(each, language)),
+    ...(findings.length === 0 ? harms : []),
+  ];
+  return [...new Set(notes)];
+}

@@ -1,0 +1,50 @@
+import { legendOf, notesOf, plainMessage } from "../../explain/story/describe-story.ts";
+import type { Story } from "../../explain/story/story.ts";
+import type { Message } from "../../host/text/message.ts";
+import { formatMoment } from "../../messages/format.ts";
+import { usePage } from "../shell/page.ts";
+
+interface Props {
+  readonly story: Story;
+  /** Called with the place of the step at which the reader points. */
+  readonly onPoint: (place: number | undefined) => void;
+}
+
+/** Shows a story as text. Its steps have the numbers and the times that they have in the plot. */
+export function StorySteps({ story, onPoint }: Props) {
+  const page = usePage();
+  const { steps, why, explained, facts = [], remedy } = story;
+  const tell = (message: Message): string => page.words(plainMessage(story, message));
+  const notes = [legendOf(story) ?? [], notesOf(story)].flat();
+  return (
+    <>
+      <ol class="hunt-steps" onMouseLeave={() => onPoint(undefined)}>
+        {steps.map(({ time, message, wrong, causes = [] }, place) => (
+          <li key={place} data-wrong={wrong} onMouseEnter={() => onPoint(place)}>
+            <span class="hunt-step-number">{place + 1}</span>
+            <time>{formatMoment(time)}</time>
+            <div>
+              {tell(message)}
+              {causes.map((cause) => (
+                <p key={cause.record} class="hint">
+                  ← {tell(cause.message)}
+                </p>
+              ))}
+            </div>
+          </li>
+        ))}
+      </ol>
+      <div class="hunt-why">
+        <p>
+          <b>{page.say(explained ? "told-why" : "told-seen")}</b> {[why, ...facts].map(tell).join(" ")}
+        </p>
+        {remedy !== undefined && (
+          <p>
+            <b>{page.say("told-remedy")}</b> {page.words(remedy.message)} {page.words(remedy.result)}
+          </p>
+        )}
+      </div>
+      {notes.length > 0 && <p class="hint">{notes.map((note) => page.words(note)).join(" ")}</p>}
+    </>
+  );
+}

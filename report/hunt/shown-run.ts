@@ -1,0 +1,85 @@
+/** What the page of a hunt shows of one run. It is small enough to stay in a page that has no room for the recording. */
+import type { Machines } from "../../explain/facts/machines.ts";
+import { isCrash } from "../../explain/facts/outages.ts";
+import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
+import { decisiveStep, type Story } from "../../explain/story/story.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
+import { isEvent } from "../../runs/events.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
+
+const MAX_LOG_LINES = 3000;
+
+/** The lines of a source file that end with the line of a crash. */
+export interface SourceExcerpt {
+  readonly file: string;
+  readonly line: number;
+  readonly lines: readonly string[];
+}
+
+export interface ShownRun {
+  /** The place of its finding among those of the hunt. Missing in the example of a hunt without findings. */
+  readonly finding?: number;
+  readonly plan: Plan;
+  readonly story?: Story | undefined;
+  /** The stack of a crash, innermost first. */
+  readonly frames?: readonly string[];
+  readonly source?: SourceExcerpt | undefined;
+  /** Missing if the run was not recorded. */
+  readonly overview?: RunOverview | undefined;
+}
+
+/** Something that lasts. Its times are true times, in nanoseconds. */
+interface NamedSpan {
+  readonly name: string;
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface PlottedOperation extends NamedSpan, Pick<RecordedOperation, "outcome"> {}
+
+export interface RunOverview {
+  readonly machines: Machines;
+  readonly operations: readonly PlottedOperation[];
+  /** The faults that made a difference, in the order of their beginnings. */
+  readonly faults: readonly NamedSpan[];
+  /** What the nodes printed, and when they started and ended. Empty if they printed nothing. */
+  readonly log: readonly TraceRecord[];
+  readonly omittedLines: number;
+}
+
+export function overviewOf({ recording, faults, time: end }: RunOutcome): RunOverview | undefined {
+  if (recording === undefined) return undefined;
+  const { operations, records, machines, story } = recording;
+  const log = selectLog(records.filter(({ host }) => machines.nodes.includes(host)));
+  const kept = keepAround(log, decisiveStep(story)?.time ?? end);
+  return {
+    machines,
+    operations: operations
+      .filter(({ by }) => by !== "preparation")
+      .map(({ op, f, invoked, returned, outcome }) => ({
+        name: op === "custom" ? f : op,
+        from: invoked,
+        to: returned?.time ?? end,
+        outcome,
+      })),
+    faults: faults
+      .flatMap(({ planned, fate, strike }) =>
+        fate === "fired" && strike ? { name: planned.fault.kind, from: strike.from, to: Math.min(strike.to, end) } : [],
+      )
+      .sort((one, other) => one.from - other.from),
+    log: kept,
+    omittedLines: log.length - kept.length,
+  };
+}
+
+function selectLog(records: readonly TraceRecord[]): TraceRecord[] {
+  if (!records.some(({ data }) => isEvent(data, "program-logged"))) return [];
+  return records.filter((record) => isCrash(record) || isEvent(record.data, "program-logged", "host-started"));
+}
+
+/** Keeps the lines that lead to a moment, and later ones if there is room. */
+function keepAround(log: readonly TraceRecord[], moment: number): TraceRecord[] {
+  const first = Math.max(0, log.findLastIndex(({ time }) => time <= moment) + 1 - MAX_LOG_LINES);
+  return log.slice(first, first + MAX_LOG_LINES);
+}
