@@ -97,6 +97,7 @@ export function notesOf(story: Story): Message[] {
     ...(alikeWithout ? [storyMessage("note-alike")] : needed === 0 ? [storyMessage(calm)] : []),
     ...(complete ? [] : [storyMessage("note-untried")]),
     ...(more > 0 ? [storyMessage("note-more-faults", { more })] : []),
+    ...(story.faults?.excludable ?? []).map((name) => storyMessage("note-excludable", { name })),
     ...describeSettings(story.settings ?? []),
     ...(story.refused === undefined ? [] : [storyMessage("note-refused", { features: story.refused.join(", ") })]),
     ...(story.build === "old" ? [storyMessage("note-old-build")] : []),

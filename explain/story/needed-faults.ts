@@ -5,6 +5,7 @@ import { cutsLink, partitionRules } from "../../runs/faults/network-faults.ts";
 import { propertiesOf } from "../../runs/judge/finding-table.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
+import type { FaultKind } from "../../topologies/fault-model.ts";
 import { clueAt, eventAt, storyMessage, Weight, type Clue } from "./clues.ts";
 import { is, recordsIn, type StoryRecord } from "../facts/events.ts";
 import { isDown } from "../facts/outages.ts";
@@ -19,6 +20,9 @@ type Struck = FaultReport & { readonly strike: StrikeReport };
  * of the faults may not matter, so fewer are shown. A draft shows only the nearest, and the others are added later.
  */
 const MAX_SHOWN = { tried: 5, untried: 3, draft: 1 };
+
+/** Real servers may rightly assume that these do not occur, so their stories say how to exclude them. */
+const EXCLUDABLE: readonly FaultKind[] = ["short-transfer", "clock-skew", "clock-drift", "clock-step"];
 
 /** Removes all faults, and then each one once, and keeps those without which the finding does not come again. */
 export async function neededFaults(run: ToldRun, finding: Finding, clues: readonly Clue[]) {
@@ -43,12 +47,14 @@ export async function neededFaults(run: ToldRun, finding: Finding, clues: readon
   // Of many faults, those of single messages mostly shift the timing. A step's causes name the late ones that matter.
   const major = needed.filter(({ strike }) => needed.length <= max || strike.messages === undefined);
   const shown = (major.length > 0 ? major : needed).slice(0, max);
+  const excludable = EXCLUDABLE.filter((kind) => shown.some(({ planned }) => planned.fault.kind === kind));
   const faults = {
     needed: needed.length,
     shown: shown.length,
     complete,
     alikeWithout: calm === "alike",
     ...(calm === "same" && struck.length > 0 && { needless: true as const }),
+    ...(run.isCompiled && excludable.length > 0 && { excludable }),
   };
   // Hide a message that was lost to a partition which the story omits, or a reader would blame another fault.
   const isOfOmittedFault = ({ record }: Clue): boolean =>

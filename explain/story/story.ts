@@ -113,6 +113,8 @@ export interface Story {
     readonly alikeWithout: boolean;
     /** Present if faults struck before the finding, although it needs none. The steps may show their effects. */
     readonly needless?: true;
+    /** The kinds of the shown faults that the adapter of a real server may want to exclude. Default none. */
+    readonly excludable?: readonly string[];
   };
   /** The copies of the write that was lost, missed or protected, if they are all known. */
   readonly copies?: CopyRecord | undefined;
