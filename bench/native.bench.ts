@@ -1,6 +1,6 @@
 /**
- * Compares the speed of native servers in this checkout and in another: `npm run bench native -- --against FOLDER`. Both run
- * the first plans of this checkout's hunt. It needs Debian's redis-server and etcd-server.
+ * Measures the speed of native servers. PostgreSQL must reach a fixed number of runs in a hunt. Redis and etcd are compared
+ * with another checkout, and both run the first plans of this checkout's hunt. It needs Debian's packages of the three.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -14,22 +14,26 @@ import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { surveyDesign } from "../scenarios/design-survey.ts";
 import { print } from "./measure.ts";
+import { preparePostgres } from "./native/postgresql.ts";
 import { readOptions, refuse } from "./options.ts";
 import { timeCommand } from "./time-command.ts";
+import { timeHunt } from "./time-hunt.ts";
 
 const SERVERS = [
   { name: "redis", program: "/usr/bin/redis-server", adapter: "./examples/redis/alone.mjs", runs: 30 },
   { name: "etcd", program: "/usr/bin/etcd", adapter: "./bench/native/etcd.mjs", runs: 8 },
 ] as const;
 
+const POSTGRES = { program: "/usr/lib/postgresql/15/bin/postgres", runs: 40, runsPerMinute: 20 } as const;
+
 /** More plans are drawn than run, because an older version cannot read those with newer fields. */
 const PLANS_PER_RUN = 4;
 
-const USAGE = `usage: npm run bench native -- --against FOLDER [options]
-  --against FOLDER  a built checkout of the version to compare with
-  --only NAME       only redis (one node) or etcd (three nodes)
+const USAGE = `usage: npm run bench native -- [options]
+  --against FOLDER  a built checkout of the version to compare with; without it, only postgresql is measured
+  --only NAME       only postgresql or redis (one node each), or etcd (three nodes)
   --seed S          the first seed of the hunt (default 1)
-  --runs N          the measured runs (default 30 for redis, and 8 for etcd)
+  --runs N          the measured runs (default 40 for postgresql, 30 for redis, and 8 for etcd)
   --goal RATIO      fail unless this checkout is so many times as fast (default 1.5)`;
 
 /** What native/run-plans.mjs prints. */
@@ -72,6 +76,29 @@ function describeTiming({ seconds, succeeded, struck }: Timing, runs: number): s
   return `${(runs / seconds).toFixed(2)} runs per processor second; ${succeeded} operations succeeded, ${struck} faults struck`;
 }
 
+/** The time includes the start of the command, the trial of the adapter, and all processes of the server. */
+function huntPostgres(seed: string, wanted: string): void {
+  if (!existsSync(POSTGRES.program)) refuse(`${POSTGRES.program} is missing; install the package postgresql-15`);
+  const folder = mkdtempSync(join(tmpdir(), "faultline-native-"));
+  process.on("exit", () => rmSync(folder, { recursive: true }));
+  const design = preparePostgres(folder);
+  const { verdict, runs, seconds } = timeHunt({
+    title: "postgresql",
+    root: ".",
+    folder,
+    design,
+    seed,
+    runs: wanted,
+    tries: 0,
+  });
+  const rate = (60 * runs) / seconds;
+  console.log(`postgresql, a hunt of ${runs} runs, ${verdict}, Node ${process.versions.node}`);
+  print([
+    ["this checkout", `${rate.toFixed(1)} runs per processor minute (at least ${POSTGRES.runsPerMinute} are wanted)`],
+  ]);
+  if (verdict !== "nothing-found" || rate < POSTGRES.runsPerMinute) process.exitCode = 1;
+}
+
 const options = readOptions(USAGE, {
   against: { type: "string" },
   only: { type: "string" },
@@ -79,16 +106,19 @@ const options = readOptions(USAGE, {
   runs: { type: "string" },
   goal: { type: "string", default: "1.5" },
 });
-const against = options.against ?? refuse(USAGE);
-const servers = SERVERS.filter(({ name }) => name === (options.only ?? name));
+const { against = "", only = against === "" ? "postgresql" : undefined } = options;
+const hasPostgres = only === undefined || only === "postgresql";
+const servers = SERVERS.filter(({ name }) => against !== "" && name === (only ?? name));
 const areCounts = [options.seed, options.runs ?? "1"].every((count) => /^[1-9]\d*$/.test(count));
-if (servers.length === 0 || !areCounts || !(Number(options.goal) > 0)) refuse(USAGE);
-if (!existsSync(join(against, "dist/lib/test.js"))) refuse(`${against} is no built checkout; run npm ci there`);
+if ((servers.length === 0 && !hasPostgres) || !areCounts || !(Number(options.goal) > 0)) refuse(USAGE);
+if (servers.length > 0 && !existsSync(join(against, "dist/lib/test.js")))
+  refuse(`${against} is no built checkout; run npm ci there`);
 for (const { name, program } of servers)
   if (!existsSync(program)) refuse(`${program} is missing; install the package ${name}-server`);
 
 // This bundles the sources again if they have changed.
 timeCommand(".", ["--version"]);
+if (hasPostgres) huntPostgres(options.seed, options.runs ?? String(POSTGRES.runs));
 for (const { name, adapter, runs: usualRuns } of servers) {
   const runs = Number(options.runs ?? usualRuns);
   const plans = await drawPlans(adapter, Number(options.seed), PLANS_PER_RUN * (runs + 1));

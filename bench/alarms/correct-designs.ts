@@ -5,6 +5,7 @@ import { join, resolve } from "node:path";
 import { provideCompilers } from "../../test/wasi/compilers.js";
 import { addDebianModules } from "../../test/wasi/go-modules.js";
 import { stepsOf } from "../../tooling/manual/steps.js";
+import { preparePostgres } from "../native/postgresql.ts";
 
 /** Builds a design in an empty folder, and returns its path for a command that runs there. */
 type BuildDesign = (folder: string) => string;
@@ -25,6 +26,7 @@ export const CORRECT_DESIGNS: Readonly<Record<string, BuildDesign>> = {
   "example-kafka": () => resolve("examples/kafka/repaired.ts"),
   "example-quorum": () => resolve("examples/quorum/repaired.ts"),
   "example-slatedb": () => resolve("examples/slatedb/repaired.ts"),
+  "postgresql-alone": (folder) => preparePostgres(folder),
   "small-store": () => resolve("bench/flaws/small-store.ts"),
   "segments-exit": (folder) => buildSegmentStore(folder, []),
   "segments-survive": (folder) => buildSegmentStore(folder, ["survive"]),
