@@ -11,6 +11,7 @@ import { copyProject, followGuide, followSteps, listGuides } from "../package/ma
 import { pack } from "../package/tools.js";
 import { runParts } from "../support/run-parts.js";
 import { compareCalls } from "./calls/compare.js";
+import { checkPlugins, checkPostgres } from "./databases.js";
 import { checkRedis, checkRocksDb } from "./examples.js";
 import {
   checkAssertions,
@@ -74,6 +75,8 @@ const FIRST_TIER = {
 const SECOND_TIER = {
   rocksdb: () => checkRocksDb(project.folder),
   redis: () => checkRedis(project.folder),
+  plugins: () => checkPlugins(project),
+  postgresql: () => checkPostgres(project),
   beanstalkd: () => followSteps("examples/beanstalkd/README.md", project.folder),
   musl() {
     for (const linking of ["-pie", "-static"]) compareCalls(project, `musl-gcc ${linking}`);

@@ -1,0 +1,60 @@
+/** Checks host folders and disk images with real processes, and follows the example for PostgreSQL with Debian's package. */
+import { appendFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { followSteps } from "../package/manual.js";
+import { check } from "../package/tools.js";
+import { Project } from "./project.js";
+
+/** @param {Project} project */
+export function checkPlugins(project) {
+  mkdirSync(join(project.folder, "installed"));
+  const unnamed = project.compile("libanswer.so", "echo 'int answer = 42;' | cc -shared -xc -");
+  const linking = `-Wl,--no-as-needed,-rpath,'$ORIGIN/..' -L${project.folder} -lanswer`;
+  project.compile("installed/plugin", `cc -shared -xc /dev/null ${linking}`);
+  const design = project.design(project.compile("installed/server", "cc programs/plugin-user.c"), {
+    hostFolders: [{ path: "installed", at: "/opt/store" }],
+    args: ["$ORIGIN/plugin", unnamed],
+  });
+  const lines = project.listLines(design).join(", ");
+  check("a program loads the plugin beside it, and no other", lines === "/opt/store/server, 42, missing", lines);
+}
+
+/** @param {Project} project */
+export async function checkPostgres(project) {
+  await followSteps("examples/postgresql/README.md", project.folder);
+  checkCopiedCase(project);
+  checkShortWrites(project);
+}
+
+/** @param {Project} project */
+function checkCopiedCase(project) {
+  const design = "./postgresql/async-commit.mjs";
+  const hunt = project.faultline(["hunt", design, "--seed", "1", "--runs", "30", "--tries", "0"]);
+  const [file = ""] = /cases\/\S+\.json/.exec(hunt.text) ?? [];
+  check("the lost commit is saved as a case", file !== "", hunt.text);
+  const { fingerprint } = JSON.parse(readFileSync(join(project.folder, file), "utf8"));
+  const copy = new Project(join(project.folder, "another/place"));
+  for (const part of ["postgresql", file])
+    cpSync(join(project.folder, part), join(copy.folder, part), { recursive: true });
+  symlinkSync(join(project.folder, "node_modules"), join(copy.folder, "node_modules"));
+  const same = copy.faultline(["replay", file, "--json"]);
+  const repeats = JSON.parse(same.stdout).fingerprint === fingerprint && !same.text.includes("may differ");
+  check("a case repeats its run in a copy of the project", repeats, same.text.slice(-2000));
+  appendFileSync(join(copy.folder, "postgresql/images/primary/postgresql.conf"), "# changed\n");
+  const { text } = copy.faultline(["replay", file]);
+  check("its replay names an image that has changed", text.includes("other content in diskImage, so"), text);
+}
+
+/** @param {Project} project */
+function checkShortWrites(project) {
+  const design = "./postgresql/short-writes.mjs";
+  writeFileSync(
+    join(project.folder, design),
+    `import { serverDesign } from "faultline/server";
+    import { options, POSTGRES } from "./alone.mjs";
+    export default serverDesign(POSTGRES, { ...options, nodes: 1, faultModel: undefined });`,
+  );
+  const { status, text } = project.faultline(["hunt", design, "--seed", "1", "--runs", "100", "--tries", "0"]);
+  const namesOption = text.includes('leave "short-transfer" out of the option faultModel');
+  check("the story of a short write names the option that excludes it", status === 1 && namesOption, text);
+}
