@@ -11,7 +11,8 @@ export class RealFile {
   /** It contains no symbolic link. */
   readonly path: string;
   readonly size: number;
-  private readonly version: string;
+  /** Changes whenever the file does. */
+  readonly version: string;
   private readonly blocks = new Map<number, Uint8Array>();
   private hashed: string | undefined;
 

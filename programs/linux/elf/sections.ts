@@ -23,14 +23,14 @@ const sections = new Map<string, Section | undefined>();
 const functions = new Map<string, readonly FunctionSymbol[]>();
 
 export function findSection(image: Image, name: string): Section | undefined {
-  const key = `${image.path} ${image.version} ${name}`;
+  const key = `${image.path} ${image.file.version} ${name}`;
   if (!sections.has(key)) sections.set(key, readSection(image, name));
   return sections.get(key);
 }
 
 /** Lists the functions that a file defines. A stripped file names only those that it exports. */
 export function listFunctions(image: Image): readonly FunctionSymbol[] {
-  const key = `${image.path} ${image.version}`;
+  const key = `${image.path} ${image.file.version}`;
   const listed = functions.get(key) ?? [
     ...readFunctions(image, ".dynsym", ".dynstr"),
     ...readFunctions(image, ".symtab", ".strtab"),

@@ -34,8 +34,8 @@ export function nameFrames(process: Process, stack: readonly number[]): string[]
   return keepOwnFrames(places.flatMap(({ image, offset }) => known.get(keyOf(image, offset)) ?? []));
 }
 
-function keyOf({ path, version }: Image, offset: number): string {
-  return `${path} ${version} ${offset}`;
+function keyOf({ path, file }: Image, offset: number): string {
+  return `${path} ${file.version} ${offset}`;
 }
 
 /** Asks addr2line, which comes with the compiler's linker. Without it, names stay mangled and have no lines. */
