@@ -14,11 +14,21 @@ import { fitToWorkload } from "./workloads/fit-plan.ts";
  */
 export function fitToDesign(scenario: Scenario, design: Topology, wasEngineOpened = false): Scenario {
   const fitted = withGracefulStops(fitToWorkload(withoutBuiltInTuning(scenario, design), design), design);
-  return withDrawnSettings(
-    withOperator(withKeptConnections(fitted, design), design),
-    design,
-    design.opensEngine ?? wasEngineOpened,
-  );
+  const ofServer = withOperator(withKeptConnections(withPresentNames(fitted, design), design), design);
+  return withDrawnSettings(ofServer, design, design.opensEngine ?? wasEngineOpened);
+}
+
+/** Servers rename files that they go on writing, and a fault must be able to tell those from temporary files. */
+function withPresentNames(scenario: Scenario, { wasiProgram }: Topology): Scenario {
+  if (wasiProgram === undefined) return scenario;
+  return {
+    ...scenario,
+    plan(random, seed) {
+      const plan = scenario.plan(random, seed);
+      // A scenario that returns a saved plan must strike the calls that this plan has struck.
+      return "schema" in plan ? plan : { ...plan, cluster: { followsRenames: true, ...plan.cluster } };
+    },
+  };
 }
 
 /** Real clients keep their connections, which also saves many system calls. The other plans test accepting and closing. */

@@ -1,4 +1,6 @@
 import { isEvent } from "../../runs/events.ts";
+import { holesOutside } from "../../sim/fs/holes.ts";
+import type { ByteRange } from "../../sim/fs/page.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { ContentIndex } from "../contents/content-index.ts";
 import { isContentOmission, type ContentValue } from "../contents/contents.ts";
@@ -10,6 +12,8 @@ export interface HeldFile {
   readonly lastWrite: number;
   /** The bytes that were written since its last sync, and that no power loss has decided on yet. */
   readonly unsyncedBytes: number;
+  /** Where those bytes are, with one range for each write. */
+  readonly unsynced: ByteRange[];
 }
 
 /** What a machine of a user's design holds, beyond the logs and databases in `Insides`. */
@@ -80,6 +84,10 @@ function entriesIn(body: ContentValue | undefined, count: number): (ContentValue
   );
 }
 
+function createFile(lastWrite: number, unsynced: ByteRange[]): HeldFile {
+  return { lastWrite, unsynced, unsyncedBytes: unsynced.reduce((sum, { from, to }) => sum + to - from, 0) };
+}
+
 function exchangeFiles(files: Map<string, HeldFile>, path: string, to: string): void {
   const one = files.get(path);
   const other = files.get(to);
@@ -91,15 +99,20 @@ function exchangeFiles(files: Map<string, HeldFile>, path: string, to: string): 
 
 function applyToFiles(files: Map<string, HeldFile>, { index, data }: TraceRecord): void {
   if (replacesDisk({ data })) files.clear();
-  if (isEvent(data, "disk-crashed")) for (const [path, file] of files) files.set(path, { ...file, unsyncedBytes: 0 });
+  if (isEvent(data, "disk-crashed")) for (const [path, file] of files) files.set(path, createFile(file.lastWrite, []));
   if (isEvent(data, "file-unlinked", "disk-lost-name")) files.delete(data.path);
   if (isEvent(data, "files-exchanged")) exchangeFiles(files, data.path, data.to);
-  if (!isEvent(data, "file-written", "file-synced", "file-renamed", "disk-undid-rename")) return;
+  if (!isEvent(data, "file-written", "file-synced", "range-synced", "file-renamed", "disk-undid-rename")) return;
   const file = files.get(data.path);
   if (data.kind === "file-written") {
-    files.set(data.path, { lastWrite: index, unsyncedBytes: (file?.unsyncedBytes ?? 0) + data.bytes });
+    const unsynced = file?.unsynced ?? [];
+    unsynced.push({ from: data.position, to: data.position + data.bytes });
+    files.set(data.path, { lastWrite: index, unsynced, unsyncedBytes: (file?.unsyncedBytes ?? 0) + data.bytes });
   } else if (file !== undefined && data.kind === "file-synced") {
-    files.set(data.path, { ...file, unsyncedBytes: 0 });
+    files.set(data.path, createFile(file.lastWrite, []));
+  } else if (file !== undefined && data.kind === "range-synced") {
+    const unsynced = [...holesOutside(file.unsynced, data.position, data.position + data.bytes)];
+    files.set(data.path, createFile(file.lastWrite, unsynced));
   } else if (file !== undefined) {
     files.delete(data.path);
     files.set(data.to ?? data.former ?? data.path, file);

@@ -25,11 +25,12 @@ export class FileHistory {
     }
     if (typeof path !== "string") return;
     if (isEvent(data, "file-created")) this.set(index, path, "new");
-    if (isEvent(data, "file-synced") && this.files.has(path)) this.set(index, path, "synced");
+    if (isEvent(data, "file-synced", "range-synced") && this.files.has(path)) this.set(index, path, "synced");
     if (isEvent(data, "file-unlinked")) this.set(index, path, "gone");
     if (isEvent(data, "directory-created")) this.directories.add(path);
     if (typeof to !== "string") return;
     if (isEvent(data, "file-linked")) this.set(index, to, this.latest(path) ?? "new");
+    if (isEvent(data, "files-exchanged")) this.exchange(index, path, to);
     if (!isEvent(data, "file-renamed")) return;
     if (this.directories.has(path)) this.moveAll(index, path, to);
     else this.move(index, path, to);
@@ -58,6 +59,17 @@ export class FileHistory {
   private move(rank: number, path: string, to: string): void {
     this.set(rank, to, this.latest(path) ?? "new");
     this.set(rank, path, "gone");
+  }
+
+  /** Exchanges two files, or two directories with everything in them. */
+  private exchange(rank: number, one: string, other: string): void {
+    const listMoves = (from: string, to: string) =>
+      this.at(rank, Infinity)
+        .filter(({ path }) => path === from || path.startsWith(`${from}/`))
+        .map(({ path, state }) => ({ path, state, target: to + path.slice(from.length) }));
+    const moves = [...listMoves(one, other), ...listMoves(other, one)];
+    for (const { path } of moves) if (!moves.some(({ target }) => target === path)) this.set(rank, path, "gone");
+    for (const { target, state } of moves) this.set(rank, target, state);
   }
 
   /** Moves a directory with everything in it. */

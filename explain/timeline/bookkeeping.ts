@@ -31,7 +31,8 @@ const IMPLIED: ReadonlySet<string> = new Set<TraceKind>([
 ]);
 
 /** The calls with which a database or a log maintains its files. */
-const FILE_CALLS = /^(file-(created|linked|renamed|unlinked|truncated|synced)|directory-\w+|lock-(taken|released))$/;
+const FILE_CALLS =
+  /^(file-(created|linked|renamed|unlinked|truncated|synced)|files-exchanged|range-synced|directory-\w+|lock-(taken|released))$/;
 
 const TRACED_BY_MACHINE: ReadonlySet<unknown> = new Set(listKinds(({ isTracedByMachine }) => isTracedByMachine));
 

@@ -78,7 +78,7 @@ export function actsOf(
     const type = typeOf(record);
     const parent = parentIn(step, host, type);
     if (type === "effect" || (type === "input" && TRIGGER.test(data.kind))) latest[step] = acts.length;
-    acts.push({ type, host, time, step, record: index, parent, data: plain(withoutAbout(data)) });
+    acts.push({ type, host, time, step, record: index, parent, data: plain(withoutAbout(withoutLayout(record))) });
   }
   addStates(Infinity, records.length - 1);
   return acts;
@@ -89,6 +89,13 @@ export function withProgramPaths(acts: readonly Act[], mountPoint: string): Act[
   return acts.map((act) =>
     act.type === "effect" || act.type === "input" ? { ...act, data: withMountedPaths(act.data, mountPoint) } : act,
   );
+}
+
+/** One more file shifts the numbers of all later inodes, and an older build records neither those nor ranges. */
+function withoutLayout({ incarnation, data }: TraceRecord): TraceEvent {
+  if (incarnation > 0 || data["inode"] === undefined) return data;
+  const { inode: _inode, ranges: _ranges, ...rest } = data;
+  return rest;
 }
 
 function typeOf({ incarnation, data: { kind } }: TraceRecord): ActType {

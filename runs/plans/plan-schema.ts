@@ -181,6 +181,7 @@ export const planSchema = v.strictObject({
     engine,
     settings: v.exactOptional(v.record(name, v.union([v.boolean(), v.number(), text]))),
     keepsConnections: v.exactOptional(v.boolean()),
+    followsRenames: v.exactOptional(v.boolean()),
     timeWait: v.exactOptional(v.boolean()),
     trial: v.exactOptional(v.picklist([1, 2])),
     build: v.exactOptional(v.picklist(["old", "new"])),

@@ -1,21 +1,30 @@
 import type { Kernel } from "../kernel.ts";
 
 /** What a power loss did to one file. These events follow "disk-crashed". */
-export type FileLoss =
+export type FileLoss = { readonly inode: number } &
   /** `withDurableData` means that the file is gone although some of its data was durable, which ext4 rules out. */
-  | {
-      readonly kind: "disk-lost-name";
-      readonly path: string;
-      readonly size: number;
-      readonly withDurableData: boolean;
-      /** Present if the name still exists, and belongs to an older file again, such as one that a rename had replaced. */
-      readonly olderIsBack?: true;
-    }
-  /** Of the `size` bytes that the file had, so many `bytes` are missing or differ. */
-  | { readonly kind: "disk-lost-bytes"; readonly path: string; readonly bytes: number; readonly size: number }
-  | { readonly kind: "disk-undid-rename"; readonly path: string; readonly former: string }
-  | { readonly kind: "disk-undid-truncation"; readonly path: string; readonly size: number }
-  | { readonly kind: "disk-undid-removal"; readonly path: string };
+  (
+    | {
+        readonly kind: "disk-lost-name";
+        readonly path: string;
+        readonly size: number;
+        readonly withDurableData: boolean;
+        /** Present if the name still exists, and belongs to an older file again, such as one that a rename had replaced. */
+        readonly olderIsBack?: true;
+      }
+    /** Of the `size` bytes that the file had, so many `bytes` are missing or differ. */
+    | {
+        readonly kind: "disk-lost-bytes";
+        readonly path: string;
+        readonly bytes: number;
+        readonly size: number;
+        /** Where those bytes were, as in "0-512 900-1000", without the ends. Within a sector, a range may span intact bytes. */
+        readonly ranges: string;
+      }
+    | { readonly kind: "disk-undid-rename"; readonly path: string; readonly former: string }
+    | { readonly kind: "disk-undid-truncation"; readonly path: string; readonly size: number }
+    | { readonly kind: "disk-undid-removal"; readonly path: string }
+  );
 
 /** The kinds of {@link FileLoss}, the gravest first. */
 export const FILE_LOSSES: readonly FileLoss["kind"][] = [
@@ -26,7 +35,10 @@ export const FILE_LOSSES: readonly FileLoss["kind"][] = [
   "disk-undid-removal",
 ];
 
-/** The trace events of disks. Paths are relative to the mount. */
+/**
+ * The trace events of disks. Paths are relative to the mount, and an open file has its present path. `inode` identifies a
+ * file across its renames.
+ */
 export type DiskEvent =
   | FileLoss
   | { readonly kind: "file-created"; readonly path: string }
@@ -36,10 +48,22 @@ export type DiskEvent =
   | { readonly kind: "file-linked"; readonly path: string; readonly to: string }
   | { readonly kind: "file-truncated"; readonly path: string; readonly length: number }
   /** Only for the files that `KernelOptions.tracesWritesTo` selects. */
-  | { readonly kind: "file-written"; readonly path: string; readonly position: number; readonly bytes: number }
-  | { readonly kind: "file-synced"; readonly path: string; readonly size: number }
+  | {
+      readonly kind: "file-written";
+      readonly path: string;
+      readonly inode: number;
+      readonly position: number;
+      readonly bytes: number;
+    }
+  | { readonly kind: "file-synced"; readonly path: string; readonly inode: number; readonly size: number }
   /** Only a part of the file is durable now, and it has other writes that are not. */
-  | { readonly kind: "range-synced"; readonly path: string; readonly position: number; readonly bytes: number }
+  | {
+      readonly kind: "range-synced";
+      readonly path: string;
+      readonly inode: number;
+      readonly position: number;
+      readonly bytes: number;
+    }
   | { readonly kind: "directory-created"; readonly path: string }
   | { readonly kind: "directory-removed"; readonly path: string }
   | { readonly kind: "directory-synced"; readonly path: string }
@@ -72,7 +96,13 @@ export type DiskEvent =
   | { readonly kind: "sync-failed"; readonly path: string; readonly code: string; readonly mode: string }
   | { readonly kind: "sync-lied"; readonly path: string }
   /** Reported when the acknowledged write is, or would be, written to the disk. */
-  | { readonly kind: "write-lost"; readonly path: string; readonly position: number; readonly length: number }
+  | {
+      readonly kind: "write-lost";
+      readonly path: string;
+      readonly inode: number;
+      readonly position: number;
+      readonly length: number;
+    }
   | {
       readonly kind: "write-misdirected";
       readonly path: string;

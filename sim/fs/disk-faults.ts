@@ -9,8 +9,8 @@ export interface FaultRule {
   /** Default: all calls that the fault can strike. */
   readonly calls?: readonly DiskCall[];
   /**
-   * Matches the path given to the call, or the path by which its file was opened. For a rename or link, either path may
-   * match.
+   * Matches the path given to the call, or that of its open file; see `VirtualDiskOptions.followsRenames`. For a rename
+   * or link, either path may match.
    */
   readonly path?: RegExp;
   /** Skips the first N matching calls. Default: 0. */

@@ -189,7 +189,7 @@ class LostWrite implements WriteFate {
     const { path, volume, file } = this;
     const { position, length } = entry;
     image.lose(entry, "lost-write", file.number, volume.kernel.event);
-    this.emit({ kind: "write-lost", path, position, length });
+    this.emit({ kind: "write-lost", path, inode: file.number, position, length });
   }
 }
 

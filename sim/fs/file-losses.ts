@@ -1,9 +1,11 @@
 import { touchedPages } from "./crash-choice.ts";
 import type { FileLoss } from "./disk-events.ts";
 import type { FileInode } from "./inode.ts";
-import { PAGE_BYTES } from "./page.ts";
+import { PAGE_BYTES, type ByteRange } from "./page.ts";
 import { filesByPath } from "./path-of.ts";
 import type { Volume } from "./volume.ts";
+
+const SECTOR_BYTES = 512;
 
 /** Remembers the files of a disk just before a power loss. The returned function lists what each has lost since. */
 export function watchLosses(volume: Volume): () => FileLoss[] {
@@ -20,14 +22,16 @@ export function watchLosses(volume: Volume): () => FileLoss[] {
     const returned = [...after].filter(([path, file]) => before.get(path) !== file);
     const losses: FileLoss[] = [];
     for (const { path, file, size, hadDurableData, pages } of states) {
+      const inode = file.number;
       if (after.get(path) !== file) {
         const [former] = returned.find(([, other]) => other === file) ?? [];
-        if (former !== undefined) losses.push({ kind: "disk-undid-rename", path, former });
+        if (former !== undefined) losses.push({ kind: "disk-undid-rename", path, inode, former });
         else {
           const withDurableData = hadDurableData && file.removed;
           losses.push({
             kind: "disk-lost-name",
             path,
+            inode,
             size,
             withDurableData,
             ...(after.has(path) && { olderIsBack: true }),
@@ -35,12 +39,13 @@ export function watchLosses(volume: Volume): () => FileLoss[] {
         }
       }
       if (file.removed) continue;
-      const bytes = Math.max(0, size - file.size) + countChangedBytes(file, pages);
-      if (bytes > 0) losses.push({ kind: "disk-lost-bytes", path, bytes, size });
-      if (file.size > size) losses.push({ kind: "disk-undid-truncation", path, size: file.size });
+      const { bytes, ranges } = findLostBytes(file, size, pages);
+      if (bytes > 0) losses.push({ kind: "disk-lost-bytes", path, inode, bytes, size, ranges });
+      if (file.size > size) losses.push({ kind: "disk-undid-truncation", path, inode, size: file.size });
     }
     const named = new Set(before.values());
-    for (const [path, file] of returned) if (!named.has(file)) losses.push({ kind: "disk-undid-removal", path });
+    for (const [path, file] of returned)
+      if (!named.has(file)) losses.push({ kind: "disk-undid-removal", path, inode: file.number });
     return losses;
   };
 }
@@ -53,9 +58,25 @@ function readPage(file: FileInode, page: number): Uint8Array {
 }
 
 /** A file can keep its size and still lose its data, which then reads as zeros, garbage or older content. */
-function countChangedBytes(file: FileInode, pages: ReadonlyMap<number, Uint8Array>): number {
-  let changed = 0;
-  for (const [page, old] of pages)
-    changed += readPage(file, page).filter((byte, at) => at < old.length && byte !== old[at]).length;
-  return changed;
+function findLostBytes(
+  file: FileInode,
+  formerSize: number,
+  pages: ReadonlyMap<number, Uint8Array>,
+): { readonly bytes: number; readonly ranges: string } {
+  const ranges: ByteRange[] = [];
+  let bytes = 0;
+  const add = (from: number, to: number): void => {
+    bytes += to - from;
+    const last = ranges.at(-1);
+    const isJoined = last !== undefined && (last.to === from || last.to > from - (from % SECTOR_BYTES));
+    if (isJoined) ranges[ranges.length - 1] = { from: last.from, to };
+    else ranges.push({ from, to });
+  };
+  for (const [page, old] of [...pages].sort(([one], [other]) => one - other)) {
+    const start = page * PAGE_BYTES;
+    const content = readPage(file, page).subarray(0, old.length);
+    for (let at = 0; at < content.length; at++) if (content[at] !== old[at]) add(start + at, start + at + 1);
+  }
+  if (file.size < formerSize) add(file.size, formerSize);
+  return { bytes, ranges: ranges.map(({ from, to }) => `${from}-${to}`).join(" ") };
 }

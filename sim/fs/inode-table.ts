@@ -299,6 +299,7 @@ export abstract class InodeTable {
       inode.holes = holesOutside(inode.holes, inode.endPage, Infinity);
       this.usedPages += inode.usedPages;
       inode.unsynced.evict();
+      inode.lastEntry = undefined;
     }
   }
 }

@@ -43,6 +43,8 @@ export class FileInode extends Inode {
   isSocket = false;
   /** Set for a file of `O_TMPFILE` until its first link. With `O_EXCL`, it can never get one. */
   unnamed: "linkable" | "for-ever" | undefined;
+  /** The last name that it was given since the disk was mounted. It may have lost that name again. */
+  lastEntry: { readonly directory: DirectoryInode; readonly name: string } | undefined;
   /** The content of the durable image. */
   readonly bytes: FileBytes;
   readonly unsynced: UnsyncedData;

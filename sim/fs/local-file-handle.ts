@@ -10,13 +10,14 @@ import { FunctionCall, ReadCall, WriteCall } from "./local-call.ts";
 import type { LocalFileSystem } from "./local-file-system.ts";
 import { isTransfer } from "../../host/file-arguments.ts";
 import { pagesOf } from "./page.ts";
+import { OpenName } from "./open-name.ts";
 import { SyncCall } from "./sync-call.ts";
 
 /** A file opened on a virtual disk. */
 export class LocalFileHandle implements FileHandle {
   readonly file: FileInode;
+  readonly openName: OpenName;
   private readonly mount: LocalFileSystem;
-  private readonly path: string;
   private readonly directory: DirectoryInode;
   private readonly name: string;
   private flags: number;
@@ -33,7 +34,7 @@ export class LocalFileHandle implements FileHandle {
     flags: number,
   ) {
     this.mount = mount;
-    this.path = path;
+    this.openName = new OpenName(mount.volume, file, path);
     this.directory = directory;
     this.name = name;
     this.file = file;
@@ -48,17 +49,18 @@ export class LocalFileHandle implements FileHandle {
   read(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {
     const { mount, file } = this;
     if (!mount.incarnation.alive) return never();
-    if (this.closed) return mount.refuse("EBADF", "pread", this.path);
+    if (this.closed) return mount.refuse("EBADF", "pread", this.openName.opened);
     const direct = (this.flags & OpenFlag.DIRECT) !== 0;
-    if (!isTransfer(buffer, offset, length, position, direct)) return mount.refuse("EINVAL", "pread", this.path);
+    if (!isTransfer(buffer, offset, length, position, direct))
+      return mount.refuse("EINVAL", "pread", this.openName.opened);
     // Node.js answers a read of zero bytes without a system call.
-    if (length > 0 && (this.flags & OpenFlag.READ) === 0) return mount.refuse("EBADF", "pread", this.path);
+    if (length > 0 && (this.flags & OpenFlag.READ) === 0) return mount.refuse("EBADF", "pread", this.openName.opened);
     const { queue, volume } = mount.disk;
     const bytes = Math.max(0, Math.min(length, file.size - position));
     const missing = direct ? bytes : volume.cache.load(file, position, bytes);
     const delay = missing > 0 ? queue.read(missing) : queue.cached(bytes);
     const flushed = direct ? this.flushTime(position, bytes) : 0;
-    return new ReadCall(mount, this.path, file, buffer, offset, length, position, direct).submit(flushed + delay);
+    return new ReadCall(mount, this.openName, file, buffer, offset, length, position, direct).submit(flushed + delay);
   }
 
   write(
@@ -70,10 +72,11 @@ export class LocalFileHandle implements FileHandle {
   ): Promise<number> {
     const { mount, file } = this;
     if (!mount.incarnation.alive) return never();
-    if (this.closed) return mount.refuse("EBADF", "pwrite", this.path);
+    if (this.closed) return mount.refuse("EBADF", "pwrite", this.openName.opened);
     const direct = (this.flags & OpenFlag.DIRECT) !== 0;
-    if (!isTransfer(buffer, offset, length, position, direct)) return mount.refuse("EINVAL", "pwrite", this.path);
-    if ((this.flags & OpenFlag.WRITE) === 0) return mount.refuse("EBADF", "pwrite", this.path);
+    if (!isTransfer(buffer, offset, length, position, direct))
+      return mount.refuse("EINVAL", "pwrite", this.openName.opened);
+    if ((this.flags & OpenFlag.WRITE) === 0) return mount.refuse("EBADF", "pwrite", this.openName.opened);
     const { disk } = mount;
     const at = (this.flags & OpenFlag.APPEND) !== 0 ? -1 : position;
     if (!direct && position < disk.volume.options.maxFileBytes) {
@@ -81,7 +84,7 @@ export class LocalFileHandle implements FileHandle {
     }
     const flushed = direct ? this.flushTime(at < 0 ? file.size : position, length) : 0;
     const delay = flushed + (direct ? disk.queue.write(length) : disk.queue.cached(length));
-    const call = new WriteCall(mount, this.path, file, buffer, offset, length, at, direct);
+    const call = new WriteCall(mount, this.openName, file, buffer, offset, length, at, direct);
     call.onPlaced = onPlaced;
     const written = call.submit(delay);
     if (disk.watched) void written.then(this.announce, () => undefined);
@@ -90,7 +93,7 @@ export class LocalFileHandle implements FileHandle {
 
   /** Gives whole pages their space before the first store of a mapping. Returns false if the disk is full. */
   reserveMapped(position: number, length: number): boolean {
-    const { mount, file, path } = this;
+    const { mount, file } = this;
     if (holesWithin(file.holes, pagesOf(position), pagesOf(position + length)).length === 0) return true;
     try {
       mount.disk.volume.allocate(file, position, Math.min(length, file.size - position));
@@ -98,6 +101,7 @@ export class LocalFileHandle implements FileHandle {
     } catch (thrown) {
       if (!(thrown instanceof Errno)) throw thrown;
       mount.incarnation.noteFailedCall(thrown.code);
+      const path = this.openName.present;
       mount.report({ kind: "pwrite-failed", path, code: thrown.code, injected: false, applied: false });
       return false;
     }
@@ -105,20 +109,20 @@ export class LocalFileHandle implements FileHandle {
 
   /** Puts the stores of a mapping into the page cache. They are no call, so they take no time and cannot fail. */
   writeMapped(bytes: Uint8Array, position: number): void {
-    const { mount, file, path } = this;
+    const { mount, file } = this;
     if (!mount.incarnation.alive) return;
     mount.disk.volume.cache.load(file, position, bytes.length);
-    new WriteCall(mount, path, file, bytes, 0, bytes.length, position, false).performWithoutFaults();
+    new WriteCall(mount, this.openName, file, bytes, 0, bytes.length, position, false).performWithoutFaults();
   }
 
   sync(): Promise<void> {
     const { mount, file } = this;
     if (!mount.incarnation.alive) return never();
-    if (this.closed) return mount.refuse("EBADF", "fsync", this.path);
+    if (this.closed) return mount.refuse("EBADF", "fsync", this.openName.opened);
     const { queue } = mount.disk;
     const clean = file.unsynced.entries.length === 0;
     const delay = clean ? queue.cached(0) : queue.flush(file.unsynced.dirtyBytes);
-    return new SyncCall(mount, this.path, file, this).submit(delay);
+    return new SyncCall(mount, this.openName, file, this).submit(delay);
   }
 
   /** Identical to {@link sync}, since the size is the only metadata that files here have to make durable. */
@@ -131,7 +135,7 @@ export class LocalFileHandle implements FileHandle {
     const range = file.unsynced.findPartialRange(position, length);
     if (range === undefined || this.closed || !mount.incarnation.alive) return this.sync();
     const delay = mount.disk.queue.flush(file.unsynced.dirtyWithin(range.from, range.to - range.from));
-    return new SyncCall(mount, this.path, file, this, range).submit(delay);
+    return new SyncCall(mount, this.openName, file, this, range).submit(delay);
   }
 
   truncate(length: number): Promise<void> {
@@ -142,20 +146,20 @@ export class LocalFileHandle implements FileHandle {
       volume.truncate(file, length);
       kernel.fingerprint.mixNumber(length);
       if (kernel.tracing)
-        traceDisk(kernel, mount.incarnation.host, { kind: "file-truncated", path: this.path, length });
+        traceDisk(kernel, mount.incarnation.host, { kind: "file-truncated", path: this.openName.present, length });
       this.announce();
     });
   }
 
   allocate(position: number, length: number, mode?: AllocateMode): Promise<void> {
-    const { mount, file, path } = this;
+    const { mount, file } = this;
     const valid = position >= 0 && length > 0 && (this.flags & OpenFlag.WRITE) !== 0;
     return this.call("ftruncate", valid, () => {
       const { size } = file;
       mount.disk.volume.allocate(file, position, length, mode);
       mount.disk.kernel.fingerprint.mixNumber(file.size);
       if (file.size === size) return;
-      mount.report({ kind: "file-truncated", path, length: file.size });
+      mount.report({ kind: "file-truncated", path: this.openName.present, length: file.size });
       this.announce();
     });
   }
@@ -169,7 +173,7 @@ export class LocalFileHandle implements FileHandle {
   }
 
   lock(isShared: boolean, isRecord = false): Promise<FileLock> {
-    return this.call("flock", true, () => this.mount.takeLock(this.path, this.file, isShared, isRecord));
+    return this.call("flock", true, () => this.mount.takeLock(this.openName.opened, this.file, isShared, isRecord));
   }
 
   stat(): Promise<FileStat> {
@@ -183,7 +187,7 @@ export class LocalFileHandle implements FileHandle {
   close(): Promise<void> {
     const { mount } = this;
     if (!mount.incarnation.alive) return never();
-    if (this.closed) return mount.refuse("EBADF", "close", this.path);
+    if (this.closed) return mount.refuse("EBADF", "close", this.openName.opened);
     this.closed = true;
     // Runs even if the call fails or the caller dies before it completes.
     const releaseFile = (): void => {
@@ -191,7 +195,7 @@ export class LocalFileHandle implements FileHandle {
       mount.disk.volume.close(this.file);
     };
     const nothing = (): void => undefined;
-    const call = new FunctionCall(mount, "close", this.path, undefined, nothing, releaseFile);
+    const call = new FunctionCall(mount, "close", this.openName, undefined, nothing, releaseFile);
     return call.submit(mount.disk.queue.cached(0));
   }
 
@@ -204,15 +208,15 @@ export class LocalFileHandle implements FileHandle {
   private call<T>(name: DiskCall, valid: boolean, effect: () => T): Promise<T> {
     const { mount, file } = this;
     if (!mount.incarnation.alive) return never();
-    if (this.closed) return mount.refuse("EBADF", name, this.path);
-    if (!valid) return mount.refuse("EINVAL", name, this.path);
+    if (this.closed) return mount.refuse("EBADF", name, this.openName.opened);
+    if (!valid) return mount.refuse("EINVAL", name, this.openName.opened);
     const { volume, queue, kernel } = mount.disk;
     volume.hold(file);
     const perform = (): T => {
       kernel.fingerprint.mix(file.number);
       return effect();
     };
-    const call = new FunctionCall(mount, name, this.path, undefined, perform, () => {
+    const call = new FunctionCall(mount, name, this.openName, undefined, perform, () => {
       volume.letGo(file);
     });
     return call.submit(queue.cached(0));

@@ -13,7 +13,7 @@ import type { DiskCall } from "./disk-fault.ts";
 import { traceDisk, type DiskEvent } from "./disk-events.ts";
 import { Errno, withContext } from "./errno.ts";
 import type { DirectoryInode, FileInode, NewFile } from "./inode.ts";
-import { FunctionCall, PromiseResolvers, type UnscheduledCall } from "./local-call.ts";
+import { FunctionCall, PromiseResolvers, type CallTarget, type UnscheduledCall } from "./local-call.ts";
 import { LocalFileHandle } from "./local-file-handle.ts";
 import { areConsistentFlags } from "../../host/file-arguments.ts";
 import { checkName, parsePath } from "./path.ts";
@@ -261,15 +261,15 @@ export class LocalFileSystem implements SimulatedFileSystem {
   }
 
   /** Submits a call that needs no device operation. */
-  metadata<T>(call: DiskCall, path: string, destination: string | undefined, effect: () => T): Promise<T> {
+  metadata<T>(call: DiskCall, target: CallTarget, destination: string | undefined, effect: () => T): Promise<T> {
     if (!this.incarnation.alive) return never();
     const { kernel, queue } = this.disk;
     const perform = (): T => {
-      kernel.fingerprint.mixString(path);
+      kernel.fingerprint.mixString(typeof target === "string" ? target : target.opened);
       if (destination !== undefined) kernel.fingerprint.mixString(destination);
       return effect();
     };
-    return new FunctionCall(this, call, path, destination, perform).submit(queue.cached(0));
+    return new FunctionCall(this, call, target, destination, perform).submit(queue.cached(0));
   }
 
   /** Returns the directory at a path; undefined if there is none. */

@@ -4,7 +4,7 @@ import type { ActiveFault } from "./disk-faults.ts";
 import { Errno } from "./errno.ts";
 import { affects } from "./fault-effects.ts";
 import type { DirectoryInode, FileInode } from "./inode.ts";
-import { LocalCall } from "./local-call.ts";
+import { LocalCall, type CallTarget } from "./local-call.ts";
 import type { LocalFileSystem } from "./local-file-system.ts";
 import type { ByteRange } from "./page.ts";
 
@@ -60,8 +60,8 @@ export class SyncCall extends AnySyncCall {
   private readonly range: ByteRange | undefined;
 
   /** @param reports the handle's record of the lost writes that it has reported */
-  constructor(mount: LocalFileSystem, path: string, file: FileInode, reports: WriteReports, range?: ByteRange) {
-    super(mount, "fsync", path);
+  constructor(mount: LocalFileSystem, target: CallTarget, file: FileInode, reports: WriteReports, range?: ByteRange) {
+    super(mount, "fsync", target);
     const { volume } = mount.disk;
     this.file = file;
     this.reports = reports;
@@ -94,11 +94,18 @@ export class SyncCall extends AnySyncCall {
     kernel.fingerprint.mix(file.number);
     kernel.fingerprint.mixNumber(file.unsynced.durableSize);
     if (range !== undefined) {
-      this.mount.report({ kind: "range-synced", path: this.path, position: range.from, bytes: range.to - range.from });
+      this.mount.report({
+        kind: "range-synced",
+        path: this.path,
+        inode: file.number,
+        position: range.from,
+        bytes: range.to - range.from,
+      });
     } else if (kernel.tracing) {
       traceDisk(kernel, this.mount.incarnation.host, {
         kind: "file-synced",
         path: this.path,
+        inode: file.number,
         size: file.unsynced.durableSize,
       });
       kernel.observer?.noteSync(file, base, this.position);

@@ -56,6 +56,8 @@ export interface VirtualDiskOptions {
   readonly slabs?: SlabPool;
   /** What the disk has at the start, and again after it was wiped. Default: nothing. */
   readonly image?: readonly DiskImageEntry[] | undefined;
+  /** Whether faults know an open file by its present path, and not by the one that opened it. Default false. */
+  readonly followsRenames?: boolean | undefined;
 }
 
 const GIBIBYTE = 1024 ** 3;
@@ -86,6 +88,7 @@ export class VirtualDisk implements MountableDisk {
   readonly media: Media;
   readonly gate: StallGate;
   readonly locks = new LockTable<FileLock>();
+  readonly followsRenames: boolean;
   volume: Volume;
   /** Called when a node's call begins, and when it has taken effect. */
   onCall: ((host: string, call: DiskCall, edge: "begins" | "ends", path: string) => void) | undefined;
@@ -112,6 +115,7 @@ export class VirtualDisk implements MountableDisk {
     this.kernel = kernel;
     this.name = name;
     this.options = options;
+    this.followsRenames = options.followsRenames ?? false;
     const report = (event: DiskEvent): void => {
       this.report(event);
     };

@@ -212,6 +212,7 @@ export class Volume extends InodeTable {
     const replaced = directory.entries.get(name)?.inode;
     directory.entries.set(name, { inode, event: this.kernel.event });
     directory.vanished.delete(name);
+    if (inode.type === "file") inode.lastEntry = { directory, name };
     inode.links++;
     inode.durableLinks++;
     const order = details?.order ?? this.nextOrder++;

@@ -1,5 +1,5 @@
 import { leads } from "../follow-roles.ts";
-import { TAKEOVER, type Proofs } from "./evidence.ts";
+import { anyOf, TAKEOVER, type Proofs } from "./evidence.ts";
 
 /** Proves why the loss of one machine or disk stopped the writes or destroyed the data. */
 export const OUTAGE_PROOFS: Proofs = {
@@ -25,7 +25,7 @@ export const OUTAGE_PROOFS: Proofs = {
     const { host, index } = t.named("wipeRecord", { host: t.text("host"), kind: "disk-wiped" });
     const { nodes, disks } = t.sources.machines;
     t.that((disks.length > 0 ? disks : nodes).join() === host);
-    t.find({ host, kind: "file-synced" }, 0, index);
-    t.none({ host: (other) => other !== host, kind: "file-synced" }, 0, index);
+    t.find({ host, kind: anyOf("file-synced", "range-synced") }, 0, index);
+    t.none({ host: (other) => other !== host, kind: anyOf("file-synced", "range-synced") }, 0, index);
   },
 };

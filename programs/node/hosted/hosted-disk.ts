@@ -4,6 +4,7 @@ import type { DiskEvent } from "../../../sim/fs/disk-events.ts";
 import type { DiskCall as DeviceCall } from "../../../sim/fs/disk-fault.ts";
 import { Errno } from "../../../sim/fs/errno.ts";
 import type { AnyInode } from "../../../sim/fs/inode.ts";
+import type { CallTarget } from "../../../sim/fs/local-call.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";
 import { Access } from "../../crash/disk/attributes.ts";
 import { onlyReads, type DiskCall } from "../../crash/disk/disk-call.ts";
@@ -173,10 +174,11 @@ export class HostedDisk extends SimulatedDisk {
 
   private performOnDevice<T>(call: DiskCall, path: string, action: () => T): T {
     const { device } = this;
+    const { current } = this.files;
     if (call.kind === "close") {
       // A file is closed even if the call fails, or if the process dies in it.
       const result = action();
-      this.callDevice("close", path);
+      this.callDevice("close", current ?? path);
       return result;
     }
     const to = call.kind === "rename" || call.kind === "link" ? this.pathOnDevice(call.to) : undefined;
@@ -184,15 +186,15 @@ export class HostedDisk extends SimulatedDisk {
       // A crash before the call and one after it are both tried, so a call that is cut short need not take effect.
       if (!device.isAlive) return undefined;
       const result = action();
-      const event = eventOf(call, path, to ?? path);
+      const event = eventOf(call, current?.present ?? path, to ?? path);
       if (event !== undefined) device.mount.report(event);
       return result;
     };
-    return device.perform(() => device.mount.metadata(DEVICE_CALLS[call.kind], path, to, effect)) as T;
+    return device.perform(() => device.mount.metadata(DEVICE_CALLS[call.kind], current ?? path, to, effect)) as T;
   }
 
-  private callDevice(call: DeviceCall, path: string): void {
-    this.device.perform(() => this.device.mount.metadata(call, path, undefined, () => undefined));
+  private callDevice(call: DeviceCall, target: CallTarget): void {
+    this.device.perform(() => this.device.mount.metadata(call, target, undefined, () => undefined));
   }
 }
 

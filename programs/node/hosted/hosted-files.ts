@@ -3,6 +3,7 @@ import { OpenFlag } from "../../../host/file-system.ts";
 import { Errno } from "../../../sim/fs/errno.ts";
 import type { AnyInode, FileInode } from "../../../sim/fs/inode.ts";
 import { LocalFileHandle } from "../../../sim/fs/local-file-handle.ts";
+import type { OpenName } from "../../../sim/fs/open-name.ts";
 import { pathOfEntry } from "../../../sim/fs/path-of.ts";
 import { Descriptors, type OpenFile } from "../../crash/disk/descriptors.ts";
 import { mayWrite, syncsWrites } from "../../crash/disk/open-flags.ts";
@@ -16,6 +17,8 @@ import type { HostedDisk } from "./hosted-disk.ts";
 
 /** The open files of one process. Those on the disk of its node are read, written and synced by the simulator's handles. */
 export class HostedFiles extends Descriptors {
+  /** The file that is being truncated or closed. Those calls reach the disk with only the path that opened it. */
+  current: OpenName | undefined;
   private readonly disk: HostedDisk;
   private readonly memory: MemoryTree;
   private readonly device: DeviceCalls;
@@ -47,7 +50,11 @@ export class HostedFiles extends Descriptors {
 
   override close(fd: number): void {
     this.device.requireAlive();
-    super.close(fd);
+    this.withCurrent(fd, () => super.close(fd));
+  }
+
+  override truncate(fd: number, size: number): void {
+    this.withCurrent(fd, () => super.truncate(fd, size));
   }
 
   /** Closes the files of a process that has ended. That is no call, so no fault strikes it. */
@@ -105,5 +112,15 @@ export class HostedFiles extends Descriptors {
       if (syncsWrites(flags)) device.perform(() => handle.syncRange(position, count));
       return count;
     });
+  }
+
+  private withCurrent(fd: number, call: () => void): void {
+    const file = this.opened.get(fd);
+    this.current = file && this.handles.get(file)?.openName;
+    try {
+      call();
+    } finally {
+      this.current = undefined;
+    }
   }
 }

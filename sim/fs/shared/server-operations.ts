@@ -128,7 +128,7 @@ export class ServerOperations {
     if (this.syncs && !this.effects.sync(strike, file, path, position)) {
       this.volume.syncFile(file, position, this.volume.order);
       if (base < position) {
-        this.report({ kind: "file-synced", path, size: file.unsynced.durableSize });
+        this.report({ kind: "file-synced", path, inode: file.number, size: file.unsynced.durableSize });
         this.kernel.observer?.noteSync(file, base, position);
       }
     }
