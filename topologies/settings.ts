@@ -48,7 +48,7 @@ export class SettingError extends Error {
  * @throws SettingError for a value of another type, and for a negative or fractional number
  */
 export function resolveSettings<Declared extends DeclaredSettings>(
-  { settings = {} }: Pick<ClusterConfig, "settings">,
+  { settings = {} }: ClusterConfig,
   declared: Declared,
 ): SettingValues<Declared> {
   const resolved: Record<string, SettingValue> = {};

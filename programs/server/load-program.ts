@@ -1,5 +1,6 @@
 import { extname } from "node:path";
 import { MessageError, text } from "../../terminal/usage-error.ts";
+import type { ClusterConfig } from "../../topologies/topology.ts";
 import { ELF_MAGIC, readRange } from "../linux/elf/image.ts";
 import { chooseInterpreter, isInterpreter } from "../linux/languages/interpreters.ts";
 import type { ProgramUse } from "../linux/languages/language.ts";
@@ -9,6 +10,9 @@ import { findScript, loadNodeProgram } from "../node/hosted/load-program.ts";
 import type { Program } from "../program.ts";
 import { loadWasiProgram } from "../wasi/load-program.ts";
 import { toRealPath } from "./folder-options.ts";
+
+/** The arguments for this cluster tell which code an interpreter runs. */
+export const USUAL_CLUSTER: ClusterConfig = { replicas: 2, engine: {}, settings: {} };
 
 /** Loads a file with the runtime that can run it. @throws MessageError that says why no runtime can */
 export function loadProgram(file: string | URL, use: ProgramUse): Program {

@@ -156,7 +156,7 @@ export class Processes {
     // A refused feature does not explain an exit that was asked for.
     if (!this.isAskedToStop || (status !== 0 && stack !== undefined)) this.kernel.refusals.stopIfRecent();
     const frames = status === 0 || stack === undefined ? [] : nameFrames(process, stack);
-    const exception = status === 0 ? undefined : this.kernel.panics.exceptions.findFatal();
+    const exception = this.kernel.panics.exceptions.findFatal(status >> 8);
     this.ending =
       signal === 0 ? { status: status >> 8, frames, ...exception } : { signal: nameOfSignal(signal), frames };
   }

@@ -5,6 +5,7 @@ import type { Thread } from "./process.ts";
 
 /** This holds the 1,024 frames that the JVM prints at most. */
 const KEPT_LENGTH = 1 << 17;
+const STATUS_AFTER_EXCEPTION = 1;
 
 /**
  * Notices the exceptions that end a thread of Python or Java. The runtime's report alone proves nothing, because a
@@ -42,7 +43,8 @@ export class UncaughtExceptions {
   }
 
   /** Returns the exception with which the program exits. Java's `main` has its own thread, which has ended by then. */
-  findFatal(): HandlerPanic | undefined {
+  findFatal(exitStatus: number): HandlerPanic | undefined {
+    if (exitStatus !== STATUS_AFTER_EXCEPTION) return undefined;
     return this.readCurrent() ?? this.pending.at(-1);
   }
 

@@ -40,6 +40,8 @@ export interface InterpretedProgram {
 /** What an adapter says about a program. */
 export interface ProgramUse {
   readonly hostFolders: readonly HostFolder[];
+  /** Whether standard output carries its messages, and not its log. Default false. */
+  readonly sendsOnStdout?: boolean;
   /** Returns the command line of each node. Those of an interpreter name the code that it runs. */
   readonly listCommandLines: () => readonly CommandLine[];
 }

@@ -19,8 +19,6 @@ const VARIABLES = {
   PYTHONPYCACHEPREFIX: BYTECODE_FOLDER,
   PYTHONDONTWRITEBYTECODE: "1",
   PYTHONNOUSERSITE: "1",
-  // Otherwise a line of `print` would stay in a buffer, and never reach the log.
-  PYTHONUNBUFFERED: "1",
 };
 /** The parts of the standard library's folder that no server needs, or that differ between installations. */
 const NOT_STANDARD =
@@ -67,13 +65,16 @@ export function loadPython(command: string, first: readonly string[], use: Progr
   const library = join(HOME, relative(python.prefix, python.standardLibrary));
   const installed = [library, `${library}/lib-dynload`, ...sites.map((_, index) => placeSite(index))];
 
+  // A buffer would hold back the lines of a log. Messages need it, because those of several threads would be mixed.
+  const variables = { ...VARIABLES, PYTHONUNBUFFERED: use.sendsOnStdout === true ? "" : "1" };
+
   function adapt({ args: given, env }: CommandLine): CommandLine {
     const args = [...first, ...given];
     const target = findTarget(args);
     const translate = (path: string): string => places.get(path) ?? path;
     const folders = [...listSearched({ args, env }).map(translate), ...installed, ...python.projects.map(translate)];
     if (target?.kind === "script") args[target.index] = translate(target.value);
-    return { args, env: { ...VARIABLES, ...env, PYTHONPATH: folders.join(":") } };
+    return { args, env: { ...variables, ...env, PYTHONPATH: folders.join(":") } };
   }
 
   return {

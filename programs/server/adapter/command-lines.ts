@@ -4,18 +4,16 @@ import type { Build } from "../../../topologies/topology.ts";
 import type { CommandLine, ProgramUse } from "../../linux/languages/language.ts";
 import { ProgramStopped } from "../../program.ts";
 import { toHostFolders } from "../folder-options.ts";
+import { USUAL_CLUSTER } from "../load-program.ts";
 import { nameNodes } from "../program-design.ts";
 import type { StartingNode, StartOptions } from "./adapter.ts";
 import { evaluateOption } from "./start-options.ts";
 
-/** The size of most clusters whose adapter leaves it to the scenario. */
-const USUAL_NODES = 3;
-
 /** @param file the value in `programs` by which nodes name the program; undefined for a build of the main one */
 export function describeUse(adapter: StartOptions, build: Build, file?: string | URL): ProgramUse {
   function listCommandLines(): CommandLine[] {
-    const ids = nameNodes(adapter.nodes ?? USUAL_NODES);
-    const settings = resolveSettings({}, adapter.settings ?? {});
+    const ids = nameNodes(adapter.nodes ?? USUAL_CLUSTER.replicas + 1);
+    const settings = resolveSettings(USUAL_CLUSTER, adapter.settings ?? {});
     return ids.flatMap((id, index) => {
       if (String(adapter.programs?.[id]) !== String(file)) return [];
       return [false, true].map((restarted) =>

@@ -5,7 +5,7 @@ import { resolveSettings } from "../../../topologies/settings.ts";
 import type { ClusterConfig } from "../../../topologies/topology.ts";
 import type { CommandLine } from "../../linux/languages/language.ts";
 import { toHostFolders } from "../folder-options.ts";
-import { loadProgram } from "../load-program.ts";
+import { loadProgram, USUAL_CLUSTER } from "../load-program.ts";
 import {
   checkOptions,
   COMMON_RULES,
@@ -34,8 +34,6 @@ export interface WasiOptions extends CompiledOptions {
   readonly strings?: boolean;
 }
 
-/** The arguments for this cluster tell which code an interpreter runs. */
-const USUAL_CLUSTER: ClusterConfig = { replicas: 2, engine: {}, settings: {} };
 const LIN_KV = ["read", "write", "cas"] as const;
 const OPERATIONS = [...LIN_KV, "delete", "scan", "txn"] as const;
 
@@ -71,6 +69,7 @@ export function wasiDesign(file: string | URL, options: WasiOptions = {}): Desig
   }
   const program = loadProgram(file, {
     hostFolders: toHostFolders(options),
+    sendsOnStdout: true,
     listCommandLines: () => [evaluate(USUAL_CLUSTER, resolveSettings(USUAL_CLUSTER, options.settings ?? {}))],
   });
   return createProgramDesign(program, common, {

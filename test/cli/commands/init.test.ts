@@ -82,6 +82,16 @@ test("a server in Rust is built by Cargo, and Git ignores what Cargo writes", as
   expect(read(folder, WORKFLOW)).toMatch(/npm ci\n +- run: cargo build --release\n[^]*faultline run/);
 });
 
+test.each([
+  ["python-server", "store.py", /BREAK ME in store.py.*\n.*faultline hunt/],
+  ["java-server", "Store.java", /BREAK ME in Store.java.*\n +javac .* store.jar .*\n.*faultline hunt/],
+])("the template %s has one line to break in %s, and the steps of its language", async (template, file, steps) => {
+  const folder = newFolder();
+  const { out } = await answer(`init ${folder} --template ${template}`);
+  expect(out).toMatch(steps);
+  expect(read(folder, file).match(/BREAK ME/g)).toHaveLength(1);
+});
+
 test("a Rust package gets an adapter for its own server, and no Rust file", async () => {
   const folder = newFolder();
   writeFileSync(join(folder, "Cargo.toml"), "mine");

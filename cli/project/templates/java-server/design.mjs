@@ -14,6 +14,8 @@ export default serverDesign(new URL("./store.jar", import.meta.url), {
   nodes: 1,
   port: 8080,
   args: ["8080", "/data"],
+  // Hunts also stop the server with SIGTERM.
+  gracefulStop: true,
   async read({ key }, client) {
     const reply = await ask(client, `GET ${key}`);
     if (reply.startsWith("VALUE ")) return { ok: true, value: reply.slice("VALUE ".length) };

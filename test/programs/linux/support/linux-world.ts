@@ -7,6 +7,7 @@ import { HostTree } from "../../../../programs/files/host-tree.ts";
 import { RealFile } from "../../../../programs/files/real-file.ts";
 import type { Image } from "../../../../programs/linux/elf/image.ts";
 import { KernelRunner } from "../../../../programs/linux/kernel-runner.ts";
+import type { Language } from "../../../../programs/linux/languages/language.ts";
 import type { LinuxProgram } from "../../../../programs/linux/linux-program.ts";
 import { createLauncher } from "../../../../programs/process/launcher.ts";
 import type { Ending, Launcher, Placement, ProcessListener } from "../../../../programs/program.ts";
@@ -42,11 +43,12 @@ interface ScriptedNode {
 interface NodeOptions {
   readonly disk?: VirtualDiskOptions;
   readonly hostFolders?: readonly HostFolder[];
+  readonly language?: Language;
   readonly listener?: Partial<ProcessListener>;
 }
 
 /** Each start runs the script. Closing the launcher throws what a script has thrown, and checks that no process is left. */
-function launchScript(script: Script, placement: Placement, hostFolders: readonly HostFolder[] = []): Launcher {
+function launchScript(script: Script, placement: Placement, { hostFolders = [], language }: NodeOptions): Launcher {
   const hostTree = new HostTree(listHostFolders(hostFolders));
   const code = new ScriptedCode(script);
   const module: LinuxProgram = {
@@ -58,6 +60,7 @@ function launchScript(script: Script, placement: Placement, hostFolders: readonl
     programPath: "/faultline/bin/scripted",
     images: new Map(),
     held: [],
+    language,
     template: new ScriptedProcess(code).asSealed,
   };
   const runners = new Map(placement.nodes.map((node) => [node, new KernelRunner()]));
@@ -81,7 +84,7 @@ export class LinuxWorld extends World {
   addNode(scripts: readonly Script[], options: NodeOptions = {}): ScriptedNode {
     const name = `n${this.launchers.length}`;
     const waiting = [...scripts];
-    const launcher = launchScript((thread) => (waiting.shift() as Script)(thread), this.placement, options.hostFolders);
+    const launcher = launchScript((thread) => (waiting.shift() as Script)(thread), this.placement, options);
     this.launchers.push(launcher);
     const disk = new VirtualDisk(this.simulation.kernel, name, options.disk ?? {});
     const endings: Ending[] = [];
