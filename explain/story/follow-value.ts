@@ -53,7 +53,10 @@ export async function followValue(run: ToldRun, finding: Finding): Promise<Trail
   }
   const surplus = sights.flatMap((sight) => surplusIn(run, sight) ?? [])[0];
   const torn = sights.flatMap((sight) => tornIn(sight, sights));
-  const missing = sights.flatMap((sight) => missingIn(sight, sights));
+  // A session may read old data as long as it never goes back, so no other stale read can stand in for the finding's.
+  const isOfSession = finding.kind === "session-broken";
+  const suspects = sights.filter(({ read }) => !isOfSession || read === proof[0]);
+  const missing = suspects.flatMap((sight) => missingIn(sight, sights));
   const isProven = ({ change, witness }: Lack): boolean => proof.includes(change) || witness !== undefined;
   const named = finding.kind === "wrong-total" ? torn[0] : (missing.find(isProven) ?? torn[0]);
   const lack = named ?? (surplus === undefined ? missing[0] : undefined);
@@ -69,13 +72,20 @@ export async function followValue(run: ToldRun, finding: Finding): Promise<Trail
     const distance = (each: Sight): number => Math.abs(each.read.completed - read.completed);
     return alike.flatMap((each) => missingIn(each, alike)).sort((a, b) => distance(a) - distance(b));
   });
-  if (others !== undefined) return followLack(run, others);
+  if (others !== undefined && !isOfSession) return followLack(run, others);
   // A session's log positions can prove that a read had to include a change, even if the two overlap in time.
-  const [overtaken] = sights.flatMap((sight) => {
+  const [overtaken] = suspects.flatMap((sight) => {
     const change = proof.find((each) => sight.lineage.changes.includes(each) && !includes(sight.version, each));
     return change === undefined || change === sight.read || sight.read.op === "txn" ? [] : { ...sight, change };
   });
-  if (overtaken !== undefined && finding.kind === "session-broken") return followLack(run, overtaken);
+  if (overtaken !== undefined && isOfSession) {
+    const trail = await followLack(run, overtaken);
+    const earlier = proof.slice(1).filter(({ readOnly }) => readOnly);
+    return {
+      ...trail,
+      clues: [...earlier.flatMap((read) => operationClue(run, read, Weight.ESSENTIAL)), ...trail.clues],
+    };
+  }
   return (
     explainOverlap(run, proof, sights) ??
     explainRefusedWrite(run, proof) ?? {
