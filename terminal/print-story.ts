@@ -87,10 +87,9 @@ function wrapSentence(text: string, width: number, indent: string, { sentenceLin
 
 function describeOmissions(story: Story, excerpt: Excerpt, out: Terminal): string[] {
   const all = selectAll(story);
-  if (excerpt.steps.length < all.steps.length)
-    return [out.say("story-note-more-steps", { shown: excerpt.steps.length, count: all.steps.length })];
+  const lacksSteps = excerpt.steps.length < all.steps.length;
   const lacksMessages = story.finding !== undefined && excerpt.causes.length < all.causes.length;
-  return lacksMessages ? [out.say("story-note-more-messages")] : [];
+  return lacksSteps || lacksMessages ? [out.say("story-note-shortened")] : [];
 }
 
 function nameRow(row: number | undefined): string {

@@ -3,6 +3,7 @@ import { clueAt, endOf, storyMessage, Weight, type Clue, type Trail } from "./cl
 import { is, recordsIn } from "../facts/events.ts";
 import { takeoversIn } from "../facts/leaders.ts";
 import { prove } from "./evidence/prove.ts";
+import { withoutServices } from "../wording/message-name.ts";
 import type { ToldRun } from "./told-run.ts";
 
 /**
@@ -24,7 +25,7 @@ export async function followOutage(run: ToldRun, finding: Finding): Promise<Trai
     ...clueAt(end, Weight.ESSENTIAL),
     ...clueAt(attempt, Weight.ESSENTIAL),
   ];
-  if (run.machines.nodes.length === 1 && run.machines.nodes[0] === host)
+  if (withoutServices(run.machines.nodes).join() === host)
     return { clues, keys: [key], why: storyMessage("why-only-node", { host, key }) };
   const hasSuccessor = takeover !== undefined && takeover.host !== host;
   const why = hasSuccessor

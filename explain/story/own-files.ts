@@ -18,6 +18,5 @@ export function addOwnFiles(run: ToldRun, story: Story, hazard: HazardId | undef
   if (!(lags || story.safe) || first === undefined) return story;
   const files = storyMessage(`own-files-${hazard}`);
   if (prove({ ...run, fields: [], reported: undefined }, files, first) === undefined) return story;
-  const fact = lags ? storyMessage("copies-lags", { host: String(story.why.params["host"]) }, { files }) : files;
-  return { ...story, facts: [fact, ...(story.facts ?? [])] };
+  return { ...story, facts: [files, ...(story.facts ?? [])] };
 }

@@ -10,6 +10,7 @@ import type { Moment } from "../facts/cause-chain.ts";
 import { is, recordsIn } from "../facts/events.ts";
 import type { FieldChange } from "../facts/field-history.ts";
 import { isDown } from "../facts/outages.ts";
+import { withoutServices } from "../wording/message-name.ts";
 import type { ToldRun } from "./told-run.ts";
 
 /** Finds the fields that a finding has compared, and describes the steps that changed them. */
@@ -50,7 +51,7 @@ export function withStates(
   changes: readonly FieldChange[],
 ): Message {
   if (isMessageId(finding.id)) return finding;
-  const states = run.machines.nodes.map((host) => {
+  const states = withoutServices(run.machines.nodes).map((host) => {
     const own = changes.filter((change) => change.host === host && /^(role$|fields\.)/.test(change.path));
     const values = [...new Map(own.map(({ path, after }) => [shortPath(path), after]))];
     const state = values.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${textOf(value)}`)).join(" ");
@@ -64,7 +65,7 @@ export function withStates(
   );
 }
 
-/** Describes a node without a state. It need not be down: it may still recover its data, or be a service. */
+/** Describes a node without a state. It need not be down: it may still recover its data. */
 export function describeAbsence(run: Pick<ToldRun, "trace">, host: string, time: number): Message {
   const last = recordsIn(run, 0, time).findLast(
     (each) => each.host === host && (isDown(each) || is(each, "host-started")),

@@ -272,10 +272,11 @@ function compose(sources: Sources, trail: Trail, maxSteps = MAX_FOLLOWED): Body 
   // Steps follow their rows. Only the losses of a crash stay after its step, whose row is that of its last machine.
   const rowOf = (step: StoryStep): number =>
     recordsIn(sources, step.time, step.time).some(isDown) ? step.record : findRowOfStep(step, sources.trace.records);
-  // Within one step of a node, the finding comes after what caused it.
+  // Within one step of a node, the loss of a copy and the finding come after what caused them.
+  const placeOf = ({ wrong, message }: StoryStep): number =>
+    wrong ? 2 : Number(message.id.startsWith("story-copies-lost-"));
   steps.sort(
-    (a, b) =>
-      a.time - b.time || rowOf(a) - rowOf(b) || (a.event ?? 0) - (b.event ?? 0) || Number(a.wrong) - Number(b.wrong),
+    (a, b) => a.time - b.time || rowOf(a) - rowOf(b) || (a.event ?? 0) - (b.event ?? 0) || placeOf(a) - placeOf(b),
   );
   const at = sources.trace.records[decisiveStep({ steps })?.record ?? -1];
   const counted = trail.copies && trail.why && { message: trail.why, evidence: steps.map(({ record }) => record) };

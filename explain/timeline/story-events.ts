@@ -1,6 +1,7 @@
 import { isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { countRows } from "./arrange-rows.ts";
+import { preferDisputedObjects } from "./disputed-objects.ts";
 import { EventSelection } from "./event-selection.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import type { Transmission } from "./transmissions.ts";
@@ -29,12 +30,12 @@ export function selectStory(run: IndexedRun): EventSelection {
 }
 
 /** Returns the records that directly led to the story's steps or that prove them, the most telling first. */
-export function listCausesOfSteps(run: IndexedRun): number[] {
+export function listCausesOfSteps(run: IndexedRun): readonly number[] {
   const told = (run.source.story?.steps ?? []).toReversed();
   const steps = [...run.steps.keys(), ...run.harms].reverse();
   const proofs = told.flatMap(({ evidence = [] }) => (evidence.length <= MAX_EVIDENCE ? evidence : []));
-  return [
-    ...told.flatMap(({ causes = [] }) => causes.map(({ record }) => record)),
+  const causes = [
+    ...told.flatMap((step) => step.causes ?? []).map(({ record }) => record),
     ...proofs.filter((proof) => proof in run.records && !run.isBookkeeping(run.at(proof))),
     ...steps.flatMap((step) => [
       run.messages.otherEnds.get(step),
@@ -42,6 +43,7 @@ export function listCausesOfSteps(run: IndexedRun): number[] {
       ...listExchangeBehind(run, step),
     ]),
   ].filter((record) => record !== undefined);
+  return preferDisputedObjects(run, causes);
 }
 
 /** A log loses its copy when a truncation ends, but only the record of its beginning has the dropped entries. */

@@ -70,6 +70,11 @@ export function isService(host: unknown): boolean {
   return SERVICES.some((service) => service === host);
 }
 
+/** Returns the machines that run the design's own code. Only those count as its nodes. */
+export function withoutServices(hosts: readonly string[]): string[] {
+  return hosts.filter((host) => !isService(host));
+}
+
 /** Whether a message only keeps a node's session with the coordinator alive. */
 export function isKeepAlive({ aboutType, from, to }: Padded<RunEvent>): boolean {
   return aboutType === "KeepAlive" && (isService(from) || isService(to));

@@ -181,7 +181,8 @@ export class Words {
   standing({ host, power, role, stores }: NodeScene, form: "long" | "short" = "long"): string {
     if (power !== "on") return this.say(`picture-power-${power}`);
     const [store] = stores;
-    if (store?.group !== undefined || isService(host)) return "";
+    if (isService(host)) return this.say("picture-service");
+    if (store?.group !== undefined) return "";
     const short = this.shortTerm(store?.term, EPOCH_ROLES.has(role));
     if (form === "short") return `${this.word("role", role)} ${short}`.trim();
     return [this.word("role", role), this.term(store)].filter(Boolean).join(" · ");

@@ -29,7 +29,7 @@ test("a story that is too long keeps its most important steps under their own nu
   const steps = [1, 4, 3, 2, 0].map((rank) => createStep(rank));
   const text = print(steps, { maxLines: 13 });
   expect([...text.matchAll(/^ +(\d) .* rank/gm)].map(([, number]) => number)).toEqual(["1", "4", "5"]);
-  expect(text).toContain("These are 3 of 5 steps");
+  expect(text).toContain("This story is shortened");
   expect(text).toContain("Why: the cause");
 });
 

@@ -6,6 +6,7 @@ import { listOf, storyMessage } from "../clues.ts";
 import { isHeard } from "../../facts/events.ts";
 import type { Exchange } from "../../facts/exchanges.ts";
 import { resumesEpoch } from "../../facts/leaders.ts";
+import { isService, withoutServices } from "../../wording/message-name.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { FollowedCopies } from "./follow-copies.ts";
 
@@ -14,7 +15,21 @@ export function nameWrite({ key, value }: CopyRecord): Message["params"] {
   return { key, value: value ?? NOTHING, missed: storyMessage(value === null ? "deletion" : "assignment").id };
 }
 
-export function isSyncedByMost(record: CopyRecord, event: number): boolean {
+/** Finds the change in which the object store got the write, if that happened by an event. */
+export function findUpload({ changes }: CopyRecord, event: number): CopyChange | undefined {
+  return changes.find((each) => isService(each.host) && each.event <= event && hasCopy(each));
+}
+
+/** Says whether the object store had the write at a reply. Returns undefined for a design without such a store. */
+export function describeUpload(record: CopyRecord, { node, reply }: Exchange): Message | undefined {
+  if (!record.nodes.some(isService)) return undefined;
+  const params = { ...nameWrite(record), host: node, replyRecord: reply.index };
+  return storyMessage(findUpload(record, reply.event) ? "copies-after-upload" : "copies-before-upload", params);
+}
+
+/** Whether the object store has the write after an event, or most nodes have synced it. */
+export function isReplicated(record: CopyRecord, event: number): boolean {
+  if (record.nodes.some(isService)) return findUpload(record, event) !== undefined;
   const synced = record.nodes.filter((node) => copyAt(record, node, event).copy === "synced");
   return 2 * synced.length > record.nodes.length;
 }
@@ -22,9 +37,9 @@ export function isSyncedByMost(record: CopyRecord, event: number): boolean {
 export function stateCause(followed: FollowedCopies): Message {
   const { record, write, witness, promise, takeovers } = followed;
   const why = describeLack(followed);
-  // If most nodes had synced the write, it may have been committed, and a later leader is to blame for missing it.
+  // If the write was replicated, it may have been committed, and a later leader is to blame for missing it.
   const isCommitted =
-    isSyncedByMost(record, promise.reply.event) && takeovers.some(({ index }) => index > promise.reply.index);
+    isReplicated(record, promise.reply.event) && takeovers.some(({ index }) => index > promise.reply.index);
   const isEarly = witness !== undefined && witness.completed < write.completed && !isCommitted;
   return isEarly ? storyMessage("why-shown-early", { ...why.params, host: promise.node }, { why }) : why;
 }
@@ -46,7 +61,9 @@ function describeLack(followed: FollowedCopies): Message {
   if (witness === undefined && isGone && had(promise.node, reply.event, hasCopy))
     return storyMessage("copies-lost-before-reply", { ...params, host: promise.node, turnRecord: reply.index });
   if (turn === takeover) {
-    if (had(turn.host, turn.event, hasCopy)) return storyMessage("why-led-after-loss", params, { holders });
+    const missesUpload = record.nodes.some(isService) && findUpload(record, turn.event) === undefined;
+    if (had(turn.host, turn.event, hasCopy))
+      return storyMessage(missesUpload ? "why-led-without-upload" : "why-led-after-loss", params, { holders });
     // The takeover may have been legal, if a node had lost its copy before.
     const losers = record.nodes.filter((node) => had(node, turn.event, ({ lostBy }) => lostBy !== undefined));
     const id = losers.length === 0 ? "why-led-without" : "why-led-after-other-loss";
@@ -95,11 +112,12 @@ export function listFacts(run: ToldRun, followed: FollowedCopies): Message[] {
  */
 function listFactsOfRun(run: ToldRun, followed: FollowedCopies): Message[] {
   const { record, promise, answer, witness, takeover, takeovers } = followed;
-  const states = record.nodes.map((host) => copyAt(record, host, promise.reply.event));
+  const states = withoutServices(record.nodes).map((host) => copyAt(record, host, promise.reply.event));
   const count = (wanted: CopyChange["copy"]): number => states.filter(({ copy }) => copy === wanted).length;
   const counts = { copies: states.filter(hasCopy).length, synced: count("synced"), nodes: states.length };
   const params = { ...nameWrite(record), ...counts, host: promise.node, replyRecord: promise.reply.index };
-  const facts = [storyMessage(witness === undefined ? "copies-acknowledged" : "copies-returned", params)];
+  const acknowledged = describeUpload(record, promise) ?? storyMessage("copies-acknowledged", params);
+  const facts = [witness === undefined ? acknowledged : storyMessage("copies-returned", params)];
   if (count("replaced") + count("unknown") > 0)
     facts.push(storyMessage("copies-then", {}, { holders: listHolders(record, promise.reply.event) }));
   for (const exchange of witness === undefined ? [promise, answer] : [answer]) {

@@ -8,8 +8,9 @@ import { clueAt, eventAt, storyMessage, Weight, type Clue } from "../clues.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { resumesEpoch } from "../../facts/leaders.ts";
 import { findStoppedMessages, stoppedClue } from "../stopped-messages.ts";
+import { isService } from "../../wording/message-name.ts";
 import type { ToldRun } from "../told-run.ts";
-import { isSyncedByMost, nameWrite } from "./copy-facts.ts";
+import { isReplicated, nameWrite } from "./copy-facts.ts";
 import type { FollowedCopies } from "./follow-copies.ts";
 
 /** The changes in which a node itself gives up its copy. */
@@ -41,7 +42,10 @@ export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
   const cuts: StoryRecord[] = span.filter((each) =>
     is(each, "log-truncated", "log-reset", "rewound", "full-sync-installed"),
   );
-  const untold = cuts.filter(({ event }) => !changes.some(({ observed }) => observed?.event === event));
+  // A log that starts anew in the step of a takeover is a part of that takeover.
+  const untold = cuts.filter(
+    ({ event }) => event !== takeover?.event && !changes.some(({ observed }) => observed?.event === event),
+  );
   const former = takeovers.findLast(({ index }) => index < promise.reply.index);
   const others = takeovers.filter(
     (each) => each !== takeover && (span.includes(each) || (each === former && each !== takeovers[0])),
@@ -68,6 +72,7 @@ export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
     ...changes,
     ...untold.map((each) => ({ ...stated(each, eventAt(each), weigh(each)), act: each })),
     ...decisionClues(run, record, turns),
+    ...(takeover === undefined ? promotionClue(run, others.at(-1)) : backupClues(run, takeover, span)),
     ...others.toReversed().map((each) => stated(each, describeTakeover(each), weighTakeover(each))),
     ...(record.changes.some((each) => each.host === lacking && each.event <= last && hasCopy(each))
       ? []
@@ -79,8 +84,22 @@ export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
   ];
 }
 
+/** Returns the step in which an operator told a node to take over, if one did. */
+export function promotionClue({ trace }: ToldRun, takeover: StoryRecord | undefined): Clue[] {
+  const chain = takeover === undefined ? [] : chainBehind(trace, takeover);
+  const order = chain.find((each) => is(each, "operator-step"));
+  return order?.data.step === "promote" && order.data.subject === takeover?.host ? clueAt(order, Weight.IMPORTANT) : [];
+}
+
+/** Returns the last upload before a takeover, which shows where the backup ends, and the wait for its restore. */
+function backupClues({ trace }: ToldRun, takeover: StoryRecord, span: readonly StoryRecord[]): Clue[] {
+  const upload = trace.records.slice(0, takeover.index).findLast((each) => is(each, "log-uploaded"));
+  const wait = span.findLast((each) => is(each, "restore-awaited"));
+  return [upload, wait].flatMap((each) => clueAt(each, Weight.IMPORTANT));
+}
+
 /**
- * Returns the events that decided the fate of the write: an acknowledgement before most nodes had synced it, each loss
+ * Returns the events that decided the fate of the write: an acknowledgement before it was replicated, each loss
  * of a copy up to the takeover or answer that lacked it, and that takeover or answer.
  */
 export function listTurns({ record, promise, answer, takeover }: FollowedCopies): number[] {
@@ -88,7 +107,7 @@ export function listTurns({ record, promise, answer, takeover }: FollowedCopies)
   // A node may take over without a write that has not been acknowledged yet.
   if (last < promise.reply.event) return [promise.end.event];
   const losses = record.changes.filter(({ lostBy, event }) => lostBy !== undefined && event < last);
-  const early = isSyncedByMost(record, promise.reply.event) ? [] : [promise.end];
+  const early = isReplicated(record, promise.reply.event) ? [] : [promise.end];
   return [...[...early, ...losses].map(({ event }) => event), last];
 }
 
@@ -151,6 +170,7 @@ export function describeChange(
 ): Message {
   const { host, entry = 0, storedAs, current, copy } = change;
   const params = { ...nameWrite(record), host, entry, name: storedAs ?? "", old: current ?? NOTHING };
+  if (kind === "has" && isService(host)) return storyMessage("copies-uploaded", params);
   const inDatabase = storedAs === undefined ? "wal" : storedAs === record.key ? "database" : "own-key";
   const where = storyMessage(`copies-in-${entry === 0 ? inDatabase : "log"}`);
   const id = kind === "has" && entry > 0 && storedAs !== undefined ? "applied" : kind;
@@ -171,7 +191,6 @@ function mayHaveCopy(change: CopyChange): boolean {
 
 function classifyChange(before: CopyChange, change: CopyChange, returned: unknown) {
   if (change.lostBy !== undefined) return before.copy === "replaced" ? undefined : (`lost-${change.lostBy}` as const);
-  if (change.copy === "replaced" && before.entry !== undefined) return "leaves-log";
   // Other writes of the key matter only if they take the place of the copy, or if the read returns them.
   const isCovered = mayHaveCopy(before) && change.copy === "replaced";
   const goesBack = before.copy !== "none" && before.current !== returned && change.current === returned;

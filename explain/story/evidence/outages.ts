@@ -1,9 +1,10 @@
+import { withoutServices } from "../../wording/message-name.ts";
 import { leads } from "../follow-roles.ts";
 import { anyOf, TAKEOVER, type Proofs } from "./evidence.ts";
 
 /** Proves why the loss of one machine or disk stopped the writes or destroyed the data. */
 export const OUTAGE_PROOFS: Proofs = {
-  "story-why-only-node": (t) => t.that(t.sources.machines.nodes.join() === t.text("host")),
+  "story-why-only-node": (t) => t.that(withoutServices(t.sources.machines.nodes).join() === t.text("host")),
   "story-why-no-successor": (t) => {
     const struck = t.at.time - t.number("age");
     for (const host of t.sources.machines.nodes) {

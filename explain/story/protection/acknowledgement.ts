@@ -2,7 +2,7 @@
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { copyAt, hasCopy, type CopyRecord } from "../../facts/copy-record.ts";
 import { clueAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
-import { listSenders, nameWrite } from "../copies/copy-facts.ts";
+import { describeUpload, findUpload, listSenders, nameWrite } from "../copies/copy-facts.ts";
 import type { Exchange } from "../../facts/exchanges.ts";
 import { exchangeOf } from "../copies/follow-copies.ts";
 import { is } from "../../facts/events.ts";
@@ -25,24 +25,39 @@ export async function addCopies(run: SafeRun, found: Protection): Promise<Trail>
   const { holders, share } = countSynced(copies, reply.event);
   const params = { ...nameWrite(copies), host, holders: holders.join(", "), replyRecord: reply.index };
   const count = storyMessage(holders.length > 0 ? "copies-synced-by" : "copies-synced-by-none", params, { share });
+  const isUploaded = findUpload(copies, reply.event) !== undefined;
   const acknowledges: Clue = {
     record: reply,
     observed: reply,
     weight: Weight.ESSENTIAL,
-    message: storyMessage("copies-acknowledges", params, { share }),
+    message: storyMessage(isUploaded ? "copies-acknowledges-upload" : "copies-acknowledges", params, { share }),
   };
   const lacking = copies.nodes.filter((node) => !holders.includes(node));
   const clues = [...listSteps(run, found, copies, promise), ...outageClues(run, lacking, reply.time, reply.time)];
+  const unmarked = clues.map((clue) => ({ ...clue, protects: false }));
+  const facts = [describeUpload(copies, promise) ?? count];
+  // An upload protects the write if another node has to take over, or if the node's own copy is lost.
+  const loss = copies.changes.find((each) => each.host === host && each.lostBy !== undefined);
+  const danger = keeper === undefined ? loss : reply;
+  const [upload] = changeClue(run, copies, danger && findUpload(copies, danger.event));
+  if (upload !== undefined && found.titles.some((title) => title === "kept-taken-over" || title === "kept-restarted"))
+    return {
+      ...found,
+      copies,
+      facts,
+      clues: [...unmarked, acknowledges, { ...upload, protects: true }],
+      why: storyMessage("copies-kept-by-upload", { ...found.why.params, successor: keeper ?? host }),
+    };
+
   const hasKept = !copies.changes.some((each) => each.host === keeper && each.lostBy !== undefined);
   if (keeper !== undefined && holders.includes(keeper) && hasKept)
     return {
       ...found,
       copies,
-      clues: [...clues.map((clue) => ({ ...clue, protects: false })), { ...acknowledges, protects: true }],
+      clues: [...unmarked, { ...acknowledges, protects: true }],
       why: storyMessage("copies-kept", found.why.params, { count }),
     };
 
-  const facts = [count];
   if (keeper !== undefined && holders.every((node) => node === host))
     facts.push(storyMessage("copies-synced-late", { successor: keeper }));
   const answer = found.read && exchangeOf(run, found.read);

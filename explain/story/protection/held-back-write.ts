@@ -4,7 +4,7 @@ import { copyAt, hasCopy, type CopyChange } from "../../facts/copy-record.ts";
 import { linkName } from "../../facts/insides.ts";
 import { clueAt, endOf, listOf, storyMessage, Weight } from "../clues.ts";
 import { nameWrite } from "../copies/copy-facts.ts";
-import { describeChange } from "../copies/copy-steps.ts";
+import { describeChange, promotionClue } from "../copies/copy-steps.ts";
 import { exchangeOf } from "../copies/follow-copies.ts";
 import type { RecordedWrite } from "../copies/record-write.ts";
 import type { StoryRecord } from "../../facts/events.ts";
@@ -79,6 +79,7 @@ async function explainWait(
       ...gains.filter((gain) => gain !== own).flatMap((gain) => changeClue(run, copies, gain)),
       ...clueAt(reply, Weight.IMPORTANT).filter(({ record }) => record.index < outcome.index),
       ...clueAt(outcome, Weight.ESSENTIAL),
+      ...promotionClue(run, takeover),
       { record: takeover, observed: takeover, message: without, weight: Weight.ESSENTIAL },
     ],
     why: storyMessage("copies-unacknowledged", params, { absent: listOf([...absent.values()]) }),

@@ -1,6 +1,7 @@
 import { tableName } from "../../../engine/base/file-names.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { clueAt, faultClues, storyMessage, Weight, type Clue } from "../clues.ts";
+import { promotionClue } from "../copies/copy-steps.ts";
 import { dropsTable, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { takeoversIn } from "../../facts/leaders.ts";
 import { includes, replicaOf, type Lineage, type Version } from "../../facts/lineage.ts";
@@ -146,7 +147,8 @@ function survival(run: SafeRun, written: Written, fault: StoryRecord): Protectio
     const hasIt = lineage.heldAt(takeover.index).some((each) => each === copy && each.how === "stored");
     const read = readFrom(takeover) ?? (hasIt ? readsOf(run, written, takeover.time)[0] : undefined);
     const step = { record: takeover, weight: Weight.ESSENTIAL, protects: true };
-    const found = read && protection(run, written, read, "taken-over", [...struck, step], { successor: takeover.host });
+    const steps = [...struck, ...promotionClue(run, takeover), step];
+    const found = read && protection(run, written, read, "taken-over", steps, { successor: takeover.host });
     return found && { ...found, keeper: takeover.host };
   }
   const back = own.find(({ data }) =>

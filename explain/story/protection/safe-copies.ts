@@ -6,6 +6,7 @@ import { isOutage } from "../../facts/outages.ts";
 import { faultClues, storyMessage, Weight, type Clue } from "../clues.ts";
 import { describeChange } from "../copies/copy-steps.ts";
 import { hasUnknownCopies, recordWrite, type CopyScope, type RecordedWrite } from "../copies/record-write.ts";
+import { withoutServices } from "../../wording/message-name.ts";
 import type { SafeRun } from "./protection.ts";
 
 /** A record may repeat the run from its start. Beyond this many events, a run without harm is not worth that wait. */
@@ -25,8 +26,9 @@ export async function recordSafeWrite(
 
 /** Returns the nodes that have synced the write after an event, and says which share of all nodes they are. */
 export function countSynced(record: CopyRecord, event: number): { holders: string[]; share: Message } {
-  const holders = record.nodes.filter((node) => copyAt(record, node, event).copy === "synced");
-  const counts = { synced: holders.length, nodes: record.nodes.length };
+  const nodes = withoutServices(record.nodes);
+  const holders = nodes.filter((node) => copyAt(record, node, event).copy === "synced");
+  const counts = { synced: holders.length, nodes: nodes.length };
   if (2 * counts.synced <= counts.nodes) return { holders, share: storyMessage("copies-share", counts) };
   return { holders, share: storyMessage(counts.nodes === 1 ? "copies-share-single" : "copies-share-majority", counts) };
 }

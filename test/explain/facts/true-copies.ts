@@ -115,10 +115,11 @@ async function findDurable(story: Story, run: TracedRun, value: string, event: n
 export async function expectTrueProtection(story: Story, run: TracedRun): Promise<void> {
   if (story.why.id === "story-copies-unacknowledged") return expectTrueWait(story, run);
   const text = textOf(story);
-  const step = story.steps.find(({ message }) => message.id === "story-copies-acknowledges");
+  const step = story.steps.find(({ message }) => message.id.startsWith("story-copies-acknowledges"));
   const reply = run.trace.records[step.record];
   expect(reply.data.kind).toBe("message-sent");
   await expectTrueLifelines(story, run, [reply.event]);
+  if (story.copies.nodes.includes("object-store")) return expectTrueUpload(story, reply);
   const synced = lifelinesAt(story, reply).flatMap(({ host, copy }) => (copy === "synced" ? host : []));
   const { key, value } = story.copies;
   const count = synced.length === 0 ? "no node had synced it." : sayCount(story, synced);
@@ -127,6 +128,11 @@ export async function expectTrueProtection(story: Story, run: TracedRun): Promis
   for (const node of synced) expect(before).toContainEqual(expect.stringMatching(`^${node} has .*, synced`));
   const [, keeper] = /(\S+) was one of them/.exec(text) ?? [];
   if (keeper !== undefined) expect(synced).toContain(keeper);
+}
+
+function expectTrueUpload(story: Story, reply: { event: number }): void {
+  const { copy } = lifelinesAt(story, reply).find(({ host }) => host === "object-store");
+  expect(textOf(story)).toContain(copy === "synced" ? "it had been uploaded" : "it had not been uploaded");
 }
 
 function sayCount(story: Story, synced: readonly string[]): string {
@@ -164,10 +170,13 @@ export async function expectTrueCopies(story: Story, run: Run): Promise<void> {
   const reply = run.trace.records[Number(count.params["replyRecord"])];
   const turn = run.trace.records[Number(story.why.params["turnRecord"])];
   await expectTrueLifelines(story, run, [reply.event, turn.event]);
-  const countOf = (state: RegExp): number => lifelinesAt(story, reply).filter(({ copy }) => state.test(copy)).length;
-  expect(render(count)).toMatch(
-    new RegExp(`^When ${reply.host} .*, ${countOf(/synced/)} of .* and ${countOf(/^synced/)} had`),
-  );
+  const ofNodes = lifelinesAt(story, reply).filter(({ host }) => host !== "object-store");
+  const countOf = (state: RegExp): number => ofNodes.filter(({ copy }) => state.test(copy)).length;
+  if (count.id.endsWith("-upload")) expectTrueUpload(story, reply);
+  else
+    expect(render(count)).toMatch(
+      new RegExp(`^When ${reply.host} .*, ${countOf(/synced/)} of .* and ${countOf(/^synced/)} had`),
+    );
   const [cause, holders] = render(story.why).split("Stored copies then: ");
   expect(cause).toContain(turn.host);
   expect(turn.data.kind).toMatch(cause.includes("took over") ? /^(epoch-began|became-leader)$/ : /^message-delivered$/);
@@ -183,7 +192,7 @@ function expectLastLossTold(story: Story, text: string): void {
   const isHeld = story.steps.map((step) => lifelinesAt(story, step).some(({ copy }) => /synced|unknown/.test(copy)));
   for (const { event } of story.steps.filter((_, at) => isHeld[at - 1] && !isHeld[at])) {
     const messages = story.steps.filter((step) => step.event === event).map(({ message }) => message);
-    expect(JSON.stringify(messages), text).toMatch(/story-copies-(lost-|replaces|leaves-log)/);
+    expect(JSON.stringify(messages), text).toMatch(/story-copies-(lost-|replaces)/);
   }
 }
 
@@ -194,7 +203,9 @@ export async function checkStory(story: Story, run: Run): Promise<boolean> {
   expect(story.steps.flatMap(({ causes = [] }) => causes).length).toBeLessThanOrEqual(20);
   const text = `${run.plan.scenario}, seed ${run.plan.seed}:${out.text}`;
   expect.soft(out.text.trim().split("\n").length, text).toBeLessThanOrEqual(34);
-  const claimsCount = /nodes had |Stored copies then|in its log or database|synced on /.test(textOf(story));
+  const claimsCount = /nodes had |Stored copies then|in its log or database|synced on |been uploaded/.test(
+    textOf(story),
+  );
   expect(claimsCount, text).toBe(story.copies !== undefined);
   if (!story.safe) expectLastLossTold(story, text);
   // A deletion leaves no bytes to search for.

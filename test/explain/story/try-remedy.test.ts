@@ -33,6 +33,8 @@ const EXAMPLES: readonly (readonly [string, Harm, Plan | Plans, string])[] = [
     "shared-disk:careful",
   ],
   ["wait-for-replica", "lost-writes", plansOf("hazard-crash", "wal-stream:async"), "wal-stream:semi"],
+  ["wait-for-upload", "lost-writes", plansOf("primary-disk-lost", "object-store:backup"), "object-store:writer"],
+  ["fail-over", "offline", plansOf("primary-crash", "object-store:backup"), "object-store:writer"],
   ["replicate", "lost-writes", plansOf("primary-disk-lost", "shared-disk:careful"), "raft:read-index"],
   ["fail-over", "offline", plansOf("primary-crash", "single"), "raft:read-index"],
   ["follow-leader", "offline", plansOf("primary-partition", "sharded:as-written"), "sharded:read-index"],
@@ -72,7 +74,7 @@ describe("a remedy cures", () => {
     const modes = [...topologies.keys()].flatMap((mode) => [mode, `${mode}+switch`, `${mode}+RF-17`]);
     const troubles = [...HARMS, undefined].flatMap((harm) => FINDINGS.map((finding) => ({ harm, finding })));
     const causes = [[], ["shown-early"], ["left-behind"], ["never-sent"], ["table-vanished"], ["lagged"]];
-    causes.push(["only-disk"], ["only-node"], ["successor-unused"]);
+    causes.push(["only-disk"], ["only-node"], ["successor-unused"], ["led-without-upload"]);
     const offered = modes.flatMap((mode) =>
       troubles.flatMap((trouble) => causes.flatMap((each) => repairsFor(mode, { ...trouble, causes: each }))),
     );

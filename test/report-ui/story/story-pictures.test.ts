@@ -48,7 +48,6 @@ test.each(cells)("%s under %s: the cell, its story and its pictures agree", SLOW
   const readsOwnFiles =
     ["compaction", "manifest"].includes(cell.hazard) && !sharesFiles && run.machines.nodes.length > 1;
   expect(/each node has its own/i.test(textOf(story))).toBe(readsOwnFiles);
-  expect(textOf(story).includes("merely lags")).toBe(readsOwnFiles && harm === "stale-reads");
   expect(story).toMatchObject({ safe: harm === undefined, omitted: [] });
   expect(story.harm?.harm).toBe(harm);
   expect(story.explained).toBe(true);

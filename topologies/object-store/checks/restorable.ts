@@ -68,14 +68,15 @@ class RestoreCheck {
   }
 
   private checkFiles({ position, files }: Checkpoint, { read, caller }: ObjectChanged): TraceEvent | undefined {
-    const about = { host: caller, place: position.lsn };
     // The checkpoints of a prepared database were made before the run, so only the existence of their files is checked.
     const originals = this.originals.get(files.join());
     const stored = new Map(files.map((key) => [fileNameOf(key), this.checksumOf(read(key))]));
     for (const file of new Set([...stored.keys(), ...(originals?.keys() ?? [])])) {
-      if (stored.get(file) === undefined) return { kind: "invariant-published-file-missing", ...about, file };
+      const object = files.find((key) => fileNameOf(key) === file) ?? MANIFEST;
+      const about = { host: caller, place: position.lsn, file, object };
+      if (stored.get(file) === undefined) return { kind: "invariant-published-file-missing", ...about };
       if (originals !== undefined && stored.get(file) !== originals.get(file))
-        return { kind: "invariant-published-file-differs", ...about, file };
+        return { kind: "invariant-published-file-differs", ...about };
     }
     return undefined;
   }
@@ -84,7 +85,13 @@ class RestoreCheck {
     let reached = position;
     for (let next: Position | undefined; (next = this.endOf(read(logKeyAfter(reached)))) !== undefined;) reached = next;
     if (reached.lsn < this.end)
-      return { kind: "invariant-published-log-broken", host: caller, place: reached.lsn, end: this.end };
+      return {
+        kind: "invariant-published-log-broken",
+        host: caller,
+        place: reached.lsn,
+        end: this.end,
+        object: logKeyAfter(reached),
+      };
     this.end = reached.lsn;
     return undefined;
   }
