@@ -33,4 +33,9 @@ export const options = {
   },
 };
 
-export default serverDesign(POSTGRES, { ...options, nodes: 1 });
+export default serverDesign(POSTGRES, {
+  ...options,
+  nodes: 1,
+  // A run is too short for PostgreSQL to begin a checkpoint by itself.
+  actions: { checkpoint: (id, { ask }) => ask(id, ({ postgres }) => postgres`checkpoint`) },
+});

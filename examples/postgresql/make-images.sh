@@ -24,7 +24,7 @@ echo "host all,replication all all trust" | $as_user tee data/pg_hba.conf >/dev/
 $as_user tee data/postgresql.conf >/dev/null <<CONF
 listen_addresses = '*'
 unix_socket_directories = ''
-max_connections = 40
+max_connections = 20
 shared_buffers = 4MB
 max_wal_size = 2MB
 min_wal_size = 2MB
