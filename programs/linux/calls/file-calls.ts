@@ -8,6 +8,7 @@ import { has, int } from "../abi/words.ts";
 import { AssertionFile } from "../descriptors/assertion-file.ts";
 import type { Description } from "../descriptors/description.ts";
 import { ignoreFailure } from "../descriptors/descriptor-table.ts";
+import { HostFile } from "../descriptors/host-file.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { SystemCalls, Task } from "../kernel/task.ts";
@@ -48,6 +49,10 @@ export function createFileCalls(kernel: LinuxKernel): SystemCalls {
       offset < 0 || length < 0 || has(flags, ~RANGE_FLAGS) ? fail("EINVAL") : advise(fd),
     *flock(fd, how) {
       if (![FLOCK.SH, FLOCK.EX, FLOCK.UN].some((mode) => mode === (how & ~FLOCK.NB))) fail("EINVAL");
+      if (kernel.find(fd) instanceof HostFile) {
+        if (has(how, FLOCK.EX)) refuse("ENOLCK", "an exclusive lock in a host folder");
+        return;
+      }
       if (!(yield* findFile(fd).lock(int(how), false))) fail("EAGAIN");
     },
     *fstat(fd, at) {

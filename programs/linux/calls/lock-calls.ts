@@ -1,9 +1,10 @@
 /** The commands of fcntl(2) for locks, which take a struct flock. */
 
-import { fail } from "../abi/errors.ts";
+import { fail, refuse } from "../abi/errors.ts";
 import { SEEK } from "../abi/flags.ts";
 import { getWord, packInts, packWords } from "../abi/words.ts";
 import type { Description } from "../descriptors/description.ts";
+import { HostFile } from "../descriptors/host-file.ts";
 import { TreeFile } from "../descriptors/tree-file.ts";
 import { LOCK_TYPE, type RangeLock } from "../kernel/files/range-locks.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
@@ -14,6 +15,7 @@ export const LOCK_COMMANDS: readonly number[] = Object.values(F);
 const FLOCK_BYTES = 28;
 
 export function* controlLock(kernel: LinuxKernel, file: Description, command: number, at: number): Task {
+  if (file instanceof HostFile) return lockHostFile(kernel, command, at);
   if (!(file instanceof TreeFile)) return fail("EINVAL");
   const lock = yield* readLock(kernel, file, command >= F.OFD_GETLK ? file : kernel.process, at);
   if (command === F.GETLK || command === F.OFD_GETLK) {
@@ -25,6 +27,15 @@ export function* controlLock(kernel: LinuxKernel, file: Description, command: nu
   if ((lock.type === LOCK_TYPE.READ && !file.canRead) || (lock.type === LOCK_TYPE.WRITE && !file.canWrite))
     fail("EBADF");
   yield* kernel.locks.change(lock, command === F.SETLKW || command === F.OFD_SETLKW);
+}
+
+/** Nobody can open such a file for writing, so a lock for reading, as SQLite takes one, meets no conflict. */
+function lockHostFile({ memory }: LinuxKernel, command: number, at: number): void {
+  const isForWriting = memory.read(at, FLOCK_BYTES).readUInt16LE(0) === LOCK_TYPE.WRITE;
+  if (command === F.GETLK || command === F.OFD_GETLK) {
+    if (isForWriting) refuse("ENOLCK", "the holder of a lock in a host folder");
+    memory.write(at, Buffer.of(LOCK_TYPE.NONE, 0));
+  } else if (isForWriting) fail("EBADF");
 }
 
 function* readLock({ memory }: LinuxKernel, file: TreeFile, owner: RangeLock["owner"], at: number): Task<RangeLock> {

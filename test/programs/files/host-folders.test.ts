@@ -5,11 +5,14 @@ import { listChangedFolders } from "../../../cases/changed-folders.ts";
 import { OpenFlag } from "../../../host/file-system.ts";
 import { listHostFolders } from "../../../programs/files/host-folders.ts";
 import { hashHostFolders, HostTree } from "../../../programs/files/host-tree.ts";
-import { O } from "../../../programs/linux/abi/flags.ts";
+import { FLOCK, O } from "../../../programs/linux/abi/flags.ts";
 import { FileTree } from "../../../programs/process/file-tree.ts";
 import { codeOf, onDisk } from "../../sim/fs/support/world.ts";
 import { runScript } from "../linux/support/linux-world.ts";
 import { folderWith } from "../node/support/programs.ts";
+
+const F_SETLK = 6;
+const READ_LOCK = Buffer.alloc(32);
 
 const hash = (path: string) => Object.fromEntries(hashHostFolders(listHostFolders([{ path }])));
 
@@ -49,6 +52,8 @@ test("a native program reads a host folder, and cannot change it", async () => {
       expect(yield* t.call("pread64", fd, buffer, 10, 70_000)).toBe(0);
       yield* t.call("getdents64", yield* t.call("open", "..", O.RDONLY), buffer, buffer.length);
       expect(buffer.toString()).toContain("store");
+      expect(yield* t.attempt("flock", fd, FLOCK.SH)).toBe(0);
+      expect(yield* t.attempt("fcntl", fd, F_SETLK, READ_LOCK)).toBe(0);
       expect(yield* t.attempt("open", "file", O.RDWR)).toBe("EROFS");
       expect(yield* t.attempt("open", "new", O.CREAT)).toBe("EROFS");
       expect(yield* t.attempt("fchmod", fd, 0)).toBe("EROFS");
