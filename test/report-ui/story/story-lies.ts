@@ -86,9 +86,11 @@ function* liesAboutNode({ id, look, shapes }: Card, past: Records, plain: (real:
       ({ kind, key }) =>
         kind === "database-opened" ||
         kind === "manifest-read" ||
+        kind === "disk-wiped" ||
         (kind === "key-stored" && name === `key ${String(key)}`),
     );
     const drawn = text.replace(/^no (\S+)$/, "$1 = nothing");
+    if (change?.kind === "disk-wiped" && !drawn.endsWith(" = nothing")) yield `${id} shows ${text} after a wipe`;
     // A value that came with a recovery or a copy has no record on this node, but some node must have stored it.
     const isNamed = (pair: string): boolean => / = (\d+|nothing)$/.test(pair);
     const isTrue =
