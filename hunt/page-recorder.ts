@@ -1,3 +1,4 @@
+import { statSync } from "node:fs";
 import { thisThread } from "../cases/plan-runner.ts";
 import { recordRun } from "../explain/recording/record-run.ts";
 import type { RunOutcome } from "../explain/recording/run-outcome.ts";
@@ -6,10 +7,12 @@ import { build } from "../files/build.ts";
 import { packForPage } from "../files/pack-for-page.js";
 import { MAX_RECORDED_BYTES, type OwnParts } from "../files/report-page.ts";
 import { callLocatorOf } from "../loading/user-frames.ts";
-import { overviewOf, type ShownRun } from "../report/hunt/shown-run.ts";
+import { overviewOf, type ShownRun, type SourceExcerpt } from "../report/hunt/shown-run.ts";
 import type { Plan } from "../runs/plans/plan.ts";
+import { builtFileOf } from "../runs/program-run.ts";
 import { total } from "../runs/results/tested.ts";
 import { isOwnDesign } from "../topologies/family.ts";
+import { listCompiledSources } from "./compiled-sources.ts";
 import type { FoundCase, HuntRequest } from "./hunt-design.ts";
 import { listSources } from "./hunt-report.ts";
 import type { Attempt } from "./search.ts";
@@ -45,8 +48,7 @@ export class PageRecorder {
     const { story, finding, report, file } = found;
     const plan = { ...found.plan, topology: this.hunt.word };
     const { frames = [] } = finding;
-    const paths = frames.length === 0 ? [] : listSources(this.hunt.word).map(({ path }) => path);
-    const source = findSourceExcerpt(frames, paths, this.startedAt);
+    const source = frames.length === 0 ? undefined : this.findSource(frames);
     const facts = await this.record(plan, report.fingerprint, "facts");
     const outcome = facts?.recording && { ...facts, recording: { ...facts.recording, story } };
     const overview = outcome && overviewOf(outcome);
@@ -57,6 +59,17 @@ export class PageRecorder {
   async finish(): Promise<OwnParts> {
     if (this.shown.length === 0 && this.example !== undefined) await this.addExample(this.example);
     return { plans: [], runs: this.recordings, shown: this.shown };
+  }
+
+  private findSource(frames: readonly string[]): SourceExcerpt | undefined {
+    const built = builtFileOf(this.hunt.design);
+    if (built === undefined) {
+      const paths = listSources(this.hunt.word).map(({ path }) => path);
+      return findSourceExcerpt(frames, paths, this.startedAt);
+    }
+    const builtAt = statSync(built, { throwIfNoEntry: false })?.mtime;
+    if (builtAt === undefined || builtAt > this.startedAt) return undefined;
+    return findSourceExcerpt(frames, listCompiledSources(built, "."), builtAt);
   }
 
   private async addExample(example: Attempt): Promise<void> {

@@ -3,6 +3,8 @@ import type { SourceExcerpt } from "../report/hunt/shown-run.ts";
 
 /** The place at the end of a frame: "recover (store.mjs:42)", or "store.mjs:86" for an anonymous function. */
 const PLACE = /(?:^|\()([^()]+):(\d+)\)?$/;
+/** The last part of the function's name, without its class, its package or the number of a closure of Go. */
+const FUNCTION = /(\w+)(?:\.func[\d.]+)? \(/;
 const LINES_BEFORE = 2;
 /** A bundled program may have all its code in one line. */
 const MAX_LINE_LENGTH = 200;
@@ -11,7 +13,7 @@ const MAX_LINE_LENGTH = 200;
  * Returns the source of the innermost frame that is in one of the files at `paths`. A frame may have only the name of
  * its file, so it is passed over if several files have that name.
  *
- * @param since when the code was loaded. A file that was edited later no longer has the lines that ran.
+ * @param since when the code was loaded or built. A file that was edited later no longer has the lines that ran.
  */
 export function findSourceExcerpt(
   frames: readonly string[],
@@ -26,6 +28,9 @@ export function findSourceExcerpt(
     const line = Number(number);
     const all = readUnchangedLines(path, since);
     if (all[line - 1] === undefined) continue;
+    // The frame may belong to a library that has a file of the same name.
+    const [, inFunction = ""] = FUNCTION.exec(frame) ?? [];
+    if (!all.slice(0, line).some((text) => text.includes(inFunction))) continue;
     const lines = all.slice(Math.max(0, line - 1 - LINES_BEFORE), line);
     return { file: name, line, lines: removeIndent(lines).map((text) => text.slice(0, MAX_LINE_LENGTH)) };
   }
