@@ -19,6 +19,7 @@ import { winChallenges } from "./challenges.js";
 import { readCharts } from "./charts.js";
 import { launchChromium, TIMEOUT } from "../../tooling/programs/chromium.js";
 import { readHazardTable } from "./hazard-table.js";
+import { readHuntPage } from "./hunt-page.js";
 import { inEachLanguage } from "./languages.js";
 import { takeLessons } from "./lessons.js";
 import { readOwnDesign } from "./own-design.js";
@@ -555,6 +556,7 @@ try {
       await readHazardTable(tools);
       await readCharts(tools);
       await doReaderTasks(tools);
+      await readHuntPage(tools, join(folder, "hunt"));
       await visitSmall(browser, address);
     }),
   ]);

@@ -29,6 +29,15 @@ test("the printed command repeats a hunt on more workers, and a test saves the s
   expect((await answer(/npx faultline (replay .*)/.exec(first.out)[1])).code).toBe(1);
 });
 
+test.each([VOLATILE, "./examples/quorum/wall-clock.ts"])("an unshrunk finding of %s fits 40 lines", async (design) => {
+  const command = `hunt ${design} --seed 1 --runs 200 --tries 0 --workers 1 --cases ${home}/long`;
+  const { code, out } = await answer(command);
+  expect(code).toBe(1);
+  // Two more lines announce the finding and name the page.
+  expect(out.trimEnd().split("\n").length + 2).toBeLessThanOrEqual(40);
+  expect(out).not.toContain("--known");
+});
+
 test("a second case of the same seed is saved beside the first, under a name without spaces", async () => {
   for (const tries of [0, 15]) await answer(`hunt ${VOLATILE} --seed 1 --runs 50 --tries ${tries} --cases ${home}/two`);
   expect(readdirSync(join(home, "two")).map((name) => name.includes(" "))).toEqual([false, false]);

@@ -1,0 +1,52 @@
+// @module-tag slow
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { runOnThisThread } from "../../cases/plan-runner.ts";
+import { parseSavedRun } from "../../explain/recording/saved-run.ts";
+import { huntDesign, type FoundCase } from "../../hunt/hunt-design.ts";
+import { PageRecorder } from "../../hunt/page-recorder.ts";
+import { checkedTopology } from "../../loading/load-topology.ts";
+import { unpackText } from "../../report-ui/shell/embedded.ts";
+import volatile from "../cli/fixtures/volatile-design.mjs";
+
+const hunt = { design: checkedTopology("volatile", volatile), word: "./volatile.mjs" };
+const cases = mkdtempSync(join(tmpdir(), "faultline-page-"));
+let found: FoundCase;
+
+beforeAll(async () => {
+  const limits = { search: { runs: 50, seconds: Infinity }, shrinking: { runs: 0, seconds: Infinity } };
+  [found] = (
+    await huntDesign({ ...hunt, ...limits, cases, seed: 1, workers: 1, run: runOnThisThread(hunt.design) })
+  ).findings;
+});
+afterAll(() => rmSync(cases, { recursive: true }));
+
+test("the story that a hunt has told points to the right records of the page's recording", async () => {
+  const recorder = new PageRecorder(hunt);
+  await recorder.addFinding(found);
+  const { runs, shown } = await recorder.finish();
+  const { records, story } = parseSavedRun(await unpackText(runs[0].packed)).outcome.recording;
+  const wrong = story.steps.find((step) => step.wrong);
+  expect(records[wrong.record]).toMatchObject({ time: wrong.time, data: { kind: "client-answered" } });
+  expect(shown[0].overview.operations).toHaveLength(found.report.operations.length);
+});
+
+test("after Ctrl-C, a page keeps the story, but nothing more is run for it", async () => {
+  const recorder = new PageRecorder({ ...hunt, interrupted: AbortSignal.abort() });
+  await recorder.addFinding(found);
+  expect(await recorder.finish()).toMatchObject({ runs: [], shown: [{ story: found.story, overview: undefined }] });
+});
+
+test("a run that goes differently when it is recorded is not plotted", async () => {
+  const recorder = new PageRecorder(hunt);
+  recorder.noteRun({ ...found.attempt, run: { ...found.attempt.run, fingerprint: "other" } });
+  expect(await recorder.finish()).toMatchObject({ runs: [], shown: [{ overview: undefined }] });
+});
+
+test("a run that could not be judged is never the example, because it may not end", async () => {
+  const recorder = new PageRecorder(hunt);
+  recorder.noteRun({ ...found.attempt, run: { ...found.attempt.run, verdict: "failed" } });
+  expect((await recorder.finish()).shown).toEqual([]);
+});

@@ -1,0 +1,98 @@
+import { h } from "preact";
+import { expect, test } from "vitest";
+import { HuntScreen } from "../../../report-ui/hunt/hunt-screen.tsx";
+import type { EntryRun } from "../../../report/entry-record.ts";
+import type { HuntDetails, SuiteReport } from "../../../report/suite-report.ts";
+import { NOTHING_TESTED, type Tested } from "../../../runs/results/tested.ts";
+import { holding, losing, reportOf, single, violating } from "../../report/support/suite-reports.ts";
+import { draw } from "../support/drawn.ts";
+
+const DETAILS: HuntDetails = {
+  program: "store.mjs",
+  findings: [],
+  problems: [],
+  tolerated: ["power-loss", "partition"],
+  untried: [],
+  untestedActions: [],
+  advice: [],
+  repeat: "npx faultline hunt ./design.mjs --seed 1 --runs 1",
+};
+
+function huntOf(runs: EntryRun[], details: Partial<HuntDetails> = {}, changes: Partial<SuiteReport> = {}): SuiteReport {
+  return reportOf([[single, runs]], undefined, { suite: "hunt", hunt: { ...DETAILS, ...details }, ...changes });
+}
+
+function read(report: SuiteReport, part: string, address = "#verdicts"): string[] {
+  return draw(h(HuntScreen, { report }), address)
+    .all(part)
+    .map(({ text }) => text);
+}
+
+function judging(...properties: string[]): Tested {
+  return { ...NOTHING_TESTED, promises: properties.map((property) => ({ property, status: "judged", runs: 1 })) };
+}
+
+test.each<[Partial<SuiteReport>, string]>([
+  [{ verdict: "as-expected" }, "nothing found in"],
+  [{ verdict: "as-expected", known: [{ case: "a.json", kind: "lost-write", runs: 1 }] }, "only known findings in"],
+  [{ verdict: "undecided" }, "undecided after"],
+  [{ verdict: "undecided", ended: "interrupted" }, "interrupted after"],
+  [{ verdict: "failed" }, "no reliable result after"],
+])("the headline of a hunt with %j says '%s'", (changes, words) => {
+  expect(read(huntOf([holding(1)], {}, changes), "h1")).toEqual([`store.mjs: ${words} 1 run`]);
+});
+
+test("a pass names the harm that the design allows", () => {
+  expect(read(huntOf([losing(1)]), ".hunt-notes")[0]).toMatch(/In 1 run: loses writes/);
+});
+
+test("the gravest finding comes first, and the address can choose another, even one without a saved case", () => {
+  const findings = [
+    { kind: "nonlinearizable", case: null, runs: 2, scenario: "hot-key", seed: 1 },
+    { kind: "lost-write", case: "lost.json", runs: 1, scenario: "blackouts", seed: 2 },
+  ] as const;
+  const report = huntOf([violating(1, findings[0]), violating(2, ...findings)], { findings });
+  expect(read(report, ".hunt-card-runs")).toEqual(["1 run", "2 runs"]);
+  expect(read(report, "code")).toEqual(["npx faultline replay lost.json"]);
+  expect(read(report, "code", "#verdicts?entry=0")[0]).toMatch(/replay hot-key .* --seed 1/);
+});
+
+test("the report of an older hunt shows its case as a finding, and does not count it as a run", () => {
+  const lost = violating(2, { kind: "lost-write" });
+  const report = reportOf(
+    [
+      [{ ...single, case: "lost.json" }, [lost]],
+      [single, [holding(1), lost]],
+    ],
+    undefined,
+    { suite: "hunt" },
+  );
+  expect(read(report, "h1")[0]).toContain("1 finding in 2 runs");
+  expect(read(report, ".hunt-card-title")).toEqual(["Acknowledged write lost"]);
+});
+
+test.each([
+  ["lost-write", ["durable", "progress"], "✘✔"],
+  ["lost-write", ["durable", "loss-bounded"], "??"],
+  ["node-crashed", ["durable"], "✘✔"],
+  ["workload-loss", ["workload"], "✘"],
+] as const)("after the finding %s, the promises %j get the signs %s", (kind, promises, signs) => {
+  const [text] = read(huntOf([{ ...violating(1, { kind }), tested: judging(...promises) }]), ".hunt-promises");
+  expect(text.replaceAll(/[^✘✔?]/g, "")).toBe(signs);
+});
+
+test("all that was not tested comes with its remedy, and a fault that struck is not among it", () => {
+  const tested: Tested = {
+    ...NOTHING_TESTED,
+    promises: [{ property: "reads-whole", status: "no-occasion", runs: 1 }],
+    operations: [{ op: "scan", readOnly: true, attempted: 0, succeeded: 0, skipped: 3 }],
+    missedFaults: [{ class: "power-loss", reason: "not-due", lacks: "", count: 1 }],
+  };
+  const run = { ...holding(1), tested, faults: [{ class: "power-loss", planned: 2, fired: 1 }] };
+  const unreached = { functions: { total: 9, uncalled: [{ name: "compact", file: "store.mjs", line: 7 }] } };
+  const [text] = read(huntOf([run], { unreached }), ".hunt-untested");
+  expect(text).toMatch(
+    /compact \(store.mjs:7\)Lower.*reads-whole.*a partitionHunt for longer.*a lost diskIf .*faultModel.*scanIf /,
+  );
+  expect(text).not.toContain("power");
+});
