@@ -75,8 +75,7 @@ export class PageRecorder {
   private async addExample(example: Attempt): Promise<void> {
     const plan = { ...example.plan, topology: this.hunt.word };
     const outcome = await this.record(plan, example.run.fingerprint, "draft");
-    const story = outcome?.recording?.story;
-    this.shown.push({ plan, story, overview: outcome && overviewOf(outcome) });
+    this.shown.push({ plan, overview: outcome && overviewOf(outcome) });
     if (outcome !== undefined) this.pack(outcome, { plan, file: undefined });
   }
 

@@ -30,7 +30,7 @@ export function HuntScreen({ report }: { readonly report: SuiteReport }) {
       {chosen === undefined ? (
         example && <RunPanel design={hunt.design} run={example} origin={example.plan} />
       ) : (
-        <div class="hunt-findings">
+        <div class="hunt-findings" data-count={found.length}>
           <ul>
             {found.map((each) => (
               <FindingCard

@@ -1,8 +1,9 @@
 import { symbolCircle, symbolTimes } from "d3";
 import { useMemo, useRef } from "preact/hooks";
 import type { StoryStep } from "../../explain/story/story.ts";
+import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { formatTime } from "../../messages/format.ts";
-import { faultName } from "../../messages/render.ts";
+import { faultName, wordFor } from "../../messages/render.ts";
 import type { PlottedOperation, RunOverview } from "../../report/hunt/shown-run.ts";
 import type { FaultKind } from "../../topologies/fault-model.ts";
 import { Shape } from "../charts/chart-parts.tsx";
@@ -53,6 +54,7 @@ export function OperationsPlot({ overview, steps, pointedStep }: Props) {
             {page.say(`hunt-plot-${outcome}`)}
           </span>
         ))}
+        {layout.laterOperations > 0 && <span>{page.say("hunt-plot-later", { count: layout.laterOperations })}</span>}
       </figcaption>
     </figure>
   );
@@ -60,6 +62,11 @@ export function OperationsPlot({ overview, steps, pointedStep }: Props) {
 
 function Dot({ outcome }: Pick<PlottedOperation, "outcome">) {
   return <Shape type={outcome === "fail" ? symbolTimes : symbolCircle} area={32} kind={`operation-${outcome}`} />;
+}
+
+/** Keeps all digits, because neighbouring ticks late in a run may differ only in the last one. */
+function formatTick(time: number): string {
+  return time < SECOND ? `${time / MILLISECOND} ms` : `${time / SECOND} s`;
 }
 
 function Axes({ layout: { left, right, axis, times, latencies } }: { readonly layout: PlotLayout }) {
@@ -77,7 +84,7 @@ function Axes({ layout: { left, right, axis, times, latencies } }: { readonly la
         <g key={time}>
           <line x1={x} x2={x} y1={axis} y2={axis + 5} />
           <text x={x} y={axis + 17} text-anchor="middle">
-            {formatTime(time)}
+            {formatTick(time)}
           </text>
         </g>
       ))}
@@ -115,13 +122,19 @@ interface PinProps {
 }
 
 /** The line of an operation's step leads to the moment of the answer, and from there back to the dot at its start. */
-function StepPin({ pin: { x, labelX, wrong, dot }, number, layout: { top, axis }, isPointed }: PinProps) {
+function StepPin({ pin: { x, labelX, wrong, dot, isNamed }, number, layout: { top, axis }, isPointed }: PinProps) {
+  const language = usePage().language.value;
   const centre = PIN_RADIUS + 1;
   const end = dot === undefined ? `V${axis}` : `V${dot.y}H${dot.x}`;
   return (
     <g class="hunt-pin" data-wrong={wrong} data-pointed={isPointed}>
       <path d={`M${labelX} ${centre + PIN_RADIUS}L${x} ${top - 2}${end}`} />
       {dot && <circle class="hunt-pin-dot" cx={dot.x} cy={dot.y} r="4.5" />}
+      {dot && isNamed && (
+        <text class="hunt-pin-name" x={dot.x} y={dot.y + 17} text-anchor="middle">
+          {wordFor("picture-op", dot.operation.name, language)}
+        </text>
+      )}
       <circle cx={labelX} cy={centre} r={PIN_RADIUS} />
       <text x={labelX} y={centre + 4} text-anchor="middle">
         {number}

@@ -1,6 +1,7 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { counted } from "../../explain/describe-problem.ts";
 import { fileReplay, seedReplay } from "../../explain/replay-command.ts";
+import { decisiveStep } from "../../explain/story/story.ts";
 import { overviewOf, type ShownRun } from "../../report/hunt/shown-run.ts";
 import { severityOfStory } from "../../report/severity.ts";
 import type { HuntFinding } from "../../report/suite-report.ts";
@@ -55,8 +56,7 @@ export function RunPanel({ design, run, origin: { scenario, seed }, finding }: P
       </header>
       {overview && <OperationsPlot overview={overview} steps={story?.steps ?? []} pointedStep={pointedStep} />}
       {!overview && opened && <RunProgress opened={opened} state={page.run.state.value} />}
-      {showsLog && <ServerLog overview={overview} />}
-      {story && !finding && <h3>{page.words(story.title)}</h3>}
+      {showsLog && <ServerLog overview={overview} moment={decisiveStep(story)?.time ?? 0} />}
       {story && <StorySteps story={story} onPoint={setPointedStep} />}
       {!story && finding?.message && <p>{page.words(finding.message)}</p>}
       <Command line={file === undefined ? seedReplay(scenario, design, seed) : fileReplay(file)} />
@@ -86,8 +86,8 @@ function useContents(run: ShownRun | undefined, opened: OpenedRun | undefined): 
   const outcome = state.is === "done" && session.opened.value === opened ? state.outcome : undefined;
   const overview = useMemo(() => run?.overview ?? (outcome && overviewOf(outcome)), [run, outcome]);
   const story = run?.story ?? outcome?.recording?.story;
-  // How one write of a safe run was protected says little about a whole hunt.
-  return { overview, story: (story?.finding ?? story?.harm) === undefined ? undefined : story };
+  // The story of a run that kept its promises would distract from the totals, so only the animation tells it.
+  return { overview, story: story?.finding === undefined ? undefined : story };
 }
 
 /** A click also opens the run, because an address cannot hold a very long plan. */

@@ -1,5 +1,6 @@
+import { useState } from "preact/hooks";
 import { legendOf, notesOf, plainMessage } from "../../explain/story/describe-story.ts";
-import type { Story } from "../../explain/story/story.ts";
+import type { StepCause, Story } from "../../explain/story/story.ts";
 import type { Message } from "../../host/text/message.ts";
 import { formatMoment } from "../../messages/format.ts";
 import { usePage } from "../shell/page.ts";
@@ -16,6 +17,8 @@ export function StorySteps({ story, onPoint }: Props) {
   const { steps, why, explained, facts = [], remedy } = story;
   const tell = (message: Message): string => page.words(plainMessage(story, message));
   const notes = [legendOf(story) ?? [], notesOf(story)].flat();
+  const [showsAll, setShowsAll] = useState(false);
+  const isShown = ({ isDecisive }: StepCause): boolean => showsAll || isDecisive === true;
   return (
     <>
       <ol class="hunt-steps" onMouseLeave={() => onPoint(undefined)}>
@@ -25,7 +28,7 @@ export function StorySteps({ story, onPoint }: Props) {
             <time>{formatMoment(time)}</time>
             <div>
               {tell(message)}
-              {causes.map((cause) => (
+              {causes.filter(isShown).map((cause) => (
                 <p key={cause.record} class="hint">
                   ← {tell(cause.message)}
                 </p>
@@ -34,6 +37,12 @@ export function StorySteps({ story, onPoint }: Props) {
           </li>
         ))}
       </ol>
+      {steps.some(({ causes = [] }) => causes.some(({ isDecisive }) => isDecisive !== true)) && (
+        <label class="hint">
+          <input type="checkbox" checked={showsAll} onChange={() => setShowsAll(!showsAll)} />{" "}
+          {page.say("hunt-page-all-messages")}
+        </label>
+      )}
       <div class="hunt-why">
         <p>
           <b>{page.say(explained ? "told-why" : "told-seen")}</b> {[why, ...facts].map(tell).join(" ")}

@@ -101,7 +101,7 @@ test.each([
 test("a hunt says to build a program again before its repair is checked", async () => {
   const out = textTerminal();
   printHunt(out, (await huntStore(UNSYNCED, 20)).outcome, true);
-  expect(out.text).toMatch(/build store.wasm again first\):\s+npx faultline run --cases[^]*keep a copy/);
+  expect(out.text).toMatch(/build store.wasm again\):\s+npx faultline run --cases[^]*keep a copy/);
   expect(out.text).not.toContain("--against HEAD");
 });
 

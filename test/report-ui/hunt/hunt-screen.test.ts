@@ -92,7 +92,7 @@ test("all that was not tested comes with its remedy, and a fault that struck is 
   const unreached = { functions: { total: 9, uncalled: [{ name: "compact", file: "store.mjs", line: 7 }] } };
   const [text] = read(huntOf([run], { unreached }), ".hunt-untested");
   expect(text).toMatch(
-    /compact \(store.mjs:7\)Lower.*reads-whole.*a partitionHunt for longer.*a lost diskIf .*faultModel.*scanIf /,
+    /compact \(store.mjs:7\)Lower.*reads-whole.*a partitionIf .*hunt for longer.*a lost diskIf .*faultModel.*scanIf /,
   );
   expect(text).not.toContain("power");
 });

@@ -38,3 +38,8 @@ test("an operation without latency, and a fault that outlasts all operations, st
   const { dots, lanes, bottom, right } = layOutPlot(overview, [], 800);
   expect([dots[1].y, lanes[0].spans[0].right]).toEqual([bottom, right]);
 });
+
+test("the plot ends soon after the story, and counts the operations that it leaves out", () => {
+  const { dots, laterOperations } = layOutPlot(overview, [{ ...stepOn("n0"), time: 10 * MILLISECOND }], 800);
+  expect([dots.length, laterOperations]).toEqual([1, 1]);
+});
