@@ -7,7 +7,7 @@ const NOTHING = new Uint8Array(0);
  * With memfs's public functions instead, a whole simulated operation takes 33% to 75% longer (`npm run bench disk`).
  */
 export class FileBytes {
-  private content = NOTHING;
+  private content: Uint8Array = NOTHING;
   private length = 0;
   /** How many bytes are in the array. The rest are zeros, so that the 64 MB that etcd reserves for a log cost nothing. */
   private stored = 0;
