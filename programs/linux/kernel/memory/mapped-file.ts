@@ -22,8 +22,8 @@ export class MappedFile {
   size: number;
   /** The number of calls of mmap whose mappings still exist. */
   users = 0;
-  /** The positions of the pages whose stores the file does not have yet. */
-  readonly dirtyPages = new Set<number>();
+  /** The pages whose stores the file does not have yet, by their positions, with what they held before. */
+  readonly dirtyPages = new Map<number, Uint8Array>();
   private readonly memory: SharedMemory;
   private readonly unloadedChunks = new Set<number>();
 
@@ -53,16 +53,35 @@ export class MappedFile {
     if (length !== TRUNCATION) this.memory.copy(this.offset + position, this.read(position, length));
   }
 
+  markDirty({ from, to }: ByteRange): void {
+    const { dirtyPages, memory, offset } = this;
+    for (let position = from; position < to; position += PAGE_BYTES)
+      if (!dirtyPages.has(position)) dirtyPages.set(position, memory.read(offset + position, PAGE_BYTES));
+  }
+
   /** Turns each run of dirty pages into one unsynced write. */
   writeStores(writer: TreeFile): void {
     for (const { from, to } of joinPages(this.dirtyPages)) {
-      const before = this.read(from, to - from);
-      if (before.length === 0) continue;
-      const after = this.memory.read(this.offset + from, before.length);
-      const changed = trimUnchanged(before, after);
-      writer.writeMapped(after.subarray(changed.from, changed.to), from + changed.from);
+      if (from >= this.size) break;
+      const bytes = this.memory.read(this.offset + from, Math.min(to, this.size) - from);
+      // A file in memory may have been written since its pages became dirty.
+      const changed = writer.isOnLocalDisk ? this.trimUnchanged(bytes, from) : { from: 0, to: bytes.length };
+      writer.writeMapped(bytes.subarray(changed.from, changed.to), from + changed.from);
     }
     this.dirtyPages.clear();
+  }
+
+  /**
+   * Leaves out the unchanged bytes at both ends of some pages, so that a story finds a value in the write that added it.
+   * A page without a change stays whole, because storing the same bytes again repairs it after a failed sync.
+   */
+  private trimUnchanged(bytes: Uint8Array, position: number): ByteRange {
+    const lastStart = pageUp(bytes.length) - PAGE_BYTES;
+    const firstPage = this.dirtyPages.get(position) as Uint8Array;
+    const lastPage = this.dirtyPages.get(position + lastStart) as Uint8Array;
+    const first = bytes.subarray(0, PAGE_BYTES).findIndex((byte, at) => byte !== firstPage[at]);
+    const last = bytes.subarray(lastStart).findLastIndex((byte, at) => byte !== lastPage[at]);
+    return { from: Math.max(0, first), to: last < 0 ? bytes.length : lastStart + last + 1 };
   }
 
   /** What was stored beyond the end of the file does not become a part of it when it grows. */
@@ -83,8 +102,8 @@ export class MappedFile {
   }
 }
 
-function joinPages(positions: ReadonlySet<number>): ByteRange[] {
-  return [...positions]
+function joinPages(positions: ReadonlyMap<number, unknown>): ByteRange[] {
+  return [...positions.keys()]
     .filter((from) => !positions.has(from - PAGE_BYTES))
     .sort((a, b) => a - b)
     .map((from) => {
@@ -92,17 +111,4 @@ function joinPages(positions: ReadonlySet<number>): ByteRange[] {
       while (positions.has(to)) to += PAGE_BYTES;
       return { from, to };
     });
-}
-
-/**
- * Leaves out the unchanged bytes at both ends of some pages, so that a story finds a value in the write that added it.
- * A page without a change stays whole, because storing the same bytes again repairs it after a failed sync.
- */
-function trimUnchanged(before: Uint8Array, after: Uint8Array): ByteRange {
-  const lastPage = pageUp(after.length) - PAGE_BYTES;
-  let from = 0;
-  let to = after.length;
-  while (from < PAGE_BYTES && before[from] === after[from]) from++;
-  while (to > lastPage && before[to - 1] === after[to - 1]) to--;
-  return { from: from === PAGE_BYTES ? 0 : from, to: to === lastPage ? after.length : to };
 }

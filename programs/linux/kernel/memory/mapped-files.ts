@@ -68,7 +68,7 @@ export class MappedFiles implements TurnListener {
     }
     guest.countWritten(to - from);
     this.writers.set(mapped, writer);
-    for (let position = from; position < to; position += PAGE_BYTES) mapped.dirtyPages.add(position);
+    mapped.markDirty({ from, to });
     return true;
   }
 
