@@ -25,6 +25,7 @@ import {
 } from "./failures.js";
 import { checkLockUpgrade, checkPermissions, checkRealExecutable } from "./files.js";
 import { checkOwnAbort, checkRedisCrashes, checkThreeBugs } from "./findings.js";
+import { checkMappedLog } from "./mappings.js";
 import { checkNativeUpgrade, checkProxy } from "./mixed.js";
 import { Project } from "./project.js";
 import { checkCase, checkRace, checkRepeats, checkWithoutHome } from "./repeats.js";
@@ -97,6 +98,7 @@ const SECOND_TIER = {
   },
   "repeats-full": () => checkRepeats(project, otherNodes()),
   syscalls: () => checkCallLog(project),
+  mappings: () => checkMappedLog(project),
   race: () => checkRace(project),
   mixed() {
     checkProxy(project);

@@ -1,7 +1,8 @@
-// A store that copies its records into a mapping of a sparse file. The variable SYNC says how it syncs them: "range" is
-// right, whereas "async" and "first-page" lose writes.
+// A store that copies its records into a mapping of a sparse file. The macro SYNC says how it syncs them: RECORD is
+// right, whereas ASYNC and FIRST_PAGE lose writes.
 #include "../../../bench/stores/store.h"
 
+enum { RECORD, ASYNC, FIRST_PAGE };
 #define LOG_BYTES (2L << 30)
 
 static char *map_log(int fd) {
@@ -13,11 +14,10 @@ static char *map_log(int fd) {
 static char *mapped_log;
 
 static void store_append(struct buffer record) {
-  const char *how = getenv("SYNC");
   off_t start = log_end - log_end % BLOCK;
   memcpy(mapped_log + log_end, record.data, record.size);
-  if (strcmp(how, "first-page") == 0) MUST(msync(mapped_log, BLOCK, MS_SYNC));
-  else MUST(msync(mapped_log + start, log_end - start + record.size, strcmp(how, "async") == 0 ? MS_ASYNC : MS_SYNC));
+  if (SYNC == FIRST_PAGE) MUST(msync(mapped_log, BLOCK, MS_SYNC));
+  else MUST(msync(mapped_log + start, log_end - start + record.size, SYNC == ASYNC ? MS_ASYNC : MS_SYNC));
 }
 
 static void store_compact(void) {
