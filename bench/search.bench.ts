@@ -6,7 +6,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readOptions, refuse } from "./options.ts";
-import { listCoveragePoints } from "./search/coverage.ts";
+import { listCoveragePoints } from "../hunt/coverage-points.ts";
+import { isOwnDesign } from "../topologies/family.ts";
 import type { SearchResult } from "./search/searcher.ts";
 import { startSearcher, type Searcher } from "./search/start-searcher.ts";
 import { CORRECT, FLAWED, type Target } from "./search/targets.ts";
@@ -41,8 +42,8 @@ function describeResult({ runs, ended }: SearchResult): string {
 }
 
 function printCoverage(design: string, { marks }: SearchResult): void {
+  if (isOwnDesign(design)) return;
   const points = listCoveragePoints(design);
-  if (points.length === 0) return;
   const missed = points.filter((name) => !marks.includes(name));
   console.log(
     `    ${points.length - missed.length} of ${points.length} coverage points; missed: ${missed.join(" ") || "none"}`,

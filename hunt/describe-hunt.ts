@@ -22,6 +22,7 @@ import { wordsOf } from "../terminal/usage-error.ts";
 import { listAdvice, repeatCommand } from "./advice.ts";
 import { printAssertions } from "./describe-assertions.ts";
 import { printKnown, printNewFindings, printNothingNew } from "./describe-known.ts";
+import { printUnreached } from "./describe-unreached.ts";
 import type { FoundCase, HuntOutcome, NewFinding } from "./hunt-design.ts";
 
 /** The output of a hunt with one finding fits a window of this many lines. */
@@ -47,6 +48,7 @@ export function resultOfHunt(outcome: HuntOutcome): HuntResult {
     known,
     knownRuns,
     ...(builds && { builds }),
+    ...(outcome.unreached && { unreached: outcome.unreached }),
     ...(assertions && { unmetAssertions: listUnmetAssertions(assertions) }),
   };
 }
@@ -131,7 +133,7 @@ function printFailed(out: Terminal, attempt: Attempt): void {
   printWrapped(out, `! ${out.render(describeFailure(attempt))}`, "  ", out.red);
 }
 
-/** Prints the verdict of a hunt without a finding. Without `verbose`, that takes at most five lines, apart from assertions and untested runs. */
+/** Prints the verdict of a hunt without a finding. Without `verbose`, that takes at most five lines, apart from assertions, unreached code and untested runs. */
 function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): void {
   const { entries, counts, untried, problems, verdict, interrupted } = outcome;
   const tally = new DataTally();
@@ -153,6 +155,7 @@ function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): v
       ...outcome.untestedActions.map((name) => out.say("untested-action", { name })),
       ...listUntested(counts, out.language, unused),
     ]);
+    printUnreached(out, outcome.unreached ?? {}, verbose);
     if (verdict === "nothing-new") return printNothingNew(out, outcome);
     // Only a design whose data came to no harm at all gets the tick.
     const state = outcome.allowedHarms.length === 0 ? "safe" : "allowed";

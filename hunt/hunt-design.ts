@@ -26,6 +26,8 @@ import { identityOf, isSameFinding, type FindingIdentity } from "../runs/judge/f
 import type { HuntResult } from "./hunt-result.ts";
 import type { KnownCase } from "./known-cases.ts";
 import { KnownFindings } from "./known-findings.ts";
+import { findUnreached } from "./unreached-code.ts";
+import type { CoveredFunction } from "../loading/function-coverage.ts";
 import { warnings } from "../host/warnings.ts";
 import type { DesignSurvey } from "../scenarios/design-survey.ts";
 import { isNeverCleanedUp } from "../scenarios/storage-faults/survey.ts";
@@ -43,6 +45,8 @@ export interface HuntRequest {
   readonly known?: readonly KnownCase[] | undefined;
   readonly workers: number;
   readonly run: PlanRunner;
+  /** Returns the user's functions as each thread has seen them. It is called when all runs have ended. */
+  readonly listFunctions?: () => Promise<readonly CoveredFunction[]>;
   readonly interrupted?: AbortSignal;
   readonly onCounted?: (attempt: Attempt) => void;
   /** Called when a finding about progress has been saved, and the search goes on for a worse one. */
@@ -72,7 +76,8 @@ export interface NewFinding extends FoundCase {
   readonly summary: SuiteReportEntry | undefined;
 }
 
-export interface HuntOutcome extends SearchSummary, Pick<HuntResult, "known" | "knownRuns" | "untestedActions"> {
+export interface HuntOutcome
+  extends SearchSummary, Pick<HuntResult, "known" | "knownRuns" | "untestedActions" | "unreached"> {
   readonly request: HuntRequest;
   readonly verdict: "nothing-found" | "nothing-new" | "found" | "undecided" | "failed";
   readonly interrupted: boolean;
@@ -104,6 +109,7 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   const withoutNew = knownRuns > 0 ? "nothing-new" : "nothing-found";
   const withoutCases = interrupted || summary.problems.length > 0 ? "undecided" : withoutNew;
   const verdict = failed !== undefined ? "failed" : found.length > 0 ? "found" : withoutCases;
+  const hasPassed = verdict === withoutNew;
   return {
     ...summary,
     request,
@@ -117,6 +123,7 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
     untestedActions: request.design.actions
       .map(({ name }) => name)
       .filter((name) => !search.performedActions.has(name)),
+    unreached: hasPassed ? findUnreached(request.design, summary.entries, await request.listFunctions?.()) : undefined,
     suggestedInvariants: verdict === "nothing-found" ? (schedule?.fittingInvariants ?? []) : [],
     attempt,
     stalled: search.stalled?.number === attempt?.number ? undefined : search.stalled,

@@ -3,6 +3,23 @@ import type { Harm, UntestedReason } from "../runs/judge/data-outcome.ts";
 import type { FindingKind } from "../runs/scenario.ts";
 import type { UnmetAssertion } from "../report/hunt/unmet-assertions.ts";
 
+/** A function of the user that no run has called. */
+export interface UncalledFunction {
+  /** "" for an anonymous function. */
+  readonly name: string;
+  /** The path from the working directory. */
+  readonly file: string;
+  readonly line: number;
+}
+
+/** The code that no run of a hunt has reached. */
+export interface UnreachedCode {
+  /** For a model or a server in JavaScript or TypeScript. Only the command line measures this. */
+  readonly functions?: { readonly total: number; readonly uncalled: readonly UncalledFunction[] };
+  /** The coverage points of a built-in design. */
+  readonly points?: { readonly total: number; readonly unreached: readonly string[] };
+}
+
 /** What a hunt has tested: its runs and scenarios, and the allowed harms that it found. */
 export interface HuntResult {
   readonly seed: number;
@@ -35,6 +52,8 @@ export interface HuntResult {
   readonly knownRuns: number;
   /** The upgrades and rollbacks that took place. Present only for a server with `upgradeFrom`. */
   readonly builds?: UpgradeCount;
+  /** Present only if the hunt has passed, and has measured what it reached. */
+  readonly unreached?: UnreachedCode | undefined;
   /** Present only if a server has reported any assertion. */
   readonly unmetAssertions?: readonly UnmetAssertion[];
 }

@@ -2,15 +2,24 @@
  * Reads what JavaScript hides from a program: where a function stands, the variables that it closes over, and private
  * fields. It asks V8's inspector on this thread, which opens no port and answers at once.
  */
-import type { Debugger, Runtime, Session } from "node:inspector";
-import { SourceMap, type SourceMapPayload, type SourceMapping } from "node:module";
+import type { Debugger, Profiler, Runtime, Session } from "node:inspector";
+import type { SourceMapping } from "node:module";
 import { runInThisContext } from "node:vm";
 import { pathOfScript } from "./code-owner.ts";
+import { readSourceMap } from "./source-map.ts";
 
 export interface CodePlace {
   readonly path: string;
   readonly line: number;
   readonly column: number;
+}
+
+export interface CompiledScript {
+  readonly scriptId: string;
+  readonly path: string;
+  readonly source: string;
+  /** "" if it has none. */
+  readonly sourceMapURL: string;
 }
 
 /** The inspector takes only source text, so values pass through an object that this expression reaches. */
@@ -68,10 +77,10 @@ class ThreadInspector {
     if (location === undefined) return undefined;
     const { scriptId, lineNumber, columnNumber = 0 } = location;
     const path = this.pathOf(location);
-    const [, encoded] = /^data:.*?base64,(.*)/.exec(this.scripts.get(scriptId)?.sourceMapURL ?? "") ?? [];
-    const map = encoded === undefined ? undefined : (JSON.parse(atob(encoded)) as SourceMapPayload);
+    const mapUrl = this.scripts.get(scriptId)?.sourceMapURL ?? "";
+    const map = mapUrl.startsWith("data:") ? readSourceMap(path, mapUrl) : undefined;
     const entry: Partial<SourceMapping> =
-      map?.sources.length === 1 ? new SourceMap(map).findEntry(lineNumber, columnNumber) : {};
+      map?.payload.sources.length === 1 ? map.findEntry(lineNumber, columnNumber) : {};
     const { originalLine = lineNumber, originalColumn = columnNumber } = entry;
     return { path, line: originalLine + 1, column: originalColumn + 1 };
   }
@@ -98,7 +107,36 @@ class ThreadInspector {
     };
   }
 
-  /** A running debugger makes each `await` several times as slow. But V8 drops its counts of coverage when it stops. */
+  /** Makes V8 note which functions are called. Exact counts would turn its optimizing compiler off. */
+  startCoverage(): void {
+    this.post("Profiler.enable");
+    this.post("Profiler.startPreciseCoverage", { callCount: false, detailed: false });
+  }
+
+  /** Returns the functions that were first called since the last time, and the functions directly inside them. */
+  takeCoverage(): Profiler.ScriptCoverage[] {
+    return (this.post("Profiler.takePreciseCoverage") as Profiler.TakePreciseCoverageReturnType).result;
+  }
+
+  stopCoverage(): void {
+    this.post("Profiler.disable");
+  }
+
+  /** Returns scripts as V8 has got them, which is after any compiler. */
+  readScripts(scriptIds: readonly string[]): CompiledScript[] {
+    this.post("Debugger.enable");
+    try {
+      return scriptIds.map((scriptId) => {
+        const { url = "", sourceMapURL = "" } = this.scripts.get(scriptId) ?? {};
+        const answer = this.post("Debugger.getScriptSource", { scriptId }) as Debugger.GetScriptSourceReturnType;
+        return { scriptId, path: pathOfScript(url), source: answer.scriptSource, sourceMapURL };
+      });
+    } finally {
+      this.stopDebugger();
+    }
+  }
+
+  /** A running debugger makes each `await` several times as slow. But V8 drops its counts of blocks when it stops. */
   private stopDebugger(): void {
     if (this.mailbox.receive === undefined && !isCoverageMeasured()) this.post("Debugger.disable");
   }
@@ -130,7 +168,8 @@ class ThreadInspector {
   }
 }
 
-function isCoverageMeasured(): boolean {
+/** Whether a coverage tool of the user is at work. */
+export function isCoverageMeasured(): boolean {
   const vitest = Reflect.get(globalThis, "__vitest_worker__") as
     | { readonly config?: { readonly coverage?: { readonly enabled?: boolean } } }
     | undefined;

@@ -53,10 +53,16 @@ export function printTestedSummary(out: Terminal, counts: TestedCounts): void {
  * Prints a message with as many of the `names` as fit into a line, and nothing if there are none. The line has the
  * default width, so that what is said does not depend on the user's window.
  */
-export function printShortList(out: Terminal, id: MessageId, names: readonly string[], paint: Paint = out.dim): void {
+export function printShortList(
+  out: Terminal,
+  id: MessageId,
+  names: readonly string[],
+  paint: Paint = out.dim,
+  params: Readonly<Record<string, number>> = {},
+): void {
   if (names.length === 0) return;
   const format = (count: number): string =>
-    `  ${out.say(id, { names: out.list(count < names.length ? [...names.slice(0, count), "…"] : names) })}`;
+    `  ${out.say(id, { ...params, names: out.list(count < names.length ? [...names.slice(0, count), "…"] : names) })}`;
   let count = names.length;
   while (count > 1 && displayWidth(format(count)) > DEFAULT_WIDTH) count--;
   printWrapped(out, format(count), "    ", paint);

@@ -11,9 +11,20 @@ import { TUNED_STORAGE_FLAWS, UNSEEN_STORAGE_FLAWS } from "../flaws/storage-flaw
 import { plantFlaw } from "../protocols/plant-flaw.ts";
 import type { Protocol, ProtocolFlaw } from "../protocols/protocol.ts";
 import { PROTOCOLS } from "../protocols/protocols.ts";
-import { BUILT_IN_DESIGNS } from "./coverage.ts";
 import type { SearchJob } from "./searcher.ts";
 import type { SourceChange } from "./start-searcher.ts";
+
+/** The main modes of each design. */
+const BUILT_IN_DESIGNS = [
+  "shared-disk:careful",
+  "wal-stream:semi",
+  // Only an asynchronous primary applies changes that it may have to undo.
+  "wal-stream:async",
+  "raft:read-index",
+  "sharded:read-index",
+  "object-store:writer",
+  "object-store:backup",
+];
 
 export interface Target {
   readonly name: string;
@@ -70,7 +81,7 @@ export const FLAWED: readonly Target[] = [
 ];
 
 export const CORRECT: readonly Target[] = [
-  ...[...BUILT_IN_DESIGNS.keys()].map((design) => ({ name: `designs/${design}`, prepare: () => ({ design }) })),
+  ...BUILT_IN_DESIGNS.map((design) => ({ name: `designs/${design}`, prepare: () => ({ design }) })),
   ...PROTOCOLS.map((protocol) => ({
     name: `${protocol.name}/correct`,
     prepare: (folder: string) => ({ design: writeProtocol(folder, protocol) }),

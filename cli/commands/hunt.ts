@@ -8,7 +8,9 @@ import { huntDesign, type HuntOutcome, type HuntRequest } from "../../hunt/hunt-
 import { readKnownCases } from "../../hunt/known-cases.ts";
 import { PageRecorder } from "../../hunt/page-recorder.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { isSlowProgram } from "../../runs/program-run.ts";
+import { FunctionCoverage } from "../../loading/function-coverage.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
+import { builtFileOf, isSlowProgram } from "../../runs/program-run.ts";
 import { numberOfWorkers, wholeNumber } from "../../terminal/arguments.ts";
 import { DESIGN_ARGUMENT, REPORTER_OPTIONS, WORKERS_OPTION, type Arguments } from "../../terminal/syntax.ts";
 import { highlighted, printWrapped, type Terminal } from "../../terminal/terminal.ts";
@@ -26,7 +28,7 @@ import { formatLimit, parseSeconds } from "../shell/duration.ts";
 import { exitCodeOf } from "../shell/exit-code.ts";
 import { ProgressLine, roughly } from "../shell/progress.ts";
 import { printHeading } from "../shell/rows.ts";
-import { withWatchedRunner } from "../workers/watched-runner.ts";
+import { withCoveredRunner } from "../workers/covered-runner.ts";
 
 const SEARCH_SECONDS = 120;
 const SHRINKING = { runs: 500, seconds: 20 };
@@ -72,7 +74,11 @@ export const hunt = defineCommand({
     const { json = false } = parsed.values;
     const context = json ? { ...given, out: given.err } : given;
     const { out } = context;
+    // V8 misses calls of a function that it has compiled before the measurement, so that begins before the design is loaded.
+    const coverage = [...parsed.words, ...parsed.lists.design].some(isOwnDesign) ? FunctionCoverage.start() : undefined;
     const settings = await readSettings(parsed, given.err);
+    const isMeasured = isOwnDesign(settings.word) && builtFileOf(settings.design) === undefined;
+    if (!isMeasured) coverage?.stop();
     const { word, seed, workers, search } = settings;
     const reporters = parsed.lists.reporter.length === 0 ? undefined : new ReporterSet(parsed.lists.reporter, out);
     reporters?.begin({ name: "hunt", details: [word] });
@@ -94,9 +100,10 @@ export const hunt = defineCommand({
       wantsPage || reporters?.has("html") === true
         ? new PageRecorder({ ...settings, interrupted: context.interrupted })
         : undefined;
-    const outcome = await withWatchedRunner(context.interrupted, (run) =>
-      huntWithProgress({ ...settings, run }, recorder, context),
+    const outcome = await withCoveredRunner(context.interrupted, isMeasured ? coverage : undefined, (runner) =>
+      huntWithProgress({ ...settings, ...runner }, recorder, context),
     );
+    coverage?.stop();
     if (json) given.out.write(`${huntJson(outcome, given.namedLanguage ?? "en")}\n`);
     else printHunt(out, outcome, parsed.values.verbose);
     const report = huntReport(outcome, startedAt);

@@ -1,5 +1,6 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { nameThisThread } from "../../host/nodejs/processor-time.ts";
+import { FunctionCoverage } from "../../loading/function-coverage.ts";
 import { Heartbeat, type FromWorker, type SeedJob, type SeedResult, type ToWorker } from "./worker-messages.ts";
 
 /** Callbacks by which the watchdog follows the progress of a seed. */
@@ -34,11 +35,15 @@ export function serveSeeds(run: RunSeed): void {
       heartbeat[Heartbeat.RUNNING] = 0;
     },
   };
+  let coverage: FunctionCoverage | undefined;
   port.on("message", ({ job }: ToWorker) => {
+    if (job === "read-coverage") return send({ type: "result", result: coverage?.read() });
+    if (job.measuresCoverage === true) coverage ??= FunctionCoverage.start();
     // Start the watchdog now: a user's scenario may loop forever while it draws the plan.
     watched.onEvent(0);
     run(job, watched).then(
       (result) => {
+        coverage?.noteRun();
         send({ type: "result", result });
       },
       (error: unknown) => {

@@ -90,7 +90,12 @@ export class WatchedThread<Job, Result, Note extends { readonly type: string }> 
    *
    * @param maxSeconds the processor time for the whole job, with or without progress
    */
-  async run(job: Job, maxSeconds = Infinity): Promise<ThreadOutcome<Result>> {
+  run(job: Job, maxSeconds = Infinity): Promise<ThreadOutcome<Result>> {
+    return this.request(job, maxSeconds) as Promise<ThreadOutcome<Result>>;
+  }
+
+  /** Like {@link run}, for any job that the thread's program knows. */
+  protected async request(job: unknown, maxSeconds = Infinity): Promise<ThreadOutcome<unknown>> {
     if (this.ended !== undefined) return this.ended;
     const { timeout, heartbeat = () => this.messages } = this.options;
     const read = (): ProcessorUsage => readUsage(this.thread);

@@ -1,4 +1,5 @@
 import type { Warning } from "../../host/warnings.ts";
+import type { ThreadCoverage } from "../../loading/function-coverage.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunFailure } from "../../runs/simulate-plan.ts";
 import type { OperationTrace } from "../../scenarios/traces/trace-table.ts";
@@ -19,6 +20,8 @@ export interface SeedJob {
   readonly unmeasured?: boolean;
   /** List the kinds of messages that were sent and held. */
   readonly countsMessages?: boolean;
+  /** Note which functions are called. If any job of a thread asks for that, its first one must. */
+  readonly measuresCoverage?: boolean;
   /** Stop after this many events: a measurement's budget, or the place where an earlier run hung. */
   readonly maxEvents?: number;
   /** End the thread when it has spent this much processor time on the job. */
@@ -57,7 +60,7 @@ export const Heartbeat = {
 } as const;
 
 export interface ToWorker {
-  readonly job: SeedJob;
+  readonly job: SeedJob | "read-coverage";
 }
 
 export interface WorkerNote {
@@ -65,4 +68,4 @@ export interface WorkerNote {
   readonly warning: Warning;
 }
 
-export type FromWorker = FromThread<SeedResult, WorkerNote>;
+export type FromWorker = FromThread<SeedResult | ThreadCoverage | undefined, WorkerNote>;

@@ -13,9 +13,11 @@ import { HELPERS, TYPESCRIPT_HELPERS } from "./decorator-helpers.ts";
 import { withOwnImport, IMPORT } from "./dynamic-import.ts";
 import { HELPER, transformModule, type ModuleShape } from "./es-transform.ts";
 import { oncePerFile } from "./file-cache.ts";
+import { END_OF_PREAMBLE } from "./generated-code.ts";
 import { HAS_IMPORT_ASSERTIONS } from "./node-features.ts";
 import { parseModule } from "./parse-module.ts";
 import { DATA_URL, TYPESCRIPT } from "./resolve.ts";
+import { formatMapComment } from "./source-maps.ts";
 import { compileTypeScript } from "./typescript.ts";
 import { wasmModule, WASM_MODULE } from "./wasm.ts";
 
@@ -143,7 +145,7 @@ function literalOf(text: string): string {
 
 function commonJs(file: string, source: string): CommonJs {
   const compile = (text: string): Wrapper =>
-    wrap(file, `return (function (${COMMON_JS.join(", ")}) {${text}\n})`, [IMPORT]);
+    wrap(file, `return (function (${COMMON_JS.join(", ")}) {${END_OF_PREAMBLE}${text}\n})`, [IMPORT]);
   const wrapper = compile(source);
   const changed = withOwnImport(file === UNDICI ? source : withGuardedCatches(file, source), compile);
   return { format: "commonjs", wrapper: changed === source ? wrapper : compile(changed) };
@@ -162,7 +164,8 @@ function wrap(filename: string, code: string, outer: readonly string[]): Wrapper
   try {
     const names = [...GLOBALS, ...outer];
     if (!TYPESCRIPT.test(filename)) return compileFunction(code, names, { filename }) as Wrapper;
-    return (compileFunction(code, [HELPERS, ...names], { filename }) as Wrapper).bind(undefined, TYPESCRIPT_HELPERS);
+    const mapped = code + formatMapComment(filename);
+    return (compileFunction(mapped, [HELPERS, ...names], { filename }) as Wrapper).bind(undefined, TYPESCRIPT_HELPERS);
   } catch (error) {
     // Node names the place in the first line of the stack only, which a failure does not show.
     if (error instanceof SyntaxError) error.message += ` (${error.stack?.split("\n", 1)[0] ?? filename})`;

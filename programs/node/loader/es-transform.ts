@@ -7,6 +7,7 @@
  * after the other, so that nothing is linked before it runs, and `require()` could not load an ES module.
  */
 import { IMPORT } from "./dynamic-import.ts";
+import { DEFAULT, END_OF_PREAMBLE } from "./generated-code.ts";
 import type { Attributes } from "./import-rules.ts";
 import { declaredBy, declaredFor } from "./scopes.ts";
 import { Edits, forEachChild, type Syntax } from "./syntax.ts";
@@ -14,7 +15,6 @@ import { UnsupportedFileError } from "./toolkit.ts";
 
 /** The parameter through which the body reaches its module; see `ModuleHelper`. */
 export const HELPER = "$fl";
-const DEFAULT = "$fl_default";
 
 /** Reads the default export. If it is read too early, V8's own error would name our variable instead of "default". */
 const READ_DEFAULT = `{ try { return ${DEFAULT}; } catch { throw new ReferenceError("Cannot access 'default' before initialization"); } }`;
@@ -59,7 +59,8 @@ export function transformModule(
   const head = `${imports.join("")}${rewriter.naming}${HELPER}.export([${getters.join()}]); yield;`;
   // What `eval` runs is not rewritten, and so sees only the variables.
   const values = rewriter.usesEval ? names.map((name) => `try { ${name} = ${bindingOf(name)}.value; } catch {}`) : [];
-  return { body: `const ${IMPORT} = ${HELPER}.import;${head}${values.join("")}${rewriter.edits.result()}`, shape };
+  const preamble = `const ${IMPORT} = ${HELPER}.import;${head}${values.join("")}${END_OF_PREAMBLE}`;
+  return { body: preamble + rewriter.edits.result(), shape };
 }
 
 /** Returns the variable that holds the `Binding` of an imported name. */

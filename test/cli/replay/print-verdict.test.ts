@@ -56,7 +56,7 @@ test("an allowed loss is a lower bound, and is not followed by 'durable' or 'hol
 test("a hunt without a finding has five lines at most, and its lists on request", { tags: ["slow"] }, async () => {
   const hunt = "hunt shared-disk --seed 1 --runs 2 --workers 1";
   const [, verdict] = (await answer(hunt)).out.split("\n\n");
-  expect(verdict).toMatch(/Tested: .*\n.*Not tested: .*a lost disk.*\n.*Nothing found in 2 runs/);
+  expect(verdict).toMatch(/Tested: .*\n.*Not tested: .*a lost disk.*\n.*Never reached, .*\n.*Nothing found in 2 runs/);
   expect(verdict.split("\n").slice(5)).toEqual([]);
   expect((await answer(`${hunt} --verbose`)).out).toMatch(/judged: durable[^]*Not tried/);
 });

@@ -1,0 +1,70 @@
+// @module-tag slow
+import { basename } from "node:path";
+import { beforeAll, expect, test, vi } from "vitest";
+import type { UnreachedCode } from "../../hunt/hunt-result.ts";
+import { isCoverageMeasured } from "../../loading/inspector.ts";
+import { bundled, faultline } from "../cli/support/faultline.ts";
+import { folderWith } from "../programs/node/support/programs.ts";
+
+const SERVER = {
+  "design.mjs": `import { serverDesign } from "faultline/server";
+    import { pathOf } from "./shared.mjs";
+    export default serverDesign(new URL("./store.ts", import.meta.url), {
+      nodes: 1, port: 80, disk: "none",
+      read: async ({ key }, { http }) => ({ ok: true, value: (await http("GET", pathOf(key))).text || null }),
+      write: async ({ key, value }, { http }) => (await http("PUT", pathOf(key), value)) && { ok: true },
+    });`,
+  "shared.mjs": `export const pathOf = (key) => "/" + key;
+    export function keyOf(path) { return path.slice(1); }
+    export default function () {}`,
+  "store.ts": `import { createServer } from "node:http";
+    import { text } from "node:stream/consumers";
+    import { keyOf } from "./shared.mjs";
+    import "./node_modules/other/index.cjs";
+    interface Snapshot {
+      pairs: [string, string][];
+    }
+    export const data = new Map<string, string>();
+    export function installSnapshot(
+      snapshot: Snapshot,
+    ) {
+      snapshot.pairs.forEach((pair) => data.set(...pair));
+    }
+    createServer(async (request, response) => {
+      if (request.method === "PUT") data.set(keyOf(request.url), await text(request));
+      response.end(data.get(keyOf(request.url)));
+    }).listen(80);`,
+  "node_modules/other/index.cjs": "exports.unused = function () {};",
+};
+
+beforeAll(bundled, 120_000);
+
+async function hunt(design: string): Promise<{ unreached?: UnreachedCode }> {
+  const { code, out, err } = await faultline(`hunt ${design} --seed 1 --runs 4 --workers 2 --json`);
+  expect(code, err).toBe(0);
+  return JSON.parse(out);
+}
+
+// While this project measures its own coverage, a hunt lists no functions.
+test.skipIf(isCoverageMeasured())(
+  "a pass names the functions that neither the server nor its adapter has called, at their written lines",
+  async () => {
+    const design = `${folderWith(SERVER)}/design.mjs`;
+    const { unreached, ...rest } = await hunt(design);
+    expect(unreached.functions.uncalled.map(({ name, file, line }) => `${name} ${basename(file)}:${line}`)).toEqual([
+      "default shared.mjs:3",
+      "installSnapshot store.ts:9",
+    ]);
+    expect(unreached.functions.total).toBe(7);
+
+    // The user's own coverage tool turns the list off, and nothing else changes.
+    vi.stubEnv("NODE_V8_COVERAGE", folderWith({}));
+    expect(await hunt(design).finally(vi.unstubAllEnvs)).toEqual(rest);
+  },
+);
+
+test("a pass of a built-in design names the coverage points that it has not reached", async () => {
+  const { points } = (await hunt("raft")).unreached;
+  expect(points.unreached.length).toBeGreaterThan(0);
+  expect(points.unreached.length).toBeLessThan(points.total);
+});
