@@ -45,8 +45,9 @@ export class InvariantTrial implements StepInvariant {
 }
 
 /** Returns a trial of each ready-made invariant that a design lacks. Only users' designs define `failover`. */
-export function trialsFor({ failover, invariants }: Topology): InvariantTrial[] {
-  if (failover === undefined) return [];
+export function trialsFor({ failover, invariants, wasiProgram }: Topology): InvariantTrial[] {
+  // The design of a program has no option for invariants.
+  if (failover === undefined || wasiProgram !== undefined) return [];
   return Object.entries(READY_MADE)
     .filter(([, { name }]) => !invariants.some((own) => own.name === name))
     .map(([exported, invariant]) => new InvariantTrial(exported, invariant));
