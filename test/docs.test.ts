@@ -97,7 +97,7 @@ describe.each(HAND_WRITTEN)("the examples of %s", (page) => {
 
   test("belong to a job of the gate that follows pages", () => {
     const jobs = projectsOf(read(page)).map(({ job }) => job);
-    expect(jobs.filter((job) => !["package", "wasi", "linux"].includes(job))).toEqual([]);
+    expect(jobs.filter((job) => !["package", "wasi", "linux", "linux-full"].includes(job))).toEqual([]);
   });
 
   test("quote their files truly", () => {

@@ -13,6 +13,7 @@ type BuildDesign = (folder: string) => string;
 const CLANG = "clang --target=wasm32-wasi --sysroot=/usr -O2 -o store.wasm store.c";
 const RUSTC = "rustc --edition 2021 -O --target wasm32-wasip1 store.rs";
 const GO = "GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -o store.wasm";
+const JAVAC = "javac -d classes Store.java && jar cfe store.jar Store -C classes .";
 const FAULTLINE = `node ${JSON.stringify(resolve("cli/faultline.js"))}`;
 const GO_TEMPLATE = "cli/project/templates/go";
 
@@ -45,6 +46,13 @@ export const CORRECT_DESIGNS: Readonly<Record<string, BuildDesign>> = {
     compile(folder, `${FAULTLINE} init --template rust-server && cargo build --release --quiet`);
     return "./design.mjs";
   },
+  "python-server-template": () => resolve("cli/project/templates/python-server/design.mjs"),
+  "java-server-template": (folder) => {
+    execSync(`${FAULTLINE} init --template java-server && ${JAVAC}`, { cwd: folder });
+    return "./design.mjs";
+  },
+  "zookeeper-alone": () => resolve("examples/zookeeper/alone.mjs"),
+  "zookeeper-ensemble": () => resolve("examples/zookeeper/ensemble.mjs"),
   "go-etcd-raft": (folder) => {
     cpSync(GO_TEMPLATE, folder, { recursive: true });
     cpSync("examples/etcd-raft", join(folder, "etcd-raft"), { recursive: true });

@@ -29,6 +29,7 @@ import { checkMappedLog } from "./mappings.js";
 import { checkNativeUpgrade, checkProxy } from "./mixed.js";
 import { Project } from "./project.js";
 import { checkCase, checkRace, checkRepeats, checkWithoutHome } from "./repeats.js";
+import { checkJava, checkNativeGo, checkPython, checkPythonForMaelstrom } from "./runtimes.js";
 import { checkLifetime, checkSeal } from "./sealing.js";
 import { checkRedisUpgrades } from "./upgrades.js";
 
@@ -50,10 +51,13 @@ function compareWithShimOf(compiler, linking) {
   compareCalls(project, `${compiler} ${linking}`, { PATH: bin + delimiter + process.env["PATH"], XDG_CACHE_HOME: bin });
 }
 
+/** @param {string} job */
+async function followGuides(job) {
+  for (const guide of listGuides(job)) await followGuide(guide, join(folder, job, guide.page), archive);
+}
+
 const FIRST_TIER = {
-  async guide() {
-    for (const guide of listGuides("linux")) await followGuide(guide, join(folder, guide.page), archive);
-  },
+  guide: () => followGuides("linux"),
   calls() {
     compareWithShimOf("gcc", "-pie");
     compareWithShimOf("clang", "-static");
@@ -70,6 +74,7 @@ const FIRST_TIER = {
     checkAssertions(project);
   },
   repeats: () => checkRepeats(project, otherNodes().slice(-1)),
+  maelstrom: () => checkPythonForMaelstrom(project),
   case: () => checkCase(project),
 };
 
@@ -79,6 +84,11 @@ const SECOND_TIER = {
   plugins: () => checkPlugins(project),
   postgresql: () => checkPostgres(project),
   beanstalkd: () => followSteps("examples/beanstalkd/README.md", project.folder),
+  zookeeper: () => followSteps("examples/zookeeper/README.md", project.folder),
+  "guide-full": () => followGuides("linux-full"),
+  python: () => checkPython(project),
+  java: () => checkJava(project),
+  go: () => checkNativeGo(project),
   musl() {
     for (const linking of ["-pie", "-static"]) compareCalls(project, `musl-gcc ${linking}`);
     checkRealExecutable(project);

@@ -1,0 +1,3 @@
+import { createDesign } from "./zookeeper.mjs";
+
+export default createDesign(1);

@@ -1,0 +1,49 @@
+import { serverDesign } from "faultline/server";
+import { requests } from "./protocol.mjs";
+
+// The manifest of the first jar names the libraries. The second prints the log.
+const CLASS_PATH = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar";
+const MAIN = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
+
+const SETTINGS = [
+  "dataDir=/data",
+  "clientPort=2181",
+  "tickTime=500",
+  "initLimit=10",
+  "syncLimit=4",
+  "maxClientCnxns=0",
+  "admin.enableServer=false",
+  "metricsProvider.className=org.apache.zookeeper.metrics.impl.NullMetricsProvider",
+  // A run writes little, so only small limits let it grow a log file, and take a snapshot.
+  "preAllocSize=16",
+  "snapCount=100",
+  // ZooKeeper does not sync its first snapshot; see README.md.
+  "snapshot.trust.empty=true",
+];
+
+// These only save time. Without the last two, ZooKeeper logs a stack for each client that leaves, and its session's end.
+const JAVA_OPTIONS = [
+  "-Xverify:none",
+  "-Dorg.slf4j.simpleLogger.log.org.apache.zookeeper.server.NIOServerCnxn=error",
+  "-Dorg.slf4j.simpleLogger.log.org.apache.zookeeper.server.ZooKeeperServer=warn",
+];
+
+function listPeers(ids) {
+  return ids.length === 1 ? [] : ids.map((id, index) => `server.${index + 1}=${id}:2888:3888`);
+}
+
+export function createDesign(nodes, moreSettings = []) {
+  return serverDesign("java", {
+    nodes,
+    port: 2181,
+    gracefulStop: true,
+    fileSystem: "ext4",
+    args: [...JAVA_OPTIONS, "-cp", CLASS_PATH, MAIN, "/etc/zoo.cfg"],
+    files: ({ index, ids }) => ({
+      "/etc/zoo.cfg": [...SETTINGS, ...listPeers(ids), ...moreSettings].join("\n"),
+      myid: `${index + 1}\n`,
+    }),
+    leads: (line) => (/ - (LEADING|FOLLOWING|LOOKING)$/.test(line) ? line.endsWith("LEADING") : undefined),
+    ...requests,
+  });
+}

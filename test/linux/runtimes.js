@@ -1,0 +1,168 @@
+/** Runs servers in Python, Java and native Go, most of them variants of the templates. */
+import { execSync } from "node:child_process";
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { check } from "../package/tools.js";
+import { provideCompilers } from "../wasi/compilers.js";
+
+/** @typedef {import("./project.js").Project} Project */
+
+/** The copy of a template, in a folder of the project. */
+class Server {
+  /**
+   * @param {Project} project
+   * @param {string} template
+   * @param {string} name of the folder
+   */
+  constructor(project, template, name) {
+    this.project = project;
+    this.folder = join(project.folder, name);
+    this.copy(template);
+  }
+
+  /** @param {string} template */
+  copy(template) {
+    cpSync(join(import.meta.dirname, "../../cli/project/templates", template), this.folder, { recursive: true });
+  }
+
+  /** @param {Readonly<Record<string, string>>} files */
+  write(files) {
+    for (const [name, content] of Object.entries(files)) {
+      mkdirSync(dirname(join(this.folder, name)), { recursive: true });
+      writeFileSync(join(this.folder, name), content);
+    }
+  }
+
+  /**
+   * @param {string} name
+   * @param {string | RegExp} old
+   * @param {string} replacement
+   */
+  edit(name, old, replacement) {
+    const content = readFileSync(join(this.folder, name), "utf8");
+    const edited = content.replace(old, replacement);
+    if (edited === content) throw new Error(`${name} lacks ${old}`);
+    this.write({ [name]: edited });
+  }
+
+  /**
+   * @param {string} interpreter
+   * @param {readonly string[]} args
+   */
+  startWith(interpreter, args) {
+    this.edit("design.mjs", /new URL\(.*\)/, JSON.stringify(interpreter));
+    this.edit("design.mjs", "args: [", `args: () => [...${JSON.stringify(args)}, `);
+  }
+
+  /** @param {string} command */
+  build(command, env = {}) {
+    execSync(command, { cwd: this.folder, env: { ...process.env, ...env } });
+  }
+
+  /** Returns the fingerprint. @param {string} title */
+  checkSafe(title) {
+    const { status, text } = this.project.replay(join(this.folder, "design.mjs"));
+    const fingerprint = /fingerprint ([\da-f ]{19})/.exec(text)?.[1];
+    check(title, status === 0 && fingerprint !== undefined, text);
+    return fingerprint;
+  }
+
+  /**
+   * @param {string} title
+   * @param {readonly RegExp[]} expected
+   */
+  checkFinding(title, ...expected) {
+    const { status, text } = this.project.replay(join(this.folder, "design.mjs"));
+    check(title, status === 1 && expected.every((pattern) => pattern.test(text)), text);
+  }
+}
+
+/**
+ * @param {Project} project
+ * @param {string} template
+ * @param {(server: Server) => void} prepare
+ */
+function checkMoved(project, template, prepare) {
+  const first = new Server(project, template, template);
+  const moved = new Server(project, template, `a/longer path/${template}`);
+  moved.write({ "cases/one.json": "{}", "out/hunt.html": "", "__pycache__/store.pyc": "", "test_store.py": "" });
+  const [one, other] = [first, moved].map((server) => {
+    prepare(server);
+    return server.checkSafe(`${template} is safe`);
+  });
+  check(
+    "its run is the same in another process, in another folder, and beside other files",
+    one === other,
+    `${one}, ${other}`,
+  );
+  return first;
+}
+
+/** @param {Project} project */
+export function checkPython(project) {
+  const server = checkMoved(project, "python-server", (each) => {
+    each.build("/usr/bin/python3 -m venv --without-pip .venv");
+    each.build('cd .venv/lib/*/site-packages && echo "import ssl; LIMIT = 5" > installed.py');
+    each.write({ "limits.py": "from installed import LIMIT" });
+    each.edit("store.py", "MAX_APPENDED = 32", "from limits import LIMIT as MAX_APPENDED");
+  });
+  server.edit("store.py", "for line in lines:", "for line in lines[10**6]:");
+  server.checkFinding("an uncaught exception is a crash", /IndexError/, /recover \(store.py:\d+\) ← __init__/);
+
+  const threaded = new Server(project, "python-server", "python-module");
+  threaded.startWith("python3", ["-m", "store"]);
+  threaded.edit("design.mjs", "port:", `env: { PYTHONPATH: "python-module" }, port:`);
+  threaded.edit("store.py", "self.appended += 1", "self.appended += 1; assert self.appended != 9");
+  threaded.checkFinding("so is one that ends a thread", /handler panic/, /commit \(store.py:\d+\) ← answer/);
+}
+
+/** @param {Project} project */
+export function checkPythonForMaelstrom(project) {
+  const design = join(project.folder, "maelstrom.mjs");
+  const script = JSON.stringify(join(import.meta.dirname, "programs/maelstrom.py"));
+  writeFileSync(
+    design,
+    `import { wasiDesign } from "faultline/wasi";
+    export default wasiDesign(${script}, { nodes: 1, disk: "none", operations: ["read", "write"] });`,
+  );
+  const { status, text } = project.faultline(["replay", "register", "--design", design, "--seed", "1"]);
+  check("a Python script speaks Maelstrom's protocol", status === 0, text);
+}
+
+/** @param {Project} project */
+export function checkJava(project) {
+  const server = checkMoved(project, "java-server", (each) => {
+    each.write({ manifest: "Main-Class: Store\nClass-Path: classes/\n" });
+    each.build("javac -d classes Store.java && jar cfm store.jar manifest");
+  });
+  server.edit("Store.java", "String change = line.substring(", "String change = line.substring(-99 + ");
+  server.build("javac -d classes Store.java");
+  server.checkFinding(
+    "an uncaught exception is a crash",
+    /status 1/,
+    /Store.recover \(Store.java:\d+\) ← Store.<init>/,
+  );
+
+  const threaded = new Server(project, "java-server", "java-classes");
+  threaded.startWith("java", ["-Xmixed", "-XX:+UseG1GC", "-cp", "java-classes", "Store"]);
+  threaded.edit("Store.java", "appended++;", "if (++appended == 9) throw new IllegalStateException();");
+  threaded.build("javac Store.java");
+  threaded.checkFinding("so is one that ends a thread", /handler panic/, /Store.commit \(Store.java:\d+\)/);
+}
+
+/** @param {Project} project */
+export function checkNativeGo(project) {
+  const compilers = provideCompilers(join(project.folder, "compilers"));
+  const server = new Server(project, "go", "native-go");
+  server.copy("go-server");
+  server.edit("design.mjs", "./store.wasm", "./store");
+  const build = () => server.build("CGO_ENABLED=0 go build -buildvcs=false -o store .", compilers);
+  build();
+  const [one, other] = [1, 2].map(() => server.checkSafe("the template for Go is safe as a native program"));
+  check("its run is the same in another process", one === other, `${one}, ${other}`);
+
+  const onRestart = 'if names, _ := os.ReadDir("/data"); len(names) > 0 { panic("restarted") }';
+  server.write({ "restart.go": `package main\nimport "os"\nfunc init() { ${onRestart} }` });
+  build();
+  server.checkFinding("a panic is a crash with its stack", /panic: restarted/, /restart.go:3/);
+}
