@@ -29,7 +29,7 @@ export function describePlan({ clients, faults, load }: Plan, machines: readonly
   const detailed = describe(faults.map((fault) => describeFault(fault, out.language)));
   return wrap(detailed, DEFAULT_WIDTH, "  ").length <= MAX_LINES
     ? detailed
-    : describe(faults.map(({ kind }) => faultName(kind, out.language)));
+    : describe(faults.map(({ fault }) => faultName(fault.kind, out.language)));
 }
 
 function listFaults(names: readonly string[], out: Terminal): string {
