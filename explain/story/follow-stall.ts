@@ -1,7 +1,7 @@
 import type { Message } from "../../host/text/message.ts";
 import { isOfEngine } from "../../engine/base/events.ts";
 import type { Finding } from "../../runs/scenario.ts";
-import { isRoutineMessage, nameMessageOf } from "../wording/message-name.ts";
+import { isRoutineMessage, nameMessageOf, withoutServices } from "../wording/message-name.ts";
 import { clueAt, eventAt, listOf, readsTheSame, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
 import { arrivalBehind } from "../facts/cause-chain.ts";
 import { beginsWith, isHeard, recordsIn, type StoryRecord } from "../facts/events.ts";
@@ -104,7 +104,9 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
     3,
   ).filter((record) => !loops.some((loop) => repetitionKey(loop.record) === repetitionKey(record)));
   const fields = await run.fieldsUntil(past.at(-1)?.event ?? 0);
-  const roles = listOf(nodes.map((host) => standingOf(fields, host) ?? describeAbsence(run, host, at.time)));
+  const roles = listOf(
+    withoutServices(nodes).map((host) => standingOf(fields, host) ?? describeAbsence(run, host, at.time)),
+  );
   const isLockedOut = stalled.some(({ data }) => data.kind === "flock-failed");
   const lock = isLockedOut ? past.findLast(({ data }) => data.kind === "lock-taken") : undefined;
   // The newest waits are the innermost ones. The oldest may be those of tasks that are merely idle.
