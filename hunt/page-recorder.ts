@@ -11,6 +11,7 @@ import { overviewOf, type ShownRun, type SourceExcerpt } from "../report/hunt/sh
 import type { Plan } from "../runs/plans/plan.ts";
 import { builtFileOf } from "../runs/program-run.ts";
 import { total } from "../runs/results/tested.ts";
+import { SURVEY_SCENARIO } from "../scenarios/design-survey.ts";
 import { isOwnDesign } from "../topologies/family.ts";
 import { listCompiledSources } from "./compiled-sources.ts";
 import type { FoundCase, HuntRequest } from "./hunt-design.ts";
@@ -20,8 +21,8 @@ import { findSourceExcerpt } from "./source-excerpt.ts";
 
 /** A longer trace would not fit into a page, so no time is spent on packing it. */
 const MAX_RECORDS = 200_000;
-/** A run with this much is a good example. A larger one would only take longer to record. */
-const ENOUGH = { operations: 60, kindsOfFaults: 3 };
+/** A run with this much is a good example. More operations would only take longer to record. */
+const IDEAL = { operations: 80, kindsOfFaults: 3 };
 
 type RecordedHunt = Pick<HuntRequest, "design" | "word" | "interrupted">;
 
@@ -40,6 +41,8 @@ export class PageRecorder {
   /** Considers a run as the example. One that could not be judged may never end, so it is not repeated. */
   noteRun(attempt: Attempt): void {
     if (attempt.run.verdict === "failed" || attempt.otherFingerprint !== undefined) return;
+    // No command replays a run of the survey.
+    if (attempt.plan.scenario === SURVEY_SCENARIO) return;
     if (this.example === undefined || rateExample(attempt) > rateExample(this.example)) this.example = attempt;
   }
 
@@ -110,6 +113,7 @@ function rateExample({ run: { data, tested, faults } }: Attempt): number {
   const isHarmed = data?.harms.some(({ beyondModel }) => beyondModel !== true) === true;
   const operations = total(tested?.operations ?? [], ({ succeeded }) => succeeded);
   const kindsOfFaults = faults.filter(({ fired }) => fired > 0).length;
-  const activity = Math.min(1, operations / ENOUGH.operations) + Math.min(1, kindsOfFaults / ENOUGH.kindsOfFaults);
+  const size = Math.min(operations / IDEAL.operations, IDEAL.operations / operations);
+  const activity = size + Math.min(1, kindsOfFaults / IDEAL.kindsOfFaults);
   return Number(isHarmed) + activity / 2;
 }
