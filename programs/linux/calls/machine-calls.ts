@@ -23,8 +23,10 @@ const CAPABILITY_VERSION = 0x2008_0522;
 const PR = {
   SET_PDEATHSIG: 1, GET_PDEATHSIG: 2, GET_DUMPABLE: 3, SET_DUMPABLE: 4, GET_KEEPCAPS: 7, SET_KEEPCAPS: 8, SET_NAME: 15,
   GET_NAME: 16, SET_TIMERSLACK: 29, SET_NO_NEW_PRIVS: 38, GET_NO_NEW_PRIVS: 39, SET_THP_DISABLE: 41,
-  GET_THP_DISABLE: 42, CAPBSET_READ: 23, SET_VMA: 0x5356_4d41,
+  GET_THP_DISABLE: 42, CAPBSET_READ: 23, GET_SECUREBITS: 27, CAP_AMBIENT: 47, SET_VMA: 0x5356_4d41,
 } as const;
+/** The machine knows no capabilities, for which libcap asks at each start, and is built without names for memory. */
+const ABSENT = new Set<number>([PR.CAPBSET_READ, PR.GET_SECUREBITS, PR.CAP_AMBIENT, PR.SET_VMA]);
 /** These settings of prctl concern what the simulated machine lacks, so it only remembers them. */
 const REMEMBERED = [
   { set: PR.SET_DUMPABLE, get: PR.GET_DUMPABLE, initial: 1 },
@@ -165,8 +167,7 @@ function createSettingCalls(kernel: LinuxKernel): SystemCalls {
         );
       else if (option === PR.SET_PDEATHSIG) process.orphanSignal = int(value);
       else if (option === PR.GET_PDEATHSIG) memory.writeInts(value, process.orphanSignal);
-      // The machine knows no capabilities, and is built without names for memory, as many are.
-      else if (option === PR.CAPBSET_READ || option === PR.SET_VMA) fail("EINVAL");
+      else if (ABSENT.has(option)) fail("EINVAL");
       else refuse("EINVAL", `prctl with the option ${option}`);
       return 0;
     },
