@@ -14,6 +14,8 @@ import type { Attempt } from "./search.ts";
 const SMALL_ENOUGH = 10;
 /** Most flaws of docs/benchmarks.md show within this many runs. */
 const WANTED_RUNS = 1000;
+/** A program in these folders comes from a package of the system, so the user does not build it. */
+const OF_PACKAGE = /^\/usr\/(s?bin|lib\w*|share)\//;
 
 /** Returns a command that repeats the hunt exactly. It limits runs and tries, even if the hunt had a time limit. */
 export function repeatCommand({ request, runs, findings }: HuntOutcome): string {
@@ -44,7 +46,7 @@ function adviseCheck({ request, findings }: HuntOutcome): HuntAdvice {
   const built = builtFileOf(request.design);
   return {
     message:
-      built === undefined
+      built === undefined || OF_PACKAGE.test(built)
         ? checkedMessage("hunt-next-cases")
         : checkedMessage("hunt-next-build", { file: basename(built) }),
     lines: listCases(findings).length === 0 ? [] : [`npx faultline run --cases ${shellWord(request.cases)}`],

@@ -61,3 +61,8 @@ function withLeader(nodes: ReadonlyMap<string, NodeState>, leader = ""): Readonl
 export function builtFileOf({ wasiProgram }: Pick<Topology, "wasiProgram">): string | undefined {
   return wasiProgram?.isScript === true ? undefined : wasiProgram?.path;
 }
+
+/** Whether the code under test is a model or a script for Node. A script for Python has its interpreter's libraries. */
+export function runsJavaScript({ wasiProgram }: Topology): boolean {
+  return wasiProgram === undefined || (wasiProgram.isScript === true && wasiProgram.libraries === undefined);
+}

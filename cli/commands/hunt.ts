@@ -10,7 +10,7 @@ import { PageRecorder } from "../../hunt/page-recorder.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { FunctionCoverage } from "../../loading/function-coverage.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
-import { builtFileOf, isSlowProgram } from "../../runs/program-run.ts";
+import { isSlowProgram, runsJavaScript } from "../../runs/program-run.ts";
 import { numberOfWorkers, wholeNumber } from "../../terminal/arguments.ts";
 import { DESIGN_ARGUMENT, REPORTER_OPTIONS, WORKERS_OPTION, type Arguments } from "../../terminal/syntax.ts";
 import { highlighted, printWrapped, type Terminal } from "../../terminal/terminal.ts";
@@ -77,7 +77,7 @@ export const hunt = defineCommand({
     // V8 misses calls of a function that it has compiled before the measurement, so that begins before the design is loaded.
     const coverage = [...parsed.words, ...parsed.lists.design].some(isOwnDesign) ? FunctionCoverage.start() : undefined;
     const settings = await readSettings(parsed, given.err);
-    const isMeasured = isOwnDesign(settings.word) && builtFileOf(settings.design) === undefined;
+    const isMeasured = isOwnDesign(settings.word) && runsJavaScript(settings.design);
     if (!isMeasured) coverage?.stop();
     const { word, seed, workers, search } = settings;
     const reporters = parsed.lists.reporter.length === 0 ? undefined : new ReporterSet(parsed.lists.reporter, out);
