@@ -1,5 +1,7 @@
 import type { Endpoint } from "../host/network.ts";
+import type { FileInode } from "./fs/inode.ts";
 import type { FileServerRequest, Reply } from "./fs/shared/shared-protocol.ts";
+import type { Volume } from "./fs/volume.ts";
 
 /** A message that a node has passed to the network. */
 export interface ObservedMessage {
@@ -21,6 +23,12 @@ export interface ObservedWrite {
   readonly change: number;
 }
 
+/** A file on a local disk. An observer may read both later, to see what became of a write. */
+export interface ObservedFile {
+  readonly disk: { readonly volume: Volume };
+  readonly inode: FileInode;
+}
+
 /**
  * Sees the data that trace records only name. Only a run that is recorded for people has an observer. It must change
  * nothing and never throw, and it must copy the bytes that it wants to keep.
@@ -37,8 +45,8 @@ export interface DataObserver {
   /** Notes that the latest trace record is a transmission of this packet. */
   noteSent(packet: object): void;
 
-  /** @param isTraced whether the latest trace record is that of this write */
-  noteWrite(file: object, write: ObservedWrite, isTraced: boolean): void;
+  /** @param traced present if the latest trace record is that of this write */
+  noteWrite(file: object, write: ObservedWrite, traced?: ObservedFile): void;
   /** Notes that the latest trace record has made a file's changes durable, from the one after `after` to `last`. */
   noteSync(file: object, after: number, last: number): void;
 

@@ -4,7 +4,7 @@ import { fieldsOf } from "../../host/message-name.ts";
 import type { Endpoint } from "../../host/network.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
 import { eventField, isEvent } from "../../runs/events.ts";
-import type { DataObserver, ObservedMessage, ObservedWrite } from "../../sim/data-observer.ts";
+import type { DataObserver, ObservedFile, ObservedMessage, ObservedWrite } from "../../sim/data-observer.ts";
 import type { FileServerRequest, Reply } from "../../sim/fs/shared/shared-protocol.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { NumberingExhibit } from "../../topologies/events.ts";
@@ -13,6 +13,7 @@ import { CallPlaces, type CallLocator } from "./call-places.ts";
 import { ClientDataFinder, keysOfCall, writesOfCall } from "./client-data.ts";
 import { ContentReader } from "./content-reader.ts";
 import type { ContentGap, Contents, ContentValue, RecordContent } from "./contents.ts";
+import { FileJournal } from "./file-journal.ts";
 import { baseName, readDiskReply, readDiskRequest, readWrites } from "./formats/files.ts";
 import { readMessage } from "./formats/messages.ts";
 import { SnapshotReader } from "./formats/snapshots.ts";
@@ -32,6 +33,7 @@ interface DraftedMessage {
 
 /** Records what the records of a trace said and stored. */
 export class ContentRecorder implements DataObserver {
+  readonly files = new FileJournal();
   private readonly drafts = new Map<TraceRecord, ContentDraft>();
   private readonly clients = new ClientDataFinder();
   private readonly stored = new StoredContents();
@@ -56,6 +58,7 @@ export class ContentRecorder implements DataObserver {
     this.latest = record;
     const { data } = record;
     if (isEvent(data, "message-sent", "message-delivered", "message-held", "message-dropped")) return;
+    this.files.noteRecord(record);
     if (isEvent(data, "client-invoked")) this.clients.noteInvoked(data);
     if (isEvent(data, "client-invoked", "client-answered", "client-refused"))
       return this.add({ keys: keysOfCall(data), writes: writesOfCall(data) });
@@ -123,8 +126,9 @@ export class ContentRecorder implements DataObserver {
     message.firstSent ??= this.latest.index;
   }
 
-  noteWrite(file: object, write: ObservedWrite, isTraced: boolean): void {
-    if (isTraced) this.addWrites([write]);
+  noteWrite(file: object, write: ObservedWrite, traced?: ObservedFile): void {
+    if (traced !== undefined && this.latest !== undefined) this.files.noteWrite(this.latest, traced, write);
+    if (traced !== undefined) this.addWrites([write]);
     // The content of the engine's tables comes with the end of their flush or compaction.
     else if (parseFileName(baseName(write.path))?.kind === "table") return;
     const writes = this.unsynced.get(file) ?? [];

@@ -1,4 +1,6 @@
 /** An adapter follows redirects, so the node that a client has asked need not be the one whose server answered. */
+import type { Message } from "../../host/text/message.ts";
+import { checkedMessage } from "../../messages/english.ts";
 import { messageOf } from "../wording/record-message.ts";
 import { storyMessage, type Clue, type Trail } from "./clues.ts";
 import { is, recordsIn, type RecordOf, type StoryRecord } from "../facts/events.ts";
@@ -51,21 +53,37 @@ function listBeforeReply(run: Pick<ToldRun, "trace" | "operations">, end: StoryR
   return own.filter(({ event }) => replies.some((reply) => reply.event === event));
 }
 
-/** Makes the answers and the symptom of a trail name the nodes whose servers answered. */
-export function nameAnsweringNodes(run: ToldRun, trail: Trail): Trail {
+/** Returns the node on which a step happened, or whose program gave its answer. */
+export function findNodeOf(run: ToldRun, at: StoryRecord): string | undefined {
+  const { node } = (findRelay(run, at) ?? at).data;
+  return run.machines.nodes.find((each) => each === at.host || each === node);
+}
+
+/** Makes the answers of a trail quote the replies of the servers, and name the nodes that gave them. */
+export function quoteReplies(run: ToldRun, trail: Trail): Trail {
   const { seen } = trail;
   const relay = findRelay(run, run.trace.records[Number(seen?.params["answerRecord"])]);
   return {
     ...trail,
-    clues: trail.clues.map((clue) => nameAnsweringNode(run, clue)),
+    clues: trail.clues.map((clue) => quoteReply(run, clue)),
     seen: seen && relay ? { ...seen, params: { ...seen.params, host: relay.data.node } } : seen,
   };
 }
 
-function nameAnsweringNode(run: ToldRun, clue: Clue): Clue {
-  const relay = findRelay(run, clue.record);
-  if (relay === undefined || clue.message !== undefined) return clue;
-  const { host, data } = clue.record;
-  const event = messageOf({ ...data, node: relay.data.node });
-  return { ...clue, message: storyMessage("relayed", { host, asked: relay.host }, { event }) };
+function quoteReply(run: ToldRun, clue: Clue): Clue {
+  const parts = clue.message === undefined ? describeAnswer(run, clue.record) : undefined;
+  return parts === undefined ? clue : { ...clue, message: storyMessage("answer", { host: clue.record.host }, parts) };
+}
+
+/** Returns what a client was told, and the reply from which the adapter has made that; undefined without such a reply. */
+export function describeAnswer(
+  run: Pick<ToldRun, "trace" | "operations">,
+  end: StoryRecord,
+): Readonly<Record<"event" | "reply", Message>> | undefined {
+  const exchange = findAdapterResult(run, end)?.data.exchange;
+  if (exchange === undefined) return undefined;
+  const relay = findRelay(run, end);
+  if (relay === undefined) return { event: messageOf(end.data), reply: checkedMessage("answer-reply", { exchange }) };
+  const reply = checkedMessage("answer-reply-relayed", { exchange, asked: relay.host });
+  return { event: messageOf({ ...end.data, node: relay.data.node }), reply };
 }

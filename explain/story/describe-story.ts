@@ -26,12 +26,13 @@ const OF_PROSE =
 
 /**
  * Chooses plain names for the clients, keys and values that a story shows. Values are numbered in the order of their
- * writes.
+ * writes. A program's story keeps the real names, because its requests, its log and its files have them too.
  */
 export function plainNamesOf(
   { steps, why, keys, facts = [] }: Story,
-  { operations, machines, trace }: ToldRun,
+  { operations, machines, trace, isCompiled }: ToldRun,
 ): PlainName[] {
+  if (isCompiled) return [];
   const shown = [...steps.map(({ message }) => message), ...facts, why].flatMap(shownValues);
   const allKeys = new Set(operations.map(({ key }) => key));
   const ofSteps = steps.map(({ record }) => String(trace.records[record]?.data.key)).filter((key) => allKeys.has(key));
@@ -89,13 +90,13 @@ export function plainMessage(story: Partial<Story>, { id, params }: Message): Me
 export function notesOf(story: Story): Message[] {
   const { needed, shown = 0, complete = true, alikeWithout = false } = story.faults ?? {};
   const calm = story.faults?.needless === true ? "note-needless-faults" : "note-no-fault";
-  const more = (needed ?? 0) - shown;
+  const more = shown === 0 ? 0 : (needed ?? 0) - shown;
   const { copies, names = [] } = story;
   const showsOtherValue = names.some(({ of, real }) => of === "value" && real !== copies?.value);
   return [
     ...(copies && showsOtherValue ? [plainMessage(story, storyMessage("note-followed", nameWrite(copies)))] : []),
     ...(alikeWithout ? [storyMessage("note-alike")] : needed === 0 ? [storyMessage(calm)] : []),
-    ...(complete ? [] : [storyMessage("note-untried")]),
+    ...(complete || shown === 0 ? [] : [storyMessage("note-untried")]),
     ...(more > 0 ? [storyMessage("note-more-faults", { more })] : []),
     ...(story.faults?.excludable ?? []).map((name) => storyMessage("note-excludable", { name })),
     ...describeSettings(story.settings ?? []),

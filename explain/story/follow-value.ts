@@ -9,6 +9,7 @@ import { recordsIn, type StoryRecord } from "../facts/events.ts";
 import { ancestorsOf, includes, lineagesOf, type Lineage, type Version } from "../facts/lineage.ts";
 import { followMiss } from "./missed-change.ts";
 import { effectsOf, isAt, observationsOf, type QualifiedKey } from "../facts/observations.ts";
+import { findOldRead, listOrigins, valueReadBy } from "./old-read.ts";
 import type { ToldRun } from "./told-run.ts";
 import { changeClues, commandsIn } from "./shard-steps.ts";
 import { originClue, operationClue, storeClue, valueOfVersion } from "./value-clues.ts";
@@ -44,7 +45,10 @@ export async function followValue(run: ToldRun, finding: Finding): Promise<Trail
       const version = lineage.versionSeen(read, seen);
       return version === undefined || at === undefined ? [] : { read, at, lineage, version };
     });
-  const sights = proof.flatMap(sightsOf);
+  // Without the stores, a read of nothing would seem to lack every write, even if it has returned a deletion.
+  const sights = proof
+    .filter(({ op }) => !run.isCompiled || op !== "read" || finding.kind === "session-broken")
+    .flatMap(sightsOf);
   const reads = (place: QualifiedKey): Sight[] =>
     run.operations.filter((each) => observationsOf(each).some((seen) => isAt(seen, place))).flatMap(sightsOf);
   if (finding.kind === "dirty-read") {
@@ -86,14 +90,7 @@ export async function followValue(run: ToldRun, finding: Finding): Promise<Trail
       clues: [...earlier.flatMap((read) => operationClue(run, read, Weight.ESSENTIAL)), ...trail.clues],
     };
   }
-  return (
-    explainOverlap(run, proof, sights) ??
-    explainRefusedWrite(run, proof) ?? {
-      clues: proofClues(run, proof),
-      why: undefined,
-      ...(await explainOldRead(run, proof)),
-    }
-  );
+  return explainOverlap(run, proof, sights) ?? explainRefusedWrite(run, proof) ?? explainOldRead(run, proof);
 }
 
 /** Recognizes by the history alone that a read has returned the value of a write that was reported as failed. */
@@ -115,34 +112,36 @@ function explainRefusedWrite(run: ToldRun, [read]: readonly RecordedOperation[])
   };
 }
 
-/** Recognizes an outdated read of a register by the history alone, for a design whose stores the trace does not show. */
-async function explainOldRead(run: ToldRun, [read]: readonly RecordedOperation[]): Promise<Partial<Trail>> {
-  const [seen] = read?.op === "read" ? observationsOf(read) : [];
-  const at = read && endOf(run, read);
-  if (read === undefined || seen === undefined || at === undefined) return {};
-  const changes = run.operations.filter(
-    (each) => each.outcome !== "fail" && effectsOf(each).some((effect) => isAt(effect, seen)),
-  );
-  const origins = changes.filter(
-    (each) => each.invoked <= read.completed && effectsOf(each)[0]?.explains("", seen.value),
-  );
-  const newer = changes.findLast(
-    (each) => each.completed <= read.invoked && origins.every(({ completed }) => completed < each.invoked),
-  );
-  if (newer === undefined || (origins.length === 0 && seen.value !== NOTHING)) return {};
+/** Tells an outdated read by the history alone. Without one, it shows the operations of the finding and what they read. */
+async function explainOldRead(run: ToldRun, proof: readonly RecordedOperation[]): Promise<Trail> {
+  // An acknowledged deletion says nothing about why a later write is missing.
+  const originOf = (read: RecordedOperation): RecordedOperation[] =>
+    listOrigins(run.operations, read)
+      .slice(-1)
+      .filter(({ op, outcome }) => op !== "delete" || outcome === "info");
+  const old = findOldRead(run.operations, proof);
+  if (old === undefined) {
+    const unsure = proof.flatMap(originOf).filter(({ outcome }) => outcome === "info");
+    return { clues: proofClues(run, [...proof, ...unsure]), why: undefined };
+  }
+  const { read, write, witness } = old;
   const params = {
-    key: seen.key,
+    key: read.key ?? "",
     host: read.node ?? "",
-    shown: seen.value,
-    operation: newer.index,
-    answerRecord: at.index,
+    shown: valueReadBy(read) ?? "",
+    operation: write.index,
+    answerRecord: endOf(run, read)?.index ?? -1,
   };
-  const trail = await countCopies(run, { read, write: newer });
+  const earlier = witness && { value: valueReadBy(witness) ?? "", witnessRecord: endOf(run, witness)?.index ?? -1 };
+  const trail = await countCopies(run, old);
   return {
+    why: undefined,
     ...trail,
-    clues: [...proofClues(run, [read, newer, ...origins.slice(-1)]), ...(trail?.clues ?? [])],
-    seen: storyMessage("seen-stale", { ...params, age: read.invoked - newer.completed }),
-    keys: [seen.key],
+    clues: [...proofClues(run, [read, write, witness ?? [], originOf(read)].flat()), ...(trail?.clues ?? [])],
+    seen: earlier
+      ? storyMessage("seen-older", { ...params, ...earlier })
+      : storyMessage("seen-stale", { ...params, age: read.invoked - write.completed }),
+    keys: [params.key],
   };
 }
 

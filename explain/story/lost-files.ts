@@ -26,8 +26,7 @@ export function lossesAt(run: Pick<ToldRun, "trace">, { host, time }: StoryRecor
  * was still down at the marked step has not read its files again, so what they lost cannot matter. Nor can the
  * losses of a disk whose whole content is replaced.
  *
- * @param write the change that the story is about. If files that held it have lost something, only those are named.
- *   Otherwise the first losses after it are preferred, and then the last ones.
+ * @param write the change that the story is about. The first losses after it are preferred, and then the last ones.
  */
 export function lostFileClues(
   run: ToldRun,
@@ -54,29 +53,8 @@ export function lostFileClues(
       .flatMap((losses) => lossClue(run, losses, MAX_LOSSES));
   // A story with too many steps drops the last clues, so the losses after the write come first.
   const afterWrite = crashes.filter((losses) => losses.some(({ time }) => time >= write.invoked));
-  const ofWrite = afterWrite.map((losses) => selectHolders(run, losses, write)).filter((losses) => losses.length > 0);
-  const shown = (ofWrite.length > 0 ? ofWrite : [...new Set([...afterWrite, ...crashes.toReversed()])]).slice(
-    0,
-    MAX_DISKS,
-  );
+  const shown = [...new Set([...afterWrite, ...crashes.toReversed()])].slice(0, MAX_DISKS);
   return shown.flatMap((losses) => lossClue(run, losses, Math.floor(MAX_LOSSES_BESIDE_WRITE / shown.length)));
-}
-
-/** Returns those losses of one crash whose files had been given the key of a write since that write began. */
-function selectHolders(
-  run: ToldRun,
-  losses: readonly StoryRecord[],
-  { key = "", invoked }: RecordedOperation,
-): StoryRecord[] {
-  const [first] = losses;
-  const paths = new Set<unknown>();
-  for (const record of recordsIn(run, invoked, first?.time ?? 0).filter(({ host }) => host === first?.host)) {
-    const { path, to } = record.data;
-    if (is(record, "file-written") && run.contentOf(record)?.keys?.includes(key) === true) paths.add(path);
-    if (is(record, "file-renamed", "file-linked", "files-exchanged") && paths.has(path)) paths.add(to);
-    if (is(record, "files-exchanged") && paths.has(to)) paths.add(path);
-  }
-  return losses.filter(({ data }) => paths.has(data.path));
 }
 
 /** Names the first `max` of some losses of one crash, and counts all its other losses. */
@@ -84,12 +62,17 @@ function lossClue(run: ToldRun, [record, ...others]: readonly StoryRecord[], max
   if (record === undefined) return [];
   const listed = [record, ...others].slice(0, max);
   const count = lossesAt(run, record).length - listed.length;
+  return [{ record, weight: Weight.ESSENTIAL, message: tellLosses(run, record.host, listed, count) }];
+}
+
+/** @param count how many further losses the crash had */
+export function tellLosses(run: ToldRun, host: string, listed: readonly StoryRecord[], count = 0): Message {
   const parts = listed.map((loss) =>
     storyMessage("loss", { lossRecord: loss.index }, { event: describeLoss(run, loss) }),
   );
   if (count > 0) parts.push(storyMessage("losses-more", { count, listed: listed.length }));
   const losses = parts.reduceRight((rest, first) => storyMessage("losses-list", {}, { first, rest }));
-  return [{ record, weight: Weight.ESSENTIAL, message: storyMessage("losses", { host: record.host }, { losses }) }];
+  return storyMessage("losses", { host }, { losses });
 }
 
 /** Describes a loss. A compiled program reads its files itself, so it gets its own paths, and what it may find there. */

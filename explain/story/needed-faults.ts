@@ -24,8 +24,12 @@ const MAX_SHOWN = { tried: 5, untried: 3, draft: 1 };
 /** Real servers may rightly assume that these do not occur, so their stories say how to exclude them. */
 const EXCLUDABLE: readonly FaultKind[] = ["short-transfer", "clock-skew", "clock-drift", "clock-step"];
 
-/** Removes all faults, and then each one once, and keeps those without which the finding does not come again. */
-export async function neededFaults(run: ToldRun, finding: Finding, clues: readonly Clue[]) {
+/**
+ * Removes all faults, and then each one once, and keeps those without which the finding does not come again.
+ *
+ * @param isExplained whether the clues show the whole cause, so that faults which may not matter would only distract
+ */
+export async function neededFaults(run: ToldRun, finding: Finding, clues: readonly Clue[], isExplained = false) {
   const end = Math.max(finding.time, ...clues.map(({ record }) => record.time));
   const struck = run.faults.filter((fault): fault is Struck => (fault.strike?.from ?? Infinity) <= end);
   const calm = struck.length === 0 ? "same" : await run.recursWith([], finding);
@@ -45,8 +49,13 @@ export async function neededFaults(run: ToldRun, finding: Finding, clues: readon
   const needed = nearestFirst.filter((each) => kept.includes(each));
   const max = MAX_SHOWN[complete ? "tried" : run.isDraft === true ? "draft" : "untried"];
   // Of many faults, those of single messages mostly shift the timing. A step's causes name the late ones that matter.
-  const major = needed.filter(({ strike }) => needed.length <= max || strike.messages === undefined);
-  const shown = (major.length > 0 ? major : needed).slice(0, max);
+  // Those of clocks, and of a single node's network, last long, and so would be nearer to a crash than its cause.
+  const isBackground = (kind: FaultKind): boolean =>
+    kind.startsWith("clock-") || (run.machines.nodes.length === 1 && definitionOf(kind).strikes === "network");
+  const isMinor = ({ strike, planned }: Struck): boolean =>
+    strike.messages !== undefined || (finding.kind === "node-crashed" && isBackground(planned.fault.kind));
+  const major = needed.filter((fault) => needed.length <= max || !isMinor(fault));
+  const shown = isExplained && !complete ? [] : (major.length > 0 ? major : needed).slice(0, max);
   const excludable = EXCLUDABLE.filter((kind) => shown.some(({ planned }) => planned.fault.kind === kind));
   const faults = {
     needed: needed.length,

@@ -2,20 +2,19 @@
  * Steps for a compiled program. The trace has its messages, its calls on files and its log, but not what it stores or
  * decides, so these steps state nothing about that.
  */
+import { printable } from "../../messages/printable.ts";
 import { traceOfCall } from "../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { Finding } from "../../runs/scenario.ts";
-import { findAdapterResult, findRelay } from "./answering-node.ts";
-import { clueAt, endOf, eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
+import { findAdapterResult, findNodeOf } from "./answering-node.ts";
+import { clueAt, eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
 import { arrivalBehind } from "../facts/cause-chain.ts";
 import { is, recordsIn, type StoryRecord } from "../facts/events.ts";
-import { isDown } from "../facts/outages.ts";
 import { lossesAt } from "./lost-files.ts";
 import { findBearing, stoppedClue } from "./stopped-messages.ts";
 import type { ToldRun } from "./told-run.ts";
 
 const MAX_LINES = 3;
-const MAX_ANSWERS = 2;
 
 /** Tells how a program ended by itself; undefined if the node crashed in another way. */
 export function followProgramEnd(run: ToldRun, { host, time }: Finding): Trail | undefined {
@@ -24,14 +23,25 @@ export function followProgramEnd(run: ToldRun, { host, time }: Finding): Trail |
   if (end === undefined) return undefined;
   const start = own.findLast((record) => is(record, "host-started"));
   const isStarting = !own.some((record) => is(record, "node-ready") && record.incarnation === end.incarnation);
-  const said = end.data.panic === undefined ? linesBefore(run, host, end).at(-1) : end;
-  const event = eventAt(said?.time === time ? said : end);
+  const lines = linesBefore(run, host, end);
+  const errors = selectUnusual(run, lines).filter(({ data }) => data.level === "error");
+  const error = end.data.panic === undefined ? errors.at(-1) : undefined;
+  const lastOfStreams = new Map(lines.map((line) => [line.data.stream, line])).values();
+  const hasExited = end.data.panic === undefined && end.data.status !== undefined;
+  const said = hasExited ? (lines.at(-1) ?? end) : end;
   return {
     clues: [
       { record: end, weight: Weight.ESSENTIAL, wrong: true },
+      ...[errors[0], error].flatMap((line) => clueAt(line, Weight.FIRST)),
+      ...[...lastOfStreams].flatMap((line) => clueAt(line, Weight.ESSENTIAL)),
       ...clueAt(isStarting ? start : arrivalBehind(run.trace, end), Weight.ESSENTIAL),
+      ...clueAt(lines.at(-2), Weight.IMPORTANT),
     ],
-    why: storyMessage(isStarting ? "why-no-start" : "why-ended", { host }, { event }),
+    why:
+      error === undefined
+        ? eventAt(said)
+        : storyMessage("why-last-error", { host, line: printable(error.data.line ?? ""), errorRecord: error.index }),
+    titles: ["no-start", "ended"],
   };
 }
 
@@ -40,17 +50,16 @@ export function followHandlerPanic(run: ToldRun, { host, time }: Finding): Trail
   const own = recordsIn(run, 0, time).filter((record) => record.host === host);
   const panic = own.findLast((record) => is(record, "handler-panicked"));
   if (panic === undefined) return undefined;
-  return { clues: reportClues(run, panic), why: storyMessage("why-panicked", { host, error: panic.data.error }) };
+  return { clues: reportClues(run, panic), why: eventAt(panic) };
 }
 
 /** Tells an assertion that a server has reported as broken; undefined if the trace lacks it. */
-export function followBrokenAssertion(run: ToldRun, { host, time, message }: Finding): Trail | undefined {
+export function followBrokenAssertion(run: ToldRun, { time, message }: Finding): Trail | undefined {
   const broken = recordsIn(run, time, time)
     .filter((record) => is(record, "program-assertion-broken"))
     .find(({ data }) => data.assertion === message.params["assertion"]);
   if (broken === undefined) return undefined;
-  const why = storyMessage("why-assertion-broken", { host, statement: broken.data.statement });
-  return { clues: reportClues(run, broken), why };
+  return { clues: reportClues(run, broken), why: eventAt(broken) };
 }
 
 /**
@@ -81,7 +90,7 @@ function reportClues(run: ToldRun, report: StoryRecord): Clue[] {
  */
 export function programClues(
   run: ToldRun,
-  at: StoryRecord,
+  { record: at, message }: Clue,
   write: RecordedOperation | undefined,
   losses: readonly Clue[],
 ): Clue[] {
@@ -92,37 +101,12 @@ export function programClues(
   );
   const lost = losses.flatMap(({ record }) => lossesAt(run, record));
   return [
-    ...clueAt(findAdapterResult(run, at), Weight.ESSENTIAL),
-    ...clueAt(write && findAdapterResult(run, endOf(run, write)), Weight.ESSENTIAL),
-    ...clueAt(write && findCutAfterRestart(run, at, write), Weight.ESSENTIAL),
+    ...clueAt(message?.id === "story-answer" ? undefined : findAdapterResult(run, at), Weight.ESSENTIAL),
     ...startClues(run, at, node, write),
     ...errorClues(run, at, node),
-    ...lastWordClues(run, at),
-    ...(write === undefined ? fileClues(run, lost) : unsyncedAnswerClues(run, at, write, lost)),
+    ...fileClues(run, lost),
     ...lines.reverse().map((record, age) => ({ record, weight: age === 0 ? Weight.IMPORTANT : Weight.HELPFUL })),
   ];
-}
-
-/**
- * Finds where a restarted node has shortened a file to before the bytes in which it had stored the key of a write, as a
- * recovery does that takes them for a torn tail.
- */
-function findCutAfterRestart(run: ToldRun, at: StoryRecord, write: RecordedOperation): StoryRecord | undefined {
-  const { node, key = "", invoked, completed } = write;
-  const own = recordsIn(run, invoked, at.time).filter(({ host }) => host === node);
-  const stored = own
-    .filter((record) => is(record, "file-written"))
-    .find((record) => record.time <= completed && run.contentOf(record)?.keys?.includes(key) === true);
-  if (stored === undefined) return undefined;
-  const { path, position } = stored.data;
-  const later = own.filter(({ index }) => index > stored.index);
-  const cut = later
-    .filter((record) => is(record, "file-truncated"))
-    .find(({ data }) => data.path === path && data.length <= position);
-  if (cut === undefined) return undefined;
-  // A node that serves shortens its log as a matter of course, after a snapshot.
-  const last = later.findLast((record) => record.index < cut.index && is(record, "host-started", "node-ready"));
-  return last !== undefined && is(last, "host-started") ? cut : undefined;
 }
 
 /**
@@ -145,22 +129,9 @@ function startClues(
   return [ofMarked, ofWrite].flatMap((record) => clueAt(record, Weight.ESSENTIAL));
 }
 
-/** Returns the last line on each output stream of a program that has ended, if it logs to standard output. */
-function lastWordClues(run: ToldRun, at: StoryRecord): Clue[] {
-  const lines = is(at, "program-ended") ? linesBefore(run, at.host, at) : [];
-  const lastLines = new Map(lines.map((line) => [line.data.stream, line]));
-  return lastLines.has("stdout") ? [...lastLines.values()].flatMap((line) => clueAt(line, Weight.ESSENTIAL)) : [];
-}
-
 export function listRefusedFeatures({ trace }: ToldRun): string[] {
   const refusals = trace.records.filter((record) => is(record, "feature-refused"));
   return [...new Set(refusals.map(({ data }) => data.feature))];
-}
-
-/** Returns the node on which a step happened, or whose program gave its answer. */
-function findNodeOf(run: ToldRun, at: StoryRecord): string | undefined {
-  const { node } = (findRelay(run, at) ?? at).data;
-  return run.machines.nodes.find((each) => each === at.host || each === node);
 }
 
 /**
@@ -240,19 +211,23 @@ function linesBefore(run: ToldRun, host: string, at: StoryRecord): StoryRecord[]
  */
 function selectLines(run: ToldRun, lines: readonly StoryRecord[], at: StoryRecord): readonly StoryRecord[] {
   if (lines.length <= MAX_LINES) return lines;
-  const { records } = run.trace;
-  const patternOf = ({ data }: StoryRecord): string => (data.line ?? "").replaceAll(/\w*\d[\w.]*/g, "0");
-  const start = records.slice(0, findBeginning(run)).filter((record) => is(record, "program-logged"));
-  const usual = new Set(start.map(patternOf));
   const last = lines.at(-1);
-  const hasEnded = records
+  const hasEnded = run.trace.records
     .slice(last?.index, at.index + 1)
     .some((record) => is(record, "program-ended") && record.event === last?.event);
-  const unusual = lines.filter(
-    (line) => (hasEnded && line === last) || ("level" in line.data && !usual.has(patternOf(line))),
-  );
+  const unusual = [...new Set([...selectUnusual(run, lines), ...(hasEnded ? lines.slice(-1) : [])])];
   const latest = new Map(unusual.map((line) => [patternOf(line), line]));
   return unusual.filter((line) => latest.get(patternOf(line)) === line);
+}
+
+function selectUnusual(run: ToldRun, lines: readonly StoryRecord[]): StoryRecord[] {
+  const start = run.trace.records.slice(0, findBeginning(run)).filter((record) => is(record, "program-logged"));
+  const usual = new Set(start.map(patternOf));
+  return lines.filter((line) => "level" in line.data && !usual.has(patternOf(line)));
+}
+
+function patternOf({ data }: StoryRecord): string {
+  return (data.line ?? "").replaceAll(/\w*\d[\w.]*/g, "0");
 }
 
 /** Returns the creation of the youngest file that lost something, and the last rename, or else sync, after it. */
@@ -269,32 +244,4 @@ function fileClues(run: ToldRun, lost: readonly StoryRecord[]): Clue[] {
     later.findLast((record) => is(record, "file-renamed", "files-exchanged")) ??
     later.findLast((record) => is(record, "file-synced", "range-synced"));
   return [created, published].flatMap((record) => clueAt(record, Weight.ESSENTIAL));
-}
-
-/**
- * Returns what nodes sent during a write before any sync, if they later lost bytes or went down without a sync. Records
- * are matched by time, because the trace links no effect to a message that arrives while a program waits for its disk.
- */
-function unsyncedAnswerClues(
-  run: ToldRun,
-  at: StoryRecord,
-  write: RecordedOperation,
-  lost: readonly StoryRecord[],
-): Clue[] {
-  // The syncs of a shared disk are recorded on its server.
-  if (write.outcome !== "ok" || write.key === undefined || run.machines.disks.length > 0) return [];
-  const params = { key: write.key, operation: write.index };
-  const relay = findRelay(run, endOf(run, write));
-  const clues = run.machines.nodes.flatMap((host) => {
-    // A node that only redirects has nothing to sync.
-    if (host === relay?.host) return [];
-    const own = recordsIn(run, write.invoked, at.time).filter((record) => record.host === host);
-    const to = host === write.node ? endOf(run, write)?.host : write.node;
-    const sent = own.findLast((each) => each.time < write.completed && is(each, "message-sent") && each.data.to === to);
-    const next = own.find((record) => is(record, "file-synced", "range-synced") || isDown(record));
-    if (sent === undefined || next === undefined || next.index < sent.index) return [];
-    if (!isDown(next) && !lost.some((each) => is(each, "disk-lost-bytes") && own.includes(each))) return [];
-    return clueAt(sent, Weight.ESSENTIAL, storyMessage("before-sync", params, { event: eventAt(sent) }));
-  });
-  return clues.slice(0, MAX_ANSWERS);
 }

@@ -3,8 +3,9 @@ import { judgedHarmOf, type JudgedHarm } from "../../runs/judge/data-outcome.ts"
 import type { Finding, Shown } from "../../runs/scenario.ts";
 import { isMessageId, type IdAfter } from "../../messages/english.ts";
 import { shownValues, statesTheSame } from "../../messages/shown-values.ts";
-import { nameAnsweringNodes } from "./answering-node.ts";
+import { quoteReplies } from "./answering-node.ts";
 import { cluesBehind } from "./behind-steps.ts";
+import { followBytes } from "./bytes/follow-bytes.ts";
 import { clueAt, eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
 import { is, recordsIn, type StoryRecord } from "../facts/events.ts";
 import type { Sources } from "./evidence/evidence.ts";
@@ -48,17 +49,14 @@ function isStall({ kind, operation }: Finding): boolean {
   return propertiesOf(kind).follows === "stall" && (kind !== "no-convergence" || operation === undefined);
 }
 
+/** Whether a change is missing from a design that keeps its data in its own files, so that its bytes can be followed. */
+function isMissedInFiles(run: ToldRun, trail: Trail, harm: JudgedHarm | undefined): boolean {
+  const hasOwnFiles = run.isCompiled || (trail.why === undefined && (run.fileEdits?.length ?? 0) > 0);
+  return hasOwnFiles && (trail.seen !== undefined || harm?.harm === "lost-writes");
+}
+
 /** The causes that have their own title, which is more exact than the title of the finding. */
-const TITLED = [
-  "twice",
-  "refused-but-stored",
-  "torn",
-  "changed-meanwhile",
-  "threw",
-  "threw-at",
-  "ended",
-  "no-start",
-] as const;
+const TITLED = ["twice", "refused-but-stored", "torn", "changed-meanwhile", "threw", "threw-at"] as const;
 
 /**
  * Tells the story of a finding.
@@ -77,7 +75,7 @@ export async function tellFinding(
     if (event > known) [fields, known] = [await run.fieldsUntil(event), event];
     return fields.filter((change) => change.event <= event);
   };
-  const found = await follow({ ...run, fieldsUntil }, finding);
+  const found = quoteReplies(run, await follow({ ...run, fieldsUntil }, finding));
   const trail = judged?.all === true ? withOnlyDisk(run, finding, found) : withStoppedClock(run, finding, found);
   // If one machine's outage stops the writes, what else befell the others is beside the point.
   const least = judged?.harm === "offline" ? Weight.ESSENTIAL : Weight.BACKGROUND;
@@ -87,16 +85,25 @@ export async function tellFinding(
     0,
     isCounted || trail.needsAllClues === true ? undefined : MAX_FOLLOWED,
   );
-  const at = followed[0]?.record;
+  const [marked] = followed;
+  const at = marked?.record;
   const event = at?.event ?? 0;
   const write = run.operations[Number((trail.seen ?? trail.why)?.params["operation"] ?? finding.related?.[0])];
   const stores = isCounted ? [] : storeClues(run, write, at);
+  const isMissed = at !== undefined && stores.length === 0 && isMissedInFiles(run, trail, judged);
+  const bytes = isMissed ? followBytes(run, write, at) : undefined;
+  const isAlone = run.machines.nodes.length === 1;
   const {
     faults,
     strikes,
     clues: struck,
     isOfOmittedFault,
-  } = await neededFaults(run, finding, [...followed, ...stores]);
+  } = await neededFaults(
+    run,
+    finding,
+    [...followed, ...stores, ...(bytes?.clues ?? [])],
+    isAlone && bytes?.why !== undefined,
+  );
   const own = followed.filter(
     (clue) =>
       clue.wrong === true ||
@@ -105,7 +112,10 @@ export async function tellFinding(
   );
   if (event > known && !isCounted)
     fields = [...fields, ...(await run.fieldsUntil(event, "roles")).filter((each) => each.event > known)];
-  const roles = isCounted ? [] : roleClues(run, fields, [...(faults.complete ? struck : []), ...own, ...stores]);
+  const roles =
+    isCounted || (run.isCompiled && isAlone)
+      ? []
+      : roleClues(run, fields, [...(faults.complete ? struck : []), ...own, ...stores]);
   // A story with too many steps drops the last clues, so those that show two primaries at once come early.
   const steps = [...own, ...roles.filter(({ message }) => message?.id === "story-role-shared"), ...stores, ...roles];
   // Look for no wrong decision behind a stall, whose marked step is only the end of the wait, or behind an allowed harm
@@ -120,8 +130,10 @@ export async function tellFinding(
     finding.kind === "node-crashed" ||
     (trail.copies?.changes.some(({ lostBy }) => lostBy === "restart") ??
       own.some(({ record }) => is(record, "database-opened")));
-  const losses = mayConcernFiles ? lostFileClues(run, strikes, at, write) : [];
-  const ofProgram = run.isCompiled && at !== undefined ? programClues(run, at, write, losses) : [];
+  const losses = mayConcernFiles && bytes === undefined ? lostFileClues(run, strikes, at, write) : [];
+  const ofProgram = (run.isCompiled && marked !== undefined ? programClues(run, marked, write, losses) : []).filter(
+    ({ weight }) => weight >= (bytes?.leastWeight ?? Weight.BACKGROUND),
+  );
   if (run.isCompiled && at !== undefined && write !== undefined)
     ofProgram.push(...hinderedWriteClues(run, at, write, struck).filter((clue) => !isOfOmittedFault(clue)));
   // A likely mistake in a user's code proves no cause, but it is the first thing to look at.
@@ -129,11 +141,20 @@ export async function tellFinding(
   own.push(...clueAt(isBroken ? suspect : undefined, Weight.ESSENTIAL));
   if (run.isCompiled && at !== undefined) own.push(...operatorClues(run, at));
   const sources = { ...run, fields, reported: finding.message };
+  // The step of a fault says more than the bare record of its crash.
+  const ofBytes = bytes?.clues.filter(
+    (clue) => clue.message || !struck.some(({ record }) => record.time === clue.record.time),
+  );
+  const leading = ofBytes === undefined ? [...struck, ...own] : [...own, ...ofBytes, ...struck];
+  // Only a workload's judge can say what its calls lack, so its sentence stays beside the cause.
+  const symptom = bytes?.why !== undefined && trail.seen === undefined ? [quoteFinding(finding.message)] : [];
   const story = compose(
     sources,
     {
       ...trail,
-      clues: [...struck, ...own, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...behind],
+      why: trail.why ?? bytes?.why,
+      ...(bytes && { facts: [...symptom, ...bytes.facts, ...(trail.facts ?? [])] }),
+      clues: [...leading, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...behind],
     },
     isCounted ? MAX_LIFELINE_STEPS : MAX_STEPS + Math.max(0, followed.length - MAX_FOLLOWED),
   );
@@ -144,7 +165,7 @@ export async function tellFinding(
     finding: isBroken ? finding.kind : undefined,
     harm: judged && judgedHarmOf(judged),
     claim: (story.explained ? trail.claim : undefined) ?? finding.claim,
-    ...chooseTitle(sources, story, titlesOf(finding, story, judged), finding.message.params),
+    ...chooseTitle(sources, story, trail.titles ?? titlesOf(finding, story, judged), finding.message.params),
   };
 }
 
@@ -220,8 +241,7 @@ async function follow(run: ToldRun, finding: Finding): Promise<Trail> {
   if (isStall(finding)) return (await followOutage(run, finding)) ?? followStall(run, finding);
   const isOfState = operation === undefined || propertiesOf(kind).follows === "state";
   if (isOfState) return followState(run, finding);
-  const trail = await followValue(run, finding);
-  return run.isCompiled ? nameAnsweringNodes(run, trail) : trail;
+  return followValue(run, finding);
 }
 
 type Body = Omit<Story, "title">;

@@ -1,3 +1,4 @@
+import type { FileEdit } from "../contents/file-journal.ts";
 import type { SampledRun } from "../facts/find-copies.ts";
 import type { FaultReport } from "../../runs/faults/fault-report.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
@@ -16,6 +17,8 @@ export interface ToldRun extends TracedFacts, MessageFacts {
   readonly isCompiled: boolean;
   /** The folder in which a compiled program sees its disk. */
   readonly mountPoint?: string | undefined;
+  /** How the files have changed that a user's code writes itself; undefined if they were not all recorded. */
+  readonly fileEdits?: readonly FileEdit[] | undefined;
   readonly faults: readonly FaultReport[];
   readonly isDraft?: boolean | undefined;
   /** Returns how the nodes' states changed up to a kernel event. Anything but the roles may need a further run. */

@@ -12,7 +12,7 @@ const PANIC = /^(panic: |fatal error: |thread '.*panicked at |Assertion failed: 
 const TIMESTAMP = /^(\d{4}[/-]\d\d[/-]\d\d|\d+:[A-Z] \d\d \w{3} \d{4})[ T][\d:.]{8,}(Z|[+-][\d:]+)?\s+/;
 /** Loggers have no common format, so a line's level is told from its words, or from the letter of glog and capnslog. */
 const ERROR =
-  /\b(err|erro|\w*error|\w*exception|fatal|panic|failed|cannot|can't|could not|couldn't|unable to|invalid|unrecognized|corrupt\w*)\b|^[CEF](\d{4}| \|) /i;
+  /\b(err|erro|\w*error|\w*exception|fatal|panic|failed|cannot|can't|could not|couldn't|unable to|bad|invalid|unrecognized|corrupt\w*)\b|^[CEF](\d{4}| \|) /i;
 const WARNING = /\b(warn|warning|wrn)\b|^W(\d{4}| \|) /i;
 /** After a wrong flag, a program names the mistake and then prints its help, whose last line says nothing. */
 const USAGE = /^usage(:| of )/i;

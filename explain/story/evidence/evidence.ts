@@ -24,7 +24,7 @@ export type Proofs = Readonly<Record<string, Proof>>;
 /** What sentences are checked against. */
 export interface Sources extends Pick<
   ToldRun,
-  "trace" | "operations" | "machines" | "faults" | "contentOf" | "isCompiled" | "mountPoint"
+  "trace" | "operations" | "machines" | "faults" | "contentOf" | "isCompiled" | "mountPoint" | "fileEdits"
 > {
   readonly fields: readonly FieldChange[];
   /** What a checker has found, or a scenario has pointed out. */

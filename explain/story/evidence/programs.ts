@@ -1,32 +1,41 @@
-import { messageOf } from "../../wording/record-message.ts";
-import { findRelay } from "../answering-node.ts";
+import { printable } from "../../../messages/printable.ts";
+import type { StoryRecord } from "../../facts/events.ts";
+import { describeAnswer } from "../answering-node.ts";
+import { findDestruction } from "../bytes/destruction.ts";
+import { syncs } from "../bytes/follow-bytes.ts";
+import { locateChange } from "../bytes/locate-change.ts";
+import type { StoredBytes } from "../bytes/track-bytes.ts";
 import type { Evidence, Proofs } from "./evidence.ts";
 import { changeOf } from "./stores.ts";
 
 /** Proves sentences about compiled programs. Each absence is one of events that Faultline itself records. */
 export const PROGRAM_PROOFS: Proofs = {
-  "story-why-ended": requireEnd,
-  "story-why-no-start": (t) => {
-    requireEnd(t);
+  "story-title-no-start": (t) => {
     const { host, index } = t.find({ host: t.at.host, kind: "host-started" }, 0, t.at.index);
     t.none({ host, kind: "node-ready" }, index, t.at.index);
   },
-  "story-why-panicked": (t) => {
-    t.cite(t.at, { host: t.text("host"), kind: "handler-panicked", error: t.text("error") });
+  "story-why-last-error": (t) => {
+    const { host } = t.cite(t.at, { host: t.text("host"), kind: "program-ended" });
+    const { index, data } = t.named("errorRecord", { host, kind: "program-logged", level: "error" });
+    t.that(printable(data.line ?? "") === t.text("line"));
+    t.none({ host, kind: "host-started" }, index, t.at.index);
   },
-  "story-why-assertion-broken": (t) => {
-    t.cite(t.at, { host: t.text("host"), kind: "program-assertion-broken", statement: t.text("statement") });
+  "story-bytes-written": (t) => {
+    const copy = t.some(listCopies(t).find(({ position }) => position === t.number("write.position")));
+    t.that(copy.file.host === t.text("host") && copy.bytes.length === t.number("write.bytes"));
+    if (t.text("write") === "bytes-written-unsynced")
+      t.that(!t.all({}, copy.written, t.named("answerRecord").index).some((record) => syncs(record, copy)));
   },
-  "story-before-sync": (t) => {
-    const { key, invoked } = changeOf(t);
-    t.that(key === t.text("key") && invoked <= t.at.time);
-    for (const kind of ["file-synced", "range-synced"] as const)
-      t.none({ host: t.at.host, kind }, t.indexAt(invoked - 1) + 1, t.at.index);
+  "story-bytes-destroyed": (t) =>
+    t.that(listCopies(t).some((copy) => findDestruction(t.sources, copy)?.record === t.at)),
+  "story-why-bytes-destroyed": (t) => {
+    const ends = listCopies(t, t.at).flatMap((copy) => findDestruction(t.sources, copy) ?? []);
+    t.cite(ends.find(({ by }) => `bytes-cause-${by}` === t.text("cause"))?.record);
   },
-  "story-relayed": (t) => {
-    const answer = t.cite(t.at, { host: t.text("host"), kind: "client-answered", node: t.text("asked") });
-    const { node } = t.cite(findRelay(t.sources, answer)).data;
-    t.reads("event", messageOf({ ...answer.data, node }));
+  "story-answer": (t) => {
+    const { event, reply } = t.some(describeAnswer(t.sources, t.cite(t.at, { host: t.text("host") })));
+    t.reads("event", event);
+    t.reads("reply", reply);
   },
   "story-answered-later": (t) => {
     const call = t.cite(t.at, { kind: "client-invoked" });
@@ -34,6 +43,11 @@ export const PROGRAM_PROOFS: Proofs = {
   },
 };
 
-function requireEnd(t: Evidence): void {
-  t.cite(t.at, { host: t.text("host"), kind: "program-ended" });
+/** Cites the write that a sentence names, and returns the copies of the change that it has made. */
+function listCopies(
+  t: Evidence,
+  until: StoryRecord = t.some(t.sources.trace.records[t.number("untilRecord")]),
+): StoredBytes[] {
+  const { index } = t.named("writeRecord", { kind: "file-written" });
+  return locateChange(t.sources, changeOf(t), until).copies.filter(({ written }) => written === index);
 }

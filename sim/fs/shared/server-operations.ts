@@ -90,7 +90,7 @@ export class ServerOperations {
         if (kernel.observer !== undefined && fate === undefined) {
           const bytes = operation.bytes.subarray(0, count);
           const write = { path, position: operation.position, bytes, change: file.unsynced.end };
-          kernel.observer.noteWrite(file, write, false);
+          kernel.observer.noteWrite(file, write);
         }
         return { count, before, attributes: attributesOf(file) };
       }

@@ -13,7 +13,7 @@ import { readText, text, writeFile } from "../../sim/fs/support/world.ts";
 import { clientDoing, planOf, write } from "../../runs/support/scripted.ts";
 import { planned } from "../../runs/support/struck-cluster.ts";
 import { findSeed } from "../../support/find-seed.ts";
-import { told, toldWithContents, traceRun } from "./told.ts";
+import { told } from "./told.ts";
 
 type FileSystem = "posix" | "ext4";
 
@@ -69,38 +69,6 @@ test("a design or a plan can choose ext4, and the plan overrides the design", { 
   expect((await runOf(seed, "data", "ext4")).report.findings).toEqual([]);
   expect((await runOf(seed, "data", undefined, "ext4")).report.findings).toEqual([]);
   expect((await runOf(seed, "data", "ext4", "posix")).finding.kind).toBe("node-crashed");
-});
-
-/** A node writes six files at each start, and syncs none of them. Then it loses power twice. */
-async function tellBesideOtherFiles(storesWrites: boolean): Promise<string> {
-  const design = completeTopology({
-    operations: ["read", "write"],
-    promises: ["durable"],
-    place: () => ({ nodes: [{ name: "node-1", mounts: ["local"] }] }),
-    async serve(host) {
-      const fs = host.fs("local");
-      for (const name of "abcdef") await writeFile(fs, `/other-${name}`, text(name), false);
-      return async (operation) => {
-        if (operation.op === "write" && storesWrites)
-          await writeFile(fs, "/table", text(JSON.stringify(operation)), false);
-        return { ok: true };
-      };
-    },
-  });
-  const faults = [100, 200].map((at) => planned({ kind: "power-loss", keepsNothing: true }, { at, lasts: 10 }));
-  const healing = { after: 300 * MILLISECOND, notBefore: 300 * MILLISECOND, core: 0 };
-  const plan = planOf([clientDoing("client", [write("key", "value")])], { topology: "./design.mjs", faults, healing });
-  return (await toldWithContents(await traceRun(plan, "lost-write", design))).text;
-}
-
-test("the story of a lost write names the damaged file that held it, and only counts the others", async () => {
-  const story = await tellBesideOtherFiles(true);
-  expect(story).toMatch(/power loss on node-1: \/table .*; the timeline has 6 more/);
-  expect(story).not.toContain("/other-");
-});
-
-test("if no damaged file held the lost write, the story names one for each power loss", async () => {
-  expect((await tellBesideOtherFiles(false)).match(/\/other-.*; the timeline has 5 more/g)).toHaveLength(2);
 });
 
 /** A node replaces a durable file by a rename, and syncs no directory. It cannot start with the older file. */

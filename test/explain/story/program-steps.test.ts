@@ -11,10 +11,8 @@ import { toldRunOf } from "../../../explain/story/story-of-run.ts";
 import { tellFinding } from "../../../explain/story/tell.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
 import { CLIENT_PORT } from "../../../topologies/protocol.ts";
-import { OpenFlag } from "../../../host/file-system.ts";
-import { text, writeFile } from "../../sim/fs/support/world.ts";
 import { findSeed } from "../../support/find-seed.ts";
-import { planOf, textOf, told, toldWithContents, traceRun } from "./told.ts";
+import { planOf, textOf, told } from "./told.ts";
 
 const steps = [
   { wait: 0, operation: { op: "write", key: "k", value: "v", bytes: 8 } },
@@ -65,24 +63,23 @@ test("of a long log, a story quotes only the warnings that a healthy start lacks
   expect(story.match(/logs “.*”/g)).toEqual(["logs “[WARN] dropped record 9”"]);
 });
 
-test.each([false, true])("an answer is said to precede a sync only if it does (synced: %s)", async (syncs) => {
+test("a failed start is told by its first error, its last error and its last lines", async () => {
   const serve: Design["serve"] = async (host) => {
-    const [fs, values] = [host.fs("local"), new Map<string, unknown>()];
-    await writeFile(fs, "/notes", text("never synced"));
-    await fs.syncDirectory("/");
-    return async ({ op, key, value }: { op: string; key?: string; value?: unknown }) => {
-      if (op === "read") return { ok: true, value: values.get(key) };
-      values.set(key, value);
-      await writeFile(fs, "/wal", text(key), syncs);
-      return { ok: true };
-    };
+    const log = new ProgramLog(host);
+    log.add("failed to load a plugin");
+    if (host.incarnation === 1) return () => Promise.resolve({ ok: true });
+    for (const line of ["Can't handle format 12", "closing", "FATAL: no data", "cleaning", "shut down"]) log.add(line);
+    await host.clock.sleep(1000);
+    throw new Error(log.reportEnd({ status: 1 }));
   };
-  const story = await tell(serve, "nonlinearizable", "disk-lost-bytes");
-  expect(story.includes("has synced no file since the change of k")).toBe(!syncs);
-  expect(story).toContain("heard from no other server");
-  expect(story).toMatch(/\/data\/\w+ has \d+ of its \d+ bytes zeroed, garbled or cut off/);
-  expect(story).not.toMatch(/first sent to|sent now/);
-  expect(story).not.toMatch(/applied|stored/);
+  const story = await tell(serve, "node-crashed", "program-ended");
+  expect(story.match(/(?<=logs “).*(?=”)/g)).toEqual([
+    "Can't handle format 12",
+    "FATAL: no data",
+    "cleaning",
+    "shut down",
+  ]);
+  expect(story).toMatch(/before its end was “FATAL: no data”\.$/);
 });
 
 test("after a redirect, a story names the node that answered, and quotes its log", async () => {
@@ -137,25 +134,4 @@ test("a power loss of several nodes is told as that of each", () => {
   const [record] = traceOf([["a", "host-lost-power", {}]]) as unknown as ToldRun["trace"]["records"];
   expect(render(eventAt(record))).toBe("a: loses power");
   expect(render(eventAt(record, ["a", "b"]))).toBe("a, b: each loses power");
-});
-
-test("a story shows the recovery that cuts a synced write off its log", async () => {
-  const design = completeTopology({
-    operations: ["read", "write"],
-    async serve(host) {
-      const fs = host.fs("local");
-      if (host.incarnation > 1) await (await fs.open("/wal", OpenFlag.WRITE)).truncate(0);
-      return async (operation) => {
-        if (operation.op !== "write") return { ok: true };
-        await writeFile(fs, "/wal", text(JSON.stringify(operation)), true);
-        await fs.syncDirectory("/");
-        return { ok: true };
-      };
-    },
-  });
-  const clients = [{ name: "c", workload: "register", steps }];
-  const plan = { ...planOf("register", "raft:read-index", 1), topology: "./design.mjs", clients, faults: [powerLoss] };
-  const run = await toldWithContents(await traceRun(plan, "lost-write", design));
-  const compiled = { ...toldRunOf(run, { drain: new NodeDrain() }), isCompiled: true, mountPoint: "/data" };
-  expect(textOf(await tellFinding(compiled, run.finding, undefined, true))).toContain("wal truncated to 0 bytes");
 });

@@ -133,8 +133,8 @@ test("a server that deletes nothing is blamed, and the story has its replies bes
   const run = await runServer(({ method }) => (method === "DELETE" ? "204 " : undefined));
   expect(run.warned).toEqual([expect.stringMatching(/^change-not-shown delete DELETE .* → 204; GET .* → 200 trial/)]);
   const story = await tell(run);
-  expect(story).toMatch(/DELETE \/\w → 204, for which the adapter returns \{ ok: true \}/);
-  expect(story).toMatch(/GET \/\w → 200 \w1\S*, for which the adapter returns \{ ok: true, value: "\w1/);
+  expect(story).toMatch(/delete \w ✔ by \w+ \(DELETE \/\w → 204\)/);
+  expect(story).toMatch(/read \w → (\w1) from \w+ \(GET \/\w → 200 \1/);
 });
 
 test("many unknown outcomes without a fault get a warning with an example", async () => {

@@ -1,0 +1,110 @@
+import { expect, test } from "vitest";
+import { toldRunOf } from "../../../../explain/story/story-of-run.ts";
+import { tellFinding } from "../../../../explain/story/tell.ts";
+import { OpenFlag, type FileHandle, type FileSystem } from "../../../../host/file-system.ts";
+import { NodeDrain } from "../../../../host/nodejs/drain.ts";
+import { MILLISECOND } from "../../../../host/time.ts";
+import { completeTopology } from "../../../../topologies/design.ts";
+import { clientDoing, planOf, write } from "../../../runs/support/scripted.ts";
+import { planned } from "../../../runs/support/struck-cluster.ts";
+import { text, writeFile } from "../../../sim/fs/support/world.ts";
+import { textOf, toldWithContents, traceRun } from "../told.ts";
+
+type Store = (log: FileHandle, value: string, fs: FileSystem) => Promise<unknown>;
+type Recovery = (fs: FileSystem) => Promise<unknown>;
+
+const put = (log: FileHandle, content: string, position = 0) => log.write(text(content), 0, content.length, position);
+const putSynced: Store = (log, value) => put(log, value).then(() => log.sync());
+
+/** A node renames its open log, stores one value, and forgets it in a power loss, which also destroys another file. */
+async function tell(store: Store, recover?: Recovery): Promise<string> {
+  const design = completeTopology({
+    operations: ["read", "write"],
+    promises: ["durable"],
+    place: () => ({ nodes: [{ name: "n", mounts: ["local"] }] }),
+    async serve(host) {
+      const fs = host.fs("local");
+      if (host.incarnation > 1) {
+        await recover?.(fs);
+        return () => Promise.resolve({ ok: true });
+      }
+      const log = await fs.open("/wal.new", OpenFlag.READ_WRITE | OpenFlag.CREATE);
+      await fs.rename("/wal.new", "/wal");
+      await fs.syncDirectory("/");
+      await writeFile(fs, "/harmless", text("notes"));
+      return async (operation) => {
+        if (operation.op === "write") await store(log, operation.value, fs);
+        return { ok: true };
+      };
+    },
+  });
+  const faults = [planned({ kind: "power-loss", keepsNothing: true }, { at: 100, lasts: 10 })];
+  const healing = { after: 300 * MILLISECOND, notBefore: 300 * MILLISECOND, core: 0 };
+  const plan = planOf([clientDoing("client", [write("key", "value")])], { topology: "./design.mjs", faults, healing });
+  const run = await toldWithContents(await traceRun(plan, "lost-write", design));
+  const told = toldRunOf(run, { drain: new NodeDrain(), searchEvents: 0 });
+  const story = await tellFinding({ ...told, isCompiled: true, mountPoint: "/data" }, run.finding, undefined, true);
+  expect(story.omitted).toEqual([]);
+  expect(run.text + textOf(story)).not.toContain("harmless");
+  return textOf(story);
+}
+
+test("an unsynced write to a renamed file is destroyed by the power loss, under the file's present name", async () => {
+  const story = await tell((log, value) => put(log, value, 3));
+  expect(story).toContain("to /data/wal (8 bytes at offset 3), with no sync before the answer");
+  expect(story).toMatch(/power loss on n: \/data\/wal has .*; this destroys the change of key/);
+});
+
+test.each<[string, Recovery]>([
+  ["wal truncated to 0 bytes", (fs) => fs.open("/wal", OpenFlag.WRITE | OpenFlag.TRUNCATE)],
+  ["removes wal", (fs) => fs.unlink("/wal")],
+  ["renames empty to wal", (fs) => writeFile(fs, "/empty", text("")).then(() => fs.rename("/empty", "/wal"))],
+  ["writes 2 B to wal at offset 1", async (fs) => put(await fs.open("/wal", OpenFlag.WRITE), "\0\0", 1)],
+])("a synced write is destroyed by the recovery's call: %s", async (call, recover) => {
+  const story = await tell(putSynced, recover);
+  expect(story).toContain(`${call}; this destroys the change of key`);
+  expect(story).not.toContain("no sync");
+});
+
+test("a synced file whose name is lost is put down to its directory", async () => {
+  const story = await tell((_log, value, fs) => writeFile(fs, "/table", text(value), true));
+  expect(story).toMatch(/was in \/data\/table, .* sync of its directory/);
+});
+
+test("a value that takes two writes, in a page that is written again, is still there after an exchange", async () => {
+  const store: Store = async (log, value, fs) => {
+    await put(log, value.slice(0, 3));
+    await put(log, value.slice(3), 3);
+    await putSynced(log, `${value} next`, fs);
+  };
+  const recover: Recovery = (fs) => writeFile(fs, "/old", text("")).then(() => fs.rename("/wal", "/old", "exchange"));
+  const story = await tell(store, recover);
+  expect(story).toContain("are still in /data/old on n");
+  expect(story).not.toContain("destroys");
+});
+
+test.each([
+  [0, "are still in /data/wal"],
+  [8192, "with no sync before the answer"],
+])("a sync of the page at %i counts only for its own bytes", async (position, told) => {
+  const store: Store = async (log, value) => {
+    await put(log, value);
+    await put(log, "index", 8192);
+    await log.syncRange(position, 8);
+  };
+  expect(await tell(store)).toContain(told);
+});
+
+test("an encoded value is found by its key", async () => {
+  expect(await tell((log, value) => put(log, `key=${btoa(value)}`))).toContain("The power failed before n had made");
+});
+
+test("a value that stays in memory was never written", async () => {
+  expect(await tell(() => Promise.resolve())).toContain("n never wrote this value of key");
+});
+
+test("if several files get bytes that name nothing, the story says that it does not know", async () => {
+  const story = await tell((log, value, fs) => put(log, btoa(value)).then(() => writeFile(fs, "/index", text("1"))));
+  expect(story).toContain("does not know");
+  expect(story).not.toContain("/data/");
+});
