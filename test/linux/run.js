@@ -31,6 +31,7 @@ import { Project } from "./project.js";
 import { checkCase, checkRace, checkRepeats, checkWithoutHome } from "./repeats.js";
 import { checkJava, checkNativeGo, checkPython, checkPythonForMaelstrom } from "./runtimes.js";
 import { checkLifetime, checkSeal } from "./sealing.js";
+import { checkLossStories } from "./stories/losses.js";
 import { checkRedisUpgrades } from "./upgrades.js";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-linux-test-"));
@@ -106,6 +107,7 @@ const SECOND_TIER = {
     checkRedisCrashes(project);
     await checkThreeBugs(project);
   },
+  stories: () => checkLossStories(project),
   "repeats-full": () => checkRepeats(project, otherNodes()),
   syscalls: () => checkCallLog(project),
   mappings: () => checkMappedLog(project),

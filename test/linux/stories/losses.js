@@ -1,0 +1,106 @@
+/** Hunts for a loss in real servers, and checks that the story of the unshrunk run names what has destroyed the write. */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { check } from "../../package/tools.js";
+import { confirmLoss } from "./confirm-loss.js";
+
+const ROOT = join(import.meta.dirname, "../../..");
+const MAX_HUNTS = 3;
+
+/**
+ * @typedef {object} Server
+ * @property {string} source the folder that is copied
+ * @property {string} design
+ * @property {string} [build] a command for bash
+ * @property {[file: string, old: string | RegExp, replacement: string]} [flaw]
+ */
+
+const NODE = { source: "cli/project/templates/node-server", design: "design.mjs" };
+const RUST = { source: "cli/project/templates/rust-server", design: "design.mjs", build: "cargo build -q --release" };
+
+/** @type {Record<string, Server>} */
+const SERVERS = {
+  "node-no-sync": { ...NODE, flaw: ["store.mjs", /.*BREAK ME.*/, ""] },
+  "node-no-folder-sync": { ...NODE, flaw: ["store.mjs", "await folder.sync();", ""] },
+  "node-compacts-in-place": { ...NODE, flaw: ["store.mjs", /`\$\{LOG\}\.new`/g, "LOG"] },
+  "node-compaction-skips-key": { ...NODE, flaw: ["store.mjs", "[...data].map", "[...data].slice(0, -1).map"] },
+  "node-retries-sync": {
+    ...NODE,
+    flaw: ["store.mjs", "await log.sync();", "await log.sync().catch(() => log.sync());"],
+  },
+  "rust-unsynced-copy": { ...RUST, flaw: ["src/wal.rs", "file.sync_all()?;", ""] },
+  "rust-overwrites-log": { ...RUST, flaw: ["src/wal.rs", "Ok(Log { file })", "std::io::Seek::rewind(&mut file)?; $&"] },
+  redis: { source: "examples/redis", design: "alone.mjs", flaw: ["alone.mjs", "appendfsync always", "appendfsync no"] },
+  beanstalkd: { source: "examples/beanstalkd", design: "default.mjs" },
+  postgresql: {
+    source: "examples/postgresql",
+    design: "async-commit.mjs",
+    build: "sh make-images.sh",
+    flaw: ["async-commit.mjs", '"synchronous_commit=off"', '"fsync=off"'],
+  },
+};
+
+/** @param {import("../project.js").Project} project */
+export function checkLossStories(project) {
+  const seed = process.env["FAULTLINE_STORY_SEED"] ?? "701";
+  const failures = Object.entries(SERVERS).flatMap(([name, server]) => {
+    try {
+      const { text } = confirmLoss(findLoss(project, prepare(project, `losses/${name}`, server), seed));
+      console.log(`  ${name}: ${text}`);
+      return [];
+    } catch (error) {
+      return `${name}: ${String(error)}`;
+    }
+  });
+  check(
+    "each story of a loss names the event that has destroyed the write",
+    failures.length === 0,
+    failures.join("\n"),
+  );
+}
+
+/**
+ * Returns the replay of the first finding that is no crash. A torn log keeps some servers from starting.
+ *
+ * @param {import("../project.js").Project} project
+ * @param {string} design
+ * @param {string} seed
+ */
+function findLoss(project, design, seed) {
+  const limits = ["--runs", "60", "--time", "1h", "--tries", "0", "--workers", "1"];
+  /** @type {string[]} */
+  const known = [];
+  for (let attempt = 1; attempt <= MAX_HUNTS; attempt++) {
+    const cases = `${dirname(design)}/cases-${attempt}`;
+    const { status, text } = project.faultline(["hunt", design, "--seed", seed, ...limits, ...known, "--cases", cases]);
+    assert.equal(status, 1, text);
+    const file = `${cases}/${readdirSync(join(project.folder, cases)).find((each) => each.endsWith(".json"))}`;
+    if (JSON.parse(readFileSync(join(project.folder, file), "utf8")).shows.finding !== "node-crashed")
+      return JSON.parse(project.faultline(["replay", file, "--level", "all", "--json"]).stdout);
+    known.push("--known", file);
+  }
+  return assert.fail("the hunts have found only crashes");
+}
+
+/**
+ * Returns the design of a broken copy of a server.
+ *
+ * @param {import("../project.js").Project} project
+ * @param {string} name
+ * @param {Server} server
+ */
+function prepare(project, name, { source, design, build, flaw }) {
+  const folder = join(project.folder, name);
+  cpSync(join(ROOT, source), folder, { recursive: true });
+  if (flaw !== undefined) {
+    const [file, old, replacement] = flaw;
+    const correct = readFileSync(join(folder, file), "utf8");
+    const broken = correct.replace(old, replacement);
+    assert.notEqual(broken, correct, `${source}/${file} no longer has ${String(old)}`);
+    writeFileSync(join(folder, file), broken);
+  }
+  if (build !== undefined) execFileSync("bash", ["-c", build], { cwd: folder });
+  return `./${name}/${design}`;
+}
