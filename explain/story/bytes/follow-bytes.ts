@@ -41,7 +41,7 @@ interface NodeCopies {
 /** @param at the step that shows the change to be missing */
 export function followBytes(run: ToldRun, change: RecordedOperation | undefined, at: StoryRecord): BytesTrail {
   if (change === undefined || change.readOnly)
-    return { clues: [], why: undefined, facts: [checkedMessage("bytes-unknown", {})] };
+    return { clues: [], why: undefined, facts: [storyMessage("copies-bytes-unknown")] };
   const located = locateChange(run, change, at);
   const hosts = new Set([findNodeOf(run, at), change.node, ...run.machines.nodes]);
   const nodes = [...hosts].flatMap((host) =>
@@ -212,17 +212,17 @@ function listFacts(
   { by, copies }: LocatedChange,
   at: StoryRecord,
 ): Message[] {
-  if (by === "time") return [checkedMessage("bytes-by-time", { key })];
+  if (by === "time") return [storyMessage("copies-bytes-by-time", { key })];
   const kept = copies.filter(({ destroyed }) => destroyed === undefined);
   const reader = findNodeOf(run, at);
   const own = kept.find(({ file }) => file.host === reader) ?? kept[0];
   const hosts = [...new Set(kept.filter(({ path }) => path === own?.path).map(({ file }) => file.host))].join(", ");
   const lacking = run.machines.nodes.filter((host) => by === "value" && !copies.some(({ file }) => file.host === host));
   const facts = [
-    ...(own === undefined ? [] : [checkedMessage("bytes-kept", { key, hosts, path: showPath(run, own.path) })]),
-    ...(lacking.length === 0 ? [] : [checkedMessage("bytes-never-written", { key, hosts: lacking.join(", ") })]),
+    ...(own === undefined ? [] : [storyMessage("copies-bytes-kept", { key, hosts, path: showPath(run, own.path) })]),
+    ...(lacking.length === 0 ? [] : [storyMessage("copies-bytes-never-written", { key, hosts: lacking.join(", ") })]),
   ];
-  return facts.length > 0 ? facts : [checkedMessage("bytes-unknown", {})];
+  return facts.length > 0 ? facts : [storyMessage("copies-bytes-unknown")];
 }
 
 function tellEvent(run: ToldRun, record: StoryRecord): Message {

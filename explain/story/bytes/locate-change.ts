@@ -4,7 +4,7 @@ import { encodeUtf8 } from "../../../host/utf8.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { paddedValue, parsePaddedValue } from "../../../runs/plans/plan.ts";
 import type { FileEdit } from "../../contents/file-journal.ts";
-import { recordsIn, type StoryRecord } from "../../facts/events.ts";
+import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import type { ToldRun } from "../told-run.ts";
 import { countMatching, readBytes, trackBytes, type Locator, type StoredBytes } from "./track-bytes.ts";
@@ -17,7 +17,7 @@ export interface LocatedChange {
    *
    * - "value": they are its value, so all copies in plain form are known. There may be none.
    * - "key": they name its key, and were written during the change.
-   * - "time": they are all that was written during the change, and no other change was under way.
+   * - "time": they are all that was written during the change, and lie in one file.
    */
   readonly by: "value" | "key" | "time" | undefined;
   readonly copies: readonly StoredBytes[];
@@ -33,7 +33,8 @@ export function locateChange(run: RunWithFiles, change: RecordedOperation, at: S
   const value = findOwnValue(run, change);
   if (value !== undefined) {
     const copies = trackBytes(edits, locateValue(run, value, change));
-    if (copies.length > 0 || storesPlainValues(run, edits)) return { by: "value", copies };
+    const hasWritten = recordsIn(run, change.invoked, at.time).some((record) => is(record, "file-written"));
+    if (copies.length > 0 || !hasWritten || storesPlainValues(run, edits)) return { by: "value", copies };
   }
   const { key = "", invoked } = change;
   const until = endOfWait(change);
@@ -56,9 +57,12 @@ export function locateChange(run: RunWithFiles, change: RecordedOperation, at: S
   });
   const isAmbiguous = rivals.some((each) => each.key === key && each.f === change.f);
   if (named.length > 0 && !isAmbiguous) return { by: "key", copies: named };
-  const hasOneFile = written.every(({ file }) => written.find((each) => each.file.host === file.host)?.file === file);
-  const isAlone = written.length > 0 && hasOneFile && rivals.length === 0;
-  return isAlone ? { by: "time", copies: written } : { by: undefined, copies: [] };
+  // Among the writes of several changes, it does not matter which is whose if all have the same fate.
+  const isClear = written.every(({ file, destroyed }) => {
+    const first = written.find((each) => each.file.host === file.host);
+    return first?.file === file && (rivals.length === 0 || first.destroyed === destroyed);
+  });
+  return written.length > 0 && isClear ? { by: "time", copies: written } : { by: undefined, copies: [] };
 }
 
 function endOfWait({ returned }: RecordedOperation): number {
@@ -102,7 +106,7 @@ function locateValue({ operations, trace }: RunWithFiles, value: string, { invok
 function storesPlainValues({ operations }: RunWithFiles, edits: readonly FileEdit[]): boolean {
   const values = operations.filter(({ outcome, readOnly }) => outcome === "ok" && !readOnly).flatMap(listValues);
   const searches = values.slice(0, SAMPLED_VALUES).map((value) => createSearch(headOf(value)));
-  return edits.length === 0 || edits.some(({ bytes }) => searches.some((find) => find(bytes).length > 0));
+  return edits.some(({ bytes }) => searches.some((find) => find(bytes).length > 0));
 }
 
 /** Returns the part of a write that differs from what the file had. */

@@ -12,7 +12,7 @@ import { tellFinding } from "../../../explain/story/tell.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
 import { CLIENT_PORT } from "../../../topologies/protocol.ts";
 import { findSeed } from "../../support/find-seed.ts";
-import { planOf, textOf, told } from "./told.ts";
+import { planOf, textOf, traceRun } from "./told.ts";
 
 const steps = [
   { wait: 0, operation: { op: "write", key: "k", value: "v", bytes: 8 } },
@@ -25,7 +25,7 @@ async function tell(serve: Design["serve"], kind: string, event: string): Promis
   const design = completeTopology({ operations: ["read", "write"], serve });
   const work = { topology: design.id, clients: [{ name: "c", workload: "register", steps }], faults: [powerLoss] };
   const run = await findSeed(
-    (seed) => told({ ...planOf("register", "raft:read-index", seed), ...work }, kind, design),
+    (seed) => traceRun({ ...planOf("register", "raft:read-index", seed), ...work }, kind, design),
     ({ hasTopic, events }) => hasTopic && events(event).length > 0,
   );
   const compiled = { ...toldRunOf(run, { drain: new NodeDrain() }), isCompiled: true, mountPoint: "/data" };

@@ -7,7 +7,8 @@ import { check } from "../../package/tools.js";
 import { confirmLoss } from "./confirm-loss.js";
 
 const ROOT = join(import.meta.dirname, "../../..");
-const MAX_HUNTS = 3;
+const MAX_HUNTS = 8;
+const RUNS = 60;
 
 /**
  * @typedef {object} Server
@@ -69,17 +70,15 @@ export function checkLossStories(project) {
  * @param {string} seed
  */
 function findLoss(project, design, seed) {
-  const limits = ["--runs", "60", "--time", "1h", "--tries", "0", "--workers", "1"];
-  /** @type {string[]} */
-  const known = [];
-  for (let attempt = 1; attempt <= MAX_HUNTS; attempt++) {
+  const limits = ["--runs", String(RUNS), "--time", "1h", "--tries", "0", "--workers", "1"];
+  for (let attempt = 0; attempt < MAX_HUNTS; attempt++) {
     const cases = `${dirname(design)}/cases-${attempt}`;
-    const { status, text } = project.faultline(["hunt", design, "--seed", seed, ...limits, ...known, "--cases", cases]);
+    const from = String(Number(seed) + attempt * RUNS);
+    const { status, text } = project.faultline(["hunt", design, "--seed", from, ...limits, "--cases", cases]);
     assert.equal(status, 1, text);
     const file = `${cases}/${readdirSync(join(project.folder, cases)).find((each) => each.endsWith(".json"))}`;
     if (JSON.parse(readFileSync(join(project.folder, file), "utf8")).shows.finding !== "node-crashed")
       return JSON.parse(project.faultline(["replay", file, "--level", "all", "--json"]).stdout);
-    known.push("--known", file);
   }
   return assert.fail("the hunts have found only crashes");
 }
