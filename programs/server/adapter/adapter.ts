@@ -71,12 +71,14 @@ export type PostgresClient = (
   ...values: readonly PostgresValue[]
 ) => Promise<PostgresReply>;
 
-/** How the client `postgres` logs in. The server must trust the user without a password. */
+/** How the client `postgres` logs in. */
 export interface PostgresLogin {
   /** Default "postgres". */
   readonly user?: string;
   /** Default: the name of the user. */
   readonly database?: string;
+  /** For a server that asks for it in clear text. */
+  readonly password?: string;
 }
 
 /** A TCP connection. If it breaks or ends too early, its methods throw, and the operation's outcome is unknown. */
@@ -188,7 +190,7 @@ export interface StartOptions extends CompiledOptions {
   readonly files?: NodeFiles | ((node: StartingNode) => NodeFiles);
   /** Files or folders of the disk that are removed before each start, as a start script removes a stale pid file. */
   readonly removeAtStart?: readonly string[] | ((node: StartingNode) => readonly string[]);
-  /** The user and the database of the client `postgres`. */
+  /** The user, the database and the password of the client `postgres`. */
   readonly postgres?: PostgresLogin;
   /** Whether the first node starts alone. The others follow one by one, once it has taken a write. */
   readonly joins?: boolean;

@@ -88,7 +88,7 @@ export class CallConnection {
 
   private async askPostgres(message: Buffer): Promise<PostgresReply> {
     await this.beginExchange(message);
-    const response = await readPostgresReply(this.stream);
+    const response = await readPostgresReply(this.stream, this.login?.password);
     this.endExchange(response);
     return response.reply;
   }

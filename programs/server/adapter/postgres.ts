@@ -5,6 +5,7 @@ import type { PostgresLogin, PostgresReply, PostgresValue } from "./adapter.ts";
 import { NoReplyError, type ByteStream } from "./byte-stream.ts";
 
 const VERSION = Buffer.from([0, 3, 0, 0]);
+const CLEAR_TEXT_REQUEST = Buffer.from([0, 0, 0, 3]);
 const LENGTH_BYTES = 4;
 /** The types of the messages that answer a login or a query other than COPY. */
 const MESSAGE_TYPES = "ACDEIKNRSTZv";
@@ -44,6 +45,14 @@ export function encodeQuery(query: string): Buffer {
   return encodeMessage("Q", Buffer.from(`${query}\0`));
 }
 
+/** @throws ProgramStopped if the client cannot answer this request for authentication */
+function encodePassword(request: Buffer, password: string | undefined): Buffer {
+  if (!request.equals(CLEAR_TEXT_REQUEST)) throw refuseAuthentication();
+  if (password === undefined)
+    throw new ProgramStopped(`asks for a password; give it in the adapter, as in postgres: { password: "secret" }`);
+  return encodeMessage("p", Buffer.from(`${password}\0`));
+}
+
 function encodeMessage(type: string, body: Buffer): Buffer {
   const length = Buffer.alloc(LENGTH_BYTES);
   length.writeInt32BE(LENGTH_BYTES + body.length);
@@ -59,11 +68,12 @@ interface Response {
 }
 
 /**
- * Reads until the server is ready for the next query, or has said that it closes the connection.
+ * Reads until the server is ready for the next query, or has said that it closes the connection. Sends the password
+ * if the server asks for it.
  *
  * @throws NoReplyError if the reply is cut off, or is not of this protocol
  */
-export async function readPostgresReply(stream: ByteStream): Promise<Response> {
+export async function readPostgresReply(stream: ByteStream, password: string | undefined): Promise<Response> {
   let rows: (string | null)[][] = [];
   let count = 0;
   let tag = "";
@@ -79,7 +89,7 @@ export async function readPostgresReply(stream: ByteStream): Promise<Response> {
     const { type, body } = await readMessage(stream);
     switch (type) {
       case "R":
-        if (body.some((byte) => byte !== 0)) throw refuseAuthentication();
+        if (body.some((byte) => byte !== 0)) await stream.write(encodePassword(body, password));
         break;
       case "T":
         rows = [];
@@ -149,7 +159,7 @@ function decodeNotice(body: Buffer): { severity: string; message: string; code: 
 
 function refuseAuthentication(): ProgramStopped {
   return new ProgramStopped(
-    `asks for a password or another proof of identity, which the adapter's client 'postgres' cannot give; let it trust the user, as with "host all all all trust" in pg_hba.conf`,
+    `asks for a hashed password or another proof of identity, which the adapter's client 'postgres' cannot give; let it trust the user, as with "host all all all trust" in pg_hba.conf`,
   );
 }
 

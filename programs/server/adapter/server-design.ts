@@ -25,8 +25,12 @@ const ADAPTER_RULES = {
   keepsConnections: [v.boolean(), "true or false"],
   failedSync: [v.picklist(["marked-clean", "stays-dirty"]), '"marked-clean" or "stays-dirty"'],
   postgres: [
-    v.strictObject({ user: v.optional(v.string()), database: v.optional(v.string()) }),
-    'an object such as { user: "app", database: "shop" }, without a password',
+    v.strictObject({
+      user: v.optional(v.string()),
+      database: v.optional(v.string()),
+      password: v.optional(v.string()),
+    }),
+    'an object such as { user: "app", database: "shop", password: "secret" }',
   ],
   gracefulStop: GRACEFUL_STOP_RULE,
   setup: METHOD,

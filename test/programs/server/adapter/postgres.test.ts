@@ -4,22 +4,24 @@ import { DirectConnection } from "../../../../programs/process/sockets/direct-co
 import { AdapterCall } from "../../../../programs/server/adapter/adapter-call.ts";
 import { ConnectionPool } from "../../../../programs/server/adapter/connection-pool.ts";
 import { fillQuery } from "../../../../programs/server/adapter/postgres.ts";
-import type { PostgresValue, ServerClient } from "../../../../programs/server/index.ts";
+import type { PostgresLogin, PostgresValue, ServerClient } from "../../../../programs/server/index.ts";
 
 const message = (type: string, body: string): string => `${type}\0\0\0${String.fromCharCode(body.length + 4)}${body}`;
 const done = (tag: string, status = "I"): string => message("C", `${tag}\0`) + message("Z", status);
 const WELCOME = message("R", "\0\0\0\0") + message("Z", "I");
+const PASSWORD_REQUEST = message("R", "\0\0\0\x03");
 const query = ({ postgres }: ServerClient) => postgres`select ${"k"}`;
 
 /** The server answers each login with `greeting`, and the queries with `replies` in turn. */
-function createServer(replies: string[], greeting = WELCOME) {
+function createServer(replies: string[], greeting = WELCOME, login: PostgresLogin = { user: "app" }) {
   const logins: string[] = [];
+  const requests: string[] = [];
   const host = { name: "n0", clock: { timer: () => ({ cancel() {} }) } } as unknown as Host;
   const pool = new ConnectionPool(host.clock, () => {
     const connection: DirectConnection = new DirectConnection(0, (event) => {
       if (event.kind !== "data") return;
       const isLogin = event.bytes[0] === 0;
-      if (isLogin) logins.push(Buffer.from(event.bytes).toString());
+      (isLogin ? logins : requests).push(Buffer.from(event.bytes).toString());
       const bytes = Buffer.from(isLogin ? greeting : (replies.shift() ?? ""), "latin1");
       connection.perform({ kind: "send", fd: 0, bytes });
     });
@@ -27,13 +29,10 @@ function createServer(replies: string[], greeting = WELCOME) {
   });
   pool.manage("postgres");
   async function ask(method: (client: ServerClient) => unknown) {
-    const call = new AdapterCall(
-      { host, node: "n0", nodes: ["n0"], port: 5432, callId: 1, pool, login: { user: "app" } },
-      1,
-    );
+    const call = new AdapterCall({ host, node: "n0", nodes: ["n0"], port: 5432, callId: 1, pool, login }, 1);
     return { result: await call.run("read", method), call };
   }
-  return { ask, logins };
+  return { ask, logins, requests };
 }
 
 test.each<[PostgresValue, string]>([
@@ -80,9 +79,19 @@ test("an error leaves the outcome unknown, unless it has refused the login", asy
   expect(early.call.replyUnclassified()).toMatchObject({ outcome: "failed", message: "ERROR 57P01 shutting down" });
 });
 
-test("a server that wants a password ends the run with advice", async () => {
+test("a server that asks for a password in clear text gets it before the query", async () => {
+  const { ask, requests } = createServer([WELCOME, done("SELECT 0")], PASSWORD_REQUEST, { password: "secret" });
+  expect((await ask(query)).result).toMatchObject({ tag: "SELECT 0" });
+  expect(requests).toEqual([message("p", "secret\0"), message("Q", "select 'k'\0")]);
+});
+
+test("an adapter that lacks the password is told where to give it", async () => {
+  await expect(createServer([], PASSWORD_REQUEST).ask(query)).rejects.toThrow("postgres: { password");
+});
+
+test("a server that wants a hashed password ends the run with advice", async () => {
   const { ask } = createServer([], message("R", "\0\0\0\nSCRAM-SHA-256\0\0"));
-  await expect(ask(query)).rejects.toThrow(/^asks for a password.*pg_hba.conf$/);
+  await expect(ask(query)).rejects.toThrow(/^asks for a hashed password.*pg_hba.conf$/);
 });
 
 test("a server of another protocol gives no reply", async () => {
