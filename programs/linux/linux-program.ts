@@ -26,6 +26,8 @@ export interface ProgramFiles {
   readonly images: ReadonlyMap<string, Image>;
   /** The files that sealed processes hold open, as descriptors 3, 4 and so on. */
   readonly held: readonly RealFile[];
+  /** Finds a real library by a path that the tree lacks. Absent if host folders say what the program may read. */
+  readonly findUnnamedLibrary?: (path: string) => RealFile | undefined;
 }
 
 export interface LinuxProgram extends LinkedProgram, ProgramFiles {

@@ -17,6 +17,10 @@ export function checkPlugins(project) {
   });
   const lines = project.listLines(design).join(", ");
   check("a program loads the plugin beside it, and no other", lines === "/opt/store/server, 42, missing", lines);
+  const server = project.compile("plugin-user", `cc programs/plugin-user.c -Wl,-rpath,${project.folder}`);
+  const args = ["libanswer.so", unnamed, join(project.folder, "installed/plugin")];
+  const loaded = project.listLines(project.design(server, { args })).slice(1).join(", ");
+  check("without host folders, it loads any .so file by its name or path", loaded === "42, 42, missing", loaded);
 }
 
 /** @param {Project} project */

@@ -67,7 +67,7 @@ export function linkPlugins(linked: LinkedProgram, plugins: readonly Image[]): M
 }
 
 /** @param name a path, or a name to look for in the folders */
-function findLibrary(name: string, folders: readonly string[]): Image | undefined {
+export function findLibrary(name: string, folders: readonly string[]): Image | undefined {
   for (const path of name.includes("/") ? [resolve(name)] : folders.map((folder) => join(folder, name))) {
     const image = readImage(path);
     if (image?.isRelocatable === true) return image;

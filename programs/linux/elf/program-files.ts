@@ -4,9 +4,10 @@ import { basename, posix } from "node:path";
 import { listHostFolders, type HostFolder, type ListedFolder } from "../../files/host-folders.ts";
 import { HostTree } from "../../files/host-tree.ts";
 import type { RealFile } from "../../files/real-file.ts";
+import { isWithin } from "../../files/resolve-path.ts";
 import type { LinkedProgram, ProgramFiles } from "../linux-program.ts";
 import { readImage, type Image } from "./image.ts";
-import { linkPlugins } from "./libraries.ts";
+import { findLibrary, linkPlugins } from "./libraries.ts";
 
 /** Where the program finds itself and its libraries. Their real folders would make a run depend on the machine. */
 export const OWN_FOLDER = "/faultline";
@@ -14,6 +15,7 @@ export const LIBRARY_FOLDER = `${OWN_FOLDER}/lib`;
 
 /** Mapping a file that is held open copies nothing, but each costs a descriptor in every process. */
 const HELD = { leastBytes: 1 << 17, mostFiles: 128 } as const;
+const LIBRARY_NAME = /\.so(\.[^/]*)?$/;
 
 /** @returns also the listings that the hashes of the executable and of its libraries do not cover */
 export function mountProgramFiles(
@@ -40,12 +42,31 @@ export function mountProgramFiles(
     .sort((one, other) => other.size - one.size)
     .slice(0, HELD.mostFiles);
   const held = [...starting.map(({ file }) => file), ...large];
+  const images = new Map([...plugins, ...later.values(), ...starting].map((image) => [image.file.path, image]));
   return {
     hostTree: new HostTree([ownFolder, ...own, ...listed]),
     programPath: (copies.find(({ at }) => basename(at) === name) ?? copies[0])?.at ?? usualPath,
-    images: new Map([...plugins, ...later.values(), ...starting].map((image) => [image.file.path, image])),
+    images,
     held: [...new Map(held.map((file) => [file.path, file])).values()],
+    ...(hostFolders.length === 0 && { findUnnamedLibrary: createLibrarySearch(linked, images) }),
     listed,
+  };
+}
+
+/** @param images gets each library that is found */
+function createLibrarySearch(
+  { libraryFolders }: LinkedProgram,
+  images: Map<string, Image>,
+): (path: string) => RealFile | undefined {
+  const searched = new Map<string, Image | undefined>();
+  return (path) => {
+    const name = posix.dirname(path) === LIBRARY_FOLDER ? posix.basename(path) : path;
+    // With musl, every call seems to come from the dynamic loader, so the path must look like that of a library too.
+    if (!LIBRARY_NAME.test(name) || isWithin(name, OWN_FOLDER)) return undefined;
+    if (!searched.has(name)) searched.set(name, findLibrary(name, libraryFolders));
+    const image = searched.get(name);
+    if (image !== undefined && !images.has(image.file.path)) images.set(image.file.path, image);
+    return image?.file;
   };
 }
 

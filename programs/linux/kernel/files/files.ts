@@ -69,7 +69,8 @@ export class Files {
     } catch (error) {
       // The tree lacks the folders of system files, through which a path such as /proc/self/../stat leads.
       const path = posix.resolve(start.path, name);
-      if (codeOf(error) === "ENOENT" && isSystemPath(this.kernel, path)) return { path };
+      if (codeOf(error) === "ENOENT" && (isSystemPath(this.kernel, path) || this.isUnnamedLibrary({ path })))
+        return { path };
       throw error;
     }
   }
@@ -97,12 +98,14 @@ export class Files {
       if (specialTypeOf(inode) === "link") fail("ELOOP");
       if (specialTypeOf(inode) === "socket") fail("ENXIO");
     }
-    if (this.tree.isInHostFolder(path)) return openHostFile(this.kernel, path, flags);
+    const isInHostFolder = this.tree.isInHostFolder(path);
+    if (isInHostFolder && !this.isUnnamedLibrary(entry)) return openHostFile(this.kernel, path, flags);
     const created = { mode: this.applyUmask(permissions) };
     // The adapter's files come first, so that it can give a node its own /etc/hosts.
-    const inTree = isSystemPath(this.kernel, path)
-      ? undefined
-      : yield* tolerate("ENOENT", this.openInTree(path, flags, created));
+    const inTree =
+      isInHostFolder || isSystemPath(this.kernel, path)
+        ? undefined
+        : yield* tolerate("ENOENT", this.openInTree(path, flags, created));
     return inTree ?? openSystemFile(this.kernel, path, flags) ?? fail("ENOENT");
   }
 
@@ -136,6 +139,10 @@ export class Files {
 
   applyUmask(mode: number): number {
     return mode & 0o7777 & ~this.kernel.process.umask;
+  }
+
+  private isUnnamedLibrary({ path, inode }: TreeEntry): boolean {
+    return inode === undefined && this.kernel.loader.findUnnamedLibrary(path) !== undefined;
   }
 
   /** Follows a link in /proc/self/fd, if its file has a name. */

@@ -1,4 +1,4 @@
-/** The files that no mount has: devices, and the files of system-texts.ts. */
+/** The files that no mount has: devices, libraries that nobody has named, and the files of system-texts.ts. */
 
 import { posix } from "node:path";
 import { SHARED_MEMORY_FOLDER } from "../../../files/outside-disk.ts";
@@ -9,7 +9,7 @@ import { O } from "../../abi/flags.ts";
 import { has } from "../../abi/words.ts";
 import { AssertionFile } from "../../descriptors/assertion-file.ts";
 import type { Description } from "../../descriptors/description.ts";
-import { openHostFile } from "../../descriptors/host-file.ts";
+import { HostFile, openHostFile } from "../../descriptors/host-file.ts";
 import { Device, SystemDirectory, TextFile, type DeviceDriver } from "../../descriptors/system-file.ts";
 import type { LinuxKernel } from "../kernel.ts";
 import { SYSTEM_TEXTS } from "./system-texts.ts";
@@ -72,6 +72,8 @@ function openReadOnly(kernel: LinuxKernel, path: string): Description | undefine
   const describe = SYSTEM_TEXTS[path];
   if (describe !== undefined) return new TextFile(kernel, { path }, describe(kernel));
   if (path === "/proc/self/exe") return openHostFile(kernel, kernel.loader.programPath, O.RDONLY);
+  const library = kernel.loader.findUnnamedLibrary(path);
+  if (library !== undefined) return new HostFile(kernel, O.RDONLY, { path }, library);
   const below = listSystemFiles(kernel)
     .filter((each) => each.startsWith(`${path}/`))
     .map((each) => each.slice(path.length + 1));

@@ -80,6 +80,11 @@ export class ElfLoader {
     thread.writeRegisters(thread.readRegisters().clear().set({ rip, rsp }));
   }
 
+  /** Returns a real library that no mount has, if it is the dynamic loader that asks, for dlopen or LD_PRELOAD. */
+  findUnnamedLibrary(path: string): RealFile | undefined {
+    return this.isCalling && !this.kernel.files.isOnDisk(path) ? this.program.findUnnamedLibrary?.(path) : undefined;
+  }
+
   /** Serves mmap on a file of a host folder. Returns the address, or a negated error number. */
   mapFile(file: HostFile, { fixed, length, protection }: MapRequest, offset: number): number {
     return this.mapContent(file.content, fixed ?? this.chooseAddress(file, length), length, protection, offset);
