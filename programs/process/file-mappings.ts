@@ -9,6 +9,8 @@ export interface MappedRange {
   readonly address: number;
   readonly offset: number;
   readonly length: number;
+  /** Whether the program's memory gets the content in another way, so that only the reads of the disk remain. */
+  readonly skipsCopy?: boolean;
 }
 
 interface Mapping extends MappedRange {
@@ -19,7 +21,7 @@ interface Mapping extends MappedRange {
 
 /**
  * The read-only mappings of one program. WebAssembly has no page faults, so a mapping is a copy of its file, to which
- * every change is applied. A native program uses them only on a shared disk.
+ * every change is applied. A native program needs that copy only on a shared disk.
  *
  * Methods throw ProgramStopped if more than `MAX_MAPPED` of a file would have to be shown.
  */
@@ -81,7 +83,7 @@ export class FileMappings {
 
   private async load(mapping: Mapping, handle: FileHandle): Promise<void> {
     this.resize(mapping, (await handle.stat()).size);
-    const end = Math.min(mapping.size, mapping.offset + mapping.length);
+    const end = Math.min(mapping.size, mapping.offset + Math.min(mapping.length, MAX_MAPPED));
     for (let position = mapping.offset; position < end;) {
       const bytes = new Uint8Array(Math.min(end - position, MEBIBYTE));
       handle.setDirect?.(false);
@@ -98,7 +100,7 @@ export class FileMappings {
     this.resize(mapping, Math.max(mapping.size, position + bytes.length));
     const from = Math.max(position, offset);
     const to = Math.min(position + bytes.length, offset + length);
-    if (from >= to) return;
+    if (from >= to || mapping.skipsCopy === true) return;
     this.notify({ kind: "copy", address: address + from - offset, bytes: bytes.slice(from - position, to - position) });
   }
 
@@ -107,9 +109,10 @@ export class FileMappings {
     if (this.mappings.get(address) !== mapping) return;
     const before = Math.min(mapping.size - offset, length);
     const after = Math.max(0, Math.min(size - offset, length));
+    mapping.size = size;
+    if (mapping.skipsCopy === true) return;
     if (after > MAX_MAPPED)
       throw new ProgramStopped(`has mapped a file of more than ${MAX_MAPPED / MEBIBYTE} MiB; configure smaller files`);
     if (after < before) this.notify({ kind: "clear", address: address + after, length: before - after });
-    mapping.size = size;
   }
 }

@@ -12,7 +12,7 @@ import { CURRENT_DIRECTORY } from "../kernel/files/files.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { AddressSpace, Mapping, MapRequest } from "../kernel/memory/address-space.ts";
 import { createFileBacking } from "../kernel/memory/file-backing.ts";
-import { PAGE_BYTES, pageUp } from "../kernel/memory/layout.ts";
+import { LAYOUT, PAGE_BYTES, pageUp } from "../kernel/memory/layout.ts";
 import { checkMappedSize } from "../kernel/memory/mapped-files.ts";
 import type { SystemCalls, Task } from "../kernel/task.ts";
 import { MACHINE_MEMORY } from "../limits.ts";
@@ -93,8 +93,10 @@ function checkMapFlags(flags: number, isFile: boolean): void {
 
 function mapAnonymous({ process, guest }: LinuxKernel, request: MapRequest, flags: number): Task<number> {
   const { length, isShared } = request;
-  if (isShared && length > MACHINE_MEMORY && !has(flags, MAP.NORESERVE)) fail("ENOMEM");
-  return process.addressSpace.map(isShared ? guest.memory.createAnonymous(length) : undefined, request);
+  if (!isShared) return process.addressSpace.map(undefined, request);
+  if (length > MACHINE_MEMORY && !has(flags, MAP.NORESERVE)) fail("ENOMEM");
+  const backing = guest.memory.createAnonymous(length);
+  return process.addressSpace.map({ ...backing, address: LAYOUT.files + backing.offset }, request);
 }
 
 function* mapFile(kernel: LinuxKernel, file: Description, offset: number, request: MapRequest): Task<number> {
@@ -116,7 +118,7 @@ function* remap(space: AddressSpace, address: number, oldLength: number, length:
   if (length <= oldLength) return address;
   if (!has(flags, MREMAP.MAYMOVE)) refuse("ENOMEM", "mremap without MREMAP_MAYMOVE");
   const old = findWholeMapping(space, address, oldLength);
-  if (old?.backing.load === undefined || !old.isShared)
+  if (old?.backing.load === undefined || !old.isShared || old.backing.file?.inode.removed === true)
     return refuse("ENOMEM", "mremap of what is no shared mapping of a local file");
   const from = old.offset - old.backing.offset;
   checkMappedSize(length);

@@ -70,7 +70,8 @@ export class AddressSpace {
     const { fixed, length, protection, isShared, mustBeFree = false, isReadOnly = false } = request;
     const offset = (backing?.offset ?? 0) + from;
     // An address mirrors a fresh offset, and so is free in every process.
-    const start = fixed ?? LAYOUT.files + this.shared.reserve(length);
+    const reserved = backing?.users === 0 ? backing.address : undefined;
+    const start = fixed ?? reserved ?? LAYOUT.files + this.shared.reserve(length);
     const end = start + pageUp(length);
     const flags =
       MAP.NORESERVE |

@@ -1,3 +1,5 @@
+import type { FileInode } from "../../../../sim/fs/inode.ts";
+import { MAX_MAPPED } from "../../../process/limits.ts";
 import { fail, stopAtGap } from "../../abi/errors.ts";
 import { PROT } from "../../abi/flags.ts";
 import { has } from "../../abi/words.ts";
@@ -6,9 +8,11 @@ import type { TreeFile } from "../../descriptors/tree-file.ts";
 import type { LinuxKernel } from "../kernel.ts";
 import type { Task } from "../task.ts";
 import type { MapRequest } from "./address-space.ts";
+import { LAYOUT } from "./layout.ts";
+import type { MappedFile } from "./mapped-file.ts";
 import type { Backing } from "./shared-memory.ts";
 
-/** Returns the memory for a mapping of a file from a position on. As in Linux, it keeps the description open. */
+/** Returns the memory for a mapping of a file from a position on. */
 export function* createFileBacking(
   kernel: LinuxKernel,
   file: TreeFile,
@@ -17,15 +21,15 @@ export function* createFileBacking(
 ): Task<Backing> {
   const pages = kernel.files.isOnSharedDisk(file.path)
     ? yield* copyRemoteFile(kernel, file, position, request)
-    : shareLocalFile(kernel, file, position);
-  file.retain();
+    : yield* mapLocalFile(kernel, file, position, request);
+  // Linux treats a shared mapping of a read-only descriptor as private, so msync does nothing there.
+  const canStore = request.isShared && file.canWrite;
+  if (canStore) file.retain();
   yield* pages.load?.(0, request.length) ?? [];
+  if (!canStore) return pages;
   return {
     ...pages,
-    *sync(from, length) {
-      // Linux treats a shared mapping of a read-only descriptor as private, so msync does nothing there.
-      if (request.isShared && file.canWrite) yield* file.call("syncRange", position + from, length);
-    },
+    sync: (from, length) => file.call("syncRange", position + from, length),
     *release() {
       yield* pages.release();
       yield* ignoreFailure(file.release());
@@ -33,14 +37,39 @@ export function* createFileBacking(
   };
 }
 
-function shareLocalFile({ mappedFiles }: LinuxKernel, file: TreeFile, position: number): Backing {
+/** A small mapping without stores reads the disk as in WebAssembly. Saved cases count those calls, and need their time. */
+function* mapLocalFile(kernel: LinuxKernel, file: TreeFile, position: number, request: MapRequest): Task<Backing> {
+  const { length, protection, isShared } = request;
   const { inode } = file.entry;
-  const mapped = mappedFiles.retain(inode?.type === "file" ? inode : fail("ENODEV"));
+  if (inode?.type !== "file") return fail("ENODEV");
+  if ((isShared && has(protection, PROT.WRITE)) || Math.min(length, inode.size - position) > MAX_MAPPED)
+    return shareFile(kernel, file, inode, position);
+  const offset = kernel.guest.memory.reserve(length);
+  yield* file.call("map", { address: offset, offset: position, length, skipsCopy: true });
+  const pages = shareFile(kernel, file, inode, position);
+  yield* pages.file.load({ from: position, to: position + length });
+  return {
+    ...pages,
+    address: LAYOUT.files + offset,
+    *release() {
+      yield* pages.release();
+      yield* kernel.files.call("unmap", offset);
+    },
+  };
+}
+
+function shareFile(
+  { mappedFiles }: LinuxKernel,
+  file: TreeFile,
+  inode: FileInode,
+  position: number,
+): Backing & { readonly file: MappedFile } {
+  const mapped = mappedFiles.retain(inode);
   return {
     offset: mapped.offset + position,
     users: 0,
     file: mapped,
-    load: (from, length) => mapped.load(file, { from: position + from, to: position + from + length }),
+    load: (from, length) => mapped.load({ from: position + from, to: position + from + length }, file),
     markDirty: (from, length) => mappedFiles.markDirty(mapped, file, position + from, position + from + length),
     punchHole: (from, length) => file.call("allocate", position + from, length, { keepsSize: true, clears: "punch" }),
     *release() {
@@ -57,5 +86,11 @@ function* copyRemoteFile(kernel: LinuxKernel, file: TreeFile, position: number, 
   if (isShared && has(protection, PROT.WRITE)) refuseStores();
   const offset = kernel.guest.memory.reserve(length);
   yield* file.call("map", { address: offset, offset: position, length });
-  return { offset, users: 0, refuseStores, release: () => kernel.files.call("unmap", offset) };
+  return {
+    offset,
+    address: LAYOUT.files + offset,
+    users: 0,
+    refuseStores,
+    release: () => kernel.files.call("unmap", offset),
+  };
 }

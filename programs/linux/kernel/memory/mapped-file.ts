@@ -36,12 +36,13 @@ export class MappedFile {
     for (let position = 0; position < end; position += CHUNK_BYTES) this.unloadedChunks.add(position);
   }
 
-  /** Call this before a range is mapped. */
-  *load(file: TreeFile, { from, to }: ByteRange): Task {
+  /** Call this before a range is mapped. @param file absent if the caller has read the disk already */
+  *load({ from, to }: ByteRange, file?: TreeFile): Task {
     for (const position of this.unloadedChunks) {
       if (position >= to || position + CHUNK_BYTES <= from) continue;
       // Like the readahead of Linux, this takes the disk's time and meets its damage, but reports no error.
-      if (!has(file.flags, O.DIRECT)) yield* ignoreFailure(file.call("read", CHUNK_BYTES, position));
+      if (file !== undefined && !has(file.flags, O.DIRECT))
+        yield* ignoreFailure(file.call("read", CHUNK_BYTES, position));
       if (this.unloadedChunks.delete(position))
         this.memory.copy(this.offset + position, this.read(position, CHUNK_BYTES));
     }

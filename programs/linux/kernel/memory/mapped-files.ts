@@ -5,7 +5,7 @@ import { ProgramStopped } from "../../../program.ts";
 import type { TreeFile } from "../../descriptors/tree-file.ts";
 import { MAX_MAPPED_TIB, MAX_SPARSE_FILE } from "../../limits.ts";
 import type { LinuxKernel } from "../kernel.ts";
-import { FILE_ROOM, PAGE_BYTES, pageUp } from "./layout.ts";
+import { FILE_ROOM, pageUp } from "./layout.ts";
 import { MappedFile } from "./mapped-file.ts";
 
 /** Each writable page may split a mapping of the real process, of which Linux allows 65,530. */

@@ -17,6 +17,8 @@ const SIZE = MIRRORED + MAX_MAPPED_FILES * FILE_ROOM;
  */
 export interface Backing {
   readonly offset: number;
+  /** The address that was reserved for its first mapping, if any. */
+  readonly address?: number;
   /** The number of mappings that show some of it. */
   users: number;
   /** Called when the last of them has gone. */

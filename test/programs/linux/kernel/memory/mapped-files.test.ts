@@ -107,6 +107,17 @@ test("stores and writes to one page do not undo each other", () =>
     expect(main.memory.read(at, 16).toString()).toBe("sw".repeat(8));
   }));
 
+test("a read-only mapping shows the stores of another one, also after its file is closed and deleted", () =>
+  runScript(function* (main) {
+    const { at } = yield* mapLog(main);
+    const fd = yield* main.call("open", "log", O.RDONLY);
+    const view = yield* main.call("mmap", 0, SIZE, PROT.READ, MAP.SHARED, fd, 0);
+    yield* main.call("close", fd);
+    yield* main.call("unlink", "log");
+    main.memory.writeInts(at, 7);
+    expect(main.memory.readInt(view)).toBe(7);
+  }));
+
 test("a store just before the exit reaches the file, and counts as a write", async () => {
   const wroteFile = vi.fn<() => void>();
   const { disk } = await runScript(
