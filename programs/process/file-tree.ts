@@ -10,7 +10,7 @@ import type { RenameMode } from "../../sim/fs/volume.ts";
 import { HostTree } from "../files/host-tree.ts";
 import { MemoryTree } from "../files/memory-tree.ts";
 import { MountTable, type MountedFiles } from "../files/mount-table.ts";
-import { TEMPORARY_FOLDER } from "../files/outside-disk.ts";
+import { SHARED_MEMORY_FOLDER, TEMPORARY_FOLDER } from "../files/outside-disk.ts";
 import { isWithin, resolvePath } from "../files/resolve-path.ts";
 import { ASSERTION_FILE, type ProcessListener, type ProgramArguments } from "../program.ts";
 import { CallError } from "./calls.ts";
@@ -66,7 +66,7 @@ export class FileTree {
       for (const path of this.covered) mounts.mount(path, memory, posix.join(mountPoint, path));
       for (const path of [...given.keys(), ...hostTree.points])
         if (!isWithin(path, mountPoint)) mounts.uncover(memory, listParents(path));
-    }
+    } else if (mountPoint === "/") mounts.uncover(memory, [SHARED_MEMORY_FOLDER]);
     memory.addMountPoints(hostTree);
     mounts.uncover(hostTree, hostTree.points);
     mounts.uncover(memory, memory.fixedPaths);

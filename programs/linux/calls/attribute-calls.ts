@@ -19,7 +19,7 @@ export function createAttributeCalls(kernel: LinuxKernel): SystemCalls {
   function* findInode(fd: number, at: number, flags: number): Task<AnyInode | undefined> {
     const { device, inode = 0 } = yield* statAt(kernel, fd, at, flags);
     if (device === DEVICE.hostFolders) fail("EROFS");
-    return device === DEVICE.tree ? tree.mounts.findInode(inode) : undefined;
+    return device === DEVICE.tree || device === DEVICE.memory ? tree.mounts.findInode(inode) : undefined;
   }
   function findOpenInode(fd: number): AnyInode | undefined {
     const { entry } = kernel.find(fd);

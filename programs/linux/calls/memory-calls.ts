@@ -102,11 +102,27 @@ function mapAnonymous({ process, guest }: LinuxKernel, request: MapRequest, flag
 function* mapFile(kernel: LinuxKernel, file: Description, offset: number, request: MapRequest): Task<number> {
   const { length, protection, isShared } = request;
   if (!file.canRead || (isShared && has(protection, PROT.WRITE) && !file.canWrite)) fail("EACCES");
-  if (file instanceof HostFile) return kernel.loader.mapFile(file, request, offset);
+  if (file instanceof HostFile) return yield* mapHostFile(kernel, file, offset, request);
   if (!(file instanceof TreeFile)) fail("ENODEV");
   checkMappedSize(offset + length);
   const backing = yield* createFileBacking(kernel, file, offset, request);
   return yield* kernel.process.addressSpace.map(backing, request);
+}
+
+/** The loader replaces whatever lies at a fixed address, and the address space does not list its mappings. */
+function* mapHostFile(
+  { process, loader }: LinuxKernel,
+  file: HostFile,
+  offset: number,
+  request: MapRequest,
+): Task<number> {
+  const { addressSpace } = process;
+  const { fixed, length, mustBeFree = false } = request;
+  if (fixed !== undefined && (mustBeFree || addressSpace.list(fixed, fixed + length).length > 0)) {
+    const claimed = yield* addressSpace.map(undefined, { ...request, isShared: false });
+    if (claimed < 0) return claimed;
+  }
+  return loader.mapFile(file, request, offset);
 }
 
 /** A mapping never grows in place, because the addresses behind it may have been given out. */

@@ -59,6 +59,7 @@ static void try_changes(void) {
   SHOW(mremap(map, 8 * PAGE, 5 * PAGE, 0) == map), SHOW(munmap(map + PAGE, PAGE));
   TEXT(read_at(0)), TEXT(read_at(PAGE)), TEXT(read_at(7 * PAGE)), SHOW(IN_CHILD(LOAD(map + PAGE)));
   SHOW(mmap(map, PAGE, PROT_READ, MAP_SHARED | MAP_FIXED_NOREPLACE, fd, 0)), SHOW(msync(map, 3 * PAGE, MS_SYNC));
+  SHOW(mmap(map, PAGE, PROT_READ, MAP_PRIVATE | MAP_FIXED_NOREPLACE, open("/proc/self/exe", O_RDONLY), 0));
   SHOW(mmap(map, PAGE, READ_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) == map);
   map[0] = 'x', map[2 * PAGE] = 'k', TEXT(read_at(0)), map[1] = 'y', TEXT(map);
   SHOW(madvise(map + 3 * PAGE, PAGE, MADV_DONTFORK));

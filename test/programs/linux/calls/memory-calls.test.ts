@@ -2,10 +2,12 @@ import { expect, test } from "vitest";
 import { SECOND } from "../../../../host/time.ts";
 import { MAP, O, PROT } from "../../../../programs/linux/abi/flags.ts";
 import { PAGE_BYTES } from "../../../../programs/linux/kernel/memory/layout.ts";
-import { contentOf } from "../../../sim/fs/support/world.ts";
+import { FileTree } from "../../../../programs/process/file-tree.ts";
+import { contentOf, onDisk } from "../../../sim/fs/support/world.ts";
 import { LinuxWorld, runScript } from "../support/linux-world.ts";
 
 const MS = { ASYNC: 1, SYNC: 4 } as const;
+const X_OK = 1;
 const READ_WRITE = PROT.READ | PROT.WRITE;
 
 test.each([
@@ -58,8 +60,22 @@ test("processes share a file in /dev/shm, which is not on the device of the disk
     yield* parent.awaitChild(id);
     expect(parent.memory.readInt(yield* parent.call("mmap", 0, PAGE_BYTES, READ_WRITE, MAP.SHARED, fd, 0))).toBe(8);
     const inMemory = Buffer.alloc(144);
-    const onDisk = Buffer.alloc(144);
+    const ofDisk = Buffer.alloc(144);
     yield* parent.call("stat", "/dev/shm", inMemory);
-    yield* parent.call("stat", "/data", onDisk);
-    expect(inMemory.readInt32LE()).not.toBe(onDisk.readInt32LE());
+    yield* parent.call("stat", "/data", ofDisk);
+    expect(inMemory.readInt32LE()).not.toBe(ofDisk.readInt32LE());
+  }));
+
+test("/dev/shm is in memory even if the disk is mounted at the root", () =>
+  onDisk(async (disk) => {
+    const tree = new FileTree(disk, { wall: () => 0 }, { mountPoint: "/", files: new Map(), isDiskAlsoRoot: false });
+    expect(await tree.readdir(tree.resolve({ path: "/" }, "/dev/shm", true).path)).toEqual([]);
+    expect(tree.isOnDisk("/dev/shm/table")).toBe(false);
+  }));
+
+test("chmod changes a file in memory, although that has a device of its own", () =>
+  runScript(function* (main) {
+    yield* main.call("open", "/tmp/file", O.CREAT, 0o600);
+    yield* main.call("chmod", "/tmp/file", 0o700);
+    expect(yield* main.attempt("access", "/tmp/file", X_OK)).toBe(0);
   }));
