@@ -57,6 +57,8 @@ export interface Placement {
   readonly mountPoint: string;
   /** See `ClusterConfig.timeWait`. */
   readonly timeWait?: boolean | undefined;
+  /** See `ClusterConfig.nativeRules`. */
+  readonly nativeRules?: 1 | 2 | undefined;
 }
 
 /** Starts the processes of a program during one run. */

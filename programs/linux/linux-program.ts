@@ -35,6 +35,8 @@ export interface LinuxProgram extends LinkedProgram, ProgramFiles {
   readonly template: SealedProcess | string;
   /** Absent for a program without a runtime of its own, as in C or Rust. */
   readonly language?: Language | undefined;
+  /** Whether the run is that of an older case; see `ClusterConfig.nativeRules`. */
+  readonly hasFirstRules?: boolean;
 }
 
 /** The name under which shim/hooks.c is among the libraries. */

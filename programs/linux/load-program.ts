@@ -28,7 +28,6 @@ export function loadLinuxProgram(path: string, hostFolders: readonly HostFolder[
   const { supervisor, hooks } = buildShim(SHIM_SOURCES);
   const hooked = { ...linked, libraries: new Map(linked.libraries).set(HOOKS, readImage(hooks) as Image) };
   const { listed, ...files } = mountProgramFiles(hooked, hostFolders);
-  const language = known ?? recogniseGo(executable);
   return {
     path,
     hash: hashOf(executable),
@@ -36,7 +35,11 @@ export function loadLinuxProgram(path: string, hostFolders: readonly HostFolder[
     hashFolders: () => hashHostFolders(listed),
     hasSockets: true,
     interleaves: true,
-    open: (placement, ownNodes) => open({ ...hooked, ...files, language }, supervisor, placement, ownNodes),
+    open(placement, ownNodes) {
+      const hasFirstRules = placement.nativeRules === 1;
+      const language = known ?? recogniseGo(executable, hasFirstRules);
+      return open({ ...hooked, ...files, language, hasFirstRules }, supervisor, placement, ownNodes);
+    },
   };
 }
 

@@ -10,11 +10,11 @@ import { identityOf, isSameFinding, MAX_DETAIL_LENGTH, type FindingIdentity } fr
 export const CASE_SCHEMA = 1;
 
 /** The rules for programs that have changed between releases. A case names them, so that it keeps its finding. */
-type ProgramRules = Required<Pick<Plan["cluster"], "trial" | "timeWait">>;
+type ProgramRules = Required<Pick<Plan["cluster"], "trial" | "timeWait" | "nativeRules">>;
 /** The rules of a plan that names none. */
-export const LATEST_RULES: ProgramRules = { trial: 2, timeWait: true };
+export const LATEST_RULES: ProgramRules = { trial: 2, timeWait: true, nativeRules: 2 };
 /** The rules of the releases that did not name them yet. */
-const FIRST_RULES: ProgramRules = { trial: 1, timeWait: false };
+const FIRST_RULES: ProgramRules = { trial: 1, timeWait: false, nativeRules: 1 };
 
 /**
  * A plan worth keeping, and what it shows. After a change of the code, a seed may draw another plan, but a case

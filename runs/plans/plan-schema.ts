@@ -183,6 +183,7 @@ export const planSchema = v.strictObject({
     keepsConnections: v.exactOptional(v.boolean()),
     followsRenames: v.exactOptional(v.boolean()),
     timeWait: v.exactOptional(v.boolean()),
+    nativeRules: v.exactOptional(v.picklist([1, 2])),
     trial: v.exactOptional(v.picklist([1, 2])),
     build: v.exactOptional(v.picklist(["old", "new"])),
   }),

@@ -12,7 +12,7 @@ import { LAYOUT } from "./layout.ts";
 import type { MappedFile } from "./mapped-file.ts";
 import type { Backing } from "./shared-memory.ts";
 
-/** Returns the memory for a mapping of a file from a position on. */
+/** Returns the memory for a mapping of a file from a position on. As in Linux, it keeps the description open. */
 export function* createFileBacking(
   kernel: LinuxKernel,
   file: TreeFile,
@@ -24,12 +24,15 @@ export function* createFileBacking(
     : yield* mapLocalFile(kernel, file, position, request);
   // Linux treats a shared mapping of a read-only descriptor as private, so msync does nothing there.
   const canStore = request.isShared && file.canWrite;
-  if (canStore) file.retain();
+  const keepsOpen = canStore || kernel.launch.module.hasFirstRules !== true;
+  if (keepsOpen) file.retain();
   yield* pages.load?.(0, request.length) ?? [];
-  if (!canStore) return pages;
+  if (!keepsOpen) return pages;
   return {
     ...pages,
-    sync: (from, length) => file.call("syncRange", position + from, length),
+    *sync(from, length) {
+      if (canStore) yield* file.call("syncRange", position + from, length);
+    },
     *release() {
       yield* pages.release();
       yield* ignoreFailure(file.release());
@@ -37,13 +40,15 @@ export function* createFileBacking(
   };
 }
 
-/** A small mapping without stores reads the disk as in WebAssembly. Saved cases count those calls, and need their time. */
 function* mapLocalFile(kernel: LinuxKernel, file: TreeFile, position: number, request: MapRequest): Task<Backing> {
   const { length, protection, isShared } = request;
   const { inode } = file.entry;
   if (inode?.type !== "file") return fail("ENODEV");
-  if ((isShared && has(protection, PROT.WRITE)) || Math.min(length, inode.size - position) > MAX_MAPPED)
+  const isWritable = isShared && has(protection, PROT.WRITE);
+  const isLarge = Math.min(length, inode.size - position) > MAX_MAPPED;
+  if (kernel.launch.module.hasFirstRules !== true || isWritable || isLarge)
     return shareFile(kernel, file, inode, position);
+  // Older cases count the calls with which WebAssembly reads a mapped file, and depend on their time.
   const offset = kernel.guest.memory.reserve(length);
   yield* file.call("map", { address: offset, offset: position, length, skipsCopy: true });
   const pages = shareFile(kernel, file, inode, position);

@@ -44,11 +44,16 @@ interface NodeOptions {
   readonly disk?: VirtualDiskOptions;
   readonly hostFolders?: readonly HostFolder[];
   readonly language?: Language;
+  readonly hasFirstRules?: boolean;
   readonly listener?: Partial<ProcessListener>;
 }
 
 /** Each start runs the script. Closing the launcher throws what a script has thrown, and checks that no process is left. */
-function launchScript(script: Script, placement: Placement, { hostFolders = [], language }: NodeOptions): Launcher {
+function launchScript(
+  script: Script,
+  placement: Placement,
+  { hostFolders = [], language, hasFirstRules = false }: NodeOptions,
+): Launcher {
   const hostTree = new HostTree(listHostFolders(hostFolders));
   const code = new ScriptedCode(script);
   const module: LinuxProgram = {
@@ -61,6 +66,7 @@ function launchScript(script: Script, placement: Placement, { hostFolders = [], 
     images: new Map(),
     held: [],
     language,
+    hasFirstRules,
     template: new ScriptedProcess(code).asSealed,
   };
   const runners = new Map(placement.nodes.map((node) => [node, new KernelRunner()]));

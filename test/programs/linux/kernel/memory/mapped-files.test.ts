@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
 import { SECOND } from "../../../../../host/time.ts";
-import { MAP, O, PROT } from "../../../../../programs/linux/abi/flags.ts";
+import { FLOCK, MAP, O, PROT } from "../../../../../programs/linux/abi/flags.ts";
 import { SIGNAL } from "../../../../../programs/linux/abi/signals.ts";
 import { PAGE_BYTES } from "../../../../../programs/linux/kernel/memory/layout.ts";
 import { REPORT } from "../../../../../programs/linux/sealed/protocol.ts";
@@ -107,16 +107,39 @@ test("stores and writes to one page do not undo each other", () =>
     expect(main.memory.read(at, 16).toString()).toBe("sw".repeat(8));
   }));
 
-test("a read-only mapping shows the stores of another one, also after its file is closed and deleted", () =>
-  runScript(function* (main) {
-    const { at } = yield* mapLog(main);
-    const fd = yield* main.call("open", "log", O.RDONLY);
-    const view = yield* main.call("mmap", 0, SIZE, PROT.READ, MAP.SHARED, fd, 0);
-    yield* main.call("close", fd);
-    yield* main.call("unlink", "log");
-    main.memory.writeInts(at, 7);
-    expect(main.memory.readInt(view)).toBe(7);
-  }));
+test.each([false, true])(
+  "a read-only mapping shows the stores of another one; rules of older cases: %s",
+  (hasFirstRules) =>
+    runScript(
+      function* (main) {
+        const { at } = yield* mapLog(main);
+        const fd = yield* main.call("open", "log", O.RDONLY);
+        const view = yield* main.call("mmap", 0, SIZE, PROT.READ, MAP.SHARED, fd, 0);
+        yield* main.call("close", fd);
+        yield* main.call("unlink", "log");
+        main.memory.writeInts(at, 7);
+        expect(main.memory.readInt(view)).toBe(7);
+      },
+      { hasFirstRules },
+    ),
+);
+
+test.each([
+  { hasFirstRules: false, result: "EAGAIN" },
+  { hasFirstRules: true, result: 0 },
+])("a read-only mapping keeps the lock of its file, except in an older case: %j", ({ hasFirstRules, result }) =>
+  runScript(
+    function* (main) {
+      const fd = yield* main.call("open", "table", O.CREAT, 0o600);
+      yield* main.call("flock", fd, FLOCK.EX);
+      yield* main.call("mmap", 0, SIZE, PROT.READ, MAP.SHARED, fd, 0);
+      yield* main.call("close", fd);
+      const other = yield* main.call("open", "table", O.RDONLY);
+      expect(yield* main.attempt("flock", other, FLOCK.EX | FLOCK.NB)).toBe(result);
+    },
+    { hasFirstRules },
+  ),
+);
 
 test("a store just before the exit reaches the file, and counts as a write", async () => {
   const wroteFile = vi.fn<() => void>();
