@@ -7,7 +7,7 @@ import { is, recordsIn, type RecordOf, type StoryRecord } from "../facts/events.
 import type { ToldRun } from "./told-run.ts";
 
 /** Finds the record that names the server behind a client's answer; undefined if the asked node answered itself. */
-export function findRelay(
+function findRelay(
   run: Pick<ToldRun, "trace" | "operations">,
   answer: StoryRecord | undefined,
 ): RecordOf<"answer-relayed"> | undefined {

@@ -3,7 +3,7 @@ import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
 import { effectsOf, isAt, observationsOf } from "../facts/observations.ts";
 
-export interface OldRead {
+interface OldRead {
   readonly read: RecordedOperation;
   /** The change that the read lacks. */
   readonly write: RecordedOperation;

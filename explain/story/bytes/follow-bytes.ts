@@ -18,7 +18,7 @@ import type { StoredBytes } from "./track-bytes.ts";
 
 const MAX_NODES = 3;
 
-export interface BytesTrail {
+interface BytesTrail {
   readonly clues: readonly Clue[];
   /** Present if the change is gone from the files and the memory of every node that had written it. */
   readonly why: Message | undefined;

@@ -9,7 +9,7 @@ import { writtenBy } from "../../facts/observations.ts";
 import type { ToldRun } from "../told-run.ts";
 import { countMatching, readBytes, trackBytes, type Locator, type StoredBytes } from "./track-bytes.ts";
 
-export type RunWithFiles = Pick<ToldRun, "trace" | "operations" | "contentOf" | "fileEdits">;
+type RunWithFiles = Pick<ToldRun, "trace" | "operations" | "contentOf" | "fileEdits">;
 
 export interface LocatedChange {
   /**

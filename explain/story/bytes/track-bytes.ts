@@ -2,7 +2,7 @@ import { FileBytes } from "../../../sim/fs/file-bytes.ts";
 import type { FileEdit, FileIdentity } from "../../contents/file-journal.ts";
 
 /** Some bytes at a place in a file. */
-export interface Extent {
+interface Extent {
   readonly position: number;
   readonly bytes: Uint8Array;
 }
