@@ -19,6 +19,8 @@ export interface ProgramTemplate {
   /** The patterns for .gitignore that match what the build writes. */
   readonly outputs: readonly string[];
   readonly hasDelete: boolean;
+  /** Whether a run takes seconds, so that the tests need more time. Default false. */
+  readonly isSlow?: boolean;
   /** A folder that has the file `manifest` has a server already, so it gets only the adapter, and this advice. */
   readonly ownServer?: {
     readonly manifest: string;
@@ -101,6 +103,7 @@ const PYTHON_SERVER: ProgramTemplate = {
   files: [{ name: "store.py", from: "python-server/", purpose: "init-program-main" }],
   outputs: ["__pycache__/"],
   hasDelete: true,
+  isSlow: true,
   ownServer: { manifest: "pyproject.toml", adapt: "init-next-adapt-project", hunt: "init-next-own-hunt-script" },
 };
 
@@ -110,6 +113,7 @@ const JAVA_SERVER: ProgramTemplate = {
   build: () => "javac -d classes Store.java && jar cfe store.jar Store -C classes .",
   outputs: ["/classes/", "/store.jar"],
   hasDelete: true,
+  isSlow: true,
 };
 
 /** Each has a folder of its name among the templates, with its `design.mjs`. */
@@ -123,9 +127,14 @@ export const PROGRAM_TEMPLATES: ReadonlyMap<string, ProgramTemplate> = new Map([
 ]);
 
 /** Fits a common template to a project whose store is a program. Its workflow must build that program. */
-export function adaptToProgram(template: string, { build, setup = "", hasDelete }: ProgramTemplate): string {
+export function adaptToProgram(
+  template: string,
+  { build, setup = "", hasDelete, isSlow = false }: ProgramTemplate,
+): string {
   const buildStep =
     build === undefined ? "" : `      - run: ${build(`${NPM.exec} --no-install`)}\n        working-directory: "."\n`;
-  const adapted = template.replace(/- run: npm ci\r?\n/, (line) => line + setup + buildStep);
+  const adapted = template
+    .replace(/- run: npm ci\r?\n/, (line) => line + setup + buildStep)
+    .replace(/(?<=const TIMEOUT = )\w+/, (usual) => (isSlow ? "600_000" : usual));
   return hasDelete ? adapted : adapted.replace("delete: 1", "delete: 0");
 }

@@ -125,7 +125,7 @@ export function checkPythonForMaelstrom(project) {
     `import { wasiDesign } from "faultline/wasi";
     export default wasiDesign(${script}, { nodes: 1, disk: "none", operations: ["read", "write"] });`,
   );
-  const { status, text } = project.faultline(["hunt", design, "--seed", "1", "--runs", "3", "--workers", "1"]);
+  const { status, text } = project.faultline(["replay", "hot-key", "--design", design, "--seed", "1"]);
   check("a Python script speaks Maelstrom's protocol", status === 0, text);
 }
 
