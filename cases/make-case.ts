@@ -1,10 +1,13 @@
 /** The one path from a failing run to a case, which `hunt`, `shrink`, `run` and "faultline/test" all take. */
 import { RunRecorder } from "../explain/facts/run-recorder.ts";
+import { outcomeOf } from "../explain/recording/record-run.ts";
+import type { RunOutcome } from "../explain/recording/run-outcome.ts";
 import { storyOfRun } from "../explain/story/story-of-run.ts";
 import type { Story } from "../explain/story/story.ts";
 import { build } from "../files/build.ts";
 import { isScenarioModule } from "../loading/scenario-word.ts";
 import { placeOfCrash } from "../loading/thrown-at.ts";
+import { callLocatorOf } from "../loading/user-frames.ts";
 import { CASE_SCHEMA, LATEST_RULES, showsOf, withRules, type Case } from "../runs/plans/case.ts";
 import { identityOf, isSameFinding, type FindingIdentity } from "../runs/judge/finding-identity.ts";
 import type { JudgedHarm } from "../runs/judge/data-outcome.ts";
@@ -124,17 +127,31 @@ function findAgain({ findings }: RunReport, finding: Finding): Finding | undefin
   return findings.find((found) => isSameFinding(identityOf(found), identityOf(finding)));
 }
 
-/** Tells the story of a failing run. That needs further runs, whose events call `onEvent`. */
+/**
+ * Tells the story of a failing run. That needs further runs, whose events call `onEvent`.
+ *
+ * @param onRecorded gets all that a page shows of the run, which saves the page a run of its own
+ */
 export async function tellFailure(
   failing: Pick<FailingRun, "design" | "plan" | "finding">,
   onEvent?: () => void,
+  onRecorded?: (outcome: RunOutcome) => void,
 ): Promise<Story | undefined> {
   const { design: topology, plan } = failing;
   const options = { ...thisThread, ...(onEvent && { onEvent }) };
-  const trace = new RunRecorder(topology, plan);
+  const begun = performance.now();
+  const trace = new RunRecorder(topology, plan, onRecorded && callLocatorOf(plan.topology));
+  const sampling = onRecorded ? { onStep: trace.onStep, unmeasured: false } : { onStep: trace.onStoryStep };
   const crashes: NodeCrash[] = [];
   const onEnd = (some: readonly NodeCrash[]): void => void crashes.push(...some);
-  const report = await runQuickly(topology, plan, { ...options, trace, onStep: trace.onStoryStep, onEnd });
+  const report = await runQuickly(topology, plan, { ...options, ...sampling, trace, onEnd });
   const finding = findAgain(report, failing.finding);
-  return storyOfRun({ topology, plan, report, trace, thrownAt: placeOfCrash(crashes, finding) }, finding, options);
+  const story = await storyOfRun(
+    { topology, plan, report, trace, thrownAt: placeOfCrash(crashes, finding) },
+    finding,
+    options,
+  );
+  const elapsed = performance.now() - begun;
+  onRecorded?.(outcomeOf(report, { build, plan, elapsed, recording: { ...trace.recordingOf(report), story } }));
+  return story;
 }

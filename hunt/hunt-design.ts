@@ -2,11 +2,13 @@
 import { basename } from "node:path";
 import { compareRuns, Search } from "./search.ts";
 import type { Attempt, SearchSummary } from "./search.ts";
+import type { RunOutcome } from "../explain/recording/run-outcome.ts";
 import type { Story } from "../explain/story/story.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { surveyGuarded } from "./guarded-survey.ts";
 import { huntSchedule, type HuntSchedule } from "./schedule.ts";
+import { isOwnDesign } from "../topologies/family.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { DraftCase } from "../cases/case-file.ts";
 import { OutputError } from "../files/output-file.ts";
@@ -53,8 +55,8 @@ export interface HuntRequest {
   readonly onStalled?: (attempt: Attempt) => void;
   /** Called when a finding that has ended the search has been saved, and before it is shrunk. */
   readonly onFound?: (attempt: Attempt, finding: FindingIdentity) => void;
-  /** Called when a finding has been shrunk and told. The search waits for it. */
-  readonly onCase?: (found: FoundCase) => Promise<void> | undefined;
+  /** Called when a finding has been shrunk and told. Only the run of a user's design is recorded. */
+  readonly onCase?: ((found: FoundCase, recorded?: RunOutcome) => void) | undefined;
   readonly onTry?: Shrinking["onTry"];
 }
 
@@ -186,7 +188,6 @@ async function findCases(request: HuntRequest, search: Search, schedule?: Survey
         return found;
       }
       found.push(reduced);
-      await request.onCase?.(reduced);
       draft = new DraftCase(request.cases);
       search.known.add(next);
       if (known === undefined) return found;
@@ -234,7 +235,7 @@ async function reduceToCase(
   search: Search,
   request: HuntRequest,
 ): Promise<FoundCase | undefined> {
-  const { design, word: designWord, shrinking, interrupted, onTry } = request;
+  const { design, word: designWord, shrinking, interrupted, onTry, onCase } = request;
   const { plan } = attempt;
   const report = await runQuickly(design, plan);
   if (search.distrust(compareRuns(attempt, report))) return undefined;
@@ -254,11 +255,15 @@ async function reduceToCase(
   }
   // The case is saved before the story is told, because the story needs further runs.
   const file = tryToSave(toCase(shrunk), draft);
-  const story = await tellFailure(shrunk, () => interrupted?.throwIfAborted()).catch((error: unknown) => {
+  let recorded: RunOutcome | undefined;
+  const keep = onCase && isOwnDesign(designWord) ? (outcome: RunOutcome) => void (recorded = outcome) : undefined;
+  const story = await tellFailure(shrunk, () => interrupted?.throwIfAborted(), keep).catch((error: unknown) => {
     if (interrupted?.aborted !== true) throw error;
     return undefined;
   });
-  return { ...shrunk, attempt, identity, file, story: interrupted?.aborted === true ? undefined : story };
+  const found = { ...shrunk, attempt, identity, file, story: interrupted?.aborted === true ? undefined : story };
+  onCase?.(found, recorded);
+  return found;
 }
 
 function tryToSave(content: Case, draft: DraftCase): FoundCase["file"] {

@@ -46,14 +46,13 @@ export class PageRecorder {
     if (this.example === undefined || rateExample(attempt) > rateExample(this.example)) this.example = attempt;
   }
 
-  /** Records a finding at once, because a hunt that is interrupted later has no time for that. */
-  async addFinding(found: FoundCase): Promise<void> {
-    const { story, finding, report, file } = found;
+  /** Packs a recording at once, because it takes much memory, and an interrupted hunt has no time for that. */
+  addFinding(found: FoundCase, recorded?: RunOutcome): void {
+    const { story, finding, file } = found;
     const plan = { ...found.plan, topology: this.hunt.word };
     const { frames = [] } = finding;
     const source = frames.length === 0 ? undefined : this.findSource(frames);
-    const facts = await this.record(plan, report.fingerprint, "facts");
-    const outcome = facts?.recording && { ...facts, recording: { ...facts.recording, story } };
+    const outcome = recorded && { ...recorded, plan };
     const overview = outcome && overviewOf(outcome);
     this.shown.push({ finding: this.shown.length, plan, story, frames, source, overview });
     if (outcome !== undefined) this.pack(outcome, { plan, file: typeof file === "string" ? file : undefined });
@@ -77,13 +76,13 @@ export class PageRecorder {
 
   private async addExample(example: Attempt): Promise<void> {
     const plan = { ...example.plan, topology: this.hunt.word };
-    const outcome = await this.record(plan, example.run.fingerprint, "draft");
+    const outcome = await this.record(plan, example.run.fingerprint);
     this.shown.push({ plan, overview: outcome && overviewOf(outcome) });
     if (outcome !== undefined) this.pack(outcome, { plan, file: undefined });
   }
 
   /** Returns undefined for a built-in design, which the page runs itself, and for a run that goes differently now. */
-  private async record(plan: Plan, fingerprint: string, wanted: "facts" | "draft"): Promise<RunOutcome | undefined> {
+  private async record(plan: Plan, fingerprint: string): Promise<RunOutcome | undefined> {
     if (!isOwnDesign(plan.topology)) return undefined;
     const { design, interrupted } = this.hunt;
     const onProgress = (): void => interrupted?.throwIfAborted();
@@ -91,7 +90,7 @@ export class PageRecorder {
     const around = { design, drain: thisThread.drain, build, now: () => performance.now(), onProgress, locateCall };
     try {
       onProgress();
-      const { outcome } = await recordRun(plan, wanted, around);
+      const { outcome } = await recordRun(plan, "draft", around);
       return outcome.fingerprint === fingerprint ? outcome : undefined;
     } catch (error) {
       if (interrupted?.aborted !== true) throw error;

@@ -195,7 +195,7 @@ async function huntWithProgress(
         describe = describeSearch;
         recorder?.noteRun(attempt);
       },
-      onCase: (found) => recorder?.addFinding(found),
+      onCase: recorder?.addFinding.bind(recorder),
       onStalled: (attempt) => announce(err.say("hunt-goes-on", { found: describeAttempt(err, attempt) })),
       onFound(attempt, finding) {
         const found = describeAttempt(err, attempt, finding);

@@ -46,12 +46,12 @@ type Teller = (topic: string | undefined, isDraft?: boolean) => Promise<Story | 
  * Runs a plan, and returns its outcome as plain data.
  *
  * @param wanted "recording" includes everything that the screens show, with the story of `topic`. "draft" is the
- * same, but its story lacks what only runs of changed plans can tell. "facts" has no story.
+ * same, but its story lacks what only runs of changed plans can tell.
  * @throws PlanError for an unknown topology
  */
 export async function recordRun(
   plan: Plan,
-  wanted: "verdict" | "facts" | "draft" | "recording",
+  wanted: "verdict" | "draft" | "recording",
   around: Surroundings,
   topic?: string,
 ): Promise<{ readonly outcome: RunOutcome; readonly tell: Teller }> {
@@ -61,29 +61,37 @@ export async function recordRun(
   // If the problem shows only when some of the faults are left out, show the run without them.
   const { recording, tell } =
     report.shownBy === undefined || first.recording === undefined ? first : await run(report.shownBy, true, around);
-  const story = wanted === "facts" ? undefined : await tell(topic, wanted === "draft");
+  const story = await tell(topic, wanted === "draft");
+  const elapsed = around.now() - begun;
+  return {
+    outcome: outcomeOf(report, { build: around.build, plan, elapsed, recording: recording && { ...recording, story } }),
+    tell,
+  };
+}
+
+/** Converts the report of a run to plain data. */
+export function outcomeOf(
+  report: RunReport,
+  rest: Pick<RunOutcome, "build" | "plan" | "elapsed" | "recording">,
+): RunOutcome {
   const { verdict, gaps } = conclusionOf(report);
-  const outcome = {
-    build: around.build,
-    plan,
+  return {
+    ...rest,
     data: report.data,
     verdict,
     fingerprint: report.fingerprint,
     events: report.events,
     time: report.time,
-    elapsed: around.now() - begun,
     findings: report.findings.map(inWords),
     undecided: [...report.undecided, ...gaps.map(gapMessage)],
     tested: report.tested,
     faults: report.faults,
-    faultsFrom: report.faultsFrom ?? readyBefore(report.operations, plan),
+    faultsFrom: report.faultsFrom ?? readyBefore(report.operations, rest.plan),
     healedAt: report.healedAt,
     firstReadBack: findFirstReadBack(report.operations),
     failure: report.failure?.message,
     shownBy: report.shownBy,
-    recording: recording && { ...recording, story },
   };
-  return { outcome, tell };
 }
 
 function findFirstReadBack(operations: readonly RecordedOperation[]): number | undefined {

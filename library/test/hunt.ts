@@ -41,7 +41,7 @@ export async function huntOnThisThread(
     shrinking: { runs: tries, seconds: Infinity },
     run: runOnThisThread(design),
     onCounted: (attempt) => recorder?.noteRun(attempt),
-    onCase: (found) => recorder?.addFinding(found),
+    onCase: recorder?.addFinding.bind(recorder),
   });
   if (page !== undefined) writeOutput(page, reportPage(huntReport(outcome, startedAt), await recorder?.finish()));
   if (outcome.verdict === "nothing-found" || outcome.verdict === "nothing-new") return resultOfHunt(outcome);

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { tellFailure } from "../../cases/make-case.ts";
 import { runOnThisThread } from "../../cases/plan-runner.ts";
 import { parseSavedRun } from "../../explain/recording/saved-run.ts";
 import { huntDesign, type FoundCase } from "../../hunt/hunt-design.ts";
@@ -13,30 +14,33 @@ import volatile from "../cli/fixtures/volatile-design.mjs";
 
 const hunt = { design: checkedTopology("volatile", volatile), word: "./volatile.mjs" };
 const cases = mkdtempSync(join(tmpdir(), "faultline-page-"));
+const ofFinding = new PageRecorder(hunt);
 let found: FoundCase;
 
 beforeAll(async () => {
   const limits = { search: { runs: 50, seconds: Infinity }, shrinking: { runs: 0, seconds: Infinity } };
-  [found] = (
-    await huntDesign({ ...hunt, ...limits, cases, seed: 1, workers: 1, run: runOnThisThread(hunt.design) })
-  ).findings;
+  const onCase = ofFinding.addFinding.bind(ofFinding);
+  const run = runOnThisThread(hunt.design);
+  [found] = (await huntDesign({ ...hunt, ...limits, cases, seed: 1, workers: 1, run, onCase })).findings;
 });
 afterAll(() => rmSync(cases, { recursive: true }));
 
 test("the story that a hunt has told points to the right records of the page's recording", async () => {
-  const recorder = new PageRecorder(hunt);
-  await recorder.addFinding(found);
-  const { runs, shown } = await recorder.finish();
+  const { runs, shown } = await ofFinding.finish();
   const { records, story } = parseSavedRun(await unpackText(runs[0].packed)).outcome.recording;
   const wrong = story.steps.find((step) => step.wrong);
   expect(records[wrong.record]).toMatchObject({ time: wrong.time, data: { kind: "client-answered" } });
   expect(shown[0].overview.operations).toHaveLength(found.report.operations.length);
 });
 
-test("after Ctrl-C, a page keeps the story, but nothing more is run for it", async () => {
+test("a finding has the same story without a page", async () => {
+  expect(await tellFailure(found)).toEqual(found.story);
+});
+
+test("after Ctrl-C, nothing more is run for the page", async () => {
   const recorder = new PageRecorder({ ...hunt, interrupted: AbortSignal.abort() });
-  await recorder.addFinding(found);
-  expect(await recorder.finish()).toMatchObject({ runs: [], shown: [{ story: found.story, overview: undefined }] });
+  recorder.noteRun(found.attempt);
+  expect(await recorder.finish()).toMatchObject({ runs: [], shown: [{ overview: undefined }] });
 });
 
 test("a run that goes differently when it is recorded is not plotted", async () => {
