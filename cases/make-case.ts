@@ -1,4 +1,5 @@
 /** The one path from a failing run to a case, which `hunt`, `shrink`, `run` and "faultline/test" all take. */
+import { isAbsolute, relative } from "node:path";
 import { RunRecorder } from "../explain/facts/run-recorder.ts";
 import { outcomeOf } from "../explain/recording/record-run.ts";
 import type { RunOutcome } from "../explain/recording/run-outcome.ts";
@@ -146,11 +147,10 @@ export async function tellFailure(
   const onEnd = (some: readonly NodeCrash[]): void => void crashes.push(...some);
   const report = await runQuickly(topology, plan, { ...options, ...sampling, trace, onEnd });
   const finding = findAgain(report, failing.finding);
-  const story = await storyOfRun(
-    { topology, plan, report, trace, thrownAt: placeOfCrash(crashes, finding) },
-    finding,
-    options,
-  );
+  const place = placeOfCrash(crashes, finding);
+  // The story may go into a page that is published, so it does not name the folders above the project.
+  const thrownAt = place !== undefined && isAbsolute(place) ? relative(".", place) : place;
+  const story = await storyOfRun({ topology, plan, report, trace, thrownAt }, finding, options);
   const elapsed = performance.now() - begun;
   onRecorded?.(outcomeOf(report, { build, plan, elapsed, recording: { ...trace.recordingOf(report), story } }));
   return story;

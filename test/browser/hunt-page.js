@@ -1,6 +1,6 @@
 /** Hunts a server before and after a bug is planted in it, deletes the server, and reads the pages of both hunts. */
 import { execFile } from "node:child_process";
-import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
@@ -57,7 +57,8 @@ export async function readHuntPage(tools, folder) {
     await visit(name);
     check(`${name} fits a phone`, (await page.evaluate("document.documentElement.scrollWidth")) === 390);
   }
-  check("a pass says what it did not test", (await page.innerText(".hunt-untested")).includes("a lost disk"));
+  const untested = await page.innerText(".hunt-untested");
+  check("a pass says what it did not test", /installSnapshot[^]*a lost disk/.test(untested), untested);
   await checkAccess(page, "the page of a clean hunt");
   await openTimeline();
   check("the pages of hunts caused no errors or requests", problems.length === 0, problems);
@@ -73,12 +74,13 @@ async function writePages({ check }, folder) {
   cpSync(join(root, "cli/project/templates/node-server"), project, { recursive: true });
   const hunt = (/** @type {string} */ words) => huntIn(project, words);
 
+  const store = join(project, "store.mjs");
+  appendFileSync(store, "function installSnapshot() { data.clear(); }\n");
   const clean = await hunt("./design.mjs --runs 2 --json");
   const isApart = clean.stderr.endsWith(" out/hunt.html\n") && clean.stdout.endsWith("}\n");
   check("with --json, the path of the page is on standard error", isApart, clean.stderr);
   renameSync(join(project, "out/hunt.html"), join(folder, "clean.html"));
 
-  const store = join(project, "store.mjs");
   writeFileSync(store, readFileSync(store, "utf8").replace("await recover();", `$&\n${BUG}`));
   const failed = await hunt("./design.mjs --runs 20");
   const isLast = / · node crashed.*\n.* out\/hunt.html\n$/.test(failed.stdout);
