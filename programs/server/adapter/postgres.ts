@@ -160,6 +160,8 @@ function decodeNotice(body: Buffer): { severity: string; message: string; code: 
 function refuseAuthentication(): ProgramStopped {
   return new ProgramStopped(
     `asks for a hashed password or another proof of identity, which the adapter's client 'postgres' cannot give; let it trust the user, as with "host all all all trust" in pg_hba.conf`,
+    // With frames, the cause counts as known, so the line lists no features that the program was refused.
+    [],
   );
 }
 

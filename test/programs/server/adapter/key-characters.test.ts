@@ -1,0 +1,16 @@
+// @module-tag slow
+import { expect, test } from "vitest";
+import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
+import { toClientOperation } from "../../../../runs/plans/operation-table.ts";
+import { scenarios } from "../../../../scenarios/catalogue.ts";
+import { keysOf } from "../../../../topologies/operation.ts";
+
+test("the keys and values of scenarios have only the characters that docs/servers.md names", () => {
+  const operations = [...scenarios.values()]
+    .flatMap((scenario) => drawPlan(scenario, "single", 1).clients)
+    .flatMap(({ steps }) => steps.map(({ operation }) => toClientOperation(operation)));
+  const values = operations.flatMap((operation) => (operation.op === "write" ? operation.value : []));
+  expect(values.length).toBeGreaterThan(1000);
+  expect(operations.flatMap(keysOf).filter((key) => /[^a-z\d~-]/.test(key))).toEqual([]);
+  expect(values.filter((value) => /[^a-z\d~|.-]/.test(value))).toEqual([]);
+});
