@@ -28,6 +28,7 @@ export const CORRECT_DESIGNS: Readonly<Record<string, BuildDesign>> = {
   "example-quorum": () => resolve("examples/quorum/repaired.ts"),
   "example-slatedb": () => resolve("examples/slatedb/repaired.ts"),
   "postgresql-alone": (folder) => preparePostgres(folder),
+  "postgresql-cluster": (folder) => preparePostgres(folder, "./replicated.mjs"),
   "small-store": () => resolve("bench/flaws/small-store.ts"),
   "segments-exit": (folder) => buildSegmentStore(folder, []),
   "segments-survive": (folder) => buildSegmentStore(folder, ["survive"]),

@@ -3,7 +3,15 @@ import { appendFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFile
 import { join } from "node:path";
 import { followSteps } from "../package/manual.js";
 import { check } from "../package/tools.js";
+import { compareWithTable } from "../wasi/comparisons.js";
 import { Project } from "./project.js";
+
+const POSTGRES_ROWS = [
+  { row: 4, mode: "wal-stream:async" },
+  { row: 5, mode: "wal-stream:semi:as-written" },
+  { row: 6, mode: "wal-stream:semi" },
+  { row: 13, mode: "wal-stream:standby" },
+].map((each) => ({ ...each, design: `./postgresql/table/row-${each.row}.mjs`, columns: ["C", "D", "E"] }));
 
 /** @param {Project} project */
 export function checkPlugins(project) {
@@ -28,6 +36,7 @@ export async function checkPostgres(project) {
   await followSteps("examples/postgresql/README.md", project.folder);
   checkCopiedCase(project);
   checkShortWrites(project);
+  await compareWithTable(project.folder, 3, POSTGRES_ROWS);
 }
 
 /** @param {Project} project */

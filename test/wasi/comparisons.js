@@ -20,6 +20,7 @@ export const COLUMNS = {
  * @property {number} row
  * @property {string} mode
  * @property {string} design
+ * @property {readonly string[]} [columns] the letters of the columns to compare; by default all
  * @property {{ design: string, seeds: number }} [races] for columns A and B, if their harms show only in some runs
  * @property {Record<string, readonly string[]>} [differences] by column, the harms that only one side may show.
  *   docs/benchmarks.md must give the cause of each.
@@ -66,17 +67,30 @@ async function runSeeds(project, words, node = process.execPath) {
 export async function compareWithTable(project, seeds, rows = LIBRARIES) {
   /** @type {Entry[]} */
   const table = JSON.parse(readPage("report/recorded-hazards.json"));
-  for (const { row, mode, design, races = { design, seeds }, differences = {} } of rows) {
-    const runAll = (/** @type {readonly string[]} */ scenarios, /** @type {typeof races} */ each) =>
-      runSeeds(project, `${scenarios.join(" ")} --design ${each.design} --seeds ${each.seeds} --workers 1`);
-    const others = Object.values(COLUMNS).filter((scenario) => !RACES.includes(scenario));
-    const real = [...(await runAll(RACES, races)), ...(await runAll(others, { design, seeds }))];
+  for (const {
+    row,
+    mode,
+    design,
+    columns = Object.keys(COLUMNS),
+    races = { design, seeds },
+    differences = {},
+  } of rows) {
+    const chosen = Object.entries(COLUMNS).filter(([column]) => columns.includes(column));
+    const runAll = async (/** @type {boolean} */ isRace, /** @type {typeof races} */ each) => {
+      const scenarios = chosen.map(([, scenario]) => scenario).filter((name) => RACES.includes(name) === isRace);
+      if (scenarios.length === 0) return [];
+      return await runSeeds(
+        project,
+        `${scenarios.join(" ")} --design ${each.design} --seeds ${each.seeds} --workers 1`,
+      );
+    };
+    const real = [...(await runAll(true, races)), ...(await runAll(false, { design, seeds }))];
     for (const { scenario, data } of real)
       console.log(
         `  ${scenario}: ${data?.harms.map(({ harm, runs }) => `${harm} in ${runs} runs`).join(", ") || "no harm"}`,
       );
     const ours = table.filter(({ topology }) => topology === mode);
-    for (const [column, scenario] of Object.entries(COLUMNS)) {
+    for (const [column, scenario] of chosen) {
       const cell = `${column}${row}`;
       const describe = (/** @type {Entry[]} */ entries) => {
         const data = entries.find((entry) => entry.scenario === scenario)?.data;
