@@ -213,7 +213,7 @@ async function scheduleFor({ design, run }: HuntRequest, search: Search): Promis
   if (design.wasiProgram !== undefined && isNeverCleanedUp(survey.storage))
     warnings.add({
       kind: "never-compacted",
-      where: basename(design.wasiProgram.path),
+      where: design.wasiProgram.name ?? basename(design.wasiProgram.path),
       key: String(survey.storage.writes),
     });
   const { fittingInvariants, breakingPlans = [] } = survey;

@@ -111,7 +111,7 @@ function detailsOf(outcome: HuntOutcome): HuntDetails {
   const { request, verdict, attempt, untried, untestedActions, problems } = outcome;
   const { wasiProgram, faultModel } = request.design;
   return {
-    ...(wasiProgram && { program: basename(wasiProgram.path) }),
+    ...(wasiProgram && { program: wasiProgram.name ?? basename(wasiProgram.path) }),
     findings: outcome.findings.map(({ finding, file, runs, attempt: { number, plan } }) => ({
       ...nameFinding(identityOf(finding)),
       message: finding.message,

@@ -17,6 +17,8 @@ export const ASSERTION_FILE = "/dev/antithesis";
 /** A user's program that a runtime has loaded and checked. */
 export interface Program {
   readonly path: string;
+  /** What messages call the program. Default: the last part of its path. */
+  readonly name?: string | undefined;
   /** The hash of the program's content, for reports and cases. */
   readonly hash: string;
   /** The hashes of the libraries with which it starts, by their names. */

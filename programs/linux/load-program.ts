@@ -46,12 +46,13 @@ export function loadLinuxProgram(path: string, hostFolders: readonly HostFolder[
 /** Loads a program of Python or Java. Its hash is that of the user's code. @throws MessageError */
 export function loadInterpretedProgram(interpret: (use: ProgramUse) => InterpretedProgram, use: ProgramUse): Program {
   checkMachine();
-  const { language, executable, installation, code, path, sources } = interpret(use);
+  const { language, executable, installation, code, path, name, sources } = interpret(use);
   const interpreter = loadLinuxProgram(executable, [...installation, ...code, ...use.hostFolders], language);
   const ofCode = new Map(hashHostFolders(listHostFolders(code)));
   return {
     ...interpreter,
     path,
+    name,
     hash: contentHash(Buffer.from([...ofCode.values()].join())),
     hashFolders: () => interpreter.hashFolders?.().filter(([at]) => !ofCode.has(at)) ?? [],
     modules: sources ?? [],

@@ -124,7 +124,7 @@ export function createProgramDesign(
   const { hostFolders: _, diskImage, ...fields } = rest;
   const images = new DiskImages(diskImage);
   const { path, hash, libraries, modules = [], isScript = false } = program;
-  const name = basename(path);
+  const name = program.name ?? basename(path);
   const current = [program, ...(others.ofNodes?.values() ?? [])];
   // The sources have rightly changed since the old build of an upgrade.
   if (oldBuild !== true) current.forEach(refuseOutdated);
@@ -177,6 +177,7 @@ export function createProgramDesign(
     ),
     wasiProgram: {
       path,
+      name,
       hash,
       libraries,
       hashFolders: () => combineHashes([...all.flatMap((each) => each.hashFolders?.() ?? []), ...images.hash()]),

@@ -72,7 +72,8 @@ export class RunPrograms {
     const build = this.builds.get(node)?.next;
     const program = (build === "old" ? upgradeFrom : ofNodes?.get(node)) ?? this.main;
     const fileName = basename(program.path);
-    const name = build === "old" ? `${fileName} (old build)` : fileName;
+    const plainName = program.name ?? fileName;
+    const name = build === "old" ? `${plainName} (old build)` : plainName;
     const ofOther = build === "old" ? "the old build" : `the program of ${node}`;
     const subject = program === this.main ? "the program" : ofOther;
     return { launcher: this.launchers.get(program) as Launcher, fileName, name, subject, build };

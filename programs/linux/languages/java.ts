@@ -46,11 +46,13 @@ export function loadJava(command: string, first: readonly string[], use: Program
   const home = findHome(command);
   const executable = join(home, "bin/java");
   const entries = new Map<string, readonly string[]>();
+  const mainClasses = new Set<string | undefined>();
   for (const { args, env } of use.listCommandLines()) {
-    replacePaths({ args: [...first, ...args], env }, (entry) => {
+    const { mainClass } = replacePaths({ args: [...first, ...args], env }, (entry) => {
       entries.set(entry, expandEntry(entry));
       return entry;
     });
+    mainClasses.add(mainClass);
   }
   const layout = new CodeLayout(use.hostFolders);
   const places = new Map<string, string>();
@@ -74,6 +76,8 @@ export function loadJava(command: string, first: readonly string[], use: Program
     installation: parts.filter(({ path }) => existsSync(path)),
     code: layout.folders,
     path: sources[0] ?? realpathSync(code[0]?.replace(/\*$/, ".") ?? executable),
+    // A class path may begin with a library, or with a folder such as "libs".
+    name: mainClasses.size === 1 ? [...mainClasses][0] : undefined,
     ...(sources.length > 0 && { sources }),
   };
 }
@@ -89,11 +93,17 @@ function findHome(command: string): string {
   return realpathSync(reported);
 }
 
+interface JavaCommandLine extends CommandLine {
+  /** Undefined if the command runs a jar or a source file. */
+  readonly mainClass: string | undefined;
+}
+
 /** Replaces each path of code in a command line. The arguments behind the main class are the program's, and stay. */
-function replacePaths({ args, env }: CommandLine, replace: (entry: string) => string): CommandLine {
+function replacePaths({ args, env }: CommandLine, replace: (entry: string) => string): JavaCommandLine {
   const replaceList = (list: string): string => list.split(":").map(replace).join(":");
   const done: string[] = [];
   let namesCode = false;
+  let mainClass: string | undefined;
   for (const word of args) {
     const previous = done.at(-1) ?? "";
     const [, option, list = "", rest = ""] = ATTACHED_PATH.exec(word) ?? [];
@@ -102,7 +112,8 @@ function replacePaths({ args, env }: CommandLine, replace: (entry: string) => st
     else if (option !== undefined) done.push(option + replaceList(list) + rest);
     else if (/^[-@]/.test(word) || OPTION_WITH_VALUE.test(previous)) done.push(word);
     else {
-      done.push(done.includes("-jar") || word.endsWith(".java") ? replace(word) : word);
+      mainClass = done.includes("-jar") || word.endsWith(".java") ? undefined : word;
+      done.push(mainClass ?? replace(word));
       break;
     }
   }
@@ -110,5 +121,6 @@ function replacePaths({ args, env }: CommandLine, replace: (entry: string) => st
   return {
     args: [...done, ...args.slice(done.length)],
     env: classPath === undefined ? env : { ...env, CLASSPATH: replaceList(classPath) },
+    mainClass,
   };
 }

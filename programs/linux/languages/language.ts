@@ -33,6 +33,8 @@ export interface InterpretedProgram {
   readonly code: readonly HostFolder[];
   /** The file or folder by which people know the program. */
   readonly path: string;
+  /** What messages call the program. Default: the last part of its path. */
+  readonly name?: string | undefined;
   /** The user's source files. Absent if the program must be built before it runs. */
   readonly sources?: readonly string[];
 }

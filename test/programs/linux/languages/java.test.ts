@@ -7,15 +7,15 @@ import { writeProject } from "./write-project.ts";
 
 const packJar = (manifest = ""): Uint8Array => zipSync({ "META-INF/MANIFEST.MF": Buffer.from(manifest) });
 
-/** Returns the arguments that the JVM gets, and the files that it sees besides its own. */
+/** Returns the program's name, the arguments that the JVM gets, and the files that it sees besides its own. */
 function load(args: readonly string[], hostFolders: readonly HostFolder[] = []) {
   const java = join(writeProject({ "bin/java": "", "lib/modules": "" }), "bin/java");
   const line = { args, env: {} };
-  const { language, code } = loadJava(java, [], { hostFolders, listCommandLines: () => [line] });
+  const { language, code, name } = loadJava(java, [], { hostFolders, listCommandLines: () => [line] });
   const files = listHostFolders(code).flatMap(({ at, entries }) =>
     entries.flatMap(({ relative, file }) => (file === undefined ? [] : join(at, relative))),
   );
-  return { args: language.adapt(line).args.join(" "), files };
+  return { args: language.adapt(line).args.join(" "), files, name };
 }
 
 test("a jar moves together with what its manifest names, but an absolute path stays", () => {
@@ -40,6 +40,11 @@ test("a project's folder on the class path shows its classes, and the files that
   const folder = writeProject({ "package.json": "", "db/Store.class": "", "out/junit.xml": "", "schema.sql": "" });
   const { files } = load(["-cp", folder, "db.Store"], [{ path: join(folder, "schema.sql") }]);
   expect(files).toEqual(["/faultline/app/schema.sql", "/faultline/app/db/Store.class"]);
+});
+
+test("a program with a class path is named after its main class, and a jar keeps the name of its file", () => {
+  expect(load(["-cp", "/only/simulated", "db.Store", "store.conf"]).name).toBe("db.Store");
+  expect(load(["-jar", "none.jar", "store.conf"]).name).toBeUndefined();
 });
 
 test("the adapter's collector replaces ours", () => {
