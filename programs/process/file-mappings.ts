@@ -21,7 +21,7 @@ interface Mapping extends MappedRange {
 
 /**
  * The read-only mappings of one program. WebAssembly has no page faults, so a mapping is a copy of its file, to which
- * every change is applied. A native program needs that copy only on a shared disk.
+ * every change is applied. A native program uses them only on a shared disk, and in older cases.
  *
  * Methods throw ProgramStopped if more than `MAX_MAPPED` of a file would have to be shown.
  */
