@@ -36,7 +36,7 @@ export interface LinuxProgram extends LinkedProgram, ProgramFiles {
   /** Absent for a program without a runtime of its own, as in C or Rust. */
   readonly language?: Language | undefined;
   /** Whether the run is that of an older case; see `ClusterConfig.nativeRules`. */
-  readonly hasFirstRules?: boolean;
+  readonly isLegacyCase?: boolean;
 }
 
 /** The name under which shim/hooks.c is among the libraries. */

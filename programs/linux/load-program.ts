@@ -36,9 +36,9 @@ export function loadLinuxProgram(path: string, hostFolders: readonly HostFolder[
     hasSockets: true,
     interleaves: true,
     open(placement, ownNodes) {
-      const hasFirstRules = placement.nativeRules === 1;
-      const language = known ?? recogniseGo(executable, hasFirstRules);
-      return open({ ...hooked, ...files, language, hasFirstRules }, supervisor, placement, ownNodes);
+      const isLegacyCase = placement.nativeRules === 1;
+      const language = known ?? recogniseGo(executable, isLegacyCase);
+      return open({ ...hooked, ...files, language, isLegacyCase }, supervisor, placement, ownNodes);
     },
   };
 }

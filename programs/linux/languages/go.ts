@@ -9,7 +9,7 @@ const GO: Language = {
 };
 
 /** Go has written this section since 1.13, and `strip` keeps it. */
-export function recogniseGo(executable: Image, hasFirstRules: boolean): Language | undefined {
+export function recogniseGo(executable: Image, isLegacyCase: boolean): Language | undefined {
   if (findSection(executable, ".go.buildinfo") === undefined) return undefined;
-  return hasFirstRules ? { ...GO, adapt: (given) => given } : GO;
+  return isLegacyCase ? { ...GO, adapt: (given) => given } : GO;
 }

@@ -24,7 +24,7 @@ export function* createFileBacking(
     : yield* mapLocalFile(kernel, file, position, request);
   // Linux treats a shared mapping of a read-only descriptor as private, so msync does nothing there.
   const canStore = request.isShared && file.canWrite;
-  const keepsOpen = canStore || kernel.launch.module.hasFirstRules !== true;
+  const keepsOpen = canStore || kernel.launch.module.isLegacyCase !== true;
   if (keepsOpen) file.retain();
   yield* pages.load?.(0, request.length) ?? [];
   if (!keepsOpen) return pages;
@@ -46,7 +46,7 @@ function* mapLocalFile(kernel: LinuxKernel, file: TreeFile, position: number, re
   if (inode?.type !== "file") return fail("ENODEV");
   const isWritable = isShared && has(protection, PROT.WRITE);
   const isLarge = Math.min(length, inode.size - position) > MAX_MAPPED;
-  if (kernel.launch.module.hasFirstRules !== true || isWritable || isLarge)
+  if (kernel.launch.module.isLegacyCase !== true || isWritable || isLarge)
     return shareFile(kernel, file, inode, position);
   // Older cases count the calls with which WebAssembly reads a mapped file, and depend on their time.
   const offset = kernel.guest.memory.reserve(length);

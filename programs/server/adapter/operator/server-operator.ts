@@ -18,7 +18,7 @@ const ASK_MILLISECONDS = 1000;
 const POLL = 5 * MILLISECOND;
 
 /** The operator's machine. No fault ends its process. */
-interface Workplace {
+interface OperatorContext {
   readonly host: Host;
   readonly tools: OperatorTools;
 }
@@ -31,7 +31,7 @@ export class ServerOperator implements ProgramOperator {
   /** The nodes that must not start, each with the number of the latest order to stop. */
   private readonly stopped = new Map<string, number>();
   private orders = 0;
-  private workplace: Workplace | undefined;
+  private context: OperatorContext | undefined;
 
   constructor(cluster: ServerCluster) {
     this.cluster = cluster;
@@ -42,8 +42,8 @@ export class ServerOperator implements ProgramOperator {
   }
 
   async run(host: Host, tools: OperatorTools): Promise<void> {
-    this.workplace = { host, tools };
-    await this.call(this.workplace, "operator", (operator) => this.cluster.adapter.operator?.(operator));
+    this.context = { host, tools };
+    await this.call(this.context, "operator", (operator) => this.cluster.adapter.operator?.(operator));
   }
 
   /**
@@ -51,20 +51,20 @@ export class ServerOperator implements ProgramOperator {
    * instead, because nobody else would start the node that it has stopped.
    */
   async perform({ clock }: Host, action: string, node: string): Promise<void> {
-    while (this.workplace === undefined) await clock.sleep(POLL);
-    const { workplace } = this;
+    while (this.context === undefined) await clock.sleep(POLL);
+    const { context } = this;
     const results: unknown[] = [];
-    workplace.tools.spawn(action, async () => {
+    context.tools.spawn(action, async () => {
       const { actions = {} } = this.cluster.adapter;
-      results.push(await this.call(workplace, `actions.${action}`, (operator) => actions[action]?.(node, operator)));
+      results.push(await this.call(context, `actions.${action}`, (operator) => actions[action]?.(node, operator)));
     });
     while (results.length === 0) await clock.sleep(POLL);
     if (results[0] === false) throw new OperationError("failed", "refused", `'${action}' returned false`);
   }
 
-  private call(workplace: Workplace, option: string, use: (operator: Operator) => unknown): Promise<unknown> {
+  private call(context: OperatorContext, option: string, use: (operator: Operator) => unknown): Promise<unknown> {
     const { cluster } = this;
-    const { host } = workplace;
+    const { host } = context;
     // A mistake ends the run, even if the adapter catches errors or does not wait for the step.
     const guard = async <Result>(step: () => Result | Promise<Result>): Promise<Result> => {
       try {
@@ -80,9 +80,9 @@ export class ServerOperator implements ProgramOperator {
       state: this.state,
       ask: (id, work, milliseconds = ASK_MILLISECONDS) => guard(() => this.ask(host, option, id, work, milliseconds)),
       sleep: (milliseconds) => sleep(host.clock, milliseconds),
-      stop: (id) => guard(() => this.stop(workplace, id, "stop")),
-      kill: (id) => guard(() => this.stop(workplace, id, "kill")),
-      restart: (id, changes = {}) => guard(() => this.restart(workplace, id, changes)),
+      stop: (id) => guard(() => this.stop(context, id, "stop")),
+      kill: (id) => guard(() => this.stop(context, id, "kill")),
+      restart: (id, changes = {}) => guard(() => this.restart(context, id, changes)),
       report: (text: unknown) => trace(host, { kind: "operator-reported", text: excerpt(String(text), 160) }),
     };
     return guard(() => use(operator));
@@ -108,20 +108,20 @@ export class ServerOperator implements ProgramOperator {
     return result as Result | undefined;
   }
 
-  private async stop(workplace: Workplace, node: string, how: "stop" | "kill"): Promise<void> {
+  private async stop(context: OperatorContext, node: string, how: "stop" | "kill"): Promise<void> {
     this.findConfiguration(how, node);
-    trace(workplace.host, { kind: "operator-stops", node });
-    await this.endProcess(workplace, node, how);
+    trace(context.host, { kind: "operator-stops", node });
+    await this.endProcess(context, node, how);
   }
 
-  private async restart(workplace: Workplace, node: string, changes: StartChanges): Promise<void> {
-    const { host, tools } = workplace;
+  private async restart(context: OperatorContext, node: string, changes: StartChanges): Promise<void> {
+    const { host, tools } = context;
     const configuration = this.findConfiguration("restart", node);
     checkChanges(changes);
     const text = describeChanges(changes);
     trace(host, text === "" ? { kind: "operator-restarts", node } : { kind: "operator-reconfigures", node, text });
     configuration.change(changes);
-    const order = await this.endProcess(workplace, node, "stop");
+    const order = await this.endProcess(context, node, "stop");
     // If another task has stopped the node meanwhile, the later order counts.
     if (this.stopped.get(node) !== order) return;
     this.stopped.delete(node);
@@ -129,7 +129,7 @@ export class ServerOperator implements ProgramOperator {
   }
 
   /** Returns the number of the order. */
-  private async endProcess({ host, tools }: Workplace, node: string, how: "stop" | "kill"): Promise<number> {
+  private async endProcess({ host, tools }: OperatorContext, node: string, how: "stop" | "kill"): Promise<number> {
     const order = ++this.orders;
     this.stopped.set(node, order);
     // A server may wait for its idle connections before it exits.

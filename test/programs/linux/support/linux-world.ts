@@ -44,7 +44,7 @@ interface NodeOptions {
   readonly disk?: VirtualDiskOptions;
   readonly hostFolders?: readonly HostFolder[];
   readonly language?: Language;
-  readonly hasFirstRules?: boolean;
+  readonly isLegacyCase?: boolean;
   readonly listener?: Partial<ProcessListener>;
 }
 
@@ -52,7 +52,7 @@ interface NodeOptions {
 function launchScript(
   script: Script,
   placement: Placement,
-  { hostFolders = [], language, hasFirstRules = false }: NodeOptions,
+  { hostFolders = [], language, isLegacyCase = false }: NodeOptions,
 ): Launcher {
   const hostTree = new HostTree(listHostFolders(hostFolders));
   const code = new ScriptedCode(script);
@@ -66,7 +66,7 @@ function launchScript(
     images: new Map(),
     held: [],
     language,
-    hasFirstRules,
+    isLegacyCase,
     template: new ScriptedProcess(code).asSealed,
   };
   const runners = new Map(placement.nodes.map((node) => [node, new KernelRunner()]));

@@ -109,7 +109,7 @@ test("stores and writes to one page do not undo each other", () =>
 
 test.each([false, true])(
   "a read-only mapping shows the stores of another one; rules of older cases: %s",
-  (hasFirstRules) =>
+  (isLegacyCase) =>
     runScript(
       function* (main) {
         const { at } = yield* mapLog(main);
@@ -120,14 +120,14 @@ test.each([false, true])(
         main.memory.writeInts(at, 7);
         expect(main.memory.readInt(view)).toBe(7);
       },
-      { hasFirstRules },
+      { isLegacyCase },
     ),
 );
 
 test.each([
-  { hasFirstRules: false, result: "EAGAIN" },
-  { hasFirstRules: true, result: 0 },
-])("a read-only mapping keeps the lock of its file, except in an older case: %j", ({ hasFirstRules, result }) =>
+  { isLegacyCase: false, result: "EAGAIN" },
+  { isLegacyCase: true, result: 0 },
+])("a read-only mapping keeps the lock of its file, except in an older case: %j", ({ isLegacyCase, result }) =>
   runScript(
     function* (main) {
       const fd = yield* main.call("open", "table", O.CREAT, 0o600);
@@ -137,7 +137,7 @@ test.each([
       const other = yield* main.call("open", "table", O.RDONLY);
       expect(yield* main.attempt("flock", other, FLOCK.EX | FLOCK.NB)).toBe(result);
     },
-    { hasFirstRules },
+    { isLegacyCase },
   ),
 );
 
