@@ -1,6 +1,5 @@
 #!/bin/sh
-# Prepares the disks in the folder "images" beside this script: "primary" for a server alone, and "upstream" and
-# "standby" for the first primary of a cluster and its standbys.
+# Prepares the disks in the folder "images" beside this script: "primary" for a server alone or a primary, and "standby".
 set -eu
 bin=/usr/lib/postgresql/15/bin
 images=$(cd "$(dirname "$0")" && pwd)/images
@@ -35,6 +34,7 @@ max_files_per_process = 64
 recovery_init_sync_method = syncfs
 CONF
 
+# This start also records the settings in pg_control, where a standby compares them with its own.
 $as_user $bin/postgres --single -D data -c exit_on_error=on -c log_checkpoints=off postgres >/dev/null <<SQL
 create table kv (k text collate "C" primary key, v text)
 update pg_database set datistemplate = false
@@ -46,12 +46,6 @@ SQL
 rm -rf "$images"
 mkdir "$images"
 cp -R data "$images/primary"
-
-# Each commit that waits for a standby keeps a process, and a simulated node has room for only a few dozen.
-echo "max_connections = 20" | $as_user tee -a data/postgresql.conf >/dev/null
-# This start records the setting in pg_control, where a standby compares it with its own.
-$as_user $bin/postgres --single -D data -c log_checkpoints=off postgres </dev/null >/dev/null
-cp -R data "$images/upstream"
 # A copy of a server that has shut down cleanly is a valid base backup.
 cp -R data "$images/standby"
 touch "$images/standby/standby.signal"

@@ -22,7 +22,7 @@ async function write({ key, value }, { postgres }) {
 export function withStandbys({ standbys, isSynchronous }) {
   const nodes = Array.from({ length: 1 + standbys }, (_, index) => `n${index}`);
   const settings = [...TIMEOUTS, ...(isSynchronous ? ["synchronous_standby_names=ANY 1 (*)"] : [])];
-  const imageOf = (id) => new URL(id === "n0" ? "./images/upstream" : "./images/standby", import.meta.url);
+  const imageOf = (id) => new URL(id === "n0" ? "./images/primary" : "./images/standby", import.meta.url);
   return {
     ...options,
     nodes,
