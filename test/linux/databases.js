@@ -32,6 +32,12 @@ export function checkPlugins(project) {
 }
 
 /** @param {Project} project */
+export function checkPolling(project) {
+  const lines = project.listLines(project.design(project.compile("poller", "cc programs/poller.c"))).join();
+  check("a process can poll a socket for seconds without waiting", lines === "got x", lines);
+}
+
+/** @param {Project} project */
 export async function checkPostgres(project) {
   await followSteps("examples/postgresql/README.md", project.folder);
   checkCopiedCase(project);

@@ -11,7 +11,7 @@ import { copyProject, followGuide, followSteps, listGuides } from "../package/ma
 import { pack } from "../package/tools.js";
 import { runParts } from "../support/run-parts.js";
 import { compareCalls } from "./calls/compare.js";
-import { checkPlugins, checkPostgres } from "./databases.js";
+import { checkPlugins, checkPolling, checkPostgres } from "./databases.js";
 import { checkRedis, checkRocksDb } from "./examples.js";
 import {
   checkAssertions,
@@ -83,6 +83,7 @@ const SECOND_TIER = {
   rocksdb: () => checkRocksDb(project.folder),
   redis: () => checkRedis(project.folder),
   plugins: () => checkPlugins(project),
+  polling: () => checkPolling(project),
   postgresql: () => checkPostgres(project),
   beanstalkd: () => followSteps("examples/beanstalkd/README.md", project.folder),
   zookeeper: () => followSteps("examples/zookeeper/README.md", project.folder),

@@ -1,3 +1,4 @@
+import { MILLISECOND } from "../../../host/time.ts";
 import { ProgramStopped } from "../../program.ts";
 import { nameOfCall, numberOfCall } from "../abi/call-names.ts";
 import { codeOf, numberOfError, stopAtGap } from "../abi/errors.ts";
@@ -11,6 +12,12 @@ import { NO_CALL, type Thread } from "./process.ts";
 import type { SystemCall, Task } from "./task.ts";
 
 const SCHED_YIELD = numberOfCall("sched_yield");
+const WOULD_BLOCK = -numberOfError("EAGAIN");
+/**
+ * A thread may poll a socket without waiting, as PostgreSQL does at the end of a timeline. During a partition that would take
+ * millions of calls, so after this many, each further one takes a millisecond.
+ */
+const QUICK_POLLS = 1000;
 
 /** Serves what a thread has trapped for: a system call, a fault, or a limit of the shim. */
 export class Dispatcher {
@@ -44,13 +51,20 @@ export class Dispatcher {
     this.kernel.log?.begin(thread, args);
     if (subject !== SCHED_YIELD) thread.yields = 0;
     const call = this.calls.get(subject) ?? stopAtGap(`made the system call ${nameOfCall(subject)}`);
+    const isPolling = thread.emptyPolls >= QUICK_POLLS && this.kernel.launch.module.hasFirstRules !== true;
     try {
-      const result = call(...args);
+      const result = isPolling ? this.delayCall(call, args) : call(...args);
       if (typeof result === "object") thread.task = result;
       else this.finish(thread, result ?? 0);
     } catch (error) {
       this.failCall(thread, error);
     }
+  }
+
+  private *delayCall(call: SystemCall, args: Report["args"]): Task<number | void> {
+    yield* this.kernel.pause(MILLISECOND);
+    const result = call(...args);
+    return typeof result === "object" ? yield* result : result;
   }
 
   private failCall(thread: Thread, error: unknown): void {
@@ -78,6 +92,7 @@ export class Dispatcher {
   private finish(thread: Thread, result: number): void {
     thread.task = thread.wait = undefined;
     thread.result = thread.call === NO_CALL ? undefined : result;
+    if (thread.call !== NO_CALL) thread.emptyPolls = result === WOULD_BLOCK ? thread.emptyPolls + 1 : 0;
     this.kernel.log?.end(thread);
   }
 }

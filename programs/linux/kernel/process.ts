@@ -84,6 +84,8 @@ export class Thread {
   isEnding = false;
   /** How often it has given up the processor without making another call. */
   yields = 0;
+  /** How many of its calls in a row have failed with EAGAIN. */
+  emptyPolls = 0;
   /** The addresses of set_tid_address(2) and set_robust_list(2). */
   clearedOnExit = 0;
   robustList = 0;
