@@ -45,29 +45,16 @@ export function followProgramEnd(run: ToldRun, { host, time }: Finding): Trail |
   };
 }
 
-/** Tells a panic that a server has survived; undefined if the trace lacks it. */
-export function followHandlerPanic(run: ToldRun, { host, time }: Finding): Trail | undefined {
-  const own = recordsIn(run, 0, time).filter((record) => record.host === host);
-  const panic = own.findLast((record) => is(record, "handler-panicked"));
-  if (panic === undefined) return undefined;
-  return { clues: reportClues(run, panic), why: eventAt(panic) };
-}
-
-/** Tells an assertion that a server has reported as broken; undefined if the trace lacks it. */
-export function followBrokenAssertion(run: ToldRun, { time, message }: Finding): Trail | undefined {
-  const broken = recordsIn(run, time, time)
-    .filter((record) => is(record, "program-assertion-broken"))
-    .find(({ data }) => data.assertion === message.params["assertion"]);
-  if (broken === undefined) return undefined;
-  return { clues: reportClues(run, broken), why: eventAt(broken) };
-}
-
 /**
- * Returns a step in which a program has reported its own failure, and what it had been asked. The trace links no request
- * to a step that follows a wait for the disk, so then a request is shown only if no other one awaits its reply.
+ * Tells a failure that a server has reported and survived, and what it had been asked; undefined if the trace lacks it.
+ * The trace links no request to a step that follows a wait for the disk, so then a request is shown only if no other
+ * one awaits its reply.
  */
-function reportClues(run: ToldRun, report: StoryRecord): Clue[] {
-  const own = recordsIn(run, 0, report.time).filter(({ host }) => host === report.host);
+export function followReportedFailure(run: ToldRun, finding: Finding): Trail | undefined {
+  const own = recordsIn(run, 0, finding.time).filter(({ host }) => host === finding.host);
+  const kind = finding.kind === "handler-panicked" ? finding.kind : "program-assertion-broken";
+  const report = own.findLast((each) => is(each, kind) && each.data.assertion === finding.message.params["assertion"]);
+  if (report === undefined) return undefined;
   const life = own.slice(own.findLastIndex((record) => is(record, "host-started")) + 1);
   const requests = life.filter((record) => is(record, "server-asked"));
   const replies = life.filter((record) => is(record, "server-replied")).filter(({ index }) => index < report.index);
@@ -75,11 +62,12 @@ function reportClues(run: ToldRun, report: StoryRecord): Clue[] {
     index < report.index && !replies.some((reply) => reply.index > index && reply.data.request === data.request);
   const cause = requests.findLast(({ event }) => event === report.event) ?? arrivalBehind(run.trace, report);
   const open = cause === undefined ? requests.filter(isOpen) : [];
-  return [
+  const clues = [
     { record: report, weight: Weight.ESSENTIAL, wrong: true },
     ...clueAt(cause, Weight.ESSENTIAL),
     ...clueAt(open.length === 1 ? open[0] : undefined, Weight.IMPORTANT),
   ];
+  return { clues, why: eventAt(report) };
 }
 
 /**

@@ -25,13 +25,7 @@ import { isDown } from "../facts/outages.ts";
 import { lostFileClues } from "./lost-files.ts";
 import { neededFaults } from "./needed-faults.ts";
 import { operatorClues } from "./operator-steps.ts";
-import {
-  followBrokenAssertion,
-  followHandlerPanic,
-  followProgramEnd,
-  hinderedWriteClues,
-  programClues,
-} from "./program-steps.ts";
+import { followProgramEnd, followReportedFailure, hinderedWriteClues, programClues } from "./program-steps.ts";
 import { addCopies } from "./protection/acknowledgement.ts";
 import { followProtection } from "./protection/follow-protection.ts";
 import { listCauses } from "./step-causes.ts";
@@ -236,8 +230,8 @@ async function follow(run: ToldRun, finding: Finding): Promise<Trail> {
     (await followContents(run, finding));
   if (special !== undefined) return special;
   if (kind === "node-crashed") return followProgramEnd(run, finding) ?? followCrash(run, finding);
-  if (kind === "handler-panicked") return followHandlerPanic(run, finding) ?? followState(run, finding);
-  if (kind === "assertion-broken") return followBrokenAssertion(run, finding) ?? followState(run, finding);
+  if (kind === "handler-panicked" || kind === "assertion-broken")
+    return followReportedFailure(run, finding) ?? followState(run, finding);
   if (isStall(finding)) return (await followOutage(run, finding)) ?? followStall(run, finding);
   const isOfState = operation === undefined || propertiesOf(kind).follows === "state";
   if (isOfState) return followState(run, finding);
