@@ -28,7 +28,8 @@ export function followProgramEnd(run: ToldRun, { host, time }: Finding): Trail |
   const error = end.data.panic === undefined ? errors.at(-1) : undefined;
   const lastOfStreams = new Map(lines.map((line) => [line.data.stream, line])).values();
   const hasExited = end.data.panic === undefined && end.data.status !== undefined;
-  const said = hasExited ? (lines.at(-1) ?? end) : end;
+  // An older line, such as the greeting of the start, says nothing about the exit.
+  const said = hasExited ? (lines.findLast((line) => line.time === time) ?? end) : end;
   return {
     clues: [
       { record: end, weight: Weight.ESSENTIAL, wrong: true },

@@ -14,6 +14,8 @@ export interface Destruction {
 export function findDestruction(run: Pick<ToldRun, "trace">, stored: StoredBytes): Destruction | undefined {
   const noticed = run.trace.records[stored.destroyed ?? -1];
   if (noticed === undefined) return undefined;
+  // The journal compares all disks at once, and inodes of different nodes have the same numbers.
+  if (noticed.host !== stored.file.host) return findLostWrite(run, stored);
   if (!is(noticed, "disk-crashed", "disk-wiped", "host-started")) return { by: "call", record: noticed };
   const replaced = recordsIn(run, noticed.time, noticed.time).find(
     (each) => each.host === noticed.host && replacesDisk(each),
@@ -22,14 +24,12 @@ export function findDestruction(run: Pick<ToldRun, "trace">, stored: StoredBytes
   const losses = lossesAt(run, noticed).filter(({ data }) => data.inode === stored.file.inode);
   const name = losses.find((loss) => is(loss, "disk-lost-name"));
   if (name !== undefined) return { by: "lost-name", record: name };
-  const dropped = findLostWrite(run, stored);
-  if (dropped !== undefined) return { by: "lost-write", record: dropped };
   const bytes = losses.find((loss) => is(loss, "disk-lost-bytes"));
-  return bytes && { by: "lost-bytes", record: bytes };
+  return findLostWrite(run, stored) ?? (bytes && { by: "lost-bytes", record: bytes });
 }
 
 /** The page cache hides a write that the disk did not get, so its loss shows only after a crash. */
-function findLostWrite({ trace }: Pick<ToldRun, "trace">, stored: StoredBytes): StoryRecord | undefined {
+function findLostWrite({ trace }: Pick<ToldRun, "trace">, stored: StoredBytes): Destruction | undefined {
   const { file, position, bytes } = stored;
   const own = trace.records.slice(stored.written, stored.destroyed).filter(({ host }) => host === file.host);
   const lost = own
@@ -38,8 +38,7 @@ function findLostWrite({ trace }: Pick<ToldRun, "trace">, stored: StoredBytes): 
       ({ data }) =>
         data.inode === file.inode && data.position < position + bytes.length && position < data.position + data.length,
     );
-  return (
-    lost &&
-    (own.find((each) => each.event === lost.event && each.index > lost.index && is(each, "sync-failed")) ?? lost)
-  );
+  if (lost === undefined) return undefined;
+  const sync = own.find((each) => each.event === lost.event && each.index > lost.index && is(each, "sync-failed"));
+  return { by: "lost-write", record: sync ?? lost };
 }

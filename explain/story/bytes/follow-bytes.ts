@@ -192,8 +192,12 @@ function stateCause(
 ): Message | undefined {
   const isGone = nodes.every(({ last, ends, down }) => down !== undefined && ends.at(-1)?.copy === last);
   const ends = nodes[0]?.ends ?? [];
-  // After a crash, a program removes its temporary files as a matter of course.
-  const end = ends.findLast((each) => each.by !== "call") ?? ends.at(-1);
+  // After a crash, a program removes its temporary files as a matter of course, so the loss of the original counts.
+  // The loss of a younger copy is harmless as long as the original exists.
+  const [earlier] = ends;
+  const latest = ends.at(-1);
+  const isCleanUp = latest?.by === "call" && earlier !== undefined && earlier.copy.written < latest.copy.written;
+  const end = isCleanUp && earlier.by !== "call" ? earlier : latest;
   // Only a value shows whether a compaction has kept the change in another file.
   if (!isGone || end === undefined || by === "time" || (by === "key" && end.by === "call")) return undefined;
   const { file, path, written } = end.copy;

@@ -79,7 +79,19 @@ test("a failed start is told by its first error, its last error and its last lin
     "cleaning",
     "shut down",
   ]);
-  expect(story).toMatch(/before its end was “FATAL: no data”\.$/);
+  expect(story).toMatch(/logged the error “FATAL: no data”\.$/);
+});
+
+test("a line from long before a silent exit is not given as its cause", async () => {
+  const serve: Design["serve"] = async (host) => {
+    if (host.incarnation === 1) return () => Promise.resolve({ ok: true });
+    const log = new ProgramLog(host);
+    log.add("welcome");
+    await host.clock.sleep(1_000_000);
+    throw new Error(log.reportEnd({ status: 1 }));
+  };
+  const story = await tell(serve, "node-crashed", "program-ended");
+  expect(story.match(/logs “welcome”/g)).toHaveLength(1);
 });
 
 test("after a redirect, a story names the node that answered, and quotes its log", async () => {

@@ -51,7 +51,7 @@ async function tell(store: Store, recover?: Recovery): Promise<string> {
 
 test("an unsynced write to a renamed file is destroyed by the power loss, under the file's present name", async () => {
   const story = await tell((log, value) => put(log, value, 3));
-  expect(story).toContain("to /data/wal (8 bytes at offset 3), with no sync before the answer");
+  expect(story).toContain("to /data/wal (8 bytes at offset 3), with no successful sync before the answer");
   expect(story).toMatch(/power loss on n: \/data\/wal has .*; this destroys the change of key/);
 });
 
@@ -63,7 +63,13 @@ test.each<[string, Recovery]>([
 ])("a synced write is destroyed by the recovery's call: %s", async (call, recover) => {
   const story = await tell(putSynced, recover);
   expect(story).toContain(`${call}; this destroys the change of key`);
-  expect(story).not.toContain("no sync");
+  expect(story).not.toContain("no successful sync");
+});
+
+test("a temporary copy that the power loss takes is not blamed if the recovery removes the original", async () => {
+  const store: Store = (log, value, fs) => putSynced(log, value, fs).then(() => writeFile(fs, "/tmp", text(value)));
+  const story = await tell(store, (fs) => fs.unlink("/wal"));
+  expect(story).toContain("n itself destroyed the change of key in /data/wal");
 });
 
 test("a synced file whose name is lost is put down to its directory", async () => {
@@ -85,7 +91,7 @@ test("a value that takes two writes, in a page that is written again, is still t
 
 test.each([
   [0, "are still in /data/wal"],
-  [8192, "with no sync before the answer"],
+  [8192, "with no successful sync before the answer"],
 ])("a sync of the page at %i counts only for its own bytes", async (position, told) => {
   const store: Store = async (log, value) => {
     await put(log, value);
@@ -100,7 +106,7 @@ test("an encoded value is found by its key", async () => {
 });
 
 test("a value that stays in memory was never written", async () => {
-  expect(await tell(() => Promise.resolve())).toContain("n never wrote this value of key");
+  expect(await tell(() => Promise.resolve())).toContain("n had not written this value of key");
 });
 
 test("if several files get bytes that name nothing, the story says that it does not know", async () => {
