@@ -21,6 +21,8 @@ export interface ObservedWrite {
   readonly bytes: Uint8Array;
   /** The number of changes that the file has had, including this one. */
   readonly change: number;
+  /** How the trace identifies the file. Absent on a shared disk. */
+  readonly identity?: { readonly host: string; readonly inode: number };
 }
 
 /** A file on a local disk. An observer may read both later, to see what became of a write. */

@@ -33,7 +33,8 @@ interface DraftedMessage {
 
 /** Records what the records of a trace said and stored. */
 export class ContentRecorder implements DataObserver {
-  readonly files = new FileJournal();
+  /** Undefined after a write that the trace lacks, such as one of the engine: an incomplete journal proves nothing. */
+  files: FileJournal | undefined = new FileJournal();
   private readonly drafts = new Map<TraceRecord, ContentDraft>();
   private readonly clients = new ClientDataFinder();
   private readonly stored = new StoredContents();
@@ -44,7 +45,7 @@ export class ContentRecorder implements DataObserver {
   private readonly messages = new WeakMap<object, DraftedMessage>();
   /** The messages of WASI programs that may get a reply, by sender, receiver and `msg_id`. */
   private readonly numberedMessages = new Map<string, DraftedMessage>();
-  private readonly unsynced = new WeakMap<object, ObservedWrite[]>();
+  private readonly unsynced = new Map<object, ObservedWrite[]>();
   private nextMessage: DraftedMessage | undefined;
   private latest: TraceRecord | undefined;
 
@@ -58,7 +59,8 @@ export class ContentRecorder implements DataObserver {
     this.latest = record;
     const { data } = record;
     if (isEvent(data, "message-sent", "message-delivered", "message-held", "message-dropped")) return;
-    this.files.noteRecord(record);
+    this.files?.noteRecord(record);
+    if (isEvent(data, "disk-lost-name", "disk-lost-bytes")) this.addUnsyncedKeys(record.host, data.inode);
     if (isEvent(data, "client-invoked")) this.clients.noteInvoked(data);
     if (isEvent(data, "client-invoked", "client-answered", "client-refused"))
       return this.add({ keys: keysOfCall(data), writes: writesOfCall(data) });
@@ -127,7 +129,8 @@ export class ContentRecorder implements DataObserver {
   }
 
   noteWrite(file: object, write: ObservedWrite, traced?: ObservedFile): void {
-    if (traced !== undefined && this.latest !== undefined) this.files.noteWrite(this.latest, traced, write);
+    if (traced === undefined) this.files = undefined;
+    else if (this.latest !== undefined) this.files?.noteWrite(this.latest, traced, write);
     if (traced !== undefined) this.addWrites([write]);
     // The content of the engine's tables comes with the end of their flush or compaction.
     else if (parseFileName(baseName(write.path))?.kind === "table") return;
@@ -164,6 +167,15 @@ export class ContentRecorder implements DataObserver {
       const given = fields.filter(([, value]) => (Array.isArray(value) ? value.length > 0 : value !== undefined));
       return { record: index, ...(body === undefined ? {} : { body }), ...Object.fromEntries(given) };
     });
+  }
+
+  private addUnsyncedKeys(host: string, inode: number): void {
+    // A wiped disk uses its numbers again, so the youngest file is meant.
+    const writes = [...this.unsynced.values()].findLast(
+      ([first]) => first?.identity?.host === host && first.identity.inode === inode,
+    );
+    const { keys = [] } = this.draft(() => readWrites(writes ?? []));
+    if (keys.length > 0) this.add({ unsyncedKeys: keys });
   }
 
   private addWrites(writes: readonly ObservedWrite[]): void {

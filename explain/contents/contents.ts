@@ -43,6 +43,8 @@ export interface RecordContent {
   readonly writes?: readonly Pair[];
   /** The clients' keys that it names, including those of `writes`. */
   readonly keys?: readonly string[];
+  /** For a file that a power loss has damaged, the clients' keys that its unsynced writes named. */
+  readonly unsyncedKeys?: readonly string[];
   /** The files that it names, without their directories. */
   readonly files?: readonly string[];
   /** For a reply, the index of the "message-sent" of its request. */

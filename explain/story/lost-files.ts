@@ -12,8 +12,6 @@ import type { ToldRun } from "./told-run.ts";
 
 const MAX_DISKS = 3;
 const MAX_LOSSES = 5;
-/** A story about a write lists this many losses in all its steps together, and counts the others. */
-const MAX_LOSSES_BESIDE_WRITE = 3;
 
 /** Returns what the files of a machine lost at the time of a record, the gravest kind of loss first. */
 export function lossesAt(run: Pick<ToldRun, "trace">, { host, time }: StoryRecord): StoryRecord[] {
@@ -26,13 +24,13 @@ export function lossesAt(run: Pick<ToldRun, "trace">, { host, time }: StoryRecor
  * was still down at the marked step has not read its files again, so what they lost cannot matter. Nor can the
  * losses of a disk whose whole content is replaced.
  *
- * @param write the change that the story is about. The first losses after it are preferred, and then the last ones.
+ * @param isRelevant selects the losses that may be named
  */
 export function lostFileClues(
   run: ToldRun,
   strikes: readonly StrikeReport[],
   at: StoryRecord | undefined,
-  write: RecordedOperation | undefined,
+  isRelevant: (loss: StoryRecord) => boolean,
 ): Clue[] {
   const past = recordsIn(run, 0, at?.time ?? 0);
   const starts = past.filter((record) => is(record, "host-started", "disk-server-restarted"));
@@ -44,25 +42,25 @@ export function lostFileClues(
     )
     .filter((crash) => starts.some(({ host, index }) => host === crash.host && index > crash.index))
     .filter((crash) => !replaced.some(({ host, time }) => host === crash.host && time === crash.time))
-    .map((crash) => lossesAt(run, crash))
+    .map((crash) => lossesAt(run, crash).filter(isRelevant))
     .filter((losses) => losses.length > 0);
-  if (write === undefined)
-    return crashes
-      .toReversed()
-      .slice(0, MAX_DISKS)
-      .flatMap((losses) => lossClue(run, losses, MAX_LOSSES));
-  // A story with too many steps drops the last clues, so the losses after the write come first.
-  const afterWrite = crashes.filter((losses) => losses.some(({ time }) => time >= write.invoked));
-  const shown = [...new Set([...afterWrite, ...crashes.toReversed()])].slice(0, MAX_DISKS);
-  return shown.flatMap((losses) => lossClue(run, losses, Math.floor(MAX_LOSSES_BESIDE_WRITE / shown.length)));
+  return crashes
+    .toReversed()
+    .slice(0, MAX_DISKS)
+    .map((losses) => {
+      const record = losses[0] as StoryRecord;
+      const listed = losses.slice(0, MAX_LOSSES);
+      const count = lossesAt(run, record).length - listed.length;
+      return { record, weight: Weight.ESSENTIAL, message: tellLosses(run, record.host, listed, count) };
+    });
 }
 
-/** Names the first `max` of some losses of one crash, and counts all its other losses. */
-function lossClue(run: ToldRun, [record, ...others]: readonly StoryRecord[], max: number): Clue[] {
-  if (record === undefined) return [];
-  const listed = [record, ...others].slice(0, max);
-  const count = lossesAt(run, record).length - listed.length;
-  return [{ record, weight: Weight.ESSENTIAL, message: tellLosses(run, record.host, listed, count) }];
+/** Whether a damaged file held the key of a write: unsynced, or in what was synced since that write began. */
+export function hasHeldKey(run: ToldRun, loss: StoryRecord, { key = "", invoked }: RecordedOperation): boolean {
+  return recordsIn(run, invoked, loss.time)
+    .filter(({ host, data }) => host === loss.host && data.inode === loss.data.inode)
+    .map((record) => run.contentOf(record))
+    .some((content) => (content?.unsyncedKeys ?? content?.keys)?.includes(key) === true);
 }
 
 /** @param count how many further losses the crash had */

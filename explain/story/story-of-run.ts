@@ -92,7 +92,7 @@ export function toldRunOf(traced: TracedRun, runner: TrialOptions): ToldRun {
     thrownAt: traced.thrownAt,
     isCompiled: topology.wasiProgram !== undefined,
     mountPoint: topology.wasiProgram?.mountPoint,
-    fileEdits: trace instanceof RunRecorder && machines.disks.length === 0 ? trace.observer.files.edits : undefined,
+    fileEdits: trace instanceof RunRecorder && machines.disks.length === 0 ? trace.observer.files?.edits : undefined,
     operations: report.operations,
     machines,
     faults: report.faults,

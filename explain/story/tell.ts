@@ -22,7 +22,7 @@ import { storeClues } from "./follow-stores.ts";
 import { followValue } from "./follow-value.ts";
 import { lineagesOf } from "../facts/lineage.ts";
 import { isDown } from "../facts/outages.ts";
-import { lostFileClues } from "./lost-files.ts";
+import { hasHeldKey, lostFileClues } from "./lost-files.ts";
 import { neededFaults } from "./needed-faults.ts";
 import { operatorClues } from "./operator-steps.ts";
 import { followProgramEnd, followReportedFailure, hinderedWriteClues, programClues } from "./program-steps.ts";
@@ -43,10 +43,9 @@ function isStall({ kind, operation }: Finding): boolean {
   return propertiesOf(kind).follows === "stall" && (kind !== "no-convergence" || operation === undefined);
 }
 
-/** Whether a change is missing from a design that keeps its data in its own files, so that its bytes can be followed. */
-function isMissedInFiles(run: ToldRun, trail: Trail, harm: JudgedHarm | undefined): boolean {
-  const hasOwnFiles = run.isCompiled || (trail.why === undefined && (run.fileEdits?.length ?? 0) > 0);
-  return hasOwnFiles && (trail.seen !== undefined || harm?.harm === "lost-writes");
+/** Whether a design keeps all its data in its own files, so that the bytes of a change can be followed. */
+function hasOwnFiles(run: ToldRun, trail: Trail): boolean {
+  return run.isCompiled || (trail.why === undefined && (run.fileEdits?.length ?? 0) > 0);
 }
 
 /** The causes that have their own title, which is more exact than the title of the finding. */
@@ -84,8 +83,8 @@ export async function tellFinding(
   const event = at?.event ?? 0;
   const write = run.operations[Number((trail.seen ?? trail.why)?.params["operation"] ?? finding.related?.[0])];
   const stores = isCounted ? [] : storeClues(run, write, at);
-  const isMissed = at !== undefined && stores.length === 0 && isMissedInFiles(run, trail, judged);
-  const bytes = isMissed ? followBytes(run, write, at) : undefined;
+  const isMissed = at !== undefined && (trail.seen !== undefined || judged?.harm === "lost-writes");
+  const bytes = isMissed && stores.length === 0 && hasOwnFiles(run, trail) ? followBytes(run, write, at) : undefined;
   const isAlone = run.machines.nodes.length === 1;
   const {
     faults,
@@ -124,7 +123,15 @@ export async function tellFinding(
     finding.kind === "node-crashed" ||
     (trail.copies?.changes.some(({ lostBy }) => lostBy === "restart") ??
       own.some(({ record }) => is(record, "database-opened")));
-  const losses = mayConcernFiles && bytes === undefined ? lostFileClues(run, strikes, at, write) : [];
+  const isRelevant = (loss: StoryRecord): boolean => !isMissed || (write !== undefined && hasHeldKey(run, loss, write));
+  const losses = mayConcernFiles && bytes === undefined ? lostFileClues(run, strikes, at, isRelevant) : [];
+  // Files were damaged, but none is known to have held the change.
+  const isUnknown =
+    isMissed &&
+    trail.why === undefined &&
+    losses.length === 0 &&
+    lostFileClues(run, strikes, at, () => true).length > 0;
+  const ofFiles = bytes?.facts ?? (isUnknown ? [storyMessage("copies-bytes-unknown")] : undefined);
   const ofProgram = (run.isCompiled && marked !== undefined ? programClues(run, marked, write, losses) : []).filter(
     ({ weight }) => weight >= (bytes?.leastWeight ?? Weight.BACKGROUND),
   );
@@ -147,7 +154,7 @@ export async function tellFinding(
     {
       ...trail,
       why: trail.why ?? bytes?.why,
-      ...(bytes && { facts: [...symptom, ...bytes.facts, ...(trail.facts ?? [])] }),
+      ...(ofFiles && { facts: [...symptom, ...ofFiles, ...(trail.facts ?? [])] }),
       clues: [...leading, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...behind],
     },
     isCounted ? MAX_LIFELINE_STEPS : MAX_STEPS + Math.max(0, followed.length - MAX_FOLLOWED),

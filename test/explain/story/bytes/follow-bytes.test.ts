@@ -17,7 +17,7 @@ const put = (log: FileHandle, content: string, position = 0) => log.write(text(c
 const putSynced: Store = (log, value) => put(log, value).then(() => log.sync());
 
 /** A node renames its open log, stores one value, and forgets it in a power loss, which also destroys another file. */
-async function tell(store: Store, recover?: Recovery): Promise<string> {
+async function tell(store: Store, recover?: Recovery, isCompiled = true): Promise<string> {
   const design = completeTopology({
     operations: ["read", "write"],
     promises: ["durable"],
@@ -43,7 +43,7 @@ async function tell(store: Store, recover?: Recovery): Promise<string> {
   const plan = planOf([clientDoing("client", [write("key", "value")])], { topology: "./design.mjs", faults, healing });
   const run = await toldWithContents(await traceRun(plan, "lost-write", design));
   const told = toldRunOf(run, { drain: new NodeDrain(), searchEvents: 0 });
-  const story = await tellFinding({ ...told, isCompiled: true, mountPoint: "/data" }, run.finding, undefined, true);
+  const story = await tellFinding({ ...told, isCompiled, mountPoint: "/data" }, run.finding, undefined, true);
   expect(story.omitted).toEqual([]);
   expect(run.text + textOf(story)).not.toContain("harmless");
   return textOf(story);
@@ -113,4 +113,13 @@ test("if several files get bytes that name nothing, the story says that it does 
   const story = await tell((log, value, fs) => put(log, btoa(value)).then(() => writeFile(fs, "/index", text("1"))));
   expect(story).toContain("does not know");
   expect(story).not.toContain("/data/");
+});
+
+test.each([
+  ['{"key":"key"}', "power loss on n: /data/000001.log"],
+  ["nothing", "does not know"],
+])("a file with a name of the engine is named only if it held the key: %s", async (content, told) => {
+  const story = await tell((_log, _value, fs) => writeFile(fs, "/000001.log", text(content)), undefined, false);
+  expect(story).toContain(told);
+  expect(story).not.toContain("had not written");
 });
