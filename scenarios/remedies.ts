@@ -82,6 +82,7 @@ const CURES: Readonly<Record<string, readonly string[]>> = {
   ],
   "wait-for-replica": LOST_AFTER_ANSWER,
   "wait-for-upload": ["led-without-upload"],
+  "hold-lease": ["read-without"],
   "number-entries": ["never-sent", "never-arrived", "reordered"],
   "wait-then-show": ["shown-early"],
   "promote-most-advanced": LOST_IN_FAILOVER,
@@ -128,6 +129,12 @@ const WITHIN_DESIGN: readonly Rule[] = [
     of: ["wal-stream:full:as-written"],
     advice: "wait-then-show",
     topology: "wal-stream:full",
+  },
+  {
+    of: ["wal-stream:standby"],
+    prevents: ["stale-reads"],
+    advice: "hold-lease",
+    topology: "wal-stream:semi:supervised",
   },
   {
     of: ["object-store:backup"],

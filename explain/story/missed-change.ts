@@ -2,6 +2,7 @@ import type { Message } from "../../host/text/message.ts";
 import { isUnreadable, NOTHING } from "../../runs/describe-stored.ts";
 import { LOG_DIRECTORY } from "../../topologies/blocks/log.ts";
 import { clueAt, eventAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
+import { chainBehind } from "../facts/cause-chain.ts";
 import { is, namesKey, recordsIn, type StoryRecord } from "../facts/events.ts";
 import { takeoversIn } from "../facts/leaders.ts";
 import { type Lineage, ancestorsOf, includes, isOn, replicaOf, type Holding } from "../facts/lineage.ts";
@@ -47,7 +48,13 @@ export function followMiss(run: ToldRun, miss: Miss): Trail {
   const trail = missedInMove(stored) ?? explainTakeover(stored) ?? explainLocalLoss(stored) ?? explainDelay(stored);
   // The causes above speak of what nodes had applied, which the entries of a user's log do not show.
   const why = first.data.database === LOG_DIRECTORY && is(at, "client-answered") ? undefined : trail.why;
-  return { ...trail, why, clues: [...storeClue(lineage, version, Weight.ESSENTIAL), ...trail.clues] };
+  // A writer that waits for the object store applies a change after its upload, and its standby fetches it from there.
+  const upload = chainBehind(run.trace, first).find((record) => is(record, "log-uploaded"));
+  return {
+    ...trail,
+    why,
+    clues: [...storeClue(lineage, version, Weight.ESSENTIAL), ...trail.clues, ...clueAt(upload, Weight.IMPORTANT)],
+  };
 }
 
 function explainUnstored(run: ToldRun, { lineage, change }: Miss, params: Message["params"]): Trail {

@@ -33,6 +33,7 @@ const EXAMPLES: readonly (readonly [string, Harm, Plan | Plans, string])[] = [
     "shared-disk:careful",
   ],
   ["wait-for-replica", "lost-writes", plansOf("hazard-crash", "wal-stream:async"), "wal-stream:semi"],
+  ["hold-lease", "stale-reads", plansOf("primary-partition", "wal-stream:standby"), "wal-stream:semi:supervised"],
   ["wait-for-upload", "lost-writes", plansOf("primary-disk-lost", "object-store:backup"), "object-store:writer"],
   ["fail-over", "offline", plansOf("primary-crash", "object-store:backup"), "object-store:writer"],
   ["replicate", "lost-writes", plansOf("primary-disk-lost", "shared-disk:careful"), "raft:read-index"],
