@@ -13,7 +13,7 @@ export function controlServices(
   procedure: StopProcedure | undefined,
 ): Pick<OperatorTools, "stop" | "start"> {
   /** For each node, the last incarnation that the operator has stopped. */
-  const stopped = new Map<string, number>();
+  const stopped = new Map<string, { readonly incarnation: number; readonly shutdown?: Shutdown }>();
   return {
     stop(node, how) {
       const machine = machines.get(node) as Machine;
@@ -21,17 +21,22 @@ export function controlServices(
       const hasEnded = (): boolean => !machine.running || machine.incarnation !== incarnation;
       simulation.at(0, () => {
         if (hasEnded()) return;
-        stopped.set(node, incarnation);
-        if (how === "kill" || procedure === undefined) machine.kill();
-        else if (!machine.stopping) void new Shutdown(simulation, machine, procedure);
+        if (how === "kill" || procedure === undefined) {
+          stopped.set(node, { incarnation });
+          machine.kill();
+        } else if (!machine.stopping) {
+          stopped.set(node, { incarnation, shutdown: new Shutdown(simulation, machine, procedure) });
+        }
       });
       return hasEnded;
     },
     start(node) {
       const machine = machines.get(node) as Machine;
       simulation.at(0, () => {
-        // A machine that a fault has brought down starts when that fault ends.
-        if (!machine.running && stopped.get(node) === machine.incarnation) machine.restart();
+        const { incarnation, shutdown } = stopped.get(node) ?? {};
+        // A machine that a fault has brought down, before or during the shutdown, starts when that fault ends.
+        if (incarnation !== machine.incarnation || shutdown?.wasInterrupted === true) return;
+        if (!machine.running) machine.restart();
       });
     },
   };

@@ -58,6 +58,49 @@ test("a node that the operator has stopped stays stopped after its fault and the
   expect(verdict).toBe("holds");
 });
 
+test.each<[string, Partial<ServerOptions>, string]>([
+  ["every node", {}, "no-recovery"],
+  ["the only node that has a write", { nodes: 2 }, "lost-write"],
+])("an operator that stops %s for good does not pass", async (_what, options, finding) => {
+  const operation = { op: "write", key: "k", value: "v", bytes: 8 } as const;
+  const steps: ClientStep[] = [
+    { wait: 0, operation, target: { role: "primary", choice: 0, via: 0 } },
+    { wait: 200 * MILLISECOND, operation: { op: "read", key: "other" } },
+  ];
+  const { kinds } = await operate(
+    { ...options, operator: ({ sleep, kill }) => sleep(100).then(() => kill("n0")) },
+    [],
+    {
+      clients: [{ name: "client", workload: "register", steps }],
+    },
+  );
+  expect(kinds).toContain(finding);
+});
+
+test.each([
+  ["before", 40],
+  ["during", 70],
+])("a restart waits for the end of a power loss that comes %s its shutdown", async (_when, at) => {
+  const source = storeSource({ start: 'process.on("SIGTERM", () => setTimeout(process.exit, 50))' });
+  const { verdict, events } = await operate(
+    {
+      gracefulStop: true,
+      operator: ({ sleep, restart, report }) =>
+        sleep(50).then(async () => {
+          await restart("n0");
+          await sleep(100);
+          report("the power is still off");
+        }),
+    },
+    [fault(at, 200, { kind: "power-loss" })],
+    {},
+    source,
+  );
+  const order = events.map(({ kind }) => kind).filter((kind) => kind === "node-ready" || kind === "operator-reported");
+  expect(order).toEqual(["node-ready", "operator-reported", "node-ready"]);
+  expect(verdict).toBe("holds");
+});
+
 test("an action that the healing overtakes still starts the node that it has stopped gracefully", async () => {
   async function maintain(id: string, { stop, sleep, restart }: Operator): Promise<void> {
     await stop(id);
