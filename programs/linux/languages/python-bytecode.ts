@@ -7,11 +7,12 @@ import { statSync } from "node:fs";
 import { relative } from "node:path";
 import { contentHash } from "../../../files/content-hash.ts";
 import type { HostFolder } from "../../files/host-folders.ts";
-import { buildOnce } from "../build-once.ts";
+import { buildOnce, evictUnused } from "../build-once.ts";
 import { OWN_FOLDER } from "../elf/program-files.ts";
 import { runPython } from "./python-interpreter.ts";
 
 export const BYTECODE_FOLDER = `${OWN_FOLDER}/bytecode`;
+const CACHE_PREFIX = "python-";
 
 /** A module that does not compile is left out, so that the program meets the error only if it imports the module. */
 const COMPILE = `
@@ -34,8 +35,10 @@ export function compileBytecode(python: string, root: string, place: string, sou
   });
   const names = sources.map((source) => relative(root, source));
   const key = contentHash(Buffer.from(JSON.stringify([COMPILE, place, names, versions])));
-  const path = buildOnce(`python-${key}`, (output) => {
+  const path = buildOnce(CACHE_PREFIX + key, (output) => {
     runPython(python, COMPILE, JSON.stringify([root, place, output, names]));
   });
+  // Each edit of a module leaves a folder behind.
+  evictUnused(path, CACHE_PREFIX);
   return [{ path, at: BYTECODE_FOLDER + place }];
 }

@@ -1,8 +1,10 @@
 /** Finds the modules and packages that Python code may import, without running it. */
 
 import { readFileSync } from "node:fs";
-import { join, relative } from "node:path";
-import { isFile, listFiles, listNames } from "./real-files.ts";
+import { basename, join, relative } from "node:path";
+import type { HostFolder } from "../../files/host-folders.ts";
+import { isWithin } from "../../files/resolve-path.ts";
+import { isFile, isOfTool, listFiles, listNames } from "./real-files.ts";
 
 const IMPORT = /(?:^|[:;])[ \t]*(?:from[ \t]+(\w+)[\w.]*[ \t]+import\b|import[ \t]+([\w., \t]+))/gm;
 /** A library's imports within functions are mostly optional. Following them would reach everything that is installed. */
@@ -24,32 +26,58 @@ export interface ImportedModule {
   readonly root: ImportRoot;
   readonly path: string;
   readonly sources: readonly string[];
+  /** Whether it may be an ordinary folder such as "data": only a string names it, and it has no `__init__.py`. */
+  readonly isGuessed: boolean;
 }
 
-/** Returns the first parts of the names of the modules that the user's code may import. */
-export function listImports(code: string): string[] {
-  return [...readNames(code, IMPORT), ...readNames(code, QUOTED_MODULE)];
+/** The first parts of the names of modules. */
+export interface ModuleNames {
+  readonly imported: readonly string[];
+  /** Words in strings and arguments, most of which name no module. */
+  readonly mentioned: readonly string[];
+}
+
+/** The decoder drops a byte order mark, which would hide an import in the first line. */
+export function readSource(path: string): string {
+  return new TextDecoder().decode(readFileSync(path));
+}
+
+/** Returns the modules that the user's code may import. */
+export function listImports(code: string): ModuleNames {
+  return { imported: readNames(code, IMPORT), mentioned: readNames(code, QUOTED_MODULE) };
 }
 
 /** Returns the modules with these names, and those that they import in turn. */
-export function followImports(names: readonly string[], roots: readonly ImportRoot[]): ImportedModule[] {
+export function followImports(first: readonly ModuleNames[], roots: readonly ImportRoot[]): ImportedModule[] {
   const candidates = roots.flatMap((root) =>
     listNames(root.path).map((file) => ({ root, path: join(root.path, file), name: MODULE_NAME.exec(file)?.[1] })),
   );
-  const wanted = new Set(names);
-  const found: ImportedModule[] = [];
+  const wanted = new Set<string>();
+  const certain = new Set<string>();
+  const add = ({ imported, mentioned }: ModuleNames): void => {
+    for (const name of [...imported, ...mentioned]) wanted.add(name);
+    for (const name of imported) certain.add(name);
+  };
+  first.forEach(add);
+  const found: Omit<ImportedModule, "isGuessed">[] = [];
   for (const name of wanted) {
     for (const { root, path } of candidates.filter((candidate) => candidate.name === name)) {
-      if (isFile(join(path, "pyvenv.cfg"))) continue;
+      if (isOfTool(name) || isFile(join(path, "pyvenv.cfg"))) continue;
       const sources = listFiles(path, ".py").filter((file) => root.isOwn || !IN_TESTS.test(relative(root.path, file)));
       if (sources.length > 0 || path.endsWith(".so")) found.push({ root, path, sources });
-      for (const source of sources) {
-        const code = readFileSync(source, "latin1");
-        for (const next of root.isOwn ? listImports(code) : readNames(code, UNCONDITIONAL_IMPORT)) wanted.add(next);
-      }
+      for (const code of sources.map(readSource))
+        add(root.isOwn ? listImports(code) : { imported: readNames(code, UNCONDITIONAL_IMPORT), mentioned: [] });
     }
   }
-  return found;
+  const isCode = (path: string): boolean =>
+    certain.has(basename(path)) || isFile(path) || isFile(join(path, "__init__.py"));
+  return found.map((module) => ({ ...module, isGuessed: !isCode(module.path) }));
+}
+
+/** Returns what a program sees of one of the user's modules. Files in a folder such as "cases" must not change a run. */
+export function selectFiles({ path, sources, isGuessed }: ImportedModule): HostFolder {
+  if (!isGuessed) return { path, accepts: (name) => !isOfTool(basename(name)) };
+  return { path, accepts: (name) => sources.some((source) => isWithin(source, join(path, name))) };
 }
 
 function readNames(code: string, pattern: RegExp): string[] {

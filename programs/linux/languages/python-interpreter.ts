@@ -1,11 +1,12 @@
 /** Finds a Python and its folders. Only the interpreter knows them, behind a shim of pyenv or in a virtual environment. */
 
 import { spawnSync } from "node:child_process";
+import { lstatSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { foldersUp } from "../../../files/folders-up.ts";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
 import { readRange } from "../elf/image.ts";
-import { findOnPath, isFile } from "./real-files.ts";
+import { findOnPath, isFile, isFolder } from "./real-files.ts";
 
 export interface PythonInterpreter {
   readonly executable: string;
@@ -20,7 +21,10 @@ export interface PythonInterpreter {
 }
 
 const SHEBANG = /^#!\s*(?:\S*\/env\s+)?((?:\S*\/)?python[\d.]*)(?:\s|$)/;
-const MAX_SHEBANG_BYTES = 256;
+/** pip and uv begin a command in this way if the path of its Python is long, or has a space. */
+const SHELL_SHEBANG = /^#!\/bin\/sh\n'{3}exec' (["']?)(\/.*\/python[\d.]*)\1 /;
+const MAX_SHEBANG_BYTES = 4096;
+const ROOT = 0;
 
 /** Python 3.8 was the first that can keep its bytecode in a folder of its own. */
 const DESCRIBE = `
@@ -43,18 +47,25 @@ print(json.dumps({
 
 /** Returns the path or name of the Python that the first line of a script names. */
 export function readPythonShebang(script: string): string | undefined {
-  return SHEBANG.exec(readRange(script, 0, MAX_SHEBANG_BYTES).toString())?.[1];
+  const start = readRange(script, 0, MAX_SHEBANG_BYTES).toString();
+  return SHEBANG.exec(start)?.[1] ?? SHELL_SHEBANG.exec(start)?.[2];
 }
 
 /** @throws MessageError if there is none */
 export function findPythonFor(script: string): string {
   const name = readPythonShebang(script) ?? "python3";
-  const nearby = foldersUp(dirname(script)).flatMap((folder) => [join(folder, ".venv"), join(folder, "venv")]);
-  const environments = [process.env["VIRTUAL_ENV"] || [], nearby].flat();
+  const environments = [process.env["VIRTUAL_ENV"] || [], listEnvironments(script)].flat();
   const candidates = name.includes("/") ? [name] : environments.map((folder) => join(folder, "bin", name));
   const found = candidates.find(isFile) ?? findOnPath(name) ?? (name === "python" ? findOnPath("python3") : undefined);
   if (found === undefined) throw new MessageError(text("linux-no-interpreter", { name }));
   return found;
+}
+
+/** Anybody can create /tmp/.venv, and its Python would run outside the seal. So the owner must be one whom we trust anyway. */
+function listEnvironments(script: string): string[] {
+  const trusted = [ROOT, process.getuid?.(), statSync(script).uid];
+  const nearby = foldersUp(dirname(script)).flatMap((folder) => [join(folder, ".venv"), join(folder, "venv")]);
+  return nearby.filter((folder) => isFolder(folder) && trusted.includes(lstatSync(folder).uid));
 }
 
 /** @throws MessageError */

@@ -1,7 +1,7 @@
 /** Gives a Python program its interpreter, its packages and its own modules. */
 
-import { readFileSync, realpathSync } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
+import { realpathSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
 import type { HostFolder } from "../../files/host-folders.ts";
 import { OWN_FOLDER } from "../elf/program-files.ts";
@@ -9,7 +9,14 @@ import { CodeLayout } from "./code-layout.ts";
 import { readPythonException } from "./exceptions.ts";
 import type { CommandLine, InterpretedProgram, ProgramUse } from "./language.ts";
 import { BYTECODE_FOLDER, compileBytecode } from "./python-bytecode.ts";
-import { followImports, listImports, type ImportedModule } from "./python-imports.ts";
+import {
+  followImports,
+  listImports,
+  readSource,
+  selectFiles,
+  type ImportedModule,
+  type ModuleNames,
+} from "./python-imports.ts";
 import { describePython, type PythonInterpreter } from "./python-interpreter.ts";
 import { isFile, isFolder, isOfTool, listFiles, listNames } from "./real-files.ts";
 
@@ -56,7 +63,7 @@ export function loadPython(command: string, first: readonly string[], use: Progr
   const places = new Map<string, string>();
   for (const [given, path] of scripts) places.set(given, layout.show(dirname(path), { path }));
   for (const given of searched) places.set(given, layout.place(realpathSync(given)));
-  for (const { root, path } of own) layout.show(root.path, { path, accepts: (name) => !isOfTool(basename(name)) });
+  for (const module of own) layout.show(module.root.path, selectFiles(module));
   const bytecode = [...ownRoots].flatMap((root) => compileModules(python, root, layout.place(root), own));
 
   // The packages of a whole machine can have gigabytes, so a program that imports none does not get them.
@@ -108,14 +115,15 @@ function listSearched({ args, env }: CommandLine): string[] {
   return findTarget(args)?.kind === "script" ? given : [".", ...given];
 }
 
-function listFirstImports({ args, env }: CommandLine): string[] {
+function listFirstImports({ args, env }: CommandLine): ModuleNames[] {
   const target = findTarget(args);
   if (target === undefined) return [];
   const { kind, value, index } = target;
   // A web server takes the name of the user's module as an argument, or from a variable.
-  const words = [...(kind === "module" ? [value] : []), ...args.slice(index + 1), ...Object.values(env)];
-  const code = kind === "script" && isFile(value) ? readFileSync(value, "latin1") : value;
-  return [...words.flatMap((word) => /^(?:--[\w-]+=)?(\w+)/.exec(word)?.[1] ?? []), ...listImports(code)];
+  const words = [...args.slice(index + 1), ...Object.values(env)];
+  const mentioned = words.flatMap((word) => /^(?:--[\w-]+=)?(\w+)/.exec(word)?.[1] ?? []);
+  const imported = kind === "module" ? value.split(".", 1) : [];
+  return [{ imported, mentioned }, listImports(kind === "script" && isFile(value) ? readSource(value) : value)];
 }
 
 function showInterpreter({ executable, standardLibrary }: PythonInterpreter, place: string): HostFolder[] {

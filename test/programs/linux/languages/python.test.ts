@@ -1,10 +1,16 @@
-import { basename, join } from "node:path";
+import { chownSync } from "node:fs";
+import { basename, join, relative } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import { followImports } from "../../../../programs/linux/languages/python-imports.ts";
-import { findPythonFor } from "../../../../programs/linux/languages/python-interpreter.ts";
+import { listHostFolders } from "../../../../programs/files/host-folders.ts";
+import { followImports, selectFiles } from "../../../../programs/linux/languages/python-imports.ts";
+import { findPythonFor, readPythonShebang } from "../../../../programs/linux/languages/python-interpreter.ts";
 import { writeProject } from "./write-project.ts";
 
 afterEach(() => void vi.unstubAllEnvs());
+
+function followStore(path: string) {
+  return followImports([{ imported: ["store"], mentioned: [] }], [{ path, isOwn: true }]);
+}
 
 test("a script gets the modules that it reaches, and no other file of its project", () => {
   const path = writeProject({
@@ -17,8 +23,52 @@ test("a script gets the modules that it reaches, and no other file of its projec
     "env/pyvenv.cfg": "",
     "env/lib/installed.py": "",
   });
-  const found = followImports(["store"], [{ path, isOwn: true }]);
+  const found = followStore(path);
   expect(found.map((module) => basename(module.path)).sort()).toEqual(["codec", "plugins", "store.py", "wal.py"]);
+});
+
+test("a byte order mark and Windows's line ends hide no import", () => {
+  const path = writeProject({
+    "store.py": "\uFEFFimport wal\r\nimport os, \\\r\n crc\r\n",
+    "wal.py": "",
+    "crc.py": "",
+  });
+  expect(followStore(path).map((module) => basename(module.path))).toEqual(["store.py", "wal.py", "crc.py"]);
+});
+
+test("a folder that only a string names shows its modules, and an imported one shows all its files", () => {
+  const path = writeProject({
+    "store.py": 'import db.tables\nopen("data", "log")',
+    log: "",
+    "data/tools/fill.py": "",
+    "data/node/log": "",
+    "db/tables.py": "",
+    "db/schema.sql": "",
+  });
+  const shown = listHostFolders(followStore(path).map(selectFiles)).flatMap(({ at, entries }) =>
+    entries.map((entry) => join(relative(path, at), entry.relative)),
+  );
+  expect(shown).toEqual([
+    "store.py",
+    "db",
+    "db/schema.sql",
+    "db/tables.py",
+    "data",
+    "data/tools",
+    "data/tools/fill.py",
+  ]);
+});
+
+test("a command that pip has installed below a path with a space names its Python", () => {
+  const folder = writeProject({ serve: `#!/bin/sh\n'''exec' "/my store/.venv/bin/python3" "$0" "$@"\n' '''\n` });
+  expect(readPythonShebang(join(folder, "serve"))).toBe("/my store/.venv/bin/python3");
+});
+
+test.runIf(process.getuid?.() === 0)("the virtual environment of another user is not taken", () => {
+  const folder = writeProject({ "src/store.py": "", ".venv/bin/python3": "", "venv/bin/python3": "" });
+  vi.stubEnv("VIRTUAL_ENV", "");
+  chownSync(join(folder, ".venv"), 1, 1);
+  expect(findPythonFor(join(folder, "src/store.py"))).toBe(join(folder, "venv/bin/python3"));
 });
 
 test("the active virtual environment comes before the one above the script", () => {
