@@ -21,10 +21,11 @@ const PATH_ERROR = /no such file|read-only file system|permission denied/i;
 const LAST_LINES = 3;
 const MAX_PANIC_LINES = 200;
 const SHOWN_FRAMES = 6;
+const STATUS_AFTER_GO_PANIC = 2;
 
 export type Stream = "stdout" | "stderr";
 
-/** Records what a program logs, and uses it to describe how the program ended. No verdict depends on it. */
+/** Records what a program logs, and uses it to describe how the program ended. */
 export class ProgramLog {
   private readonly host: Host;
   private panic: string | undefined;
@@ -59,10 +60,14 @@ export class ProgramLog {
     } satisfies CommonEvent);
   }
 
-  reportPanic({ error, frames }: HandlerPanic): void {
-    // The program has survived this panic, so its lines do not explain a later end.
+  /** Call this when the program has survived the panics that it has logged, so that they do not explain a later end. */
+  forgetPanic(): void {
     this.panic = undefined;
     this.panicLines = [];
+  }
+
+  reportPanic({ error, frames }: HandlerPanic): void {
+    this.forgetPanic();
     const stack = frames.join("\n");
     trace(this.host, { kind: "handler-panicked", error: excerpt(error), frames: joinFrames(frames), stack });
   }
@@ -99,8 +104,10 @@ export class ProgramLog {
   }
 
   /** Returns where a program was when it ended, innermost first. Go tells that only in its log. */
-  findFrames({ frames = [] }: Ending): readonly string[] {
-    return frames.length > 0 ? frames : readGoStack(this.panicLines);
+  findFrames({ frames, status }: Ending): readonly string[] {
+    // With another status, a native program has only logged a panic from which it has recovered.
+    const isInLog = frames === undefined || (frames.length === 0 && status === STATUS_AFTER_GO_PANIC);
+    return isInLog ? readGoStack(this.panicLines) : frames;
   }
 
   /** Traces the end of the program, and returns the words for it that follow "the program". */

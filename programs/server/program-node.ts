@@ -65,6 +65,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     const { host } = this;
     const { signal } = this.shared.settings.gracefulStop as GracefulStop;
     trace(host, { kind: "program-signalled", signal });
+    this.log.forgetPanic();
     const { status } = await new Promise<Ending>((resolve) => {
       this.onExit = resolve;
       this.process.signal(signal);
@@ -127,9 +128,12 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
    * The failure of a program that was not tested ends the run without a verdict. A later failure is a crash, and so is one
    * after a broken assertion, which the run must report.
    */
+  protected isFailureFinding(): boolean {
+    return !this.isUntested() || this.shared.assertions.firstBroken !== undefined;
+  }
+
   protected createFailure(words: string): Error {
-    if (this.isUntested() && this.shared.assertions.firstBroken === undefined) return new ProgramStopped(words);
-    return new Error(`${this.program.subject} ${words}`);
+    return this.isFailureFinding() ? new Error(`${this.program.subject} ${words}`) : new ProgramStopped(words);
   }
 
   /** Call this before the program gets an operation. Call the returned function with the reply. */
@@ -186,7 +190,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
       if (!(error instanceof ProgramStopped) || error.frames === undefined) throw error;
       throw new ProgramStopped(error.message + this.log.describeStop(error.frames), error.frames);
     }
-    const words = this.log.reportEnd(ending) + (this.isUntested() ? this.log.describeFailedStart() : "");
+    const words = this.log.reportEnd(ending) + (this.isFailureFinding() ? "" : this.log.describeFailedStart());
     if (this.onExit !== undefined && !isCrashInShutdown(ending, this.log.findFrames(ending)))
       return this.onExit(ending);
     const failure = this.createFailure(words + this.suggestOption(given));

@@ -15,6 +15,8 @@ type ProgramRules = Required<Pick<Plan["cluster"], "trial" | "timeWait" | "nativ
 export const LATEST_RULES: ProgramRules = { trial: 2, timeWait: true, nativeRules: 2 };
 /** The rules of the releases that did not name them yet. */
 const FIRST_RULES: ProgramRules = { trial: 1, timeWait: false, nativeRules: 1 };
+/** In older cases, the error of a crash in a first start ends with this advice. */
+const FORMER_ADVICE = / \(check the adapter's .*/;
 
 /**
  * A plan worth keeping, and what it shows. After a change of the code, a seed may draw another plan, but a case
@@ -100,7 +102,8 @@ export function findShown(findings: readonly Finding[], shows: Case["shows"]): F
 }
 
 export function identityShown({ finding: kind, ...rest }: Case["shows"]): FindingIdentity {
-  return { kind, ...rest, isSaved: true };
+  const detail = rest.detail?.replace(FORMER_ADVICE, "");
+  return { kind, ...rest, ...(detail !== undefined && { detail }), isSaved: true };
 }
 
 /** Returns what a case says of its finding. */

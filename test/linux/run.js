@@ -29,7 +29,7 @@ import { checkMappedLog } from "./mappings.js";
 import { checkNativeUpgrade, checkProxy } from "./mixed.js";
 import { Project } from "./project.js";
 import { checkCase, checkRace, checkRepeats, checkWithoutHome } from "./repeats.js";
-import { checkJava, checkNativeGo, checkPython, checkPythonForMaelstrom } from "./runtimes.js";
+import { checkJava, checkNativeGo, checkPython, checkPythonForMaelstrom, checkPythonUpgrade } from "./runtimes.js";
 import { checkLifetime, checkSeal } from "./sealing.js";
 import { checkLossStories } from "./stories/losses.js";
 import { checkRedisUpgrades } from "./upgrades.js";
@@ -88,7 +88,10 @@ const SECOND_TIER = {
   beanstalkd: () => followSteps("examples/beanstalkd/README.md", project.folder),
   zookeeper: () => followSteps("examples/zookeeper/README.md", project.folder),
   "guide-full": () => followGuides("linux-full"),
-  python: () => checkPython(project),
+  python() {
+    checkPython(project);
+    checkPythonUpgrade(project);
+  },
   java: () => checkJava(project),
   go: () => checkNativeGo(project),
   musl() {

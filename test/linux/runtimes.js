@@ -117,6 +117,42 @@ export function checkPython(project) {
 }
 
 /** @param {Project} project */
+export function checkPythonUpgrade(project) {
+  const server = new Server(project, "python-server", "python upgrade");
+  server.edit("store.py", /^/, "\uFEFFimport version\r\n");
+  server.write({
+    "version.py": 'print("version two")',
+    "old/store.py": readFileSync(join(server.folder, "store.py"), "utf8"),
+    "old/version.py": 'print("version one")',
+    "side.py": 'import socket\nprint("side listens")\nsocket.create_server(("", 1)).accept()',
+  });
+  const options = `nodes: ["n0", "side"], clients: ["n0"], programs: { side: new URL("./side.py", import.meta.url) },
+    upgradeFrom: new URL("./old/store.py", import.meta.url),`;
+  server.edit("design.mjs", "nodes: 1,", options);
+  const design = join(server.folder, "design.mjs");
+  const replay = () => project.faultline(["replay", "rolling-upgrade", "--design", design, "--seed", "1", "--all"]);
+
+  const logged = "try: {}[1]\n        except KeyError: import traceback; traceback.print_exc()\n        sys.exit(1)";
+  server.edit("old/store.py", "os._exit(0)", logged);
+  const clean = replay();
+  const lines = ["side listens", "version one", "version two"];
+  check(
+    "each script has its own modules",
+    lines.every((line) => clean.text.includes(line)),
+    clean.text,
+  );
+  check(
+    "a logged traceback in a shutdown is no crash",
+    clean.status === 0 && clean.text.includes("KeyError"),
+    clean.text,
+  );
+
+  server.edit("old/store.py", logged, "{}[1]");
+  const { status, text } = replay();
+  check("an uncaught exception there is one", status === 1 && /stop \(store.py:\d+\)/.test(text), text);
+}
+
+/** @param {Project} project */
 export function checkPythonForMaelstrom(project) {
   const design = join(project.folder, "maelstrom.mjs");
   const script = JSON.stringify(join(import.meta.dirname, "programs/maelstrom.py"));

@@ -128,6 +128,7 @@ export class Processes {
 
   private askToStop(name: StopSignalName): void {
     this.isAskedToStop = true;
+    this.kernel.panics.exceptions.forgetOutput();
     if (this.main !== undefined) this.kernel.signals.send(this.main, createSignalFrom(INIT, SIGNAL[name]));
   }
 
@@ -156,7 +157,7 @@ export class Processes {
     // A refused feature does not explain an exit that was asked for.
     if (!this.isAskedToStop || (status !== 0 && stack !== undefined)) this.kernel.refusals.stopIfRecent();
     const frames = status === 0 || stack === undefined ? [] : nameFrames(process, stack);
-    const exception = this.kernel.panics.exceptions.findFatal(status >> 8);
+    const exception = this.kernel.panics.exceptions.findFatal(status >> 8, this.isAskedToStop);
     this.ending =
       signal === 0 ? { status: status >> 8, frames, ...exception } : { signal: nameOfSignal(signal), frames };
   }

@@ -1,4 +1,4 @@
-import type { HandlerPanic } from "../../program.ts";
+import type { Ending, HandlerPanic } from "../../program.ts";
 import type { UncaughtException } from "../languages/language.ts";
 import type { LinuxKernel } from "./kernel.ts";
 import type { Thread } from "./process.ts";
@@ -14,7 +14,7 @@ const STATUS_AFTER_EXCEPTION = 1;
 export class UncaughtExceptions {
   private readonly kernel: LinuxKernel;
   /** The latest output of each thread. In the log, the lines of several threads are mixed. */
-  private readonly printed = new WeakMap<Thread, string>();
+  private printed = new WeakMap<Thread, string>();
   /** The exceptions of threads that have ended, until it is known whether the program survives them. */
   private readonly pending: HandlerPanic[] = [];
 
@@ -42,10 +42,20 @@ export class UncaughtExceptions {
     this.pending.push(exception);
   }
 
-  /** Returns the exception with which the program exits. Java's `main` has its own thread, which has ended by then. */
-  findFatal(exitStatus: number): HandlerPanic | undefined {
-    if (exitStatus !== STATUS_AFTER_EXCEPTION) return undefined;
-    return this.readCurrent() ?? this.pending.at(-1);
+  /** Call this at the signal of a graceful stop. A report that the program has outlived does not explain its exit. */
+  forgetOutput(): void {
+    this.printed = new WeakMap();
+  }
+
+  /**
+   * Returns the exception with which the program exits. Java's `main` has its own thread, which has ended by then. So
+   * has a shutdown hook, whose exception does not change the status.
+   */
+  findFatal(exitStatus: number, isAskedToStop: boolean): Ending | undefined {
+    const hasFailed = exitStatus === STATUS_AFTER_EXCEPTION;
+    if (!hasFailed && !isAskedToStop) return undefined;
+    const exception = (hasFailed ? this.readCurrent() : undefined) ?? this.pending.at(-1);
+    return exception && { error: exception.error, frames: exception.frames, hasCrashed: true };
   }
 
   reportSurvived(): void {

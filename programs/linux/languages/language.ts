@@ -18,7 +18,7 @@ export interface Language {
 }
 
 export interface UncaughtException extends HandlerPanic {
-  /** Whether it is a finding if only its thread ends. The program may also have caught and logged it. */
+  /** Whether it is a finding if only its thread ends. */
   readonly failsThread: boolean;
 }
 

@@ -75,7 +75,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
   }
 
   protected suggestOption({ args }: ProgramArguments): string {
-    if (!this.isUntested() || !this.log.blamesArguments(args)) return "";
+    if (this.isFailureFinding() || !this.log.blamesArguments(args)) return "";
     return ` (check the adapter's 'args'; the disk is at ${this.shared.settings.mountPoint})`;
   }
 

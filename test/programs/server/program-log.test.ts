@@ -27,3 +27,18 @@ test.each([
 ])("after “%s”, it is %s that the arguments are suspected", (line, isSuspected) => {
   expect(logOf(line).blamesArguments(["--prot=80"])).toBe(isSuspected);
 });
+
+const GO_STACK = ["goroutine 1 [running]:", "main.save()", "\t/src/store.go:7 +0x1d"];
+
+test("a panic in the log of a native Go program explains only an exit with the status of a panic", () => {
+  const log = logOf("panic: closed twice", ...GO_STACK);
+  expect(log.findFrames({ status: 2, frames: [] })).toEqual(["main.save (store.go:7)"]);
+  expect(log.findFrames({ status: 0, frames: [] })).toEqual([]);
+});
+
+test("the dump after SIGQUIT is no panic, even if the program has survived one before", () => {
+  const log = logOf("panic: recovered", ...GO_STACK);
+  log.forgetPanic();
+  for (const line of ["SIGQUIT: quit", ...GO_STACK]) log.add(line, "stderr");
+  expect(log.findFrames({ status: 2, frames: [] })).toEqual([]);
+});

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../../../host/time.ts";
+import { SIGNAL } from "../../../../programs/linux/abi/signals.ts";
 import { readJavaException, readPythonException } from "../../../../programs/linux/languages/exceptions.ts";
 import type { Language } from "../../../../programs/linux/languages/language.ts";
 import type { HandlerPanic } from "../../../../programs/program.ts";
@@ -32,27 +33,52 @@ test("of a chain of Python's exceptions, the last one counts, without the frames
   expect(readPythonException(printed)).toEqual({ error: "ValueError: torn", frames, failsThread: false });
 });
 
+function formatTraceback(file: string, catcher: string, error: string): string {
+  return `Traceback (most recent call last):\n  File "/lib/${file}", line 7, in ${catcher}\n${error}\n`;
+}
+
 test.each([
-  ["Exception in thread Thread-1 (serve):", "KeyError: 1", true],
-  ["Exception occurred during processing of request from ('10.0.0.1', 5)", "KeyError: 1", true],
-  ["Exception in thread Thread-1 (serve):", "BrokenPipeError: [Errno 32] Broken pipe", false],
-  ["ERROR:root:the request failed", "KeyError: 1", false],
-])("after %j, whether %j fails a Python thread is %s", (heading, error, expected) => {
-  expect(readPythonException(`${heading}\n${TRACEBACK}${error}\n`)?.failsThread).toBe(expected);
+  ["threading.py", "_bootstrap_inner", "KeyError: 1", true],
+  ["socketserver.py", "process_request_thread", "KeyError: 1", true],
+  ["threading.py", "_bootstrap_inner", "BrokenPipeError: [Errno 32] Broken pipe", false],
+])("if %s catches it in %s, whether %j fails a Python thread is %s", (file, catcher, error, expected) => {
+  expect(readPythonException(formatTraceback(file, catcher, error))?.failsThread).toBe(expected);
+});
+
+test("an exception that a function has caught does not count, even if it is logged in Python's own words", () => {
+  const logged = `Exception in thread worker:\n${formatTraceback("store.py", "serve", "KeyError: 1")}`;
+  expect(readPythonException(logged)).toBeUndefined();
+  expect(readPythonException(`${TRACEBACK}ValueError: torn\n${logged}`)?.error).toBe("ValueError: torn");
+});
+
+test("a group of exceptions has its own stack", () => {
+  const printed = `  + Exception Group Traceback (most recent call last):
+  |   File "/faultline/app/store.py", line 9, in <module>
+  | ExceptionGroup: tasks (1 sub-exception)
+  +-+---------------- 1 ----------------
+    | KeyError: 1\n`;
+  expect(readPythonException(printed)?.frames).toEqual(["store.py:9"]);
+});
+
+test("the exceptions that a signal causes by itself do not count", () => {
+  expect(readPythonException(`${TRACEBACK}KeyboardInterrupt\n`)).toBeUndefined();
+  const tooLate = 'Exception in thread "main" java.lang.IllegalStateException: Shutdown in progress\n';
+  expect(readJavaException(tooLate)).toBeUndefined();
 });
 
 const printReport: Script = function* (thread) {
   yield* thread.call("write", 2, JAVA_REPORT, JAVA_REPORT.length);
 };
 
-async function runAsJava(script: Script) {
+async function runAsJava(script: Script, { isStopped = false } = {}) {
   const world = new LinuxWorld();
   const survived: HandlerPanic[] = [];
   const language: Language = { adapt: (given) => given, readException: readJavaException };
-  const { endings } = world.addNode([script], {
+  const { endings, machine } = world.addNode([script], {
     language,
     listener: { recovered: (panic) => void survived.push(panic) },
   });
+  if (isStopped) world.simulation.at(SECOND, () => machine.requestStop());
   await world.run();
   return { survived, endings };
 }
@@ -80,4 +106,27 @@ test("a thread that prints such a report and goes on has not failed", async () =
     yield* main.call("exit_group", 143);
   });
   expect(result).toMatchObject({ survived: [], endings: [{ status: 143, frames: [] }] });
+});
+
+test("an exception in a shutdown hook is a crash, although the status is that of a clean stop", async () => {
+  const script: Script = function* (main) {
+    yield* main.handle(SIGNAL.SIGTERM, function* (handler) {
+      yield* (yield* handler.startThread(printReport)).join();
+      yield* handler.call("exit_group", 143);
+    });
+    yield* main.sleep(2 * SECOND);
+  };
+  const { endings } = await runAsJava(script, { isStopped: true });
+  expect(endings).toMatchObject([{ status: 143, hasCrashed: true, ...JAVA_EXCEPTION }]);
+});
+
+test("a report from before the signal does not make an exit with status 1 a crash", async () => {
+  const script: Script = function* (main) {
+    yield* printReport(main);
+    yield* main.handle(SIGNAL.SIGTERM, function* (handler) {
+      yield* handler.call("exit_group", 1);
+    });
+    yield* main.sleep(2 * SECOND);
+  };
+  expect((await runAsJava(script, { isStopped: true })).endings).toMatchObject([{ status: 1, frames: [] }]);
 });
