@@ -51,7 +51,7 @@ export class Dispatcher {
     this.kernel.log?.begin(thread, args);
     if (subject !== SCHED_YIELD) thread.yields = 0;
     const call = this.calls.get(subject) ?? stopAtGap(`made the system call ${nameOfCall(subject)}`);
-    const isPolling = thread.emptyPolls >= QUICK_POLLS && this.kernel.launch.module.hasFirstRules !== true;
+    const isPolling = thread.emptyPolls >= QUICK_POLLS && this.kernel.launch.module.isLegacyCase !== true;
     try {
       const result = isPolling ? this.delayCall(call, args) : call(...args);
       if (typeof result === "object") thread.task = result;
