@@ -167,7 +167,7 @@ function listDamage(run: ToldRun, { last, ends }: NodeCopies, at: StoryRecord): 
   const needed = by === "lost-name" ? path.slice(0, Math.max(1, path.lastIndexOf("/"))) : path;
   return failures
     .filter(({ index, data }) => data.path === needed && (by === "lost-name" || index > written))
-    .filter((each) => is(each, "sync-failed", "sync-lied", "fsync-failed"))
+    .filter((each) => is(each, "sync-failed", "sync-lied") || each.data.kind === "fsync-failed")
     .slice(-1);
 }
 
