@@ -6,6 +6,21 @@ import { WORKLOADS } from "../../../runs/plans/workload-table.ts";
 import type { Design } from "../../../topologies/design.ts";
 import type { Workload } from "../../../topologies/workload.ts";
 import { ADAPTED_OPERATIONS, builtInMethods, methodsOfWorkload, type MethodTable } from "./adapted-operations.ts";
+import type { StartOptions } from "./adapter.ts";
+
+/** Version 1.2.0 lacked these options, so a workload may have operations of these names. Its adapter then lacks the option. */
+const LATER_OPTIONS: readonly string[] = [
+  "actions",
+  "diskImage",
+  "failedSync",
+  "gracefulStop",
+  "hostFolders",
+  "keepsConnections",
+  "operator",
+  "postgres",
+  "removeAtStart",
+  "settings",
+] satisfies (keyof StartOptions)[];
 
 function workloadOf(adapter: object): Workload | undefined {
   return fieldsOf(adapter)["workload"] as Workload | undefined;
@@ -23,12 +38,21 @@ export function listMethodNames(adapter: object, options: readonly string[]): re
   if (typeof fieldsOf(workload)["judge"] !== "function")
     throw new TypeError(`serverDesign: 'workload' must be made by a function of "faultline/workloads"`);
   const names = workload.operations.map(({ name }) => name);
-  const taken = names.find((name) => options.includes(name));
+  const taken = names.find((name) => options.includes(name) && !LATER_OPTIONS.includes(name));
   if (taken !== undefined)
     throw new TypeError(
       `serverDesign: the workload's operation '${taken}' has the name of an option; rename the operation`,
     );
   return names;
+}
+
+/** Returns an adapter without the methods that would be taken for options. */
+export function selectOptions(adapter: StartOptions): StartOptions {
+  const taken = workloadOf(adapter)?.operations.filter(({ name }) => LATER_OPTIONS.includes(name)) ?? [];
+  if (taken.length === 0) return adapter;
+  const options = { ...adapter };
+  for (const { name } of taken) Reflect.deleteProperty(options, name);
+  return options;
 }
 
 /** @throws TypeError if a method is missing */

@@ -11,12 +11,15 @@ import { ServerNode } from "./server-node.ts";
 import { ShortValues } from "./short-values.ts";
 import { CHANGED_KEYS } from "./trial-changes.ts";
 import { AdapterTrial } from "./trial.ts";
+import { selectOptions } from "./adapter-methods.ts";
 import { UnknownOutcomes } from "./unknown-outcomes.ts";
 import { READ_BACK, type MethodTable, TRIAL_KEY } from "./adapted-operations.ts";
 
 /** A run of a server that is reached through an adapter. */
 export class ServerCluster extends ProgramCluster {
   readonly adapter: StartOptions;
+  /** The adapter as the user gave it, which also has the methods that are named like options. */
+  readonly receiver: object;
   /** The entry of each operation that the adapter has a method for. */
   readonly methods: MethodTable;
   readonly settingValues: SettingsOfRun;
@@ -41,14 +44,15 @@ export class ServerCluster extends ProgramCluster {
     { trial: trialVersion, keepsConnections = false }: ClusterConfig,
   ) {
     super(settings);
-    this.adapter = adapter;
+    this.adapter = selectOptions(adapter);
+    this.receiver = adapter;
     this.methods = methods;
     this.settingValues = settingValues;
     this.keepsConnections = keepsConnections && adapter.keepsConnections !== false;
     this.configurations = new Map(
-      settings.nodes.map((node) => [node, new NodeConfiguration(adapter, settings.mountPoint)]),
+      settings.nodes.map((node) => [node, new NodeConfiguration(this.adapter, settings.mountPoint)]),
     );
-    this.operator = needsOperator(adapter) ? new ServerOperator(this) : undefined;
+    this.operator = needsOperator(this.adapter) ? new ServerOperator(this) : undefined;
     this.trial = new AdapterTrial(methods);
     // The further changes of the trial are those of registers.
     if (trialVersion === 1 || this.trial.stepOfJoin !== READ_BACK) this.trial.changes = "skipped";

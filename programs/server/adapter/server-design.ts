@@ -7,7 +7,7 @@ import { loadProgram } from "../load-program.ts";
 import { checkOptions, COMMON_RULES, createProgramDesign, type OptionRules } from "../program-design.ts";
 import type { OtherPrograms } from "../run-programs.ts";
 import type { ServerOptions, StartOptions, WorkloadServerOptions } from "./adapter.ts";
-import { findMethods, listMethodNames } from "./adapter-methods.ts";
+import { findMethods, listMethodNames, selectOptions } from "./adapter-methods.ts";
 import { describeUse } from "./command-lines.ts";
 import { nameServerMessage } from "./name-message.ts";
 import { declareOperator, OPERATOR_RULES } from "./operator/operator-options.ts";
@@ -70,12 +70,13 @@ export function serverDesign(file: string | URL, adapter: StartOptions): Design 
   const methodNames = listMethodNames(adapter, Object.keys(RULES));
   const rules = { ...RULES, ...Object.fromEntries(methodNames.map((name) => [name, METHOD])) };
   const synonyms = Object.entries(SYNONYMS).filter(([, meant]) => meant in rules);
-  checkOptions<StartOptions>("serverDesign", adapter, rules, Object.fromEntries(synonyms));
+  const options = selectOptions(adapter);
+  checkOptions<StartOptions>("serverDesign", options, rules, Object.fromEntries(synonyms));
   if ((adapter as Partial<StartOptions>).port === undefined)
     throw new TypeError("serverDesign needs 'port' (docs/servers.md)");
   // A missing method is named before the program is loaded, which may take long or fail.
   findMethods(adapter);
-  return designOfServer(loadProgram(file, describeUse(adapter, "new")), adapter, loadOtherPrograms(adapter));
+  return designOfServer(loadProgram(file, describeUse(options, "new")), adapter, loadOtherPrograms(options));
 }
 
 /** @param adapter its options have been checked */
@@ -83,9 +84,10 @@ export function designOfServer(program: Program, adapter: StartOptions, others: 
   for (const { hasSockets, path } of [program, others.upgradeFrom ?? [], ...(others.ofNodes?.values() ?? [])].flat())
     if (!hasSockets) throw new MessageError(text("wasi-no-sockets", { path }));
   const { methods, work } = findMethods(adapter);
-  const { disk = "local", failedSync = "marked-clean", keepsConnections = true } = adapter;
+  const options = selectOptions(adapter);
+  const { disk = "local", failedSync = "marked-clean", keepsConnections = true } = options;
   const common = Object.fromEntries(
-    Object.entries(adapter).filter(([option]) => Object.hasOwn(COMMON_RULES, option) && !(option in ADAPTER_RULES)),
+    Object.entries(options).filter(([option]) => Object.hasOwn(COMMON_RULES, option) && !(option in ADAPTER_RULES)),
   );
   const design = createProgramDesign(
     program,
@@ -94,10 +96,10 @@ export function designOfServer(program: Program, adapter: StartOptions, others: 
       work,
       nameMessage: nameServerMessage,
       traits: { dropsPages: disk === "local" && failedSync === "marked-clean", keepsConnections },
-      gracefulStop: resolveGracefulStop(adapter.gracefulStop),
+      gracefulStop: resolveGracefulStop(options.gracefulStop),
       createRun: (settings, config, values) => new ServerCluster(settings, adapter, methods, values, config),
     },
     others,
   );
-  return { ...design, ...declareOperator(adapter) };
+  return { ...design, ...declareOperator(options) };
 }

@@ -244,13 +244,13 @@ export class ServerNode extends ProgramNode<ServerCluster> {
 
   /** @param askedBy the machine of the client; undefined for an operation of the trial */
   private async execute(operation: ClientOperation, call: AdapterCall, askedBy?: string): Promise<ClientReply> {
-    const { adapter, shortValues } = this.shared;
+    const { receiver, shortValues } = this.shared;
     const { op } = operation;
     const method = this.shared.methods.get(op) as MethodDefinition;
     const noteReply = this.watchOperation(operation);
     const given = { ...(shortValues?.shorten(operation) ?? operation) };
     const result = await call.run(op, (client) =>
-      Reflect.apply(Reflect.get(adapter, op) as () => unknown, adapter, [given, client]),
+      Reflect.apply(Reflect.get(receiver, op) as () => unknown, receiver, [given, client]),
     );
     if (call.hasReuseFailed) {
       // A server may close each connection without saying so. A change may have happened, so only a read is repeated.

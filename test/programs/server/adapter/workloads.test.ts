@@ -58,18 +58,22 @@ test("an adapter's mistakes with a workload are named instead of the server", as
   );
 });
 
-test("operations of a workload that are named like built-in ones are passed on as they are", async () => {
-  const workload = defineWorkload({
-    operations: { write: { arguments: ({ unique }) => ({ port: unique, sync: 1 }) }, scan: { readOnly: true } },
-    model: {
-      initial: [] as unknown[],
-      step: (list, { op, port }) => (op === "scan" ? { value: list } : { state: [...list, port] }),
-    },
-  });
-  const write = ({ key, port }: Request, client: ServerClient) => send("POST", `/${key}`, port, client);
-  const scan = async ({ key }: Request, client: ServerClient) => ({ ok: true, value: await get(`/${key}`, client) });
-  expect(await run("register", lists, { workload, write, scan })).toBe("holds safe");
-});
+test.each(["write", "operator", "settings", "diskImage"])(
+  "a workload's own operation %s is passed on as it is",
+  async (name) => {
+    const workload = defineWorkload({
+      operations: { [name]: { arguments: ({ unique }) => ({ port: unique, sync: 1 }) }, scan: { readOnly: true } },
+      model: {
+        initial: [] as unknown[],
+        step: (list, { op, port }) => (op === "scan" ? { value: list } : { state: [...list, port] }),
+      },
+    });
+    const write = ({ key, port }: Request, client: ServerClient) => send("POST", `/${key}`, port, client);
+    const scan = async ({ key }: Request, client: ServerClient) => ({ ok: true, value: await get(`/${key}`, client) });
+    expect(await run("register", lists, { workload, [name]: write, scan })).toBe("holds safe");
+    expect(() => serverDesign("absent.wasm", { port: 80, workload, [name]: write, scan })).toThrow("absent.wasm");
+  },
+);
 
 test("a missing method, a method of no operation, and an operation named like an option are refused", () => {
   const load = (options: object) => () => serverDesign("absent.wasm", { port: 80, ...options });
