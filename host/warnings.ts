@@ -53,7 +53,7 @@ export function printToConsole({ kind, where, key, known = [] }: Warning): void 
     "short-name": `means ${key}`,
     "late-import": "awaits import(), for which the simulation does not wait; import at the top of the file",
     "integers-refused": `answers only with errors, such as '${key}'; if it expects strings, use wasiDesign(FILE, { strings: true })`,
-    "memory-only": `writes no file, so a crash loses its data; to test it without crashes, use wasiDesign(FILE, { disk: "none" })`,
+    "memory-only": `writes no file, so a crash loses its data; to test it without crashes, give its design the option disk: "none"`,
     "outside-disk":
       "is not on the server's disk, so a restart loses what it writes there; if that is data, set 'mountPoint'",
     "never-compacted": `renamed or removed no file in ${key} writes; if it flushes or compacts, lower its limits so that the hunt tests that; if it never does, ignore this`,

@@ -84,7 +84,7 @@ export interface ProcessListener {
   readonly recovered?: (panic: HandlerPanic) => void;
   /** Called when the program has asked for a feature that a real machine has, and goes on without it. */
   readonly refused?: (feature: string) => void;
-  /** Called when the program writes to its disk. */
+  /** Called when the program writes to its disk, or syncs a file whose data may still be in its own buffer. */
   readonly wroteFile?: () => void;
   /** These two are called when a socket carries data to and from another machine. */
   readonly sent?: () => void;

@@ -199,7 +199,8 @@ export class GuestProcess implements ProgramProcess {
   }
 
   private async callFiles({ method, args }: FileCall): Promise<Result> {
-    if (method === "write" && this.files?.isOnDisk(args[0] as number) === true) this.listener.wroteFile?.();
+    const isStoring = method === "write" || method === "sync";
+    if (isStoring && this.files?.isOnDisk(args[0] as number) === true) this.listener.wroteFile?.();
     const files = this.files as Record<keyof OpenFiles, (...args: never[]) => unknown>;
     this.diskCalls++;
     try {

@@ -60,7 +60,7 @@ export class DeviceCalls {
   begin<T>(start: () => Promise<T>): () => T {
     this.requireAlive();
     const call = this.mount.withoutScheduling(start);
-    if (call.call === "pwrite") this.wroteFile?.();
+    if (call.call === "pwrite" || call.call === "fsync") this.wroteFile?.();
     this.unfinished.add(call);
     this.takeStep(call, "begins");
     if (this.caller.isInSynchronousCall) this.caller.block(call.delay);
