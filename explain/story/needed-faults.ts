@@ -55,7 +55,9 @@ export async function neededFaults(run: ToldRun, finding: Finding, clues: readon
   const isMinor = ({ strike, planned }: Struck): boolean =>
     strike.messages !== undefined || (finding.kind === "node-crashed" && isBackground(planned.fault.kind));
   const major = needed.filter((fault) => needed.length <= max || !isMinor(fault));
-  const shown = isExplained && !complete ? [] : (major.length > 0 ? major : needed).slice(0, max);
+  const told = clues.filter(({ weight }) => weight >= Weight.ESSENTIAL).map(({ record }) => record);
+  const likely = major.length > 0 ? major : needed;
+  const shown = likely.filter((fault) => complete || !isExplained || isShutdownAround(fault, told)).slice(0, max);
   const excludable = EXCLUDABLE.filter((kind) => shown.some(({ planned }) => planned.fault.kind === kind));
   const faults = {
     needed: needed.length,
@@ -72,9 +74,15 @@ export async function neededFaults(run: ToldRun, finding: Finding, clues: readon
   return {
     faults,
     strikes,
-    clues: shown.flatMap((fault) => faultClue(run, fault, hostsToName(fault, shown))),
+    clues: shown.flatMap((fault) => faultClue(run, fault, hostsToName(fault, shown), told)),
     isOfOmittedFault,
   };
+}
+
+/** Whether a node took one of the steps while it shut down. Only the fault says why the node ran that code. */
+function isShutdownAround({ planned, strike: { hosts, from, to } }: Struck, steps: readonly StoryRecord[]): boolean {
+  if (definitionOf(planned.fault.kind).shutsDown !== true) return false;
+  return steps.some(({ host, time }) => hosts.includes(host) && from <= time && time <= to);
 }
 
 /** Whether a record is the loss of a message on a link that one of the faults had cut. */
@@ -110,7 +118,8 @@ function hostsToName({ planned: { fault }, strike }: Struck, shown: readonly Str
   return rest.length > 0 ? rest : strike.hosts;
 }
 
-function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[]): Clue[] {
+/** @param told the records that have steps of their own */
+function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[], told: readonly StoryRecord[]): Clue[] {
   const { fault } = struck.planned;
   const { from, to, messages } = struck.strike;
   if (messages !== undefined) return messageClue(run, struck, messages);
@@ -138,7 +147,7 @@ function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[]): Clue
   if (params.lasted > 0 && to < Infinity && endsThen)
     event = storyMessage(down ? "fault-down" : "fault-lasts", params, { event });
   const call = own.find((each) => each.index > record.index && isStruckCall(each, fault.kind));
-  if (call !== undefined) {
+  if (call !== undefined && !told.includes(call)) {
     const parts = { event, struck: describeStruckCall(run, call) };
     event = storyMessage("fault-struck", { place: params.place, struckRecord: call.index }, parts);
   }

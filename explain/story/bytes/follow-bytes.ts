@@ -69,12 +69,12 @@ function summarize(run: ToldRun, copies: readonly StoredBytes[], at: StoryRecord
   const [first] = copies;
   const [last, outlived] = copies.toSorted((one, other) => endAt(other) - endAt(one));
   if (first === undefined || last === undefined) return [];
-  const ends = [...(outlived === undefined || endAt(outlived) < last.written ? [] : [outlived]), last].flatMap(
-    (copy) => {
-      const destruction = findDestruction(run, copy);
-      return destruction === undefined ? [] : { ...destruction, copy };
-    },
-  );
+  const ends = [outlived ?? [], last].flat().flatMap((copy) => {
+    const destruction = findDestruction(run, copy);
+    // A node that writes the change again has recovered from an earlier fault. Its own call begins a rewrite in place.
+    const isRepaired = copy !== last && destruction?.by !== "call" && endAt(copy) < last.written;
+    return destruction === undefined || isRepaired ? [] : { ...destruction, copy };
+  });
   const { records } = run.trace;
   const distance = ({ time }: StoryRecord): number => Math.abs(time - (records[endAt(last)] ?? at).time);
   const downs = records.slice(last.written, at.index).filter((each) => each.host === last.file.host && isDown(each));
@@ -118,7 +118,7 @@ function writeClue(
   const { file, position, bytes, written } = copy;
   const end = change.outcome === "ok" ? endOf(run, change) : undefined;
   const answer = (findAdapterResult(run, end) ?? end)?.index ?? -1;
-  const isUnsynced = written < answer && !records.slice(written, answer).some((record) => syncs(record, copy));
+  const isUnsynced = written < answer && findSync(run, copy, answer) === undefined;
   const path = showPath(run, records[written]?.data.path);
   const write = checkedMessage(isUnsynced ? "bytes-written-unsynced" : "bytes-written", {
     key: change.key ?? "",
@@ -132,6 +132,11 @@ function writeClue(
     weight,
     storyMessage("bytes-written", { ...params, answerRecord: answer }, { write }),
   );
+}
+
+/** Finds the first sync of a copy before the record with the index `until`. */
+export function findSync({ trace }: Pick<ToldRun, "trace">, copy: StoredBytes, until: number): StoryRecord | undefined {
+  return trace.records.slice(copy.written, until).find((record) => syncs(record, copy));
 }
 
 /** Whether a record is a sync that covers all the bytes. */
@@ -161,7 +166,10 @@ function listDamage(run: ToldRun, { last, ends }: NodeCopies, at: StoryRecord): 
   const by = ends.find(({ copy }) => copy === last)?.by ?? "call";
   if (by === "call") {
     const loss = life.findLast((each) => is(each, ...FILE_LOSSES) && each.data.inode === file.inode);
-    return [loss ?? [], failures.findLast(({ data }) => data.path === path) ?? []].flat();
+    // If the bytes are synced and stay intact, a call that fails afterwards belongs to a later change.
+    const synced = last.destroyed === undefined ? findSync(run, last, at.index) : undefined;
+    const failure = failures.findLast(({ index, data }) => data.path === path && index < (synced ?? at).index);
+    return [loss ?? [], failure ?? []].flat();
   }
   // Only a sync could have saved what a crash has destroyed.
   const needed = by === "lost-name" ? path.slice(0, Math.max(1, path.lastIndexOf("/"))) : path;
@@ -193,16 +201,22 @@ function stateCause(
   const isGone = nodes.every(({ last, ends, down }) => down !== undefined && ends.at(-1)?.copy === last);
   const ends = nodes[0]?.ends ?? [];
   // After a crash, a program removes its temporary files as a matter of course, so the loss of the original counts.
-  // The loss of a younger copy is harmless as long as the original exists.
+  // The loss of a younger copy is harmless as long as the original exists, so a call that gives it up too early counts.
   const [earlier] = ends;
   const latest = ends.at(-1);
   const isCleanUp = latest?.by === "call" && earlier !== undefined && earlier.copy.written < latest.copy.written;
-  const end = isCleanUp && earlier.by !== "call" ? earlier : latest;
+  const isReplaced =
+    earlier?.by === "call" &&
+    (latest?.by === "lost-bytes" || latest?.by === "lost-write") &&
+    earlier.copy.written < latest.copy.written &&
+    by === "value" &&
+    findSync(run, earlier.copy, earlier.record.index) !== undefined;
+  const end = isReplaced || (isCleanUp && earlier.by !== "call") ? earlier : latest;
   // Only a value shows whether a compaction has kept the change in another file.
   if (!isGone || end === undefined || by === "time" || (by === "key" && end.by === "call")) return undefined;
   const { file, path, written } = end.copy;
   const shown = { host: file.host, key: change.key ?? "", path: showPath(run, path ?? end.record.data.path) };
-  const cause = checkedMessage(`bytes-cause-${end.by}`, shown);
+  const cause = checkedMessage(`bytes-cause-${isReplaced ? "replaced" : end.by}`, shown);
   return storyMessage(
     "why-bytes-destroyed",
     { key: shown.key, operation: change.index, writeRecord: written },

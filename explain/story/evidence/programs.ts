@@ -2,7 +2,7 @@ import { printable } from "../../../messages/printable.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import { describeAnswer } from "../answering-node.ts";
 import { findDestruction } from "../bytes/destruction.ts";
-import { syncs } from "../bytes/follow-bytes.ts";
+import { findSync, syncs } from "../bytes/follow-bytes.ts";
 import { locateChange } from "../bytes/locate-change.ts";
 import type { StoredBytes } from "../bytes/track-bytes.ts";
 import type { Evidence, Proofs } from "./evidence.ts";
@@ -29,8 +29,12 @@ export const PROGRAM_PROOFS: Proofs = {
   "story-bytes-destroyed": (t) =>
     t.that(listCopies(t).some((copy) => findDestruction(t.sources, copy)?.record === t.at)),
   "story-why-bytes-destroyed": (t) => {
-    const ends = listCopies(t, t.at).flatMap((copy) => findDestruction(t.sources, copy) ?? []);
-    t.cite(ends.find(({ by }) => `bytes-cause-${by}` === t.text("cause"))?.record);
+    const isReplaced = t.text("cause") === "bytes-cause-replaced";
+    const cause = isReplaced ? "bytes-cause-call" : t.text("cause");
+    const ends = listCopies(t, t.at).map((copy) => ({ copy, end: findDestruction(t.sources, copy) }));
+    const found = t.some(ends.find(({ end }) => end !== undefined && `bytes-cause-${end.by}` === cause));
+    const { index } = t.cite(found.end?.record);
+    if (isReplaced) t.cite(findSync(t.sources, found.copy, index));
   },
   "story-answer": (t) => {
     const { event, reply } = t.some(describeAnswer(t.sources, t.cite(t.at, { host: t.text("host") })));

@@ -4,6 +4,7 @@ import { tellFinding } from "../../../../explain/story/tell.ts";
 import { OpenFlag, type FileHandle, type FileSystem } from "../../../../host/file-system.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../../../host/time.ts";
+import type { PlannedFault } from "../../../../runs/faults/fault.ts";
 import { completeTopology } from "../../../../topologies/design.ts";
 import { clientDoing, planOf, write } from "../../../runs/support/scripted.ts";
 import { planned } from "../../../runs/support/struck-cluster.ts";
@@ -17,7 +18,7 @@ const put = (log: FileHandle, content: string, position = 0) => log.write(text(c
 const putSynced: Store = (log, value) => put(log, value).then(() => log.sync());
 
 /** A node renames its open log, stores one value, and forgets it in a power loss, which also destroys another file. */
-async function tell(store: Store, recover?: Recovery, isCompiled = true): Promise<string> {
+async function tell(store: Store, recover?: Recovery, isCompiled = true, others: PlannedFault[] = []): Promise<string> {
   const design = completeTopology({
     operations: ["read", "write"],
     promises: ["durable"],
@@ -38,10 +39,10 @@ async function tell(store: Store, recover?: Recovery, isCompiled = true): Promis
       };
     },
   });
-  const faults = [planned({ kind: "power-loss", keepsNothing: true }, { at: 100, lasts: 10 })];
+  const faults = [...others, planned({ kind: "power-loss", keepsNothing: true }, { at: 100, lasts: 10 })];
   const healing = { after: 300 * MILLISECOND, notBefore: 300 * MILLISECOND, core: 0 };
   const plan = planOf([clientDoing("client", [write("key", "value")])], { topology: "./design.mjs", faults, healing });
-  const run = await toldWithContents(await traceRun(plan, "lost-write", design));
+  const run = await toldWithContents(await traceRun({ ...plan, unbounded: true }, "lost-writes", design));
   const told = toldRunOf(run, { drain: new NodeDrain(), searchEvents: 0 });
   const story = await tellFinding({ ...told, isCompiled, mountPoint: "/data" }, run.finding, undefined, true);
   expect(story.omitted).toEqual([]);
@@ -70,6 +71,54 @@ test("a temporary copy that the power loss takes is not blamed if the recovery r
   const store: Store = (log, value, fs) => putSynced(log, value, fs).then(() => writeFile(fs, "/tmp", text(value)));
   const story = await tell(store, (fs) => fs.unlink("/wal"));
   expect(story).toContain("n itself destroyed the change of key in /data/wal");
+});
+
+test("a rewrite in place is blamed for giving up the synced copy", async () => {
+  const story = await tell(async (log, value, fs) => {
+    await putSynced(log, value, fs);
+    await log.truncate(0);
+    await log.sync();
+    await put(log, value, 20);
+  });
+  expect(story).toMatch(/wal truncated to 0 bytes[^]*at offset 20[^]*this destroys/);
+  expect(story).toContain("n had synced the change of key in /data/wal, but destroyed that copy itself");
+});
+
+test("a rewrite is not blamed if the first copy was not synced either", async () => {
+  const story = await tell(async (log, value) => {
+    await put(log, value);
+    await log.truncate(0);
+    await put(log, value, 20);
+  });
+  expect(story).toContain("The power failed before n had made");
+});
+
+const FAILED_SYNC = planned(
+  { kind: "sync-failure", mode: "marked-clean", perMillion: 1_000_000, times: 1 },
+  { at: 15, lasts: 50 },
+);
+
+async function appendUntilFailure(log: FileHandle): Promise<void> {
+  for (let position = 8192, hasFailed = false; !hasFailed; position++) {
+    await put(log, ".", position);
+    await log.sync().catch(() => (hasFailed = true));
+  }
+}
+
+test.each<[string, Store, string]>([
+  [
+    "before the write is damage to its file",
+    (log, value, fs) => appendUntilFailure(log).then(() => putSynced(log, value, fs)),
+    "fsync of wal fails: EIO",
+  ],
+  [
+    "after the write was synced is only a fault",
+    (log, value, fs) => putSynced(log, value, fs).then(() => appendUntilFailure(log)),
+    "fsync of /data/wal then fails with EIO",
+  ],
+])("an fsync that fails %s, and is told once", async (_, store, told) => {
+  const story = await tell(store, undefined, true, [FAILED_SYNC]);
+  expect(story.match(/fsync of .*EIO/g)).toEqual([told]);
 });
 
 test("a synced file whose name is lost is put down to its directory", async () => {
