@@ -241,7 +241,7 @@ export const PAGES = {
       ServerOptions: "say how to read and write",
     },
     sections: {
-      "Starting a server": ["serverDesign", "StartOptions", "CompiledOptions", "StartingNode"],
+      "Starting a server": ["serverDesign", "StartOptions", "CompiledOptions", "StartingNode", "StaleFiles"],
       Operations: ["ServerOptions", "WorkloadServerOptions", "AdapterMethod", "AdapterResult"],
       Requests: ["ServerClient", "HttpReply", "RedisReply", "RedisValue", "ServerConnection"],
       "PostgreSQL's protocol": ["PostgresClient", "PostgresValue", "PostgresReply", "PostgresLogin"],

@@ -15,6 +15,7 @@ export type {
   ServerClient,
   ServerConnection,
   ServerOptions,
+  StaleFiles,
   StartChanges,
   StartingNode,
   StartOptions,

@@ -23,6 +23,11 @@ export interface StartingNode {
   readonly settings: SettingsOfRun;
 }
 
+/** The path of a file or folder, or those files directly in `folder` for which `when` returns true. Sizes are in bytes. */
+export type StaleFiles =
+  | string
+  | { readonly folder: string; readonly when: (file: { readonly name: string; readonly size: number }) => boolean };
+
 /** The content of files, by their paths. A relative path begins at the mount point, which is the working directory. */
 export type NodeFiles = Readonly<Record<string, string | Uint8Array>>;
 
@@ -189,7 +194,7 @@ export interface StartOptions extends CompiledOptions {
   /** Files for each node, such as its configuration. No fault strikes them, and the server's changes outlast restarts. */
   readonly files?: NodeFiles | ((node: StartingNode) => NodeFiles);
   /** Files or folders of the disk that are removed before each start, as a start script removes a stale pid file. */
-  readonly removeAtStart?: readonly string[] | ((node: StartingNode) => readonly string[]);
+  readonly removeAtStart?: readonly StaleFiles[] | ((node: StartingNode) => readonly StaleFiles[]);
   /** The user, the database and the password of the client `postgres`. */
   readonly postgres?: PostgresLogin;
   /** Whether the first node starts alone. The others follow one by one, once it has taken a write. */

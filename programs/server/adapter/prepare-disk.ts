@@ -3,6 +3,7 @@ import { posix } from "node:path";
 import { writeFully } from "../../../engine/base/file-io.ts";
 import { isFileSystemError } from "../../../host/file-system-error.ts";
 import { OpenFlag, type FileSystem } from "../../../host/file-system.ts";
+import type { StaleFiles } from "./adapter.ts";
 
 /** Returns the path that a name has on the disk; undefined unless it is below the mount point. */
 export function findOnDisk(mountPoint: string, name: string): string | undefined {
@@ -13,16 +14,16 @@ export function findOnDisk(mountPoint: string, name: string): string | undefined
 /**
  * Returns false if the disk has failed a call.
  *
- * @param stale the paths to remove
+ * @param stale what to remove
  * @param unwritten the files to write. Each is taken out of the map once it is durable
  */
 export async function prepareDisk(
   disk: FileSystem,
-  stale: readonly string[],
+  stale: readonly StaleFiles[],
   unwritten: Map<string, Buffer>,
 ): Promise<boolean> {
   try {
-    for (const path of stale) await removeTree(disk, path).catch(ignore("ENOENT", "ENOTDIR"));
+    for (const entry of stale) await removeStale(disk, entry).catch(ignore("ENOENT", "ENOTDIR"));
     for (const [path, content] of unwritten) {
       await writeFile(disk, path, content);
       if (unwritten.get(path) === content) unwritten.delete(path);
@@ -31,6 +32,16 @@ export async function prepareDisk(
   } catch (error) {
     if (!isFileSystemError(error)) throw error;
     return false;
+  }
+}
+
+async function removeStale(disk: FileSystem, stale: StaleFiles): Promise<void> {
+  if (typeof stale === "string") return removeTree(disk, stale);
+  for (const name of await disk.readdir(stale.folder)) {
+    const path = posix.join(stale.folder, name);
+    // On a shared disk, another node may have removed the file meanwhile.
+    const stat = await disk.stat(path).catch(ignore("ENOENT"));
+    if (stat?.type === "file" && stale.when({ name, size: stat.size })) await disk.unlink(path).catch(ignore("ENOENT"));
   }
 }
 
@@ -60,7 +71,7 @@ async function createFolder(disk: FileSystem, path: string): Promise<void> {
   await disk.syncDirectory(posix.dirname(path));
 }
 
-function ignore(...codes: readonly string[]): (error: unknown) => void {
+function ignore(...codes: readonly string[]): (error: unknown) => undefined {
   return (error) => {
     if (!isFileSystemError(error) || !codes.includes(error.code)) throw error;
   };

@@ -18,7 +18,7 @@ import { ConnectionPool } from "./connection-pool.ts";
 import type { NodeConfiguration } from "./node-configuration.ts";
 import { prepareDisk } from "./prepare-disk.ts";
 import type { ServerCluster } from "./server-cluster.ts";
-import { evaluateOption, listStalePaths } from "./start-options.ts";
+import { evaluateOption, listStaleFiles } from "./start-options.ts";
 import { TrialOfChanges } from "./trial-changes.ts";
 import { describeReply, isExpected } from "./trial.ts";
 import { isFlattened } from "../../../topologies/custom-operation.ts";
@@ -109,7 +109,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
       trace(this.host, { kind: "start-withheld" });
       await this.retry(mayStart);
     }
-    const stale = listStalePaths(adapter, node, settings.mountPoint);
+    const stale = listStaleFiles(adapter, node, settings.mountPoint);
     if (stale.length > 0 || configuration.unwritten.size > 0)
       await this.retry(() => prepareDisk(this.host.fs(settings.mount), stale, configuration.unwritten));
     this.startProgram(configuration.createArguments(node));

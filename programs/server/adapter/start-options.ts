@@ -1,8 +1,9 @@
 /** Evaluates the options of an adapter that say how a node starts. */
+import { posix } from "node:path";
 import * as v from "valibot";
 import { previewValue } from "../../../topologies/preview-value.ts";
 import { COMMON_RULES } from "../program-design.ts";
-import type { StartingNode, StartOptions } from "./adapter.ts";
+import type { StaleFiles, StartingNode, StartOptions } from "./adapter.ts";
 import { blameAdapter, callOption } from "./blame-adapter.ts";
 import { FILES_RULE } from "./given-files.ts";
 import { findOnDisk } from "./prepare-disk.ts";
@@ -12,13 +13,18 @@ const PORT_RULE = [
   "a number from 1 to 65535",
 ] as const;
 
+const STALE_RULE = [
+  v.union([v.function(), v.array(v.union([v.string(), v.strictObject({ folder: v.string(), when: v.function() })]))]),
+  "a list of paths, or of objects with a 'folder' and a function 'when'",
+] as const;
+
 /** The options that may be functions of the starting node. */
 export const START_RULES = {
   port: PORT_RULE,
   args: COMMON_RULES.args,
   env: COMMON_RULES.env,
   files: FILES_RULE,
-  removeAtStart: COMMON_RULES.args,
+  removeAtStart: STALE_RULE,
 };
 
 /** @throws ProgramStopped if the option throws, or returns a wrong value */
@@ -36,11 +42,29 @@ export function evaluateOption<Value>(
   return value;
 }
 
-/** Returns the paths that the files of `removeAtStart` have on the disk. @throws ProgramStopped for one outside it */
-export function listStalePaths({ removeAtStart = [] }: StartOptions, node: StartingNode, mountPoint: string): string[] {
-  return evaluateOption("removeAtStart", removeAtStart, node).map((name) => {
+/** Returns the entries of `removeAtStart` with their paths on the disk. @throws ProgramStopped for one outside it */
+export function listStaleFiles(
+  { removeAtStart = [] }: StartOptions,
+  node: StartingNode,
+  mountPoint: string,
+): StaleFiles[] {
+  function locate(name: string): string {
     const path = findOnDisk(mountPoint, name);
     if (path !== undefined) return path;
     throw blameAdapter("removeAtStart", `names ${JSON.stringify(name)}, which is not below ${mountPoint}`);
+  }
+  return evaluateOption("removeAtStart", removeAtStart, node).map((entry): StaleFiles => {
+    if (typeof entry === "string") return locate(entry);
+    return {
+      folder: posix.resolve(mountPoint, entry.folder) === mountPoint ? "/" : locate(entry.folder),
+      when(file) {
+        const isStale: unknown = callOption("removeAtStart", () => entry.when(file));
+        if (typeof isStale === "boolean") return isStale;
+        throw blameAdapter(
+          "removeAtStart",
+          `has a 'when' that returned ${previewValue(isStale)}; it must be true or false`,
+        );
+      },
+    };
   });
 }

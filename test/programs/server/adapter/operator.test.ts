@@ -127,6 +127,7 @@ test.each<[Partial<ServerOptions>, string]>([
   [{ operator: ({ restart }) => restart("n0", { args: "-v" as never }) }, "'args' must be a list of strings"],
   [{ operator: ({ sleep }) => sleep(100 * MILLISECOND) }, "sleep takes milliseconds"],
   [{ removeAtStart: ["../etc/pid"] }, "which is not below /data"],
+  [{ removeAtStart: [{ folder: "..", when: () => true }] }, "which is not below /data"],
   [{ nodes: 2, leads: () => ({ epoch: "2" as never }) }, "its epoch must be a whole number"],
 ])("a mistake in %o is the adapter's", async (options, words) => {
   const { failure, verdict } = await operate(options);
@@ -138,6 +139,29 @@ test("a stale lock is removed before each start", async () => {
   const source = storeSource({ start: 'fs.mkdirSync("/data/lock"); fs.writeFileSync("/data/lock/pid", "1")' });
   const { verdict } = await operate({ removeAtStart: ["lock"] }, [fault(50, 10, { kind: "kill" })], {}, source);
   expect(verdict).toBe("holds");
+});
+
+test("a condition removes the empty file, and leaves the full one and a folder", async () => {
+  const source = storeSource({
+    start: `console.log(fs.readdirSync("/data").sort().join(" "));
+      fs.mkdirSync("/data/part.0", { recursive: true });
+      fs.writeFileSync("/data/part.1", "data");
+      fs.writeFileSync("/data/part.2", "")`,
+  });
+  const options: Partial<ServerOptions> = {
+    removeAtStart: [
+      { folder: "missing", when: () => true },
+      { folder: ".", when: ({ name, size }) => name.startsWith("part.") && size === 0 },
+    ],
+  };
+  const { log } = await operate(options, [fault(50, 10, { kind: "kill" })], {}, source);
+  expect(log.at(-1)).toBe("log part.0 part.1");
+});
+
+test("an async condition is refused, because its promise would select every file", async () => {
+  const removeAtStart = [{ folder: ".", when: () => Promise.resolve(false) as never }];
+  const { failure } = await operate({ removeAtStart }, [fault(50, 10, { kind: "kill" })]);
+  expect(failure?.message).toContain("it must be true or false");
 });
 
 test("the operator also runs in a scenario that has nobody on call", () => {
