@@ -28,6 +28,13 @@ const JAVA_OPTIONS = [
   "-Dorg.slf4j.simpleLogger.log.org.apache.zookeeper.server.ZooKeeperServer=warn",
 ];
 
+// ZooKeeper does not start with a log that ends within its header; see README.md.
+const LOG_HEADER_BYTES = 16;
+const LOGS_WITHOUT_HEADER = {
+  folder: "version-2",
+  when: ({ name, size }) => name.startsWith("log.") && size < LOG_HEADER_BYTES,
+};
+
 function listPeers(ids) {
   return ids.length === 1 ? [] : ids.map((id, index) => `server.${index + 1}=${id}:2888:3888`);
 }
@@ -43,6 +50,7 @@ export function createDesign(nodes, moreSettings = []) {
       "/etc/zoo.cfg": [...SETTINGS, ...listPeers(ids), ...moreSettings].join("\n"),
       myid: `${index + 1}\n`,
     }),
+    removeAtStart: [LOGS_WITHOUT_HEADER],
     leads: (line) => (/ - (LEADING|FOLLOWING|LOOKING)$/.test(line) ? line.endsWith("LEADING") : undefined),
     ...requests,
   });
