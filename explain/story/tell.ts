@@ -144,7 +144,10 @@ export async function tellFinding(
   const sources = { ...run, fields, reported: finding.message };
   // The step of a fault says more than the bare record of its crash.
   const ofBytes = bytes?.clues.filter(
-    (clue) => clue.message || !isDown(clue.record) || !struck.some(({ record }) => record.time === clue.record.time),
+    (clue) =>
+      clue.message !== undefined ||
+      !isDown(clue.record) ||
+      !struck.some(({ record }) => record.time === clue.record.time),
   );
   const leading = ofBytes === undefined ? [...struck, ...own] : [...own, ...ofBytes, ...struck];
   // Only a workload's judge can say what its calls lack, so its sentence stays beside the cause.

@@ -27,7 +27,7 @@ afterAll(() => rmSync(cases, { recursive: true }));
 
 test("the story that a hunt has told points to the right records of the page's recording", async () => {
   const { runs, shown } = await ofFinding.finish();
-  const { records, story } = parseSavedRun(await unpackText(runs[0].packed)).outcome.recording;
+  const { records, story } = parseSavedRun(await unpackText(runs[0].packed)).outcome.recording!;
   const wrong = story.steps.find((step) => step.wrong);
   expect(records[wrong.record]).toMatchObject({ time: wrong.time, data: { kind: "client-answered" } });
   expect(shown[0].overview.operations).toHaveLength(found.report.operations.length);

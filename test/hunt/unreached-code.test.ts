@@ -42,7 +42,7 @@ beforeAll(bundled, 120_000);
 async function hunt(design: string): Promise<{ unreached?: UnreachedCode }> {
   const { code, out, err } = await faultline(`hunt ${design} --seed 1 --runs 4 --workers 2 --json`);
   expect(code, err).toBe(0);
-  return JSON.parse(out);
+  return JSON.parse(out) as { unreached?: UnreachedCode };
 }
 
 // While this project measures its own coverage, a hunt lists no functions.
@@ -64,7 +64,7 @@ test.skipIf(isCoverageMeasured())(
 );
 
 test("a pass of a built-in design names the coverage points that it has not reached", async () => {
-  const { points } = (await hunt("raft")).unreached;
+  const { points } = (await hunt("raft")).unreached!;
   expect(points.unreached.length).toBeGreaterThan(0);
   expect(points.unreached.length).toBeLessThan(points.total);
 });

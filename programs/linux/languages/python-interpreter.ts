@@ -54,7 +54,8 @@ export function readPythonShebang(script: string): string | undefined {
 /** @throws MessageError if there is none */
 export function findPythonFor(script: string): string {
   const name = readPythonShebang(script) ?? "python3";
-  const environments = [process.env["VIRTUAL_ENV"] || [], listEnvironments(script)].flat();
+  const active = process.env["VIRTUAL_ENV"] ?? "";
+  const environments = [active, ...listEnvironments(script)].filter((folder) => folder !== "");
   const candidates = name.includes("/") ? [name] : environments.map((folder) => join(folder, "bin", name));
   const found = candidates.find(isFile) ?? findOnPath(name) ?? (name === "python" ? findOnPath("python3") : undefined);
   if (found === undefined) throw new MessageError(text("linux-no-interpreter", { name }));

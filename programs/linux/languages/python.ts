@@ -99,11 +99,11 @@ function findTarget(args: readonly string[]): Target | undefined {
   for (let index = 0; index < args.length; index++) {
     const word = args[index] as string;
     if (word.startsWith("--")) continue;
-    const [option, flags = "", letter, attached] = OPTION.exec(word) ?? [];
+    const [option, flags = "", letter, attached = ""] = OPTION.exec(word) ?? [];
     if (option === undefined) return { kind: "script", value: word, index };
     if (/[EI]/.test(flags)) throw new MessageError(text("linux-python-isolated", { option }));
     if (letter === undefined) continue;
-    const value = attached || (args[++index] ?? "");
+    const value = attached === "" ? (args[++index] ?? "") : attached;
     if (letter === "m" || letter === "c") return { kind: letter === "m" ? "module" : "code", value, index };
   }
   return undefined;

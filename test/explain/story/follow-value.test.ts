@@ -17,6 +17,6 @@ test("the story of a broken session shows its own two reads, although the run ha
 
   const { story, finding, report } = await tellInPart(await traceRun(plan, "session-broken"));
   expect(report.data.harms.find(({ harm }) => harm === "stale-reads").count).toBeGreaterThan(1);
-  expect(decisiveStep(story).time).toBe(report.operations[finding.operation].completed);
-  expect(story.steps.map(({ time }) => time)).toContain(report.operations[finding.related[0]].completed);
+  expect(decisiveStep(story).time).toBe(report.operations[finding.operation!].completed);
+  expect(story.steps.map(({ time }) => time)).toContain(report.operations[finding.related[0]!].completed);
 });

@@ -75,7 +75,7 @@ describe("a remedy cures", () => {
     const modes = [...topologies.keys()].flatMap((mode) => [mode, `${mode}+switch`, `${mode}+RF-17`]);
     const troubles = [...HARMS, undefined].flatMap((harm) => FINDINGS.map((finding) => ({ harm, finding })));
     const causes = [[], ["shown-early"], ["left-behind"], ["never-sent"], ["table-vanished"], ["lagged"]];
-    causes.push(["only-disk"], ["only-node"], ["successor-unused"], ["led-without-upload"]);
+    causes.push(["only-disk"], ["only-node"], ["successor-unused"], ["led-without-upload"], ["read-without"]);
     const offered = modes.flatMap((mode) =>
       troubles.flatMap((trouble) => causes.flatMap((each) => repairsFor(mode, { ...trouble, causes: each }))),
     );

@@ -99,7 +99,7 @@ test.each(["SIGINT", { signal: "SIGKILL" }, { timeout: 5000 }, { timeout: "soon"
 );
 
 test("only an adapter that asks for stops gets them, and its other plans stay the same", () => {
-  const [without, asked] = [false, true].map((gracefulStop) => {
+  const [without = [], asked = []] = [false, true].map((gracefulStop) => {
     const scenario = fitToDesign(scenarios.get("register"), checkedTopology("store", designWith("", { gracefulStop })));
     return Array.from({ length: 20 }, (_, seed) => JSON.stringify(parsePlan(drawPlan(scenario, "store", seed))));
   });
@@ -122,7 +122,7 @@ test("a hunt finds a shutdown that saves the data in a form which the next start
     shrinking: { runs: 40, seconds: Infinity },
     run: runOnThisThread(design),
   });
-  const [{ attempt, plan, story }] = findings;
+  const { attempt, plan, story } = findings[0]!;
   expect(plan.faults.length).toBeLessThan(attempt.plan.faults.length);
   expect(plan.faults.map((each) => each.fault)).toContainEqual(STOP.fault);
   expect(JSON.stringify(storyJson(story, "en"))).toContain("begins a graceful stop");
