@@ -108,6 +108,8 @@ test("a hunt says to build a program again before its repair is checked", async 
 test("the story of a slow program costs three runs at the end of a hunt, and three in a replay", async () => {
   const { outcome, totals, total } = await huntStore(UNSYNCED, 20);
   expect(outcome.findings[0].story.faults.needed).toBeGreaterThan(1);
+  // The store overwrites the lost value in place. The story must still show the loss of its file, and so try ext4.
+  expect(outcome.findings[0].story.ext4).toMatchObject({ runs: 1 });
   expect(total - totals.at(-1)).toBe(3);
   // A replay runs on two threads, so a file counts its runs.
   const source = `

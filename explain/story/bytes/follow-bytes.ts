@@ -165,7 +165,12 @@ function listDamage(run: ToldRun, { last, ends }: NodeCopies, at: StoryRecord): 
   );
   const by = ends.find(({ copy }) => copy === last)?.by ?? "call";
   if (by === "call") {
-    const loss = life.findLast((each) => is(each, ...FILE_LOSSES) && each.data.inode === file.inode);
+    const isLoss = (each: StoryRecord): boolean =>
+      is(each, ...FILE_LOSSES) && each.host === file.host && each.data.inode === file.inode;
+    // A newer change of the key may rightly have overwritten the bytes. The harm is then that the file lost that one too.
+    const [end, ...later] = run.trace.records.slice(destroyed, at.index);
+    const afterOverwrite = end !== undefined && is(end, "file-written") ? later.find(isLoss) : undefined;
+    const loss = afterOverwrite ?? life.findLast(isLoss);
     // If the bytes are synced and stay intact, a call that fails afterwards belongs to a later change.
     const synced = last.destroyed === undefined ? findSync(run, last, at.index) : undefined;
     const failure = failures.findLast(({ index, data }) => data.path === path && index < (synced ?? at).index);
