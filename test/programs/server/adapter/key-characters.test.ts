@@ -5,7 +5,7 @@ import { toClientOperation } from "../../../../runs/plans/operation-table.ts";
 import { scenarios } from "../../../../scenarios/catalogue.ts";
 import { keysOf } from "../../../../topologies/operation.ts";
 
-test("the keys and values of scenarios have only the characters that docs/servers.md names", () => {
+test("the keys and values of scenarios have only the characters that docs/server-reference.md names", () => {
   const operations = [...scenarios.values()]
     .flatMap((scenario) => drawPlan(scenario, "single", 1).clients)
     .flatMap(({ steps }) => steps.map(({ operation }) => toClientOperation(operation)));
