@@ -71,6 +71,9 @@ describe("Raft as written", () => {
     const kept = [...keptCases().values()].filter((found) => found.plan.topology === "raft:as-written");
     expect(kept.length).toBe(3);
     for (const found of kept) {
+      const asWritten = await runPlan(found.plan, { drain: new NodeDrain() });
+      expect(asWritten.verdict, found.plan.scenario).toBe("violated");
+      expect(asWritten.findings.map(({ kind }) => kind)).toContain(found.shows.finding);
       const careful = { ...found.plan, topology: "raft:read-index" };
       const { verdict } = await runPlan(careful, { drain: new NodeDrain() });
       expect(verdict, found.plan.scenario).toBe("holds");
