@@ -96,6 +96,7 @@ export const FIRST_TIER = [
   { name: "wasi", commands: ["node test/wasi/run.js first-tier"], checksPlatform: true },
   { name: "linux", commands: ["node test/linux/run.js first-tier"], checksPlatform: true },
   { name: "claims", commands: ["npm run renew -- --check --quick claims"] },
+  { name: "docs", commands: ["npm run renew -- --check docs"] },
   { name: "figures", commands: ["npm run renew -- --check --quick figures"] },
   // Without a blob, a part that found nothing would exit as undecided, because the other parts are missing.
   { name: "sweep", commands: [`${SWEEP} --shard ${SWEEP_PART} --blob out/sweep.blob`] },

@@ -2,16 +2,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import ts from "typescript";
 import { expect, test } from "vitest";
-import { apiReference, markdownOf } from "../../tooling/api-reference.js";
+import { markdownOf } from "../../tooling/api-reference.js";
 import { MODULE_SOURCES } from "../../tooling/library-modules.js";
 import { documentedExportsOf } from "../support/manual.js";
 
 const ROOT = join(import.meta.dirname, "../..");
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
-
-test("the API reference is current; if not, run `npm run renew`", { tags: ["slow"] }, async () => {
-  for (const [path, text] of await apiReference()) expect(read(path), path).toBe(text);
-});
 
 test.each([
   { essentials: { renamed: "do something" }, sections: {} },
