@@ -20,7 +20,9 @@ const PAUSE: Duration = 20 * MILLISECOND;
 /**
  * A client of a cluster whose primary can change. It sends requests to the last known primary, follows redirects, and
  * otherwise tries the nodes in turn. It never repeats an operation that may have happened: it tries another node only
- * after a refusal or if the node was unreachable, and only a limited number of times.
+ * after a refusal or if the node was unreachable, and only a limited number of times. It trusts every redirect, so a
+ * node must stop naming a primary that it has lost contact with. Otherwise the client may alternate between those two
+ * nodes, and never ask the new primary.
  *
  * The client is a session. With `fresh: "session"`, a read must include everything the client has seen in any epoch. If
  * a failover has dropped some of that, such reads are refused from then on, and the application must start a new
