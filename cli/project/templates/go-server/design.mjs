@@ -1,13 +1,15 @@
 // Build the server first, and again after each change: npx faultline build
 import { serverDesign } from "faultline/server";
 
-// A method that returns nothing leaves the outcome unknown, which is right for any reply that you are unsure of.
+// This adapter tells Faultline how to start the server, and turns each operation of a client into a request.
+// If you are not sure what a reply means, return nothing. The outcome of the operation then counts as unknown.
+// node_modules/faultline/docs/servers.md explains how to change this file for your own server.
 export default serverDesign(new URL("./store.wasm", import.meta.url), {
-  // Remove `nodes` once your server replicates its data. Each scenario then chooses the number of nodes.
+  // Remove `nodes` if your server replicates its data. Each scenario then chooses the number of nodes.
   nodes: 1,
   port: 8080,
   args: ({ id }) => ["-listen", `${id}:8080`, "-dir", "/data"],
-  // Hunts also stop a native build with SIGTERM. WebAssembly has no signals, so its hunts list that as not tested.
+  // Hunts also stop a native build with SIGTERM. WebAssembly has no signals, so a hunt of store.wasm cannot test this.
   gracefulStop: true,
   async read({ key }, { http }) {
     const { status, text } = await http("GET", `/keys/${encodeURIComponent(key)}`);

@@ -1,15 +1,17 @@
 import { serverDesign } from "faultline/server";
 
-// The keys and values of the built-in scenarios have neither spaces nor line breaks.
+// Sends one line, and returns the reply. The keys and values of the built-in scenarios contain no spaces or line breaks.
 async function ask({ connect }, request) {
   const server = await connect();
   await server.write(`${request}\n`);
   return await server.readLine();
 }
 
-// A method that returns nothing leaves the outcome unknown, which is right for any reply that you are unsure of.
+// This adapter tells Faultline how to start the server, and turns each operation of a client into a request.
+// If you are not sure what a reply means, return nothing. The outcome of the operation then counts as unknown.
+// node_modules/faultline/docs/servers.md explains how to change this file for your own server.
 export default serverDesign(new URL("./store.py", import.meta.url), {
-  // Remove `nodes` once your server replicates its data. Each scenario then chooses the number of nodes.
+  // Remove `nodes` if your server replicates its data. Each scenario then chooses the number of nodes.
   nodes: 1,
   port: 8080,
   args: ["8080", "/data"],
