@@ -354,6 +354,8 @@ export class Volume extends InodeTable {
 
   /** Until a sync, a power loss can bring the old bytes back, as after a write of zeros. */
   private clear(file: FileInode, position: number, end: number): void {
+    // A sparse file may be terabytes long, but it has only a hole beyond `maxFileBytes`: writes, allocations and stores
+    // into mappings are refused there, and a disk image is smaller. Only the damage of a disk fault can stay there.
     const length = Math.min(end, file.size, this.options.maxFileBytes) - position;
     if (length <= 0) return;
     const slab = this.slabs.copy(new Uint8Array(length), 0, length);
