@@ -3,6 +3,7 @@ import { NodeDrain } from "../host/nodejs/drain.ts";
 import { thrownAtWithCaller } from "../loading/thrown-at.ts";
 import type { EntryRun } from "../report/entry-record.ts";
 import { countedData } from "../runs/results/data-tally.ts";
+import { collectBlamed } from "../runs/results/blamed-promises.ts";
 import { activationsOf, listPerformedActions } from "../runs/faults/fault-report.ts";
 import { identityOf, type FindingIdentity } from "../runs/judge/finding-identity.ts";
 import { PreparedDatabases } from "../runs/load/prepared-database.ts";
@@ -86,6 +87,7 @@ export function summarizeRun(plan: Plan, report: RunReport, crashes: readonly No
     verdict,
     data: countedData(report.data),
     findings: distinct(findings.map(({ kind, claim }) => ({ kind, claim }))),
+    ...(findings.length > 0 && { blamed: collectBlamed(findings) }),
     identities: distinct(identities),
     faults: activationsOf(report.faults),
     idleFaults: listIdleFaults(plan, report),

@@ -1,8 +1,7 @@
 import type { CostConstant } from "../evaluation/costs.ts";
 import type { System } from "../evaluation/system.ts";
-import type { FindingKind } from "../runs/scenario.ts";
+import type { FindingKind, PromiseName } from "../runs/scenario.ts";
 import type { FaultKind } from "../topologies/fault-model.ts";
-import type { ModePromise } from "../topologies/promises.ts";
 import type { MessageId } from "./english.ts";
 
 /** Fails the type check unless each of the ids has a text. */
@@ -18,6 +17,6 @@ export type Family =
   | Complete<"about", `about-${SystemField | "system" | "units" | "load.from"}`>
   | Complete<"costs-even", `costs-even-${CostConstant | "all"}`>
   | Complete<"fault", `fault-${FaultKind}`>
-  | Complete<"hunt-promise", `hunt-promise-${ModePromise["property"]}`>
+  | Complete<"hunt-promise", `hunt-promise-${PromiseName}`>
   | Complete<"title", `title-${FindingKind}`>
   | ("claim" | "exemption" | "mark" | "message-word" | "metric" | "picture-code" | "picture-op" | "word");

@@ -47,6 +47,7 @@ const expectation = v.variant("kind", [
 
 const rows = <Entries extends v.ObjectEntries>(entries: Entries) =>
   v.pipe(v.array(v.strictObject(entries)), v.readonly());
+const names = v.pipe(v.array(v.string()), v.readonly());
 const missReason = v.picklist(MISS_REASONS);
 
 /** The evidence for a verdict; see runs/results/tested.ts. */
@@ -91,6 +92,8 @@ const counts = v.strictObject({
   findings: v.array(
     v.strictObject({ kind: findingKind, claim, seeds: count, smallestSeed: count, fingerprint: v.string() }),
   ),
+  /** The promises that the findings concern. Missing without findings, and in reports of builds that did not record it. */
+  blamed: v.exactOptional(v.strictObject({ broken: names })),
   faults: v.array(v.strictObject({ class: v.string(), planned: count, fired: count })),
   /** Missing if no run was judged, and in reports of builds that did not record it. */
   tested: v.exactOptional(tested),
@@ -251,8 +254,6 @@ const namedFinding = v.strictObject({
 });
 
 export type NamedFinding = v.InferOutput<typeof namedFinding>;
-
-const names = v.pipe(v.array(v.string()), v.readonly());
 
 /** What a hunt knows beyond the results of its scenarios. */
 const hunt = v.strictObject({

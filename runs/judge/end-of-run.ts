@@ -47,7 +47,7 @@ export function judgeEnd(evidence: Evidence, promises: readonly ModePromise[]): 
   if (healing.isUnreadable === true && healing.unread !== undefined) {
     // See `VerifierSurroundings.mustBeReadable`.
     const message = { id: "finding-unreadable-store", params: healing.unread };
-    return { findings: [{ ...findingAt("no-recovery", "", time, {}), message }], undecided: [] };
+    return { findings: [{ ...findingAt("no-recovery", "", time, {}), promise: "progress", message }], undecided: [] };
   }
   const findPromise = (property: TimedPromise["property"]): TimedPromise | undefined =>
     promises
@@ -67,7 +67,7 @@ export function judgeEnd(evidence: Evidence, promises: readonly ModePromise[]): 
   if (!stall.outlasts(promise.within + survivorDelay))
     return { findings: [], undecided: [{ id: ids.cutShort, params }], reason };
   const finding = findingAt(FINDING_KINDS[promise.property], host, time, {});
-  return { findings: [{ ...finding, message: { id: ids.broken, params } }], undecided: [] };
+  return { findings: [{ ...finding, promise: promise.property, message: { id: ids.broken, params } }], undecided: [] };
 }
 
 /** Finds a cluster in which no change succeeded within the allowed time. */

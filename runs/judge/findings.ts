@@ -1,7 +1,7 @@
 import type { Operation } from "../../checkers/history.ts";
 import type { Violation } from "../../checkers/verdict.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
-import type { Finding, FindingKind } from "../scenario.ts";
+import type { Finding, FindingKind, PromiseName } from "../scenario.ts";
 import { tracedKeys } from "./operation-trace.ts";
 
 type Params = Readonly<Record<string, string | number>>;
@@ -41,4 +41,9 @@ export function findingFrom(
   const { node: host = "", completed, invoked } = operations[first] as RecordedOperation;
   const time = completed === Infinity ? invoked : completed;
   return { kind, claim: undefined, host, time, operation: first, related, message };
+}
+
+/** Records in each finding which promise it breaks. */
+export function attributeTo(promise: PromiseName, findings: readonly Finding[]): Finding[] {
+  return findings.map((finding) => ({ ...finding, promise }));
 }

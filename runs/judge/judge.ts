@@ -20,7 +20,7 @@ import { findHandlerPanic } from "./panics.ts";
 import { withExcuse, type FoundHarm, type UntestedReason } from "./data-outcome.ts";
 import { judgeEnd } from "./end-of-run.ts";
 import type { Evidence } from "./evidence.ts";
-import { findingAt, findingFrom, findingOf } from "./findings.ts";
+import { attributeTo, findingAt, findingFrom, findingOf } from "./findings.ts";
 import { answersOfFormerPrimaries, CHANGES_OF_PRIMARY } from "./former-primaries.ts";
 import { divergedReplicas, divergence, lostChanges, undoneReads } from "./healed-cluster.ts";
 import { findHarms } from "./harms.ts";
@@ -97,40 +97,41 @@ export function judge(evidence: Evidence): RunJudgement {
   const orders = new OrderSearch(evidence);
   const custom = new WorkloadJudgement(evidence);
   const parts = betweenRollbacks(evidence);
-  const findings = promises.flatMap((promise) =>
-    parts.length > 1 && BROKEN_BY_LOSS.has(promise.property)
-      ? distinct(
-          parts.flatMap((part) =>
-            brokenPromise(
-              promise,
-              part,
-              registerHistory(part.operations),
-              { orders: new OrderSearch(part), custom },
-              undecided,
-            ),
-          ),
-        )
-      : brokenPromise(promise, evidence, registers, { orders, custom }, undecided),
-  );
+  const check = (promise: ModePromise): Finding[] => {
+    if (parts.length <= 1 || !BROKEN_BY_LOSS.has(promise.property))
+      return brokenPromise(promise, evidence, registers, { orders, custom }, undecided);
+    const checkPart = (part: Evidence): Finding[] =>
+      brokenPromise(
+        promise,
+        part,
+        registerHistory(part.operations),
+        { orders: new OrderSearch(part), custom },
+        undecided,
+      );
+    return distinct(parts.flatMap(checkPart));
+  };
+  const findings = promises.flatMap((promise) => attributeTo(promise.property, check(promise)));
   const end = judgeEnd(evidence, promises);
   findings.push(...end.findings);
   undecided.push(...end.undecided);
   const mayLag = excuse === "outage" || excuse === "progress";
   if (mayLag && topology.promises.some(({ property }) => property === "converges")) {
     // A replica may stay behind, but not hold other data at the same position.
-    findings.push(...divergedReplicas(evidence).filter(({ kind }) => kind === "divergence"));
+    const diverged = divergedReplicas(evidence).filter(({ kind }) => kind === "divergence");
+    findings.push(...attributeTo("converges", diverged));
   }
   if (excuse !== "harm") {
     // Check the positions of answers only if nothing else is wrong, because a wrong value is the clearer finding.
     if (findings.length === 0) findings.push(...distinct(parts.flatMap(laggingAnswers)));
-    findings.push(...incompleteAnswers(evidence));
+    findings.push(...attributeTo("linearizable", incompleteAnswers(evidence)));
   }
   // These come first, because a program often ends at the same moment, and its assertion says why.
-  findings.push(...findBrokenAssertions(evidence));
-  if (!excusesStall(excuse)) findings.push(...findUnexplainedCrashes(evidence), ...findHandlerPanic(evidence));
+  findings.push(...attributeTo("assertions", findBrokenAssertions(evidence)));
+  if (!excusesStall(excuse))
+    findings.push(...attributeTo("no-crash", [...findUnexplainedCrashes(evidence), ...findHandlerPanic(evidence)]));
   if (excuse === "nothing") {
     findings.push(...brokenInvariants(evidence));
-    findings.push(...refusedSteps(evidence), ...incompleteSteps(evidence));
+    findings.push(...attributeTo("actions", [...refusedSteps(evidence), ...incompleteSteps(evidence)]));
     const unrecovered = healing !== undefined && healing.recovered === undefined;
     if (!evidence.clientsFinished && !unrecovered) findings.push(unfinished(evidence));
   }
@@ -166,6 +167,7 @@ export function judge(evidence: Evidence): RunJudgement {
 export function brokenInvariants({ broken }: Pick<Evidence, "broken">): Finding[] {
   return broken.map(({ name, time, event }) => ({
     ...findingAt("invariant-broken", "", time, {}),
+    promise: "invariants",
     message: messageOf(event, { invariant: name }),
   }));
 }
@@ -182,7 +184,7 @@ function incompleteAnswers({ operations }: Evidence): Finding[] {
 
 function unfinished({ operations, time, limit }: Evidence): Finding {
   const open = operations.filter(({ returned }) => returned === undefined).length;
-  return findingAt("no-progress", "", time, { open, limit });
+  return { ...findingAt("no-progress", "", time, { open, limit }), promise: "progress" };
 }
 
 /** @param registers the register history of all operations */

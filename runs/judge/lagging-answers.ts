@@ -1,7 +1,7 @@
 import { epochOf, placeOf } from "../../topologies/position.ts";
 import { isEvent } from "../events.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
-import type { Finding, FindingKind } from "../scenario.ts";
+import type { Finding, FindingKind, PromiseName } from "../scenario.ts";
 import type { Evidence } from "./evidence.ts";
 import { findingFrom } from "./findings.ts";
 import { isBinding } from "./promise-status.ts";
@@ -34,26 +34,28 @@ export function laggingAnswers(evidence: Evidence): Finding[] {
         each.outcome === "ok" && each.position !== undefined && !reused.has(epochOf(each.position)),
     );
   const answers = answersIn(operations);
-  const lags: [FindingKind, Lag | undefined][] = [];
+  const lags: [PromiseName, FindingKind, Lag | undefined][] = [];
   for (const promise of promises) {
     if (promise.property === "linearizable") {
       const covered = answers.filter(
         ({ readOnly, role }) => promise.of !== "primary" || !readOnly || role === "primary",
       );
-      lags.push(["nonlinearizable", firstLag(covered, covered, 0)]);
+      lags.push([promise.property, "nonlinearizable", firstLag(covered, covered, 0)]);
     } else if (promise.property === "session-reads") {
       const reads = answers.filter(({ readOnly, fresh }) => readOnly && fresh === "session");
-      lags.push(["session-broken", firstLag(reads, answers, 0, ({ process }) => process)]);
+      lags.push([promise.property, "session-broken", firstLag(reads, answers, 0, ({ process }) => process)]);
     } else if (promise.property === "fresh-as-asked") {
       for (const bound of boundsAsked(operations)) {
         const kept = answersIn(keptPromises(operations, epochsBegun(observed), { except: "unreplicated-tail" }));
         const reads = answers.filter(({ readOnly, fresh }) => readOnly && fresh === bound);
         const changes = kept.filter(({ readOnly }) => !readOnly);
-        lags.push(["stale-read", firstLag(reads, changes, bound)]);
+        lags.push([promise.property, "stale-read", firstLag(reads, changes, bound)]);
       }
     }
   }
-  return lags.flatMap(([kind, lag]) => (lag === undefined ? [] : [findingAbout(kind, lag, operations)])).slice(0, 1);
+  return lags
+    .flatMap(([promise, kind, lag]) => (lag === undefined ? [] : [{ ...findingAbout(kind, lag, operations), promise }]))
+    .slice(0, 1);
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { FaultActivation } from "../faults/fault-report.ts";
 import type { Verdict } from "../run.ts";
 import { selectFinding, isForeseen, type Expectation, type FindingKind } from "../scenario.ts";
+import { addBlamed, type BlamedPromises } from "./blamed-promises.ts";
 import { addTested, NOTHING_TESTED, type Tested } from "./tested.ts";
 import { propertiesOf } from "../judge/finding-table.ts";
 
@@ -9,6 +10,8 @@ export interface CountedRun {
   readonly seed: number;
   readonly verdict: Verdict;
   readonly findings: readonly { readonly kind: FindingKind; readonly claim?: string | undefined }[];
+  /** The promises that its findings concern. */
+  readonly blamed?: BlamedPromises | undefined;
   readonly faults: readonly FaultActivation[];
   /** Undefined if the run could not be judged. */
   readonly tested?: Tested | undefined;
@@ -33,6 +36,8 @@ export interface Counts {
   readonly verdicts: Readonly<Record<Verdict, number>>;
   /** Crashes of nodes come first, then the other findings from the most frequent to the rarest. */
   readonly findings: readonly FindingCount[];
+  /** The promises that the findings of these runs concern. Missing without findings, and in older reports. */
+  readonly blamed?: BlamedPromises;
   /** In order of class. */
   readonly faults: readonly FaultActivation[];
   /** Missing if no run was judged, and in older reports. */
@@ -45,14 +50,16 @@ export class Tally {
   private readonly verdicts = { holds: 0, violated: 0, excused: 0, unknown: 0, failed: 0 };
   private readonly found = new Map<string, FindingCount>();
   private readonly activations = new Map<string, FaultActivation>();
+  private blamed: BlamedPromises | undefined;
   private tested: Tested | undefined;
 
-  add({ seed, verdict, findings, faults, tested, fingerprint }: CountedRun): void {
+  add({ seed, verdict, findings, blamed, faults, tested, fingerprint }: CountedRun): void {
     this.seeds++;
     this.verdicts[verdict]++;
     // Findings of an excused run are attributed to its faults, not to the design.
     const certain = verdict === "violated" ? findings : [];
     for (const { kind, claim } of certain) this.count({ kind, claim, seeds: 1, smallestSeed: seed, fingerprint });
+    if (certain.length > 0) this.blame(blamed);
     for (const activation of faults) this.activate(activation);
     this.include(tested);
   }
@@ -62,6 +69,7 @@ export class Tally {
     this.seeds += counts.seeds;
     for (const verdict of Object.keys(this.verdicts) as Verdict[]) this.verdicts[verdict] += counts.verdicts[verdict];
     for (const finding of counts.findings) this.count(finding);
+    this.blame(counts.blamed);
     for (const activation of counts.faults) this.activate(activation);
     this.include(counts.tested);
   }
@@ -76,9 +84,14 @@ export class Tally {
         (a, b) =>
           rank(a) - rank(b) || b.seeds - a.seeds || a.smallestSeed - b.smallestSeed || compare(nameOf(a), nameOf(b)),
       ),
+      ...(this.blamed && { blamed: this.blamed }),
       faults: [...this.activations.values()].sort((a, b) => compare(a.class, b.class)),
       ...(this.tested === undefined ? {} : { tested: this.tested }),
     };
+  }
+
+  private blame(blamed: BlamedPromises | undefined): void {
+    if (blamed !== undefined) this.blamed = addBlamed(this.blamed ?? blamed, blamed);
   }
 
   private include(tested: Tested | undefined): void {

@@ -2,7 +2,7 @@ import { h } from "preact";
 import { expect, test } from "vitest";
 import { HuntScreen } from "../../../report-ui/hunt/hunt-screen.tsx";
 import type { EntryRun } from "../../../report/entry-record.ts";
-import type { HuntDetails, SuiteReport } from "../../../report/suite-report.ts";
+import { readSuiteReport, type HuntDetails, type SuiteReport } from "../../../report/suite-report.ts";
 import { NOTHING_TESTED, type Tested } from "../../../runs/results/tested.ts";
 import { holding, losing, reportOf, single, violating } from "../../report/support/suite-reports.ts";
 import { draw } from "../support/drawn.ts";
@@ -71,14 +71,24 @@ test("the report of an older hunt shows its case as a finding, and does not coun
   expect(read(report, ".hunt-card-title")).toEqual(["Acknowledged write lost"]);
 });
 
+/** Returns the signs of the promises after one run with a finding, in a report that was saved and read again. */
+function readSigns(promises: readonly string[], blamed: EntryRun["blamed"]): string {
+  const report = huntOf([{ ...violating(1, { kind: "lost-write" }), blamed, tested: judging(...promises) }]);
+  const [text] = read(readSuiteReport(JSON.parse(JSON.stringify(report))), ".hunt-promises");
+  return text.replaceAll(/[^✘✔?]/g, "");
+}
+
 test.each([
-  ["lost-write", ["durable", "progress"], "✘✔"],
-  ["lost-write", ["durable", "loss-bounded"], "??"],
-  ["node-crashed", ["durable"], "✘✔"],
-  ["workload-loss", ["workload"], "✘"],
-] as const)("after the finding %s, the promises %j get the signs %s", (kind, promises, signs) => {
-  const [text] = read(huntOf([{ ...violating(1, { kind }), tested: judging(...promises) }]), ".hunt-promises");
-  expect(text.replaceAll(/[^✘✔?]/g, "")).toBe(signs);
+  ["durable", ["durable", "progress"], "✘✔"],
+  ["loss-bounded", ["durable", "loss-bounded"], "✘✔"],
+  ["no-crash", ["durable"], "✘✔"],
+  ["workload", ["workload"], "✘"],
+] as const)("after a finding that breaks %s, the promises %j get the signs %s", (promise, promises, signs) => {
+  expect(readSigns(promises, { broken: [promise] })).toBe(signs);
+});
+
+test("an older report, which does not say what its findings break, ticks no promise", () => {
+  expect(readSigns(["durable", "progress"], undefined)).toBe("??");
 });
 
 test("all that was not tested comes with its remedy, and a fault that struck is not among it", () => {
