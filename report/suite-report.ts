@@ -93,7 +93,7 @@ const counts = v.strictObject({
     v.strictObject({ kind: findingKind, claim, seeds: count, smallestSeed: count, fingerprint: v.string() }),
   ),
   /** The promises that the findings concern. Missing without findings, and in reports of builds that did not record it. */
-  blamed: v.exactOptional(v.strictObject({ broken: names })),
+  blamed: v.exactOptional(v.strictObject({ broken: names, doubted: names })),
   faults: v.array(v.strictObject({ class: v.string(), planned: count, fired: count })),
   /** Missing if no run was judged, and in reports of builds that did not record it. */
   tested: v.exactOptional(tested),

@@ -17,14 +17,14 @@ export function listPromiseResults({ findings, blamed, tested = NOTHING_TESTED }
   const judged = new Map<string, number>();
   for (const { property, status, runs } of tested.promises)
     judged.set(property, Math.max(judged.get(property) ?? 0, status === "judged" ? runs : 0));
-  const { broken = [] } = blamed ?? {};
+  const { broken = [], doubted = [] } = blamed ?? {};
   // An older report does not say which promises its findings break, so it vouches for none.
   const isUnattributed = findings.length > 0 && blamed === undefined;
   const results = [...new Set([...judged.keys(), ...broken])].map((name): PromiseResult => {
     const runs = judged.get(name) ?? 0;
     if (broken.includes(name)) return { name, runs, state: "broken" };
     if (runs === 0) return { name, runs, state: "untested" };
-    return { name, runs, state: isUnattributed ? "suspect" : "kept" };
+    return { name, runs, state: isUnattributed || doubted.includes(name) ? "suspect" : "kept" };
   });
   return results.sort((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state));
 }

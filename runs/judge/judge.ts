@@ -24,6 +24,7 @@ import { attributeTo, findingAt, findingFrom, findingOf } from "./findings.ts";
 import { answersOfFormerPrimaries, CHANGES_OF_PRIMARY } from "./former-primaries.ts";
 import { divergedReplicas, divergence, lostChanges, undoneReads } from "./healed-cluster.ts";
 import { findHarms } from "./harms.ts";
+import { BROKEN_BY_LOSS, withDoubts } from "./hidden-losses.ts";
 import { OrderSearch } from "./order-search.ts";
 import { laggingAnswers } from "./lagging-answers.ts";
 import { missingTakeover } from "./lone-outage.ts";
@@ -57,17 +58,6 @@ export const OBSERVED_KINDS: readonly TraceKind[] = [
   ...OPERATORS_EVENTS,
   ...UNREADABLE,
 ];
-
-/** The promises that a lost change would break, because later reads miss it. */
-const BROKEN_BY_LOSS: ReadonlySet<ModePromise["property"]> = new Set([
-  "linearizable",
-  "session-reads",
-  "fresh-as-asked",
-  "staleness-bounded",
-  "version-current",
-  "acknowledged-readable",
-  "reads-whole",
-]);
 
 /** The result of judging a run. */
 export interface RunJudgement {
@@ -154,7 +144,7 @@ export function judge(evidence: Evidence): RunJudgement {
   const unseen = topology.workload === undefined ? blindSpotOf(evidence, registers) : custom.resultOf().blindSpot;
   const blindSpot = unanswered.length > 0 ? "undecided" : unseen;
   return {
-    findings: blamed,
+    findings: withDoubts(blamed, promises, evidence, registers),
     undecided,
     promises: promiseStatuses(evidence, custom),
     harms,

@@ -84,7 +84,12 @@ test.each([
   ["no-crash", ["durable"], "✘✔"],
   ["workload", ["workload"], "✘"],
 ] as const)("after a finding that breaks %s, the promises %j get the signs %s", (promise, promises, signs) => {
-  expect(readSigns(promises, { broken: [promise] })).toBe(signs);
+  expect(readSigns(promises, { broken: [promise], doubted: [] })).toBe(signs);
+});
+
+test("a promise that a finding puts in doubt is not ticked", () => {
+  const blamed = { broken: ["linearizable"], doubted: ["durable"] };
+  expect(readSigns(["durable", "linearizable", "progress"], blamed)).toBe("✘?✔");
 });
 
 test("an older report, which does not say what its findings break, ticks no promise", () => {

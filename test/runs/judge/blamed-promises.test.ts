@@ -49,3 +49,59 @@ test("a write that is missing at the end breaks only the promises that the desig
   expect(blame(steps, [LINEARIZABLE]).broken).toEqual(["linearizable"]);
   expect(blame(steps, [LINEARIZABLE, DURABLE]).broken).toEqual(["durable", "linearizable"]);
 });
+
+const OVERWRITTEN: readonly Step[] = [
+  ["write", "last"],
+  ["read", "last"],
+];
+
+test("a write that a read misses and that is then overwritten puts durability in doubt", () => {
+  expect(blame([...WRITES, ["read", "old"], ...OVERWRITTEN], [LINEARIZABLE, DURABLE])).toEqual({
+    broken: ["linearizable"],
+    doubted: ["durable"],
+  });
+});
+
+test("a compare-and-set that finds an old value puts durability in doubt", () => {
+  const steps: readonly Step[] = [...WRITES, ["cas", ["old", "last"]], ["read", "last"]];
+  expect(blame(steps, [LINEARIZABLE, DURABLE]).doubted).toEqual(["durable"]);
+});
+
+test.each<[string, readonly Step[]]>([
+  [
+    "the missed write",
+    [
+      ["read", "old"],
+      ["read", "new"],
+    ],
+  ],
+  [
+    "a newer write that was missed too",
+    [
+      ["write", "newer"],
+      ["read", "old"],
+      ["read", "newer"],
+    ],
+  ],
+])("a stale read leaves no doubt if a later read returns %s", (_what, steps) => {
+  expect(blame([...WRITES, ...steps, ...OVERWRITTEN], [LINEARIZABLE, DURABLE])).toEqual({
+    broken: ["linearizable"],
+    doubted: [],
+  });
+});
+
+test("a write that vanishes after a harmless stale read of the same key still puts durability in doubt", () => {
+  const steps: readonly Step[] = [...WRITES, ["read", "old"], ["read", "new"], ["write", "lost"], ["read", "new"]];
+  expect(blame([...steps, ...OVERWRITTEN], [LINEARIZABLE, DURABLE]).doubted).toEqual(["durable"]);
+});
+
+test("a vanished write that was read but never acknowledged puts only the promise against dirty reads in doubt", () => {
+  const steps: readonly Step[] = [
+    ["write", "old"],
+    ["write", "new", "info"],
+    ["read", "new"],
+    ["read", "old"],
+  ];
+  const promises: readonly ModePromise[] = [LINEARIZABLE, DURABLE, { property: "no-dirty-reads", sync: "async" }];
+  expect(blame([...steps, ...OVERWRITTEN], promises).doubted).toEqual(["no-dirty-reads"]);
+});
