@@ -44,7 +44,7 @@ export function createMemoryCalls(kernel: LinuxKernel): SystemCalls {
         length,
         protection: protection & (PROT.READ | PROT.WRITE | PROT.EXEC),
         isShared: has(flags, MAP.SHARED),
-        isReadOnly: file?.canWrite === false,
+        isReadOnly: has(flags, MAP.SHARED) && file?.canWrite === false,
       };
       if (file === undefined || (file instanceof Device && file.path === "/dev/zero"))
         return mapAnonymous(kernel, request, flags);
@@ -109,7 +109,7 @@ function* mapFile(kernel: LinuxKernel, file: Description, offset: number, reques
   return yield* kernel.process.addressSpace.map(backing, request);
 }
 
-/** The loader replaces whatever lies at a fixed address, and the address space does not list its mappings. */
+/** The loader replaces whatever lies at a fixed address, and the address space lists only its shared mappings. */
 function* mapHostFile(
   { process, loader }: LinuxKernel,
   file: HostFile,
@@ -122,7 +122,9 @@ function* mapHostFile(
     const claimed = yield* addressSpace.map(undefined, { ...request, isShared: false });
     if (claimed < 0) return claimed;
   }
-  return loader.mapFile(file, request, offset);
+  const address = loader.mapFile(file, request, offset);
+  if (address >= 0 && request.isReadOnly === true) addressSpace.addReadOnlyCopy(address, request);
+  return address;
 }
 
 /** A mapping never grows in place, because the addresses behind it may have been given out. */

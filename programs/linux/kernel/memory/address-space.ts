@@ -14,7 +14,7 @@ interface Attributes {
   /** What the program has asked for. The real process may have less; see page-protection.ts. */
   readonly protection: number;
   readonly isShared: boolean;
-  /** Whether its file or segment was opened only for reading. */
+  /** Whether it can never become writable, because it shares a file or segment that was opened only for reading. */
   readonly isReadOnly?: boolean;
   /** Set by MADV_DONTFORK. */
   readonly skipsFork?: boolean;
@@ -94,6 +94,12 @@ export class AddressSpace {
     return result;
   }
 
+  /** Lists a private copy that the loader has made in place of a shared mapping, so that it stays read-only. */
+  addReadOnlyCopy(start: number, { length, protection }: MapRequest): void {
+    const backing: Backing = { offset: 0, users: 0, *release() {} };
+    this.add({ start, end: start + pageUp(length), offset: 0, protection, isShared: false, isReadOnly: true, backing });
+  }
+
   /** Returns 0, or a negated error number. */
   *unmap(start: number, length: number): Task<number> {
     const result = this.sealed.perform("munmap", start, length);
@@ -105,9 +111,9 @@ export class AddressSpace {
   protect(start: number, length: number, protection: number): number {
     const end = start + pageUp(length);
     for (const { isShared, isReadOnly = false, backing } of this.list(start, end)) {
-      if (!isShared || !has(protection, PROT.WRITE)) continue;
+      if (!has(protection, PROT.WRITE)) continue;
       if (isReadOnly) fail("EACCES");
-      backing.refuseStores?.();
+      if (isShared) backing.refuseStores?.();
     }
     const result = this.sealed.perform("mprotect", start, length, protection);
     if (result === 0) this.change(start, end, { protection });

@@ -4,6 +4,7 @@ import { MAP, O, PROT } from "../../../../programs/linux/abi/flags.ts";
 import { PAGE_BYTES } from "../../../../programs/linux/kernel/memory/layout.ts";
 import { FileTree } from "../../../../programs/process/file-tree.ts";
 import { contentOf, onDisk } from "../../../sim/fs/support/world.ts";
+import { writeProject } from "../languages/write-project.ts";
 import { LinuxWorld, runScript } from "../support/linux-world.ts";
 
 const MS = { ASYNC: 1, SYNC: 4 } as const;
@@ -36,6 +37,22 @@ test.each([
   await world.run();
   const firstBytes = contentOf(disk, "/log").filter((_, at) => at % PAGE_BYTES === 0);
   expect(Buffer.from(firstBytes).toString()).toBe(kept);
+});
+
+test("mprotect makes a private mapping of a host file writable, but not a shared one", () => {
+  const path = writeProject({ table: "content" });
+  return runScript(
+    function* (main) {
+      const fd = yield* main.call("open", `${path}/table`, O.RDONLY);
+      const shared = yield* main.call("mmap", 0, PAGE_BYTES, PROT.READ, MAP.SHARED, fd, 0);
+      expect(yield* main.attempt("mprotect", shared, PAGE_BYTES, READ_WRITE)).toBe("EACCES");
+      expect(yield* main.attempt("mprotect", shared, PAGE_BYTES, PROT.NONE)).toBe(0);
+      expect(yield* main.attempt("mprotect", shared, PAGE_BYTES, PROT.WRITE)).toBe("EACCES");
+      yield* main.call("mmap", shared, PAGE_BYTES, PROT.READ, MAP.PRIVATE | MAP.FIXED, fd, 0);
+      expect(yield* main.attempt("mprotect", shared, PAGE_BYTES, READ_WRITE)).toBe(0);
+    },
+    { hostFolders: [{ path }] },
+  );
 });
 
 test("a child that unmaps shared memory leaves its content to the parent", () =>
