@@ -10,8 +10,6 @@ export interface ProtocolFlaw {
   readonly changes: readonly Replacement[];
   /** A course of events that would show the flaw to clients, written down before any hunt of it. */
   readonly schedule?: string;
-  /** Why the model cannot show the flaw to clients. Only an argument from before any hunt of it may stand here. */
-  readonly unreachable?: string;
 }
 
 export interface Protocol {

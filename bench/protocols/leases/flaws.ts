@@ -189,16 +189,16 @@ const VIEW_FLAWS: readonly ProtocolFlaw[] = [
       "and gives the same op number to another write. The backups take that for a repetition, and acknowledge it. " +
       "A acknowledges the second write and crashes. View 2 has only the first.",
   },
+  // The model cannot show this flaw to clients, by an argument from before any hunt of it. A message that is not sent
+  // is like one that is lost, which the model tolerates, so no answer can be wrong. Acknowledgements are cumulative,
+  // and writes do not wait for earlier entries, so the next write commits all before it. The promise of progress asks
+  // only that a write succeeds after the healing, and after that write, reads succeed too. Clients see only a timeout
+  // or a refusal, which the design may always give during faults.
   {
     name: "acknowledgement-not-repeated",
     rule: "A lost PrepareOk is made up for, even if no client writes again.",
     source: "https://github.com/vmware-archive/haret/pull/128",
     changes: [["if (message.commit < log.entries.length) acknowledge();", ""]],
-    unreachable:
-      "A message that is not sent is like one that is lost, which the model tolerates, so no answer can be wrong. " +
-      "Acknowledgements are cumulative, and writes do not wait for earlier entries, so the next write commits all " +
-      "before it. The promise of progress asks only that a write succeeds after the healing, and after that write, " +
-      "reads succeed too. Clients see only a timeout or a refusal, which the design may always give during faults.",
   },
 ];
 
