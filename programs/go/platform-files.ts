@@ -1,6 +1,7 @@
 /** The files that libraries have for each operating system or processor, but lack for WASI. */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
+import { isFile } from "../../files/real-files.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import type { GoPackage } from "./toolchain.ts";
 
@@ -95,8 +96,4 @@ export function declaresName(source: string, name: string): boolean {
   return (
     new RegExp(`^(?:const|var|type|func) ${name}\\b`, "m").test(source) || groups.some((group) => inGroup.test(group))
   );
-}
-
-function isFile(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }

@@ -1,10 +1,10 @@
 import { extname } from "node:path";
+import { findOnPath, isFile } from "../../files/real-files.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
 import type { ClusterConfig } from "../../topologies/topology.ts";
 import { ELF_MAGIC, readRange } from "../linux/elf/image.ts";
 import { chooseInterpreter, isInterpreter } from "../linux/languages/interpreters.ts";
 import type { ProgramUse } from "../linux/languages/language.ts";
-import { findOnPath, isFile } from "../linux/languages/real-files.ts";
 import { loadInterpretedProgram, loadLinuxProgram } from "../linux/load-program.ts";
 import { findScript, loadNodeProgram } from "../node/hosted/load-program.ts";
 import type { Program } from "../program.ts";

@@ -4,11 +4,11 @@ import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { unescape } from "node:querystring";
 import { unzipSync } from "fflate/browser";
+import { isFile, isFolder, isOfTool, listFiles, listNames } from "../../../files/real-files.ts";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
 import type { HostFolder } from "../../files/host-folders.ts";
 import { isWithin } from "../../files/resolve-path.ts";
 import type { CodeLayout } from "./code-layout.ts";
-import { isFile, isFolder, isOfTool, listFiles, listNames } from "./real-files.ts";
 
 const MANIFEST = "META-INF/MANIFEST.MF";
 const CLASS_OR_SETTINGS = /\.(class|properties|xml)$/;

@@ -3,13 +3,13 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { findOnPath, isFile } from "../../../files/real-files.ts";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
 import { OWN_FOLDER } from "../elf/program-files.ts";
 import { expandEntry, showEntry } from "./class-path.ts";
 import { CodeLayout } from "./code-layout.ts";
 import { readJavaException } from "./exceptions.ts";
 import type { CommandLine, InterpretedProgram, ProgramUse } from "./language.ts";
-import { findOnPath, isFile } from "./real-files.ts";
 
 const HOME = `${OWN_FOLDER}/java`;
 const PARTS = ["bin/java", "conf", "lib", "release"];

@@ -2,9 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
+import { isFile, isOfTool, listFiles, listNames } from "../../../files/real-files.ts";
 import type { HostFolder } from "../../files/host-folders.ts";
 import { isWithin } from "../../files/resolve-path.ts";
-import { isFile, isOfTool, listFiles, listNames } from "./real-files.ts";
 
 const IMPORT = /(?:^|[:;])[ \t]*(?:from[ \t]+(\w+)[\w.]*[ \t]+import\b|import[ \t]+([\w., \t]+))/gm;
 /** A library's imports within functions are mostly optional. Following them would reach everything that is installed. */

@@ -3,10 +3,10 @@
 import { spawnSync } from "node:child_process";
 import { lstatSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { findOnPath, isFile, isFolder } from "../../../files/real-files.ts";
 import { foldersUp } from "../../../files/folders-up.ts";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
 import { readRange } from "../elf/image.ts";
-import { findOnPath, isFile, isFolder } from "./real-files.ts";
 
 export interface PythonInterpreter {
   readonly executable: string;

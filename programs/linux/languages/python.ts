@@ -2,6 +2,7 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { isFile, isFolder, isOfTool, listFiles, listNames } from "../../../files/real-files.ts";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
 import type { HostFolder } from "../../files/host-folders.ts";
 import { OWN_FOLDER } from "../elf/program-files.ts";
@@ -18,7 +19,6 @@ import {
   type ModuleNames,
 } from "./python-imports.ts";
 import { describePython, type PythonInterpreter } from "./python-interpreter.ts";
-import { isFile, isFolder, isOfTool, listFiles, listNames } from "./real-files.ts";
 
 const HOME = `${OWN_FOLDER}/python`;
 const VARIABLES = {

@@ -1,5 +1,6 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { extname, join, resolve } from "node:path";
+import { isFile } from "../../../files/real-files.ts";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
 import { listHostFolders, type HostFolder } from "../../files/host-folders.ts";
 import { hashHostFolders, HostTree } from "../../files/host-tree.ts";
@@ -74,10 +75,6 @@ function binOf(folder: string): string {
   const path = resolve(folder, file);
   if (!isFile(path)) throw new MessageError(text("wasi-missing", { path }));
   return path;
-}
-
-function isFile(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }
 
 function runsNode(path: string): boolean {

@@ -1,4 +1,4 @@
-/** Looks at the real machine while a program is loaded. What the user may not read counts as missing. */
+/** Looks for the files of a program on the real machine. What the user may not read counts as missing. */
 
 import { readdirSync, statSync, type Stats } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
