@@ -1,6 +1,6 @@
 /** Looks for the files of a program on the real machine. What the user may not read counts as missing. */
 
-import { readdirSync, statSync, type Stats } from "node:fs";
+import { readdirSync, statSync, type Dirent, type Stats } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
 
 const MAX_DEPTH = 16;
@@ -19,12 +19,18 @@ export function findOnPath(name: string): string | undefined {
   return candidates.find((path) => isFile(path) && (statSync(path).mode & EXECUTABLE) !== 0);
 }
 
-export function listNames(folder: string): string[] {
+export function listEntries(folder: string): Dirent[] {
   try {
-    return readdirSync(folder).sort();
+    return readdirSync(folder, { withFileTypes: true });
   } catch {
     return [];
   }
+}
+
+export function listNames(folder: string): string[] {
+  return listEntries(folder)
+    .map(({ name }) => name)
+    .sort();
 }
 
 /** Whether a name is that of a tool's own file or folder, which is never a part of a program. */

@@ -1,8 +1,8 @@
-import { readdirSync, type Dirent } from "node:fs";
 import { join, resolve, sep } from "node:path";
+import { isOfTool, listEntries } from "../files/real-files.ts";
 
-/** These hold packages and the results of builds. */
-const SKIPPED = /^(\..*|node_modules|target|vendor)$/;
+/** These hold the packages and the results of builds of Rust and Go. */
+const SKIPPED: ReadonlySet<string> = new Set(["target", "vendor"]);
 /** A hunt may be started in a folder that holds far more than one project. */
 const MAX_FOLDERS = 500;
 
@@ -15,20 +15,12 @@ export function listCompiledSources(program: string, project: string): string[] 
   const folders = [project];
   const files: string[] = [];
   for (const folder of folders) {
-    for (const entry of readFolder(folder)) {
+    for (const entry of listEntries(folder)) {
       const path = join(folder, entry.name);
+      const isSkipped = isOfTool(entry.name) || SKIPPED.has(entry.name);
       if (entry.isFile()) files.push(path.replaceAll(sep, "/"));
-      else if (entry.isDirectory() && !SKIPPED.test(entry.name) && folders.length < MAX_FOLDERS) folders.push(path);
+      else if (entry.isDirectory() && !isSkipped && folders.length < MAX_FOLDERS) folders.push(path);
     }
   }
   return files;
-}
-
-function readFolder(path: string): Dirent[] {
-  try {
-    return readdirSync(path, { withFileTypes: true });
-  } catch {
-    // A folder that cannot be read has no sources to show.
-    return [];
-  }
 }
