@@ -36,7 +36,7 @@ export async function collectEpochs(
         const epoch = Number(DIRECTORY_PATTERN.exec(finished)?.[1] ?? own);
         if (epoch >= own || closed()) continue;
         host.recorder?.decided("file", "deleted", { file: name, epoch, ownEpoch: own, leasesMayRun: settling() });
-        await removeTree(context, `${claims.root}/${name}`);
+        await deleteEpoch(context, `${claims.root}/${name}`);
       }
       return;
     } catch (error) {
@@ -48,7 +48,8 @@ export async function collectEpochs(
   }
 }
 
-async function removeTree({ host, fs }: NodeContext, directory: string): Promise<void> {
+/** The directory of an epoch has only files. */
+async function deleteEpoch({ host, fs }: NodeContext, directory: string): Promise<void> {
   let files = 0;
   for (const name of await fs.readdir(directory)) {
     try {
