@@ -1,7 +1,7 @@
 import type { MessageId } from "../messages/english.ts";
+import { describeUncalled, type UnreachedCode } from "../report/hunt/unreached.ts";
 import { printShortList } from "../terminal/print-tested.ts";
 import { printWrapped, type Terminal } from "../terminal/terminal.ts";
-import type { UnreachedCode } from "./hunt-result.ts";
 
 /** Prints the code that no run has reached. Without `verbose`, it names only as much as fits into one line. */
 export function printUnreached(out: Terminal, { functions, points }: UnreachedCode, verbose: boolean): void {
@@ -16,6 +16,6 @@ export function printUnreached(out: Terminal, { functions, points }: UnreachedCo
   // A name tells the reader more than a place does.
   const names = functions.uncalled
     .toSorted((a, b) => Number(a.name === "") - Number(b.name === ""))
-    .map(({ name, file, line }) => (name === "" ? `${file}:${line}` : `${name} (${file}:${line})`));
+    .map(describeUncalled);
   print("hunt-uncalled-functions", names, functions.total);
 }

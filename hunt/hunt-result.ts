@@ -2,23 +2,7 @@ import type { UpgradeCount } from "../runs/faults/upgrade-count.ts";
 import type { Harm, UntestedReason } from "../runs/judge/data-outcome.ts";
 import type { FindingKind } from "../runs/scenario.ts";
 import type { UnmetAssertion } from "../report/hunt/unmet-assertions.ts";
-
-/** A function of the user that no run has called. */
-export interface UncalledFunction {
-  /** "" for an anonymous function. */
-  readonly name: string;
-  /** The path from the working directory. */
-  readonly file: string;
-  readonly line: number;
-}
-
-/** The code that no run of a hunt has reached. */
-export interface UnreachedCode {
-  /** For a model or a server in JavaScript or TypeScript. Only the command line measures this. */
-  readonly functions?: { readonly total: number; readonly uncalled: readonly UncalledFunction[] };
-  /** The coverage points of a built-in design. */
-  readonly points?: { readonly total: number; readonly unreached: readonly string[] };
-}
+import type { UnreachedCode } from "../report/hunt/unreached.ts";
 
 /** What a hunt has tested: its runs and scenarios, and the allowed harms that it found. */
 export interface HuntResult {

@@ -1,11 +1,11 @@
 /** Works out which code no run of a hunt has reached. */
 import { relative, sep } from "node:path";
 import type { CoveredFunction } from "../loading/function-coverage.ts";
+import type { UnreachedCode } from "../report/hunt/unreached.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
 import { guardOf } from "../runs/design-guard.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { listCoveragePoints } from "./coverage-points.ts";
-import type { UnreachedCode } from "./hunt-result.ts";
 
 /** Returns undefined if nothing was measured. @param functions what all threads have reported */
 export function findUnreached(

@@ -9,6 +9,7 @@ import type { DataSummary } from "../runs/results/data-tally.ts";
 import { DATA_STATES, HARMS, UNTESTED_REASONS } from "../runs/judge/data-outcome.ts";
 import type { MarkCount } from "../runs/marks.ts";
 import { claimSchema, tableSchema } from "./claims-schema.ts";
+import type { UnreachedCode } from "./hunt/unreached.ts";
 import { checkedBuckets, DistributionError } from "../runs/metrics/distribution.ts";
 import type { MetricSummary, RatioSummary } from "../runs/metrics/metrics-tally.ts";
 import type { SeedSample } from "../runs/metrics/resampling.ts";
@@ -283,7 +284,7 @@ const hunt = v.strictObject({
         v.strictObject({ total: count, uncalled: rows({ name: v.string(), file: v.string(), line: count }) }),
       ),
       points: v.exactOptional(v.strictObject({ total: count, unreached: names })),
-    }),
+    }) satisfies v.GenericSchema<unknown, UnreachedCode>,
   ),
   /** What to do next: a sentence, and the commands or the code that it introduces. */
   advice: rows({ message, lines: names }),

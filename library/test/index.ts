@@ -46,7 +46,8 @@ export type { DataState, Harm, UntestedReason } from "../../runs/judge/data-outc
 export type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 export type { Verdict } from "../../runs/run.ts";
 export type { FailureOptions } from "./failure.ts";
-export type { HuntResult, UncalledFunction, UnreachedCode } from "../../hunt/hunt-result.ts";
+export type { HuntResult } from "../../hunt/hunt-result.ts";
+export type { UncalledFunction, UnreachedCode } from "../../report/hunt/unreached.ts";
 export type { UnmetAssertion } from "../../report/hunt/unmet-assertions.ts";
 export { ASSERTION_TYPES, type Assertion } from "../../topologies/assertion.ts";
 export type { CaseResult, Design, FindingKind, Plan, ScenarioFile };

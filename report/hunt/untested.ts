@@ -11,6 +11,7 @@ import { describePlace } from "../../topologies/assertion.ts";
 import type { HuntSummary } from "./hunt-summary.ts";
 import { listPromiseResults } from "./promise-results.ts";
 import { listUnmetAssertions } from "./unmet-assertions.ts";
+import { describeUncalled } from "./unreached.ts";
 
 export interface UntestedPart {
   readonly title: string;
@@ -47,11 +48,8 @@ export function listUntestedParts(hunt: HuntSummary, language: Language): Untest
 }
 
 function findCode({ unreached }: HuntSummary): Named[] {
-  const functions = (unreached?.functions?.uncalled ?? []).map(({ name, file, line }) =>
-    name === "" ? `${file}:${line}` : `${name} (${file}:${line})`,
-  );
   return [
-    ["functions", functions],
+    ["functions", (unreached?.functions?.uncalled ?? []).map(describeUncalled)],
     ["points", unreached?.points?.unreached ?? []],
   ];
 }

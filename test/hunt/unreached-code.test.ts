@@ -1,7 +1,7 @@
 // @module-tag slow
 import { basename } from "node:path";
 import { beforeAll, expect, test, vi } from "vitest";
-import type { UnreachedCode } from "../../hunt/hunt-result.ts";
+import type { UnreachedCode } from "../../report/hunt/unreached.ts";
 import { isCoverageMeasured } from "../../loading/inspector.ts";
 import { bundled, faultline } from "../cli/support/faultline.ts";
 import { folderWith } from "../programs/node/support/programs.ts";
