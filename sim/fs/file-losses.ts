@@ -1,7 +1,7 @@
 import { touchedPages } from "./crash-choice.ts";
 import type { FileLoss } from "./disk-events.ts";
 import type { FileInode } from "./inode.ts";
-import { PAGE_BYTES, type ByteRange } from "./page.ts";
+import { PAGE_BYTES } from "./page.ts";
 import { filesByPath } from "./path-of.ts";
 import type { Volume } from "./volume.ts";
 
@@ -63,13 +63,13 @@ function findLostBytes(
   formerSize: number,
   pages: ReadonlyMap<number, Uint8Array>,
 ): { readonly bytes: number; readonly ranges: string } {
-  const ranges: ByteRange[] = [];
+  const ranges: { readonly from: number; to: number }[] = [];
   let bytes = 0;
   const add = (from: number, to: number): void => {
     bytes += to - from;
     const last = ranges.at(-1);
     const isJoined = last !== undefined && (last.to === from || last.to > from - (from % SECTOR_BYTES));
-    if (isJoined) ranges[ranges.length - 1] = { from: last.from, to };
+    if (isJoined) last.to = to;
     else ranges.push({ from, to });
   };
   for (const [page, old] of [...pages].sort(([one], [other]) => one - other)) {
