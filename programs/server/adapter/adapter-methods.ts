@@ -5,8 +5,21 @@ import type { WorkloadKind } from "../../../runs/plans/plan.ts";
 import { WORKLOADS } from "../../../runs/plans/workload-table.ts";
 import type { Design } from "../../../topologies/design.ts";
 import type { Workload } from "../../../topologies/workload.ts";
-import { ADAPTED_OPERATIONS, builtInMethods, methodsOfWorkload, type MethodTable } from "./adapted-operations.ts";
-import type { StartOptions } from "./adapter.ts";
+import {
+  ADAPTED_OPERATIONS,
+  builtInMethods,
+  methodsOfWorkload,
+  type MethodDefinition,
+  type MethodTable,
+} from "./adapted-operations.ts";
+import type { ServerClient, StartOptions } from "./adapter.ts";
+
+export interface BoundMethod extends MethodDefinition {
+  /** Calls the user's method, with the adapter as its `this`. */
+  readonly call: (operation: object, client: ServerClient) => unknown;
+}
+
+export type BoundMethods = ReadonlyMap<string, BoundMethod>;
 
 /** Version 1.2.0 lacked these options, so a workload may have operations of these names. Its adapter then lacks the option. */
 const LATER_OPTIONS: readonly string[] = [
@@ -55,8 +68,16 @@ export function selectOptions(adapter: StartOptions): StartOptions {
   return options;
 }
 
+function bindMethods(adapter: object, methods: MethodTable): BoundMethods {
+  const bind =
+    (name: string): BoundMethod["call"] =>
+    (operation, client) =>
+      Reflect.apply(Reflect.get(adapter, name) as () => unknown, adapter, [operation, client]) as unknown;
+  return new Map([...methods].map(([name, method]) => [name, { ...method, call: bind(name) }]));
+}
+
 /** @throws TypeError if a method is missing */
-export function findMethods(adapter: object): { methods: MethodTable; work: Pick<Design, "operations" | "workload"> } {
+export function findMethods(adapter: object): { methods: BoundMethods; work: Pick<Design, "operations" | "workload"> } {
   // An operation may be named like a method of every object, such as "valueOf".
   const has = (name: string): boolean => ![undefined, Reflect.get({}, name)].includes(Reflect.get(adapter, name));
   const workload = workloadOf(adapter);
@@ -64,7 +85,7 @@ export function findMethods(adapter: object): { methods: MethodTable; work: Pick
     const missing = workload.operations.find(({ name }) => !has(name));
     if (missing !== undefined)
       throw new TypeError(`serverDesign needs a method '${missing.name}' for its workload (docs/your-operations.md)`);
-    return { methods: methodsOfWorkload(workload), work: { workload } };
+    return { methods: bindMethods(adapter, methodsOfWorkload(workload)), work: { workload } };
   }
   const operations = ADAPTED_OPERATIONS.filter(has);
   if (operations.length === 0)
@@ -72,5 +93,5 @@ export function findMethods(adapter: object): { methods: MethodTable; work: Pick
   const needed = operations.flatMap((op) => WORKLOADS[definitionOfOperation(op).workload as WorkloadKind].needs);
   const missing = needed.find((op) => !has(op));
   if (missing !== undefined) throw new TypeError(`serverDesign needs '${missing}' (docs/servers.md)`);
-  return { methods: builtInMethods(operations), work: { operations } };
+  return { methods: bindMethods(adapter, builtInMethods(operations)), work: { operations } };
 }

@@ -11,17 +11,16 @@ import { ServerNode } from "./server-node.ts";
 import { ShortValues } from "./short-values.ts";
 import { CHANGED_KEYS } from "./trial-changes.ts";
 import { AdapterTrial } from "./trial.ts";
-import { selectOptions } from "./adapter-methods.ts";
+import type { BoundMethods } from "./adapter-methods.ts";
 import { UnknownOutcomes } from "./unknown-outcomes.ts";
-import { READ_BACK, type MethodTable, TRIAL_KEY } from "./adapted-operations.ts";
+import { READ_BACK, TRIAL_KEY } from "./adapted-operations.ts";
 
 /** A run of a server that is reached through an adapter. */
 export class ServerCluster extends ProgramCluster {
+  /** The options of the adapter, without the methods that are named like options. */
   readonly adapter: StartOptions;
-  /** The adapter as the user gave it, which also has the methods that are named like options. */
-  readonly receiver: object;
   /** The entry of each operation that the adapter has a method for. */
-  readonly methods: MethodTable;
+  readonly methods: BoundMethods;
   readonly settingValues: SettingsOfRun;
   readonly keepsConnections: boolean;
   readonly trial: AdapterTrial;
@@ -39,13 +38,12 @@ export class ServerCluster extends ProgramCluster {
   constructor(
     settings: ClusterSettings,
     adapter: StartOptions,
-    methods: MethodTable,
+    methods: BoundMethods,
     settingValues: SettingsOfRun,
     { trial: trialVersion, keepsConnections = false }: ClusterConfig,
   ) {
     super(settings);
-    this.adapter = selectOptions(adapter);
-    this.receiver = adapter;
+    this.adapter = adapter;
     this.methods = methods;
     this.settingValues = settingValues;
     this.keepsConnections = keepsConnections && adapter.keepsConnections !== false;

@@ -97,7 +97,7 @@ export function designOfServer(program: Program, adapter: StartOptions, others: 
       nameMessage: nameServerMessage,
       traits: { dropsPages: disk === "local" && failedSync === "marked-clean", keepsConnections },
       gracefulStop: resolveGracefulStop(options.gracefulStop),
-      createRun: (settings, config, values) => new ServerCluster(settings, adapter, methods, values, config),
+      createRun: (settings, config, values) => new ServerCluster(settings, options, methods, values, config),
     },
     others,
   );

@@ -10,6 +10,7 @@ import { failed } from "../../../topologies/refusal.ts";
 import { ProgramStopped, type ProgramArguments } from "../../program.ts";
 import type { Stream } from "../program-log.ts";
 import { ProgramNode } from "../program-node.ts";
+import type { BoundMethod } from "./adapter-methods.ts";
 import { AdapterCall } from "./adapter-call.ts";
 import { decodeResult } from "./adapter-result.ts";
 import type { StartingNode } from "./adapter.ts";
@@ -244,14 +245,12 @@ export class ServerNode extends ProgramNode<ServerCluster> {
 
   /** @param askedBy the machine of the client; undefined for an operation of the trial */
   private async execute(operation: ClientOperation, call: AdapterCall, askedBy?: string): Promise<ClientReply> {
-    const { receiver, shortValues } = this.shared;
+    const { methods, shortValues } = this.shared;
     const { op } = operation;
-    const method = this.shared.methods.get(op) as MethodDefinition;
+    const method = methods.get(op) as BoundMethod;
     const noteReply = this.watchOperation(operation);
     const given = { ...(shortValues?.shorten(operation) ?? operation) };
-    const result = await call.run(op, (client) =>
-      Reflect.apply(Reflect.get(receiver, op) as () => unknown, receiver, [given, client]),
-    );
+    const result = await call.run(op, (client) => method.call(given, client));
     if (call.hasReuseFailed) {
       // A server may close each connection without saying so. A change may have happened, so only a read is repeated.
       this.pool.stop();
