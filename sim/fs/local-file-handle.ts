@@ -6,12 +6,14 @@ import { traceDisk } from "./disk-events.ts";
 import { Errno } from "./errno.ts";
 import { holesWithin } from "./holes.ts";
 import type { DirectoryInode, FileInode } from "./inode.ts";
-import { FunctionCall, ReadCall, WriteCall } from "./local-call.ts";
+import { FunctionCall } from "./local-call.ts";
 import type { LocalFileSystem } from "./local-file-system.ts";
 import { isTransfer } from "../../host/file-arguments.ts";
 import { pagesOf } from "./page.ts";
 import { OpenName } from "./open-name.ts";
 import { SyncCall } from "./sync-call.ts";
+import { ReadCall } from "./read-call.ts";
+import { WriteCall } from "./write-call.ts";
 
 /** A file opened on a virtual disk. */
 export class LocalFileHandle implements FileHandle {
