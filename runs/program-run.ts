@@ -1,11 +1,5 @@
-import type {
-  ClusterConfig,
-  NodeState,
-  OperatorAction,
-  ProgramRun,
-  RoleRule,
-  Topology,
-} from "../topologies/topology.ts";
+import type { ProgramRun } from "../topologies/compiled-program.ts";
+import type { ClusterConfig, NodeState, OperatorAction, RoleRule, Topology } from "../topologies/topology.ts";
 import type { World } from "./world.ts";
 
 /**

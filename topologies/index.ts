@@ -118,6 +118,7 @@ export { resolveSettings, SettingError } from "./settings.ts";
 export type { DeclaredSettings, Setting, SettingValue, SettingValues } from "./settings.ts";
 export { StoredValueError, type StoredKind } from "./stored-values.ts";
 export * from "./topology.ts";
+export type * from "./compiled-program.ts";
 export type { CommonFields, Reported } from "./fields.ts";
 export type { Arguments, CustomOperation } from "./custom-operation.ts";
 export type { Workload, WorkloadOf } from "./workload.ts";

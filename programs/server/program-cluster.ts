@@ -1,6 +1,7 @@
 import type { Host } from "../../host/host.ts";
 import type { AssertionsOfRun } from "../../topologies/assertion.ts";
-import type { ProgramRun, TopologyNode } from "../../topologies/topology.ts";
+import type { ProgramRun } from "../../topologies/compiled-program.ts";
+import type { TopologyNode } from "../../topologies/topology.ts";
 import type { Placement } from "../program.ts";
 import { RunAssertions } from "./assertions/run-assertions.ts";
 import type { GracefulStop } from "./graceful-stop.ts";

@@ -9,14 +9,8 @@ import { MessageError, text } from "../../terminal/usage-error.ts";
 import { defaultPromises, LEADERLESS_ROLES, ROLES, type Design } from "../../topologies/design.ts";
 import { COMMON_FAULTS, tolerates, type FaultKind } from "../../topologies/fault-model.ts";
 import { resolveSettings, type SettingValue } from "../../topologies/settings.ts";
-import type {
-  ClusterConfig,
-  CompiledProgram,
-  OtherProgram,
-  ProgramRun,
-  RoleRule,
-  SharedMount,
-} from "../../topologies/topology.ts";
+import type { CompiledProgram, OtherProgram, ProgramRun } from "../../topologies/compiled-program.ts";
+import type { ClusterConfig, RoleRule, SharedMount } from "../../topologies/topology.ts";
 import type { Program } from "../program.ts";
 import { DiskImages } from "./disk-images.ts";
 import type { GracefulStop } from "./graceful-stop.ts";

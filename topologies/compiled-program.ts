@@ -1,0 +1,105 @@
+/** What a run needs to know about the real programs of a design. `programs/` implements these types. */
+import type { DiskImageEntry } from "../host/disk-image.ts";
+import type { Drain } from "../host/drain.ts";
+import type { Host } from "../host/host.ts";
+import type { Duration } from "../host/time.ts";
+import type { AssertionsOfRun } from "./assertion.ts";
+import type { FaultKind } from "./fault-model.ts";
+import type { Build, ClusterConfig, TopologyNode } from "./topology.ts";
+
+/** A compiled program that the nodes of a design run. */
+export interface CompiledProgram {
+  readonly path: string;
+  /** What messages call the program. Default: the last part of its path. */
+  readonly name?: string | undefined;
+  /** The hash of the file's content, for reports and cases. */
+  readonly hash: string;
+  /** The hashes of the libraries of a Linux program, by their names. */
+  readonly libraries?: Readonly<Record<string, string>> | undefined;
+  /** Hashes the content of the real folders that the design uses, by their names. That may take a second. */
+  readonly hashFolders?: () => Readonly<Record<string, string>>;
+  /** Returns what a new disk has, by the name of its node or of the shared disk. Default: nothing. */
+  readonly findDiskImage?: (disk: string) => readonly DiskImageEntry[] | undefined;
+  /** The folder in which the program sees its disk. */
+  readonly mountPoint?: string;
+  /** Whether other tasks of the program run while one waits for the disk or is about to take a lock. Default false. */
+  readonly interleaves?: boolean;
+  /** The nodes that clients ask. Default: all. */
+  readonly clientNodes?: readonly string[] | undefined;
+  /** The files of the user that the program loads as it runs. Default none. */
+  readonly modules?: readonly string[];
+  /** Whether the program runs from its sources, without a build, as one for Node does. Default false. */
+  readonly isScript?: boolean;
+  /** The kinds of faults that cannot strike this kind of program. Results name them as not tested. Default none. */
+  readonly unsupportedFaults?: readonly FaultKind[];
+  /** Whether a failed sync may drop its pages even if the fault model lacks that fault. Default false. */
+  readonly dropsPages?: boolean;
+  /** Whether plans may let its adapter keep connections. Default false. */
+  readonly keepsConnections?: boolean;
+  /** Present if its adapter asks for graceful stops. A process is killed if it has not ended after `timeout`. */
+  readonly gracefulStop?: { readonly timeout: Duration } | undefined;
+  /** The programs of single nodes, and the old build. Default none. */
+  readonly others?: readonly OtherProgram[];
+  /** Whether there is an old build, and whether a node may return to it. Default: there is none. */
+  readonly upgrade?: { readonly canRollBack: boolean } | undefined;
+  /** Called before each run, outside the simulation, because the program needs threads of the real machine. */
+  open(config: ClusterConfig): Promise<ProgramRun>;
+}
+
+/** A further program of a design. */
+export interface OtherProgram {
+  /** The option that names it, such as "programs.db" or "upgradeFrom". */
+  readonly option: string;
+  /** Covers its libraries too. */
+  readonly hash: string;
+  /** Its own file, and those of the user that it loads. */
+  readonly files: readonly string[];
+}
+
+/** The builds of a node that can be upgraded. */
+export interface NodeBuilds {
+  /** The build that the node gets at its next start. Upgrades and rollbacks set it. */
+  next: Build;
+  /** For each build, the latest incarnation that became ready with it; 0 if none did. */
+  readonly lastServed: Record<Build, number>;
+}
+
+/** What a run lets the operator of a server do, besides using the network. */
+export interface OperatorTools {
+  /** Begins to end the process of a node. The returned function tells whether it has ended. */
+  readonly stop: (node: string, how: "stop" | "kill") => () => boolean;
+  /** Starts a node whose process `stop` has ended. */
+  readonly start: (node: string) => void;
+  /** Starts a task on the operator's machine. */
+  readonly spawn: (name: string, work: () => Promise<void>) => void;
+}
+
+/** The operator of a server during one run. */
+export interface ProgramOperator {
+  /** Takes the place of the design's `onCall`. */
+  run(host: Host, tools: OperatorTools): Promise<void>;
+  /** Takes the place of the `run` of each action. */
+  perform(host: Host, action: string, subject: string): Promise<void>;
+  /** Whether it keeps a node from starting. Such a node need not serve at the end. */
+  hasStopped(node: string): boolean;
+}
+
+/** A compiled program during one run. */
+export interface ProgramRun {
+  /** Why the run must end without a verdict, such as a limit that the program has exceeded. */
+  readonly stopped: { readonly host: string; readonly reason: string } | undefined;
+  /** The node that faults for the role "leader" strike, if the program reports no roles. */
+  readonly likelyLeader: string | undefined;
+  /** Runs the events in place of the caller's drain, if the program runs between them on the simulator's thread. */
+  readonly drain?: Drain | undefined;
+  /** The nodes that can be upgraded in this run, by name. Default none. */
+  readonly builds?: ReadonlyMap<string, NodeBuilds>;
+  readonly operator?: ProgramOperator | undefined;
+  /** Called before the run, with a function that tells whether any fault has struck so far. */
+  watchFaults(hasStruck: () => boolean): void;
+  /** Returns what the program has reported about its assertions so far. */
+  summarizeAssertions?(): AssertionsOfRun;
+  /** Takes the place of the design's own `startNode`. */
+  startNode(host: Host): TopologyNode;
+  close(): Promise<void>;
+}
