@@ -2,7 +2,7 @@
 import { basename } from "node:path";
 import { fileReplay, seedReplay, shellWord } from "../explain/replay-command.ts";
 import { checkedMessage } from "../messages/english.ts";
-import type { HuntAdvice } from "../report/suite-report.ts";
+import type { HuntAdvice } from "../report/hunt/hunt-schema.ts";
 import { builtFileOf } from "../runs/program-run.ts";
 import { planSize } from "../runs/shrink/items.ts";
 import { SURVEY_SCENARIO } from "../scenarios/design-survey.ts";

@@ -11,7 +11,7 @@ import { countUntestedRuns, DataTally } from "../runs/results/data-tally.ts";
 import type { FindingIdentity } from "../runs/judge/finding-identity.ts";
 import { toleratesKind } from "../topologies/fault-model.ts";
 import { listUnmetAssertions } from "../report/hunt/unmet-assertions.ts";
-import type { HuntAdvice } from "../report/suite-report.ts";
+import type { HuntAdvice } from "../report/hunt/hunt-schema.ts";
 import { isGap } from "../runs/results/gaps.ts";
 import { planSize } from "../runs/shrink/items.ts";
 import { printDataOfRun, printDataOfRuns, printUntestedRuns } from "../terminal/print-data.ts";

@@ -2,7 +2,8 @@ import { counted, findingTitle } from "../explain/describe-problem.ts";
 import { say, type Language } from "../messages/render.ts";
 import { namesPlace } from "../runs/judge/crash-stack.ts";
 import type { FindingIdentity } from "../runs/judge/finding-identity.ts";
-import type { NamedFinding, SuiteReport } from "./suite-report.ts";
+import type { NamedFinding } from "./hunt/hunt-schema.ts";
+import type { SuiteReport } from "./suite-report.ts";
 
 type KnownResult = NonNullable<SuiteReport["known"]>[number];
 

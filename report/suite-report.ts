@@ -2,29 +2,24 @@ import * as v from "valibot";
 import { checkedMessage } from "../messages/english.ts";
 import { MessageError } from "../messages/message-error.ts";
 import { measurementsSchema } from "../evaluation/saved/measurements.ts";
-import type { ExpectationProblem } from "../runs/results/agreement.ts";
 import { lastWritesSchema } from "./charts/last-writes.ts";
 import { COLUMN_IDS } from "./comparison/columns.ts";
 import type { DataSummary } from "../runs/results/data-tally.ts";
 import { DATA_STATES, HARMS, UNTESTED_REASONS } from "../runs/judge/data-outcome.ts";
 import type { MarkCount } from "../runs/marks.ts";
 import { claimSchema, tableSchema } from "./claims-schema.ts";
-import type { UnreachedCode } from "./hunt/unreached.ts";
+import { huntSchema, namedFinding } from "./hunt/hunt-schema.ts";
+import { claim, count, findingKind, message, missReason, names, problem, rows } from "./schema-parts.ts";
 import { checkedBuckets, DistributionError } from "../runs/metrics/distribution.ts";
 import type { MetricSummary, RatioSummary } from "../runs/metrics/metrics-tally.ts";
 import type { SeedSample } from "../runs/metrics/resampling.ts";
-import type { FindingKind } from "../runs/scenario.ts";
-import { MISS_REASONS, PROMISE_STATUSES, type Tested } from "../runs/results/tested.ts";
+import { PROMISE_STATUSES, type Tested } from "../runs/results/tested.ts";
 import { ASSERTION_TYPES } from "../topologies/assertion.ts";
 
 /** The version of the format of `report.json`. Increase it whenever this build would misread an older report. */
 export const REPORT_SCHEMA = 2;
 
-const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const seconds = v.pipe(v.number(), v.minValue(0));
-/** Accepts any string, because a report from another build may contain kinds that this build does not know. */
-const findingKind = v.custom<FindingKind>((input) => typeof input === "string", "Expected a kind of finding");
-const claim = v.optional(v.string());
 
 const expectation = v.variant("kind", [
   v.strictObject({
@@ -45,11 +40,6 @@ const expectation = v.variant("kind", [
     also: v.array(findingKind),
   }),
 ]);
-
-const rows = <Entries extends v.ObjectEntries>(entries: Entries) =>
-  v.pipe(v.array(v.strictObject(entries)), v.readonly());
-const names = v.pipe(v.array(v.string()), v.readonly());
-const missReason = v.picklist(MISS_REASONS);
 
 /** The evidence for a verdict; see runs/results/tested.ts. */
 const tested = v.strictObject({
@@ -122,39 +112,6 @@ const data = v.strictObject({
   }),
 }) satisfies v.GenericSchema<unknown, DataSummary>;
 
-const problem = v.variant("kind", [
-  v.strictObject({ kind: v.literal("failed-runs"), runs: count }),
-  v.strictObject({
-    kind: v.literal("unforeseen-finding"),
-    finding: v.string(),
-    claim,
-    seeds: count,
-    smallestSeed: count,
-  }),
-  v.strictObject({ kind: v.literal("not-found"), finding: findingKind, claim, withinSeeds: count }),
-  v.strictObject({
-    kind: v.literal("nothing-succeeded"),
-    of: v.picklist(["operations", "reads", "changes"]),
-    attempted: count,
-    skipped: count,
-  }),
-  v.strictObject({ kind: v.literal("nothing-judged"), promises: count }),
-  v.strictObject({ kind: v.literal("never-verified"), property: v.string() }),
-  v.strictObject({ kind: v.literal("never-stored"), property: v.string() }),
-  v.strictObject({
-    kind: v.literal("fault-never-fired"),
-    class: v.string(),
-    planned: count,
-    reason: v.exactOptional(missReason),
-    lacks: v.exactOptional(v.string()),
-  }),
-  v.strictObject({ kind: v.literal("situation-missing"), metric: v.string(), runs: count, needed: count }),
-  v.strictObject({ kind: v.literal("too-many-excused"), excused: count, seeds: count }),
-  v.strictObject({ kind: v.literal("unknown-verdicts"), runs: count }),
-  v.strictObject({ kind: v.literal("too-few-seeds"), seeds: count, needed: count }),
-  v.strictObject({ kind: v.literal("one-shard-only") }),
-]) satisfies v.GenericSchema<unknown, ExpectationProblem>;
-
 const seededValue = v.strictObject({ value: count, seed: count });
 const measured = v.pipe(v.number(), v.finite(), v.minValue(0));
 
@@ -218,8 +175,6 @@ const sample = v.strictObject({
   ),
 }) satisfies v.GenericSchema<unknown, SeedSample>;
 
-const message = v.strictObject({ id: v.string(), params: v.record(v.string(), v.union([v.string(), v.number()])) });
-
 /** What was tried after the plan of a saved case had passed; see hunt/retest-case.ts. */
 const retest = v.strictObject({
   /** The number of variants that were run. */
@@ -244,56 +199,6 @@ const retest = v.strictObject({
   /** Why these runs leave the case undecided. */
   problems: v.pipe(v.array(problem), v.readonly()),
 });
-
-/** What tells a finding of a hunt from the others; see runs/judge/finding-identity.ts. */
-const namedFinding = v.strictObject({
-  kind: findingKind,
-  claim: v.exactOptional(v.string()),
-  detail: v.exactOptional(v.string()),
-  stack: v.exactOptional(v.pipe(v.array(v.string()), v.readonly())),
-  line: v.exactOptional(count),
-});
-
-export type NamedFinding = v.InferOutput<typeof namedFinding>;
-
-/** What a hunt knows beyond the results of its scenarios. */
-const hunt = v.strictObject({
-  /** The name of the server's file. */
-  program: v.exactOptional(v.string()),
-  /** Each new finding, with the number of runs that had it, and the first of them. */
-  findings: rows({
-    ...namedFinding.entries,
-    message: v.exactOptional(message),
-    case: v.nullable(v.string()),
-    runs: count,
-    number: v.exactOptional(count),
-    scenario: v.string(),
-    seed: count,
-  }),
-  /** Why a run could not be judged or repeated. */
-  failure: v.exactOptional(message),
-  /** Why all runs together are no pass. */
-  problems: v.pipe(v.array(problem), v.readonly()),
-  /** The kinds of faults in the design's fault model. */
-  tolerated: names,
-  untried: rows({ scenario: v.string(), reason: v.picklist(["not-possible", "beyond-model", "no-engine"]) }),
-  untestedActions: names,
-  unreached: v.exactOptional(
-    v.strictObject({
-      functions: v.exactOptional(
-        v.strictObject({ total: count, uncalled: rows({ name: v.string(), file: v.string(), line: count }) }),
-      ),
-      points: v.exactOptional(v.strictObject({ total: count, unreached: names })),
-    }) satisfies v.GenericSchema<unknown, UnreachedCode>,
-  ),
-  /** What to do next: a sentence, and the commands or the code that it introduces. */
-  advice: rows({ message, lines: names }),
-  repeat: v.string(),
-});
-
-export type HuntDetails = v.InferOutput<typeof hunt>;
-export type HuntFinding = HuntDetails["findings"][number];
-export type HuntAdvice = HuntDetails["advice"][number];
 
 const entry = v.strictObject({
   scenario: v.string(),
@@ -404,7 +309,7 @@ const suiteReport = v.strictObject({
   /** Missing if the suite does not explore the engine, and in all shards but the first. */
   engine: v.exactOptional(engine),
   /** Present only in the report of a hunt, and not in older ones. */
-  hunt: v.exactOptional(hunt),
+  hunt: v.exactOptional(huntSchema),
   /** The cases that a hunt was to go on past, each with its finding and the number of runs that met it. */
   known: v.exactOptional(v.array(v.strictObject({ case: v.string(), ...namedFinding.entries, runs: count }))),
   /** The results of testing the Raft core alone on random clusters. Missing under the same conditions as `engine`. */

@@ -1,7 +1,7 @@
 import { counted, findingTitle } from "../../explain/describe-problem.ts";
 import { render, type Language } from "../../messages/render.ts";
 import type { ShownRun, SourceExcerpt } from "../../report/hunt/shown-run.ts";
-import type { HuntFinding } from "../../report/suite-report.ts";
+import type { HuntFinding } from "../../report/hunt/hunt-schema.ts";
 import { capitalise } from "../shell/data-words.tsx";
 import { usePage } from "../shell/page.ts";
 

@@ -1,7 +1,8 @@
 import { useMemo } from "preact/hooks";
 import { summarizeHunt } from "../../report/hunt/hunt-summary.ts";
 import type { ShownRun } from "../../report/hunt/shown-run.ts";
-import type { HuntAdvice, HuntFinding, SuiteReport } from "../../report/suite-report.ts";
+import type { HuntAdvice, HuntFinding } from "../../report/hunt/hunt-schema.ts";
+import type { SuiteReport } from "../../report/suite-report.ts";
 import { compareSeverity } from "../../runs/judge/finding-table.ts";
 import { usePage, type Page } from "../shell/page.ts";
 import { Command } from "../verdicts/result-parts.tsx";

@@ -4,7 +4,7 @@ import { fileReplay, seedReplay } from "../../explain/replay-command.ts";
 import { decisiveStep } from "../../explain/story/story.ts";
 import { overviewOf, type ShownRun } from "../../report/hunt/shown-run.ts";
 import { severityOfStory } from "../../report/severity.ts";
-import type { HuntFinding } from "../../report/suite-report.ts";
+import type { HuntFinding } from "../../report/hunt/hunt-schema.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
 import { RunProgress } from "../run/run-screen-frame.tsx";
 import type { OpenedRun } from "../run/run-session.ts";

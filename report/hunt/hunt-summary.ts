@@ -1,6 +1,7 @@
 import { DataTally, type HarmCount } from "../../runs/results/data-tally.ts";
 import { Tally, type Counts } from "../../runs/results/tally.ts";
-import type { HuntDetails, HuntFinding, SuiteReport, SuiteReportEntry } from "../suite-report.ts";
+import type { HuntDetails, HuntFinding } from "./hunt-schema.ts";
+import type { SuiteReport, SuiteReportEntry } from "../suite-report.ts";
 
 /** The results of a hunt, added up over its scenarios. The report of an older version lacks most details. */
 export interface HuntSummary extends Partial<HuntDetails> {

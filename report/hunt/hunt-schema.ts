@@ -1,0 +1,54 @@
+/** The parts of `report.json` that only a hunt writes. */
+import * as v from "valibot";
+import { count, findingKind, message, names, problem, rows } from "../schema-parts.ts";
+import type { UnreachedCode } from "./unreached.ts";
+
+/** What tells a finding of a hunt from the others; see runs/judge/finding-identity.ts. */
+export const namedFinding = v.strictObject({
+  kind: findingKind,
+  claim: v.exactOptional(v.string()),
+  detail: v.exactOptional(v.string()),
+  stack: v.exactOptional(v.pipe(v.array(v.string()), v.readonly())),
+  line: v.exactOptional(count),
+});
+
+export type NamedFinding = v.InferOutput<typeof namedFinding>;
+
+/** What a hunt knows beyond the results of its scenarios. */
+export const huntSchema = v.strictObject({
+  /** The name of the server's file. */
+  program: v.exactOptional(v.string()),
+  /** Each new finding, with the number of runs that had it, and the first of them. */
+  findings: rows({
+    ...namedFinding.entries,
+    message: v.exactOptional(message),
+    case: v.nullable(v.string()),
+    runs: count,
+    number: v.exactOptional(count),
+    scenario: v.string(),
+    seed: count,
+  }),
+  /** Why a run could not be judged or repeated. */
+  failure: v.exactOptional(message),
+  /** Why all runs together are no pass. */
+  problems: v.pipe(v.array(problem), v.readonly()),
+  /** The kinds of faults in the design's fault model. */
+  tolerated: names,
+  untried: rows({ scenario: v.string(), reason: v.picklist(["not-possible", "beyond-model", "no-engine"]) }),
+  untestedActions: names,
+  unreached: v.exactOptional(
+    v.strictObject({
+      functions: v.exactOptional(
+        v.strictObject({ total: count, uncalled: rows({ name: v.string(), file: v.string(), line: count }) }),
+      ),
+      points: v.exactOptional(v.strictObject({ total: count, unreached: names })),
+    }) satisfies v.GenericSchema<unknown, UnreachedCode>,
+  ),
+  /** What to do next: a sentence, and the commands or the code that it introduces. */
+  advice: rows({ message, lines: names }),
+  repeat: v.string(),
+});
+
+export type HuntDetails = v.InferOutput<typeof huntSchema>;
+export type HuntFinding = HuntDetails["findings"][number];
+export type HuntAdvice = HuntDetails["advice"][number];
