@@ -3,6 +3,7 @@
 import type { CountedData, DataSummary, UntestedRuns } from "../runs/results/data-tally.ts";
 import { DATA_STATES, mainHarm, type DataState, type Harm, type JudgedHarm } from "../runs/judge/data-outcome.ts";
 import type { MessageId } from "../messages/english.ts";
+import type { RunReport } from "../runs/run.ts";
 import { total } from "../runs/results/tested.ts";
 import { counted } from "./describe-problem.ts";
 import { say, type Language } from "../messages/render.ts";
@@ -29,8 +30,8 @@ export function dataLabel(data: CountedData | undefined): MessageId {
 }
 
 /**
- * Says the same as {@link dataLabel} with its reason, such as "3 acknowledged writes were lost, which this mode
- * allows".
+ * Says the same as {@link dataLabel} with its reason, such as "3 acknowledged writes were lost, which breaks no
+ * promise".
  */
 export function describeData(data: CountedData | undefined, language: Language): string {
   if (data === undefined) return say(language, "data-is-unknown");
@@ -39,6 +40,18 @@ export function describeData(data: CountedData | undefined, language: Language):
   if (data.ofWorkload === true) return say(language, "data-is-safe-for-workload");
   if (data.state === "safe" || data.state === "broken") return say(language, `data-is-${data.state}`);
   return say(language, "data-is-untested", { reason: say(language, `data-reason-${data.reason ?? "undecided"}`) });
+}
+
+/** The parts of a run's report that tell what happened to its data. */
+export type DataOfRun = Pick<RunReport, "data" | "findings" | "tested">;
+
+/** Says the same as {@link describeData} for one run, whose report may show that a crash left its data unchecked. */
+export function describeDataOfRun({ data, findings, tested }: DataOfRun, language: Language): string {
+  const hasCrashed = findings.some(({ kind }) => kind === "node-crashed");
+  const isUnread = tested.promises.some(({ status }) => status === "no-final-reads");
+  return data.state === "broken" && data.harms.length === 0 && hasCrashed && isUnread
+    ? say(language, "data-is-unchecked-after-crash")
+    : describeData(data, language);
 }
 
 /** Says how many runs left the data untested, and why; undefined if none did. */
@@ -64,9 +77,7 @@ export function describeHarm(found: JudgedHarm & { readonly count?: number }, la
   if (found.beyondModel) return say(language, "data-harm-beyond", params);
   // No default promise forbids failed reads, so the text tells the design's author which promise would.
   if (allowed && harm === "failed-reads") return say(language, "data-harm-unpromised", params);
-  // The count includes the instances that a promise allows, such as stale reads within a bound.
-  const forbidden = (count ?? 1) > 1 ? "data-harm-forbidden-some" : "data-harm-forbidden";
-  return say(language, allowed ? "data-harm-allowed" : forbidden, params);
+  return say(language, allowed ? "data-harm-allowed" : "data-harm-forbidden", params);
 }
 
 /** The runs of an entry that had the same data outcome. */

@@ -111,7 +111,7 @@ function printEffort(out: Terminal, outcome: HuntOutcome): void {
 
 function printFound(out: Terminal, { attempt, identity, plan, file, report }: FoundCase, verbose: boolean): void {
   out.write("\n");
-  printDataOfRun(out, report.data, verbose);
+  printDataOfRun(out, report, verbose);
   printWrapped(out, `${DATA_MARKS.broken} ${describeAttempt(out, attempt, identity)}`, "  ", out.red);
   const [before, after] = [planSize(attempt.plan), planSize(plan)];
   const saved =

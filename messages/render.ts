@@ -92,6 +92,8 @@ function shown(
   if (format === "message") return wordFor("message-word", String(value), language);
   // checkers/support/describe-value.ts writes "nothing" in English only.
   if (format === "change" && value === "nothing") return say(language, "value-deletion");
+  if (format === "is")
+    return render({ id: value === "nothing" ? "value-absent" : "value-present", params: { value } }, language, others);
   if (format === "value" && value === "nothing") return say(language, "value-nothing");
   if (format === "value" && others?.has(format) !== true) return shortenRepetitions(String(value));
   return (others?.get(format) ?? formats.get(format))?.(value) ?? String(value);

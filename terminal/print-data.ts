@@ -1,11 +1,12 @@
 import {
   DATA_MARKS,
   dataRows,
-  describeData,
+  describeDataOfRun,
   describeHarm,
   describeUntestedRuns,
   nameHarm,
   stateOf,
+  type DataOfRun,
 } from "../explain/describe-data.ts";
 import { counted } from "../explain/describe-problem.ts";
 import type { Severity } from "../report/hazard-table.ts";
@@ -14,7 +15,7 @@ import { severityOfData, severityOfHarm } from "../report/severity.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
 import { countUntestedRuns, type DataSummary } from "../runs/results/data-tally.ts";
 import { total } from "../runs/results/tested.ts";
-import { mainHarm, type DataOutcome, type DataState, type JudgedHarm } from "../runs/judge/data-outcome.ts";
+import { mainHarm, type DataState, type JudgedHarm } from "../runs/judge/data-outcome.ts";
 import { printWrapped, type Terminal } from "./terminal.ts";
 import { countRow, printShortList, withSeed } from "./print-tested.ts";
 
@@ -31,10 +32,11 @@ export function paintOfSeverity({ green, yellow, red, dim }: Terminal, severity:
 const DATA_LINES = 2;
 
 /** Prints what happened to the data of one run. Each harm has the mark that the table of hazards gives it. */
-export function printDataOfRun(out: Terminal, data: DataOutcome, verbose = false): void {
+export function printDataOfRun(out: Terminal, run: DataOfRun, verbose = false): void {
+  const { data } = run;
   const lines = data.harms.map((harm) => ({ severity: severityOfHarm(harm), text: describeHarm(harm, out.language) }));
   if (mainHarm(data) === undefined)
-    lines.unshift({ severity: severityOfData(data), text: describeData(data, out.language) });
+    lines.unshift({ severity: severityOfData(data), text: describeDataOfRun(run, out.language) });
   printDataLines(out, lines, data.harms, verbose);
 }
 

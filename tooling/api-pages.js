@@ -121,7 +121,7 @@ export const PAGES = {
     essentials: {
       ScenarioFile: "look up the fields of a scenario",
       Plan: "look up the machines, clients and limits of a run",
-      FaultDraft: "say which fault strikes where and when",
+      FaultDraft: "say which fault is injected where and when",
       SECOND: "write a duration; there is also `MILLISECOND`",
       writer: "add a client that overwrites a few keys",
       reader: "add a client that reads those keys",

@@ -26,7 +26,7 @@ export function printVerdict(out: Terminal, report: RunReport, { finding, isCase
   const { verdict, gaps } = conclusionOf(report);
   const counts = { seeds: 1, faults: activationsOf(report.faults), tested: report.tested };
   out.write("\n");
-  printDataOfRun(out, report.data, verbose);
+  printDataOfRun(out, report, verbose);
   if (verbose) printTested(out, counts, "  ");
   // A gap says itself that nothing was tested, and may need several lines for its remedy.
   else if (gaps.length === 0) printTestedSummary(out, counts);

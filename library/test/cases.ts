@@ -31,7 +31,7 @@ export interface CaseResult {
 }
 
 const HOLDS = { kind: "holds" } as const;
-const NONDETERMINISTIC = "A run went differently when it was repeated: the design is not deterministic.";
+const NONDETERMINISTIC = "A run went differently when it was repeated: the tested code is not deterministic.";
 
 /**
  * Tests a case, or all cases in a folder, on the test's own thread.
@@ -82,7 +82,7 @@ async function tellRun(design: Topology, plan: Plan, saved: Case | undefined): P
   const finding = (saved && findShown(report.findings, saved.shows)) ?? gravestFinding(report.findings);
   if (finding === undefined) return NONDETERMINISTIC;
   const out = textTerminal();
-  printDataOfRun(out, report.data);
+  printDataOfRun(out, report);
   const story = await tellFailure({ design, plan: report.shownBy ?? plan, finding });
   if (story !== undefined) printStory(out, story);
   return out.text;

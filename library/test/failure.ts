@@ -43,12 +43,12 @@ export async function describeFailure(failed: FailedTest, options: FailureOption
   const small = await shrinkFailure(failing, { run: runOnThisThread(failed.design), budget });
   if ("otherFingerprint" in small)
     return () =>
-      `${head} broke a promise, but not when it was repeated: the design is not deterministic. faultline run finds where the runs part.`;
+      `${head} broke a promise, but not when it was repeated: the tested code is not deterministic. faultline run finds where the runs begin to differ.`;
   const out = textTerminal();
   const before = planSize(failed.plan);
   const after = planSize(small.plan);
   out.write(`${head}${after < before ? `, shrunk from ${before} operations and faults to ${after}` : ""}\n`);
-  printDataOfRun(out, small.report.data);
+  printDataOfRun(out, small.report);
   const story = await tellFailure(small);
   if (story !== undefined) printStory(out, story);
   return () => `${out.text}\n${saveForReplay(small, options)}`;

@@ -85,7 +85,7 @@ export class FaultExplorer {
       else if (failure !== undefined) return failure;
     }
     if (missed === 0) return undefined;
-    const text = msg`${missed} of ${sites.length} faults did not strike: the library makes other calls when it runs again`;
+    const text = msg`${missed} of ${sites.length} faults could not be injected: the library makes other calls when it runs again`;
     checks.note(text);
     if (run !== "workload" || missed * 2 <= sites.length) return undefined;
     throw explained([

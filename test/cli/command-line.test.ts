@@ -163,7 +163,7 @@ describe("a command", () => {
     expect(replay.out).toContain("plan: primary, replica-1, replica-2, disk; 3 clients");
     expect(replay.out).toMatch(/ · SD-2\n[^]*Why: replica-\d [^]*primary deleted \d{6}\.sst/);
     expect(replay.out).toMatch(
-      /✘ .*failed with (an error|errors), which this design promised to prevent\n {2}~ .*old data, which this design allows/,
+      /✘ .*failed with (an error|errors), which breaks a promise\n {2}~ .*old data, which breaks no promise/,
     );
     expect(replay.out).toMatch(/verdict violated · fingerprint [0-9a-f]{4} [0-9a-f]{4} [0-9a-f]{4} [0-9a-f]{4}/);
     const timeline = replay.out.split("\n").filter((text) => / ms {2}/.test(text));

@@ -44,9 +44,9 @@ describe("the evidence of an entry", () => {
 
   test("names promises, operations and faults, and what was not tested", () => {
     expect(testedText(entry.counts, "en")).toEqual([
-      "promises 2 judged: durable (1 of 2 runs), linearizable; invariants checked: 2; not judged: converges (nothing in the runs put it to the test)",
-      "ops 8 succeeded, of 10; errors: 2\u00a0×\u00a0timeout; 6 left out, which the design does not declare or cannot read back: scan",
-      "faults 4 struck: operator, pause; never: disk-full (it had no effect, or no node held the role)",
+      "promises 2 checked: durable (1 of 2 runs), linearizable; invariants checked: 2; not checked: converges (nothing happened in the runs that could break it)",
+      "ops 8 succeeded, of 10; errors: 2\u00a0×\u00a0timeout; 6 left out, because they are not declared or their results cannot be read back: scan",
+      "faults 4 injected: operator, pause; never took effect: disk-full (it had no effect, or no node held the role)",
     ]);
     expect(testedText(entry.counts, "zh-CN").join()).not.toMatch(/[{}]|tested-/);
   });

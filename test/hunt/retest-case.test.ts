@@ -80,7 +80,7 @@ describe("a passing case whose only read times out", () => {
     const { code, entry, text } = await report(`run ${writeCase("unread", plan)} --workers 1 --variants 1`);
     expect([code, entry.retest?.run]).toEqual([0, { scenario: "primary-crash", seed: plan.seed }]);
     expect(entry.data?.state).not.toBe("untested");
-    expect(text).toContain("The case's own run tests too little");
+    expect(text).toContain("The run of the case itself now tests too little");
   });
 
   test("stays untested if no other run is made", async () => {
@@ -131,7 +131,7 @@ describe("a case whose faults wait for a message that is gone", () => {
   ])("hunts if its scenario %s", async (_, scenarioFile) => {
     const failing = assertCases(writeCase("hunted", flawed, { scenarioFile }), { variants: 3 });
     await expect(failing).rejects.toThrow(
-      /So new plans were searched.*Replay it: npx faultline replay [a-z-]+ --design/s,
+      /So Faultline tried new plans.*Replay it: npx faultline replay [a-z-]+ --design/s,
     );
   });
 

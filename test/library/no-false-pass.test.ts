@@ -39,7 +39,7 @@ const kills = (more: object = {}) => ({
 const moduleOf = (name: string, exported: object): string => file(name, `export default ${JSON.stringify(exported)};`);
 const [broken, killing] = [file("broken.mjs", designWith("")), moduleOf("kills.mjs", kills())];
 const missing = moduleOf("missing.mjs", kills({ on: "coordinator" }));
-const LOSS = /promised to prevent|breaks a promise|"violated"/;
+const LOSS = /breaks a promise|"violated"/;
 const ONE = "--seeds 1 --workers 1";
 const SMALL = { seeds: 1, tries: 0, cases: at("unread") };
 const planOf = (scenario: object): testing.Plan =>
@@ -177,7 +177,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       command(`run ${file("later.mjs", "export default { plan: async () => ({}) };")} --design ${broken}`),
       /must not be a promise/,
     ],
-    ["a fault that cannot strike", command(`run ${missing} --design ${broken} ${ONE}`), /no kill fault struck/],
+    ["a fault that cannot strike", command(`run ${missing} --design ${broken} ${ONE}`), /no kill fault took effect/],
   ],
   start: [
     [
@@ -200,7 +200,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     [AS_INTENDED, command(replay), LOSS],
     ["a misspelt option", command(replay.replace("--design", "--dsign")), /did you mean '--design'/],
     ["another spelling of the path", command(replay.replace(broken, relative(".", broken))), LOSS],
-    ["a fault that cannot strike", command(replay.replace(killing, missing)), /no kill fault struck/],
+    ["a fault that cannot strike", command(replay.replace(killing, missing)), /no kill fault took effect/],
     [
       "a fault beyond the fault model",
       command(
@@ -219,7 +219,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     [
       "a fault that cannot strike",
       command(...shards(run.replace(killing, missing), "c"), `merge ${at("c1")} ${at("c2")}`),
-      /no kill fault struck/,
+      /no kill fault took effect/,
     ],
   ],
   diff: [
@@ -335,7 +335,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     [
       "a fault that cannot strike",
       () => testing.assertHolds(kills({ on: "coordinator" }), { design, ...SMALL }),
-      /no kill fault struck/,
+      /no kill fault took effect/,
     ],
   ],
   runPlan: [
@@ -362,7 +362,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     [
       "a fault that cannot strike",
       async () => demand(await testing.runPlan({ ...planOf(kills({ on: "coordinator" })) }), "holds"),
-      /no kill fault struck/,
+      /no kill fault took effect/,
     ],
   ],
   planArbitrary: [

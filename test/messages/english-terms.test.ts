@@ -4,6 +4,8 @@ import { english } from "../../messages/english.ts";
 /** The ids of texts about suites and their results. Elsewhere, a log has entries and a cluster has shards. */
 const ABOUT_SUITES =
   /^(blob|command|console|count|data|error|file|github|help|hunt|list|merge|problem|results|run(?!-raft-core)|saved|summary)-/;
+/** The ids of the texts that a hunt or a replay prints. */
+const ABOUT_RUNS = /^(case|data|finding|gap|hunt|problem|replay|run|story|summary|tested|title|twin|untested|warning)-/;
 const ANYWHERE = /^/;
 
 /** Each term that only the code uses, what a text says instead, and the ids of the texts that must avoid it. */
@@ -14,6 +16,9 @@ const TERMS: readonly (readonly [RegExp, string, RegExp])[] = [
   [/\btwins?\b/i, "the other run", ANYWHERE],
   [/\bsalt/i, "other timing", ANYWHERE],
   [/\bsurvey/i, "trial runs", ANYWHERE],
+  [/\b(strikes?|struck)\b/i, "is injected, or takes effect", ABOUT_RUNS],
+  [/\bdrawn\b/i, "random", ABOUT_RUNS],
+  [/\bthe trial\b/i, "the adapter check", ABOUT_RUNS],
   [/excuse/i, "outside the fault model", ANYWHERE],
 ];
 

@@ -89,6 +89,14 @@ describe("message catalogues", () => {
     expect(render(read, "zh-CN")).toContain(chinese["value-nothing"]);
   });
 
+  test("say that a key does not exist if a read returned no value", () => {
+    const seen = (shown: string, language?: "zh-CN") =>
+      render({ id: "story-seen-older", params: { host: "n0", key: "x", shown, value: "2" } }, language);
+    expect(seen("nothing")).toContain("n0 answered that x does not exist, although");
+    expect(seen("1")).toContain("n0 answered that x is 1, although");
+    expect(seen("nothing", "zh-CN")).toContain("n0 回答 x 不存在，");
+  });
+
   test("translate operations and error codes", () => {
     const refused = { id: "finding-read-refused", params: { host: "n1", f: "read", key: "k", code: "timeout" } };
     expect(render(refused)).toMatch(/read\(k\).*timeout/);

@@ -54,7 +54,7 @@ export function describeFailure(
 }
 
 function describeFaults({ faults: all }: Run, { run, isMinimal }: Shrunk, { faults }: Run): string {
-  if (all.length === 0) return "No fault had struck.";
+  if (all.length === 0) return "No fault had been injected.";
   if (faults.length === 0) return `It fails without any fault too; the seed has ${all.length}. This is that run:`;
   if (run.faults.length === 0)
     return "Without its faults, the test fails with the same error. This is the run with them:";

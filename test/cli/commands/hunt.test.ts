@@ -170,9 +170,9 @@ describe("a hunt that goes on past findings", () => {
     const reporters = `--reporter github --reporter junit=${home}/known.xml --reporter json=${home}/known.json`;
     const { code, out } = await answer(`${HUNT} --known ${home}/all --known ${repaired} --workers 1 ${reporters}`);
     expect(code).toBe(0);
-    expect(out).toMatch(/Nothing new in 8 runs, but the design broke promises: \d runs met known findings/);
-    expect(out).toContain("Known, but never met: node crashed: Error: repaired");
-    expect(out).not.toMatch(/kept its promises|::error/);
+    expect(out).toMatch(/Nothing new in 8 runs, but promises were broken: \d runs had known findings/);
+    expect(out).toContain("Known, but not seen in this hunt: node crashed: Error: repaired");
+    expect(out).not.toMatch(/no promise was broken|::error/);
     expect(out.match(/::warning title=Known finding/g)).toHaveLength(4);
     const junit = readFileSync(join(home, "known.xml"), "utf8");
     expect([junit.match(/type="known"/g)?.length, junit.includes("<failure")]).toEqual([3, false]);

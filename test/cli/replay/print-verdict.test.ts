@@ -1,11 +1,21 @@
 import { expect, test } from "vitest";
 import { printVerdict, type VerdictView } from "../../../cli/replay/print-verdict.ts";
-import { MILLISECOND } from "../../../host/time.ts";
+import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { languages, type Language } from "../../../messages/render.ts";
 import { HARMS } from "../../../runs/judge/data-outcome.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
-import { answered, clientDoing, planOf, read, registers, runOn, scripted, write } from "../../runs/support/scripted.ts";
+import {
+  answered,
+  clientDoing,
+  planOf,
+  read,
+  registers,
+  runOn,
+  scripted,
+  write,
+  type Script,
+} from "../../runs/support/scripted.ts";
 import { answer } from "../support/faultline.ts";
 
 const plan = planOf([clientDoing("client", [write("k", "a"), read("k")])]);
@@ -20,11 +30,11 @@ test("a safe run says how much it tested and what it did not, and lists its prom
   const report = await runOn(scripted(registers), plan);
   expect(linesOf(report)).toEqual([
     "✔ safe: no acknowledged write was lost, and every answer was current and right",
-    "Tested: 2 of 2 operations succeeded; 0 faults took effect; 3 promises (--verbose lists them)",
+    "Tested: 2 of 2 operations succeeded; 0 faults injected; 3 promises checked (see --verbose)",
     "Not tested: the promise progress, a power loss, a partition, a lost disk",
     `verdict holds · fingerprint ${report.fingerprint}`,
   ]);
-  expect(linesOf(report, { verbose: true }).join()).toContain("judged: linearizable, reads-answered, values-written");
+  expect(linesOf(report, { verbose: true }).join()).toContain("checked: linearizable, reads-answered, values-written");
   expect(linesOf(report, { isCase: true }).join()).toContain("One passing run does not prove a repair");
 });
 
@@ -47,7 +57,7 @@ test("an allowed loss is a lower bound, and is not followed by 'durable' or 'hol
   const { code, out } = await answer("replay D4");
   const verdict = out.split("\n\n").at(-1);
   expect(code).toBe(0);
-  expect(verdict).toMatch(/at least \d+ acknowledged writes were lost, which this design allows/);
+  expect(verdict).toMatch(/at least \d+ acknowledged writes were lost, which breaks no promise/);
   expect(verdict).not.toMatch(/durable|holds/);
   // A step may go on in the next line, beside the lifelines.
   expect(out.replaceAll(/\n\W+/g, " ")).toContain("(it carries x = 1)");
@@ -58,7 +68,7 @@ test("a hunt without a finding has five lines at most, and its lists on request"
   const [, verdict] = (await answer(hunt)).out.split("\n\n");
   expect(verdict).toMatch(/Tested: .*\n.*Not tested: .*a lost disk.*\n.*Never reached, .*\n.*Nothing found in 2 runs/);
   expect(verdict.split("\n").slice(5)).toEqual([]);
-  expect((await answer(`${hunt} --verbose`)).out).toMatch(/judged: durable[^]*Not tried/);
+  expect((await answer(`${hunt} --verbose`)).out).toMatch(/checked: durable[^]*Not tried/);
 });
 
 test("one read that breaks two promises is not listed as a further finding, but another read is", async () => {
@@ -68,4 +78,18 @@ test("one read that breaks two promises is not listed as a further finding, but 
   expect(report.findings).toHaveLength(2);
   for (const finding of report.findings) expect(linesOf(report, { finding }).join()).not.toContain("Also found");
   expect(linesOf(await runOn(forgetful, { ...plan, healing })).join()).toMatch(/Also found.*lost-write/);
+});
+
+test("a crash is said to leave the data unchecked only if the final reads did not succeed", async () => {
+  const healing = { after: 100 * MILLISECOND, core: 0 };
+  const promises = [{ property: "durable" }, { property: "progress", within: 2 * SECOND }] as const;
+  const crashing: Script = (operation, node) => {
+    if (operation.op === "read") node.host.fatal(new Error("bug"));
+    return registers(operation, node);
+  };
+  const writing = planOf([clientDoing("client", [write("k", "a")])], { healing });
+  const report = await runOn(scripted(crashing, { promises }), writing);
+  expect(linesOf(report)[0]).toContain("a node crashed, and the data could not be checked");
+  const { tested } = await runOn(scripted(registers, { promises }), writing);
+  expect(linesOf({ ...report, tested })[0]).toContain("a promise was broken; the checks found no forbidden harm");
 });

@@ -43,7 +43,7 @@ test("no line is wider than 100 columns, and the last line is the command to run
   reporter.end(report);
   for (const line of buffer.text.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
   expect(buffer.text).toContain("✘ compaction-race · single · breaks a promise · not as expected · expected: holds");
-  expect(buffer.text).toContain("faults        0   struck, from 0 of 6 kinds; never: bit-rot,");
+  expect(buffer.text).toContain("faults        0   injected, from 0 of 6 kinds; never took effect: bit-rot,");
   expect(buffer.text).toContain("some runs could not be judged · 2 of 2 results failed");
   expect(buffer.text).toMatch(
     /replay:\n {2}npx faultline replay compaction-race --design single --seed 2 --build \S+\n$/,
@@ -62,7 +62,7 @@ test("a kind of fault that never struck is named, even if the expectation is met
     return buffer.text;
   };
   expect(printed(29)).not.toContain("but never tested with");
-  expect(printed(30)).toContain("    but never tested with disk-full: none of 30 planned faults struck\n");
+  expect(printed(30)).toContain("    but never tested with disk-full: none of 30 planned faults took effect\n");
 });
 
 test("a mode that keeps its promises and loses writes gets no tick, and no command to replay it", () => {
@@ -75,7 +75,7 @@ test("a mode that keeps its promises and loses writes gets no tick, and no comma
   new ListReporter(buffer).end({ ...report, suite: null });
   expect(buffer.text).toContain("✔ compaction-race · single · safe");
   expect(buffer.text).toMatch(
-    /~ compaction-race · wal-stream:async · loses writes · kept its promises, as expected\n +data +1 +loses writes, which this design allows +smallest seed 2\n/,
+    /~ compaction-race · wal-stream:async · loses writes · kept its promises, as expected\n +data +1 +loses writes, which breaks no promise +smallest seed 2\n/,
   );
   expect(buffer.text).toContain("✔: no harm in 1 run; up to 95");
   expect(buffer.text).toContain("~ the data came to harm that the design allows in 1 of 2 results\nas expected");

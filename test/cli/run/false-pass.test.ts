@@ -30,10 +30,10 @@ describe("runs that tested nothing", () => {
     const words = `${scenario(`{ plan: { faults: [{ fault: "pause", on: "leader" }] } }`)} --design ${design()}`;
     const reporters = `--reporter list --reporter github --reporter junit=${at("junit.xml")} --reporter json=${at("report.json")}`;
     const { code, out } = await answer(`run ${words} --seeds 2 --workers 1 ${reporters}`);
-    const reason = "no pause fault struck, of 2 planned: the design has no role 'leader'";
+    const reason = "no pause fault took effect, of 2 planned: there is no role 'leader'";
     expect(code).toBe(2);
     expect(out).toMatch(
-      /untested +2\n +promises +2 +judged: linearizable, values-written\n +ops +180 +succeeded, of 180/,
+      /untested +2\n +promises +2 +checked: linearizable, values-written\n +ops +180 +succeeded, of 180/,
     );
     expect(out).toMatch(new RegExp(`^::warning .*::${reason}$`, "m"));
     expect(readFileSync(at("junit.xml"), "utf8")).toMatch(
@@ -102,7 +102,7 @@ describe("a saved case", { tags: ["slow"] }, () => {
   test("whose fault cannot strike is no pass without a new search", async () => {
     const words = `run --cases ${await save(design(), `{ faults: [{ fault: "pause", on: "leader" }] }`)} --workers 1`;
     expect((await answer(`${words} --variants 0`)).code).toBe(2);
-    expect((await answer(`${words} --variants 1`)).out).toMatch(/does not fit the design.*So /s);
+    expect((await answer(`${words} --variants 1`)).out).toMatch(/no longer applies.*So /s);
   });
 });
 

@@ -103,7 +103,7 @@ describe("a run that hangs is repeated", () => {
   test("and if it hangs before its first event, drawing the plan is to blame", async () => {
     const result = await resultOf(hanging("drawing", "0"));
     expect(result?.failure?.message).toContain(
-      "endless loop while the plan is drawn or its database is prepared: no progress",
+      "endless loop while the plan is generated or its database is prepared: no progress",
     );
   });
 

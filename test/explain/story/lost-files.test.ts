@@ -61,7 +61,7 @@ test("a story names the synced file that lost its name, and says that this needs
 test("a story says that unsynced bytes are lost on ext4 too", async () => {
   const run = await firstCrash("name");
   expect(run.text).toContain("node-1: /id loses 3 of its 3 bytes");
-  expect(run.notes).toEqual([expect.stringContaining("can also have it on ext4")]);
+  expect(run.notes).toEqual([expect.stringContaining("this kind of finding on ext4 too")]);
 });
 
 test("a design or a plan can choose ext4, and the plan overrides the design", { tags: ["slow"] }, async () => {
@@ -103,7 +103,7 @@ test("a file whose name belongs to an older file again is not called gone, and n
 
 test("runs on ext4 without the finding do not clear a design, and another finding there counts", () => {
   const trial = { runs: 1, recurs: false, posixOnlyLoss: false };
-  expect(render(describeExt4(trial))).toMatch(/does not clear the design.*hunt again/);
+  expect(render(describeExt4(trial))).toMatch(/other runs may still fail.*hunt again/);
   expect(render(describeExt4({ ...trial, failsOtherwise: true }))).toContain("also fails on ext4");
 });
 

@@ -111,7 +111,7 @@ test("after a redirect, a story names the node that answered, and quotes its log
   const [, answering, asked] = /read k → nothing from (\S+) \(first sent to (\S+)\)/.exec(story);
   expect(answering).not.toBe(asked);
   expect(story.match(/logs “.*”/g)).toEqual([`logs “this is ${answering}”`]);
-  expect(story).toContain(`${answering} answered that k is nothing`);
+  expect(story).toContain(`${answering} answered that k does not exist`);
 });
 
 test.each([false, true])("a write that a fault meets is told from its start (sent again: %s)", (isResent) => {

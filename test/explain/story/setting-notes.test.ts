@@ -41,7 +41,7 @@ test("the story of a shrunk run names only the setting that the finding needs", 
   const shrunk = await shrinkWithin(plan, 2_000);
   expect(shrunk.cluster.settings).toEqual({ batch: 1 });
   expect(shrunk.cluster.engine).not.toHaveProperty("groupCommitBytes");
-  expect(await notesAbout(shrunk)).toMatch(/^Settings that matter, .*: batch = 1 \(usually 1000\)\.$/m);
+  expect(await notesAbout(shrunk)).toMatch(/^These settings matter, .*: batch = 1 \(usually 1000\)\.$/m);
   expect(await notesAbout(shrunk, "zh-CN")).toMatch(/与问题有关，因为.*batch = 1（常用值 1000）。/);
   expect(storyJson((await told(shrunk, undefined, design)).story, "en")).toMatchObject({
     settings: [{ name: "batch", value: 1, usual: 1_000, needed: true }],
@@ -53,7 +53,7 @@ test("the story of a run that was not shrunk to the end only lists what was draw
   for (const subject of [plan, await shrinkWithin(marked, 2)]) {
     const notes = await notesAbout(subject);
     expect(notes).toMatch(/may not matter: eager = true \(usually false\), batch = 1 .*engine\.groupCommitBytes = 1 /);
-    expect(notes).not.toContain("Settings that matter");
+    expect(notes).not.toContain("These settings matter");
   }
 });
 

@@ -114,7 +114,7 @@ describe("the story of a user's design", () => {
 
   test("says that it needs no fault if the same read fails without any", async () => {
     const { steps, notes } = await storyOf("elsewhere");
-    expect(notes).toEqual(["Faults struck in this run, but the same plan without them has this finding too."]);
+    expect(notes).toEqual(["Faults were injected in this run, but the same plan without them has this finding too."]);
     expect(steps.join()).not.toContain("killed");
   });
 

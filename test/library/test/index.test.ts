@@ -45,7 +45,7 @@ describe("assertHolds", () => {
       const cases = join(folder, "own");
       const message = await messageOf(assertHolds({}, { topology: forgetful, cases }));
       expect(message).toContain("but no node ever applied it");
-      expect(message).toMatch(/[~!✘] .*, which (this design promised|breaks a promise)/);
+      expect(message).toMatch(/[~!✘] .*, which breaks a promise/);
       expect(message).not.toContain("--design");
       const saved = parseCase(JSON.parse(readFileSync(join(cases, readdirSync(cases)[0]), "utf8")));
       expect(saved.plan.topology).toBe("./test/library/test/forgetful.ts");

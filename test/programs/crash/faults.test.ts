@@ -162,7 +162,7 @@ test("a workload that makes its calls only once has not been tested with faults"
     if (!written.has(text)) await ways.ignoresFailedSyncs(path, text);
     written.add(text);
   });
-  expect((await failureOf(store)).message).toMatch(/^(\d+) of \1 faults did not strike/);
+  expect((await failureOf(store)).message).toMatch(/^(\d+) of \1 faults could not be injected/);
 });
 
 describe("a library that never answers after a fault", { tags: ["slow"] }, () => {

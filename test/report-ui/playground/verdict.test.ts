@@ -37,7 +37,7 @@ test("a write that a failover loses is reported once a read has missed it", { ta
   expect((await verdictAfter("wal-stream:async", acts))?.all("h2")[0]?.text).toBe("? No client has seen any harm yet");
   const verdict = await verdictAfter("wal-stream:async", acts, 8 * SECOND);
   expect(verdict?.attributes.get("data-state")).toBe("allowed");
-  expect(verdict?.all("h2")[0]?.text).toBe("! Loses writes, which this design allows");
+  expect(verdict?.all("h2")[0]?.text).toBe("! Loses writes, which breaks no promise");
   expect(verdict?.all("a")[0]?.attributes.get("href")).toContain("finding=lost-writes");
 });
 

@@ -65,8 +65,8 @@ describe("the state of a run", () => {
     tally.add(1, "", report.data);
     tally.add(2, "", { state: "allowed", harms: [{ harm: "wrong-answers", allowed: true }] });
     expect(dataRows(tally.summary, 2, "en").map(({ text }) => text)).toEqual([
-      "wrong answers, which this design allows",
-      "wrong answers, under faults beyond this design's model",
+      "wrong answers, which breaks no promise",
+      "wrong answers, under faults outside the fault model",
     ]);
   });
 

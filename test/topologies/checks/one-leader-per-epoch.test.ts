@@ -34,7 +34,7 @@ test("the invariant is named as not tested, until a leader reports its epoch in 
   const counts = { seeds: 1, faults: [], tested };
   expect(tested.invariants).toBe(0);
   expect(listUntested(counts, "en").join()).toContain("the invariant one-leader-per-epoch (no node reported");
-  expect(testedText(counts, "en").join()).toContain("not judged: one-leader-per-epoch");
+  expect(testedText(counts, "en").join()).toContain("not checked: one-leader-per-epoch");
   const both = addTested(tested, (await runWith(leadsBriefly(1))).tested);
   expect(listUntested({ ...counts, tested: both }, "en").join()).not.toContain("invariant");
 });

@@ -31,5 +31,5 @@ test("if a server fails its trial with a drawn value, the error names that value
   const cluster = { ...plan.cluster, settings: { snapshotCount: 1 } };
   const drawn = { ...plan, cluster, drawnSettings: [{ in: "settings", names: ["snapshotCount"] } as const] };
   const { failure } = await runPlanOn(topology, drawn, { drain: new NodeDrain() });
-  expect(failure?.message).toMatch(/\(drawn settings: snapshotCount = 1\)$/);
+  expect(failure?.message).toMatch(/\(randomly chosen settings: snapshotCount = 1\)$/);
 });
