@@ -25,7 +25,6 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
   const folded = table.rows.filter(({ topology }) => isFolded(topology) && !picked.includes(topology));
   const showsAll = page.settings["modes"] === "all";
   const rows = table.rows.filter((row) => showsAll || !folded.includes(row));
-  const numbers = folded.map(({ number }) => number).join(page.say("list-comma"));
   return (
     <article class="comparison first-screen">
       <h1>{headline ?? page.say("pick-title")}</h1>
@@ -37,7 +36,7 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
         </p>
       ))}
       {headline === undefined && <Picks picks={picks} report={report} />}
-      <HazardTable table={{ ...table, rows }} picked={picked} />
+      <HazardTable table={{ ...table, rows }} picked={picked} showsAddresses={showsAll} />
       <p class="hazards-more screen-only">
         <button
           type="button"
@@ -45,7 +44,7 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
           aria-expanded={showsAll}
           onClick={() => page.set({ modes: showsAll ? undefined : "all" })}
         >
-          {page.say(showsAll ? "overview-hide-rows" : "overview-show-rows", { numbers })}
+          {page.say(showsAll ? "overview-hide-rows" : "overview-show-rows")}
         </button>
         {report !== undefined && <a href="#verdicts">{page.say("overview-runs")}</a>}
       </p>

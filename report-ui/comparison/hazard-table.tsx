@@ -33,15 +33,25 @@ import "./hazard-table.css";
 /** The lengths of the shortest and the longest bar of a column, in percent. */
 const BAR_LENGTHS = [4, 100];
 
+interface Props {
+  readonly table: Table;
+  readonly picked: readonly string[];
+  /**
+   * Whether rows have their numbers, and columns their letters. The rows are grouped by design, so their numbers are out
+   * of order. The tooltip of a cell always has its address.
+   */
+  readonly showsAddresses: boolean;
+}
+
 /** Shows what happened to the data of each design under each hazard, and its main figures. */
-export function HazardTable({ table, picked }: { readonly table: Table; readonly picked: readonly string[] }) {
+export function HazardTable({ table, picked, showsAddresses }: Props) {
   const page = usePage();
   const language = page.language.value;
   const ownFirst = [...table.rows].sort((one, other) => Number(other.group === "own") - Number(one.group === "own"));
   const columns = HAZARD_FIGURES.map((id) => ({ id, lengthOf: scaleOfBars(table.rows, id) }));
   return (
     <table class="hazards" style={{ "--hazards": table.hazards.length }} aria-label={page.say("data-title")}>
-      <TableHead table={table} />
+      <TableHead table={table} showsLetters={showsAddresses} />
       {groups(ownFirst, (row) => rowLabel(row.topology, language).name).map(([name, rows]) => (
         <tbody key={name}>
           {rows.map((row, place) => (
@@ -51,7 +61,7 @@ export function HazardTable({ table, picked }: { readonly table: Table; readonly
                   {name} <small>{remarkOn(`overview-plan-${row.family}`, page)}</small>
                 </th>
               )}
-              <RowHead row={row} isPicked={picked.includes(row.topology)} />
+              <RowHead row={row} isPicked={picked.includes(row.topology)} showsNumber={showsAddresses} />
               {row.cells.map((cell) => (
                 <Cell key={cell.hazard} row={row} cell={cell} />
               ))}
@@ -70,7 +80,7 @@ export function HazardTable({ table, picked }: { readonly table: Table; readonly
   );
 }
 
-function TableHead({ table }: { readonly table: Table }) {
+function TableHead({ table, showsLetters }: { readonly table: Table; readonly showsLetters: boolean }) {
   const page = usePage();
   const language = page.language.value;
   return (
@@ -89,7 +99,7 @@ function TableHead({ table }: { readonly table: Table }) {
       <tr>
         {table.hazards.map(({ id }, column) => (
           <th key={id} scope="col" title={hazardSummary(id, language)}>
-            <span class="hazards-address">{columnLetter(column)}</span> {hazardName(id, language)}
+            {showsLetters && <span class="hazards-address">{columnLetter(column)}</span>} {hazardName(id, language)}
             <small>{page.say(`hazard-brief-${id}`)}</small>
           </th>
         ))}
@@ -131,7 +141,15 @@ function remarkOn(id: string, page: Page): string | undefined {
 }
 
 /** Names a row, and the promises that it broke, which its cells do not show. */
-function RowHead({ row, isPicked }: { readonly row: HazardRow; readonly isPicked: boolean }) {
+function RowHead({
+  row,
+  isPicked,
+  showsNumber,
+}: {
+  readonly row: HazardRow;
+  readonly isPicked: boolean;
+  readonly showsNumber: boolean;
+}) {
   const page = usePage();
   const language = page.language.value;
   const { number, topology, elsewhere } = row;
@@ -139,7 +157,7 @@ function RowHead({ row, isPicked }: { readonly row: HazardRow; readonly isPicked
   const tag = remarkOn(`overview-tag-${topology}`, page);
   return (
     <th scope="row" title={summary && topologySummary(topology, summary, language)}>
-      <span class="hazards-address">{number}</span> {rowLabel(topology, language).mode}{" "}
+      {showsNumber && <span class="hazards-address">{number}</span>} {rowLabel(topology, language).mode}{" "}
       {tag !== undefined && <span class="hazards-tag">{tag}</span>}{" "}
       {isPicked && <span class="hazards-pick">{page.say("overview-pick")}</span>}
       <small class="bad">{brokenText(row, language)}</small>

@@ -1,5 +1,5 @@
 import { effortStepOf } from "../../evaluation/choice/guarantees.ts";
-import { pickText, type ConditionalPick } from "../../report/choice/picks.ts";
+import { findDefaultPick, pickText, type ConditionalPick } from "../../report/choice/picks.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { BrokenWarning } from "../decision/broken-warning.tsx";
 import { settingsOf } from "../decision/question.ts";
@@ -17,12 +17,13 @@ export function Picks({
   readonly picks: readonly ConditionalPick[];
   readonly report: SuiteReport | undefined;
 }) {
+  const defaultPick = findDefaultPick(picks, report);
   return (
     <>
       <ul class="picks">
         {picks.map((pick) => (
           <li key={pick.id}>
-            <PickCard pick={pick} />
+            <PickCard pick={pick} isDefault={pick === defaultPick} />
           </li>
         ))}
       </ul>
@@ -34,9 +35,12 @@ export function Picks({
 }
 
 /** Leads to the needs for which the design is chosen. */
-function PickCard({ pick }: { readonly pick: ConditionalPick }) {
+function PickCard({ pick, isDefault }: { readonly pick: ConditionalPick; readonly isDefault: boolean }) {
   const page = usePage();
-  const { condition, design, mode, machines, loss, outage, capacity } = pickText(pick, page.language.value);
+  const { condition, design, mode, machines, loss, measuredLoss, outage, replicaOutage, throughputRatio } = pickText(
+    pick,
+    page.language.value,
+  );
   const { topology } = pick.chosen;
   const { system } = pick.measurements;
   const step = effortStepOf(topology, system);
@@ -44,12 +48,26 @@ function PickCard({ pick }: { readonly pick: ConditionalPick }) {
   const isModeFirst = step === "single" && mode !== undefined;
   const detail = isModeFirst ? design : mode;
   return (
-    <a class="pick" href={formatRoute({ at: "needs", settings: settingsOf(pick) })} data-picked={topology.id}>
+    <a
+      class="pick"
+      href={formatRoute({ at: "needs", settings: settingsOf(pick) })}
+      data-picked={topology.id}
+      data-default={isDefault}
+    >
       <p class="pick-condition">{condition}</p>
+      {isDefault && <p class="pick-default">{capitalise(page.say("pick-default"))}</p>}
       <h2>{capitalise(isModeFirst ? mode : design)}</h2>
       <p>{capitalise(detail === undefined ? machines : `${detail} · ${machines}`)}</p>
-      <p class="pick-gain">{capacity ?? capitalise(`${loss} · ${outage}`)}</p>
+      {throughputRatio === undefined ? (
+        <p class="pick-gain">
+          {capitalise(loss)} {measuredLoss !== undefined && <span class="pick-measured">{measuredLoss}</span>} ·{" "}
+          {outage}
+        </p>
+      ) : (
+        <p class="pick-gain">{page.say("pick-throughput", { ratio: throughputRatio })}</p>
+      )}
       <p class="pick-price">{page.say(`overview-price-${step}`)}</p>
+      {replicaOutage !== undefined && <p class="pick-price">{capitalise(replicaOutage)}</p>}
       <ClusterDrawing topology={topology} system={system} />
     </a>
   );

@@ -6,7 +6,8 @@
 import { chooseDesign, type Choice } from "../../evaluation/choice/choose.ts";
 import { judgementOf, type Candidate } from "../../evaluation/choice/judge-needs.ts";
 import { KnownFigures } from "../../evaluation/choice/known-figures.ts";
-import { lossBoundOf, machinesOf } from "../../evaluation/deployment.ts";
+import { lossBoundOf, machinesOf, replicasOf } from "../../evaluation/deployment.ts";
+import { rtoOf } from "../../evaluation/figures/definitions.ts";
 import { figureOf } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { SHIPPED } from "../../evaluation/saved/shipped.ts";
@@ -17,6 +18,7 @@ import { designName, modeName } from "../../messages/design-names.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
 import type { Topology } from "../../topologies/topology.ts";
+import type { SuiteReport } from "../suite-report.ts";
 
 type PickNeeds = Pick<System["needs"], "lostTime" | "writesBackWithin" | "minutesAYear">;
 
@@ -41,6 +43,9 @@ const CONDITIONS: readonly Condition[] = [
   { id: "scale", system: "twelve-machines", needs: BY_ITSELF },
 ];
 
+/** The design with which the throughput of a sharded cluster is compared. */
+const ONE_GROUP = "raft:read-index";
+
 export interface ConditionalPick extends Condition {
   /** Their system has the needs of the condition. */
   readonly measurements: Measurements;
@@ -63,6 +68,23 @@ export function conditionalPicks(usual: Measurements, designs: readonly Topology
   );
 }
 
+/**
+ * Returns the pick for a reader who is unsure: the one for the default needs. Returns undefined if there is no such
+ * pick, or if its design broke a promise in the report.
+ */
+export function findDefaultPick(
+  picks: readonly ConditionalPick[],
+  report: SuiteReport | undefined,
+): ConditionalPick | undefined {
+  return picks.find((pick) => pick.id === "automatic" && !isRefuted(pick, report));
+}
+
+/** Whether the design of a pick broke a promise in a report. */
+export function isRefuted({ chosen }: ConditionalPick, report: SuiteReport | undefined): boolean {
+  const entries = report?.entries ?? [];
+  return entries.some(({ topology, counts }) => topology === chosen.topology.id && counts.verdicts.violated > 0);
+}
+
 export function withNeeds(measurements: Measurements, needs: Partial<System["needs"]>): Measurements {
   const { system } = measurements;
   return { ...measurements, system: { ...system, needs: { ...system.needs, ...needs } } };
@@ -76,11 +98,16 @@ export interface PickText {
   /** Undefined if the design has no named mode. */
   readonly mode: string | undefined;
   readonly machines: string;
+  /** What the design promises. */
   readonly loss: string;
+  /** The largest loss of the runs, which may be less than the promise allows. Undefined if they lost nothing. */
+  readonly measuredLoss: string | undefined;
   /** The outage after the primary's machine is lost, as in the table of hazards. */
   readonly outage: string;
-  /** The throughput, beside that on fewer machines. Only the pick "scale" has it. */
-  readonly capacity: string | undefined;
+  /** Undefined unless the loss of a replica also stops the writes until a person acts or the replica is repaired. */
+  readonly replicaOutage: string | undefined;
+  /** The throughput as a multiple of that of one Raft group, such as "7.3". Only the pick "scale" has it. */
+  readonly throughputRatio: string | undefined;
 }
 
 export function pickText(pick: ConditionalPick, language: Language): PickText {
@@ -93,8 +120,10 @@ export function pickText(pick: ConditionalPick, language: Language): PickText {
     mode: modeName(topology.id, language),
     machines: say(language, count === 1 ? "pick-one-machine" : "pick-machines", { count }),
     loss: lossText(chosen, language),
-    outage: outageText(chosen, measurements, language),
-    capacity: id === "scale" ? capacityText(pick, language) : undefined,
+    measuredLoss: measuredLossText(pick, language),
+    outage: crashOutageText(pick, language),
+    replicaOutage: replicaOutageText(pick, language),
+    throughputRatio: id === "scale" ? throughputRatioText(pick) : undefined,
   };
 }
 
@@ -109,20 +138,38 @@ export function lossText(candidate: Candidate, language: Language): string {
   return say(language, mayBeDelayed ? "pick-bounded-loss-unless-delayed" : "pick-bounded-loss", { time });
 }
 
-export function outageText({ topology }: Candidate, measurements: Measurements, language: Language): string {
-  const outage = figureOf("writes-back", topology, measurements);
-  const time = outage === undefined ? say(language, "measured-untested") : roundValue(outage.value, "ns", language);
-  return say(language, "pick-outage", { time });
+export function outageText(candidate: Candidate, measurements: Measurements, language: Language): string {
+  return say(language, "pick-outage", { time: outageTime(candidate, measurements, language) });
 }
 
-/** Adds the throughput on as few machines as the table of hazards has, whose figure would otherwise contradict it. */
-function capacityText({ chosen: { topology }, measurements }: ConditionalPick, language: Language): string {
-  const small = SHIPPED["three-zones"];
-  const rateOn = (measured: Measurements): string =>
-    roundValue(figureOf("highest-rate", topology, measured)?.value ?? 0, "per-second");
-  return say(language, "pick-capacity", {
-    rate: rateOn(measurements),
-    smallRate: rateOn(small),
-    count: machinesOf(topology, small.system),
-  });
+/** Names the failure, because the answer for the same needs gives the outage after the slowest kind of failure. */
+function crashOutageText({ chosen, measurements }: ConditionalPick, language: Language): string {
+  return say(language, "pick-outage-after-crash", { time: outageTime(chosen, measurements, language) });
+}
+
+function outageTime({ topology }: Candidate, measurements: Measurements, language: Language): string {
+  const outage = figureOf("writes-back", topology, measurements);
+  return outage === undefined ? say(language, "measured-untested") : roundValue(outage.value, "ns", language);
+}
+
+function measuredLossText({ chosen }: ConditionalPick, language: Language): string | undefined {
+  const figure = judgementOf(chosen, "lost")?.figure;
+  if (figure?.unit !== "ns" || figure.value === 0) return undefined;
+  return say(language, "pick-measured-loss", { time: roundValue(figure.value, "ns", language) });
+}
+
+function replicaOutageText(
+  { chosen: { topology }, measurements }: ConditionalPick,
+  language: Language,
+): string | undefined {
+  // An outage rests on an assumed time only if the runs had to wait for a person or for a repair.
+  if (figureOf(rtoOf("replica"), topology, measurements)?.assumes === undefined) return undefined;
+  return say(language, replicasOf(topology, measurements.system) === 1 ? "pick-needs-standby" : "pick-needs-replica");
+}
+
+/** Gives a ratio, because both rates depend on the same assumed costs, and real costs may be several times higher. */
+function throughputRatioText({ chosen, choice }: ConditionalPick): string | undefined {
+  const group = [...choice.fitting, ...choice.others].find(({ topology }) => topology.id === ONE_GROUP);
+  const [own, other] = [chosen, group].map((each) => each && judgementOf(each, "rate")?.figure.value);
+  return own === undefined || other === undefined ? undefined : (own / other).toFixed(1);
 }

@@ -23,11 +23,16 @@ export interface DocumentAnswer {
 /** The mode that the document advises to build first. */
 const FIRST_STEP = "wal-stream:async";
 
-export function documentAnswers(measurements: Measurements, language: Language): DocumentAnswer[] {
+/** @param options with `followsPicks`, the answers refer to the picks above them instead of repeating them */
+export function documentAnswers(
+  measurements: Measurements,
+  language: Language,
+  { followsPicks = false } = {},
+): DocumentAnswer[] {
   const picks = conditionalPicks(measurements);
   const [manual, automatic] = (["manual", "automatic"] as const).map((id) => picks.find((pick) => pick.id === id));
   const answers = [
-    ["first-step", firstStepText(manual, automatic, language)],
+    ["first-step", firstStepText(manual, automatic, followsPicks, language)],
     ["shared-storage", sharedStorageText(automatic, language)],
   ] as const;
   return answers.map(([id, sentences]) => ({
@@ -40,6 +45,7 @@ export function documentAnswers(measurements: Measurements, language: Language):
 function firstStepText(
   manual: ConditionalPick | undefined,
   automatic: ConditionalPick | undefined,
+  followsPicks: boolean,
   language: Language,
 ): string[] {
   const [first, second] = [manual, automatic].flatMap((pick) => pick ?? []);
@@ -50,7 +56,8 @@ function firstStepText(
     second === undefined
       ? say(language, "headline-plain", { design: nameOf(first) })
       : say(language, "answer-either", { manual: nameOf(first), automatic: nameOf(second) });
-  return advised?.guarantees.durability === "loses-tail" ? [choice, say(language, "answer-loses-tail")] : [choice];
+  const warnings = advised?.guarantees.durability === "loses-tail" ? [say(language, "answer-loses-tail")] : [];
+  return [followsPicks ? say(language, "answer-see-picks") : choice, ...warnings];
 }
 
 /** Chooses among the designs on shared storage, with the needs of an automatic failover but with slower writes. */

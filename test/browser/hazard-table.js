@@ -53,9 +53,13 @@ export async function readHazardTable({ check, checkAccess, open, address }) {
 
   const rows = page.locator(".hazards tbody tr");
   const shown = await rows.count();
+  check("one card is marked as the default", await page.locator(".pick-default").isVisible());
+  check("the main rows have no numbers", (await page.locator(".hazards-address").count()) === 0);
   await page.locator(".hazards-more button").press("Enter");
   await page.waitForSelector('.hazards-more [aria-expanded="true"]:focus');
   check("the keyboard unfolds the other rows", (await rows.count()) > shown, shown);
+  const numbers = await page.locator(".hazards tbody .hazards-address").count();
+  check("every row then has its number", numbers === (await rows.count()), numbers);
 
   const cells = await page.locator("td > .hazard-cell").evaluateAll((all) =>
     all.map((cell) => ({

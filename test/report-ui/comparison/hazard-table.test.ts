@@ -15,7 +15,7 @@ import { draw, type Drawn } from "../support/drawn.ts";
 
 const measurements = SHIPPED["one-rack"];
 const tableOf = (report?: SuiteReport): Drawn =>
-  draw(h(HazardTable, { table: buildHazardTable(report, measurements), picked: [] }));
+  draw(h(HazardTable, { table: buildHazardTable(report, measurements), picked: [], showsAddresses: false }));
 const firstScreen = (report?: SuiteReport, hash = "", language: Language = "en"): Drawn =>
   draw(h(ComparisonScreen, { report }), hash, language);
 const rowOf = (part: Drawn, topology: string): Drawn | undefined =>
@@ -70,11 +70,12 @@ const screenAfter = (
     ),
   );
 
-test("every row has its number, and the button names those that are folded away", { tags: ["slow"] }, () => {
+test("rows have numbers only if all are shown, and a cell always tells its address", { tags: ["slow"] }, () => {
   const all = buildHazardTable(undefined, measurements).rows.map(({ number }) => number);
   const screen = firstScreen();
-  const folded = all.filter((number) => !numbersIn(screen).includes(number));
-  expect(screen.all("button")[0]?.text).toBe(`Show rows ${folded.join(", ")}`);
+  expect(screen.all(".hazards-address")).toEqual([]);
+  expect(cellsOf(rowOf(screen, "wal-stream:async"))[3]?.attributes.get("title")).toMatch(/^D4: /);
+  expect(screen.all("button")[0]?.text).toBe("Show all rows, numbered");
   expect(parseRoute("#comparison?modes=all").at).toBe("comparison");
   expect(numbersIn(firstScreen(undefined, "#comparison?modes=all")).sort((a, b) => a - b)).toEqual(all);
 });
@@ -91,6 +92,31 @@ test("each pick marks its row, and leads to needs for which it is chosen", { tag
     expect(needs.all(".candidate")[0]?.attributes.get("data-topology")).toBe(design);
     expect(needs.all("h2")[0]?.text).toMatch(/^Choose /);
   }
+});
+
+test("one card is the default, unless its design broke a promise in the report", { tags: ["slow"] }, () => {
+  const defaultsIn = (report?: SuiteReport) =>
+    firstScreen(report)
+      .all(".pick")
+      .filter((card) => card.all(".pick-default").length > 0)
+      .map(({ attributes }) => attributes.get("data-picked"));
+  expect(defaultsIn()).toEqual(["raft:read-index"]);
+  const broken = [{ ...single, topology: "raft:read-index" }, [violating(7, { kind: "lost-write" })]] as const;
+  expect(defaultsIn(reportOf([broken]))).toEqual([]);
+});
+
+test("each figure of a card is also in its row or behind its link", { tags: ["slow"] }, () => {
+  const screen = firstScreen();
+  const found = screen.all(".pick").flatMap((card) => {
+    const row = rowOf(screen, card.attributes.get("data-picked") ?? "");
+    const linked = draw(h(NeedsScreen, { report: undefined }), card.attributes.get("href")).all(".candidate")[0];
+    const [, outage] = /back (.+?) after a crash/.exec(card.text) ?? [];
+    const [, loss] = /measured: (.+?)\)/.exec(card.text) ?? [];
+    const inRow = row?.all(".hazards-figure")[0]?.all("a")[0]?.childNodes[0]?.text;
+    return [...(outage ? [[outage, inRow]] : []), ...(loss ? [[`✔ ${loss}`, linked?.all("td")[0]?.text]] : [])];
+  });
+  expect(found).toHaveLength(4);
+  expect(found.map(([onCard]) => onCard)).toEqual(found.map(([, elsewhere]) => elsewhere));
 });
 
 test("the first screen warns of a pick that broke a promise in the report", { tags: ["slow"] }, () => {

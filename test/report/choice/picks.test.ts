@@ -2,8 +2,11 @@ import { expect, test } from "vitest";
 import { chooseDesign } from "../../../evaluation/choice/choose.ts";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { MAIN_DESIGNS } from "../../../evaluation/standard-systems.ts";
+import { DEFAULT_SYSTEM } from "../../../evaluation/system.ts";
+import { SECOND } from "../../../host/time.ts";
 import { languages } from "../../../messages/render.ts";
-import { conditionalPicks, lossText, pickText } from "../../../report/choice/picks.ts";
+import { growthLines, growthTitle } from "../../../report/charts/growth.ts";
+import { conditionalPicks, findDefaultPick, lossText, pickText } from "../../../report/choice/picks.ts";
 import { documentAnswers } from "../../../report/document/answers.ts";
 import { measured, named } from "../../evaluation/support/measured.ts";
 
@@ -34,6 +37,26 @@ test("a pick says that no write is lost only if the runs confirm it", () => {
 
 test("the backup's pick says that its loss is bounded only while it can upload", () => {
   expect(pickText(picks[0], "en").loss).toBe("loses up to 3 s while uploads work");
+});
+
+test("a pick says that losing the standby stops writes only if its runs had to wait for a person", () => {
+  expect(picks.map((pick) => pickText(pick, "en").replicaOutage)).toEqual([
+    undefined,
+    "losing the standby stops writes too",
+    undefined,
+    undefined,
+  ]);
+  const measurements = measured({ "wal-stream:standby": { replica: { down: SECOND, person: 0, assumed: 0 } } });
+  expect(pickText({ ...picks[1], measurements }, "en").replicaOutage).toBeUndefined();
+});
+
+test("the sharded pick gives the same ratio to one Raft group as the chart", () => {
+  const title = growthTitle(growthLines(SHIPPED["three-zones"]), "en");
+  expect(title).toContain(` ${pickText(picks[3], "en").throughputRatio}× `);
+});
+
+test("the default pick is the choice for the default needs", () => {
+  expect(findDefaultPick(picks, undefined)?.measurements.system.needs).toEqual(DEFAULT_SYSTEM.needs);
 });
 
 test.each(languages)("picks and answers have all their figures in %s", (language) => {
