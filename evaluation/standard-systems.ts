@@ -44,6 +44,7 @@ export const STANDARD_SYSTEMS = {
   "two-sites": inZones(1_200 * MICROSECOND, 500 * MILLISECOND, 2),
   // No design without shards carries this load.
   "twelve-machines": inZones(1_200 * MICROSECOND, 10 * MILLISECOND, 12, 120_000),
+  "one-machine": { ...DEFAULT_SYSTEM, machines: { ...DEFAULT_SYSTEM.machines, count: 1, copies: 1, shards: 1 } },
 } as const satisfies Readonly<Record<string, System>>;
 
 export type StandardSystem = keyof typeof STANDARD_SYSTEMS;

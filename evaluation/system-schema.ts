@@ -15,6 +15,7 @@ const { load, objectStore, prices, repair, replication } = DEFAULT_SYSTEM;
  * Optional fields are missing in measurements of versions 1 and 2. Their defaults describe how those were made: for
  * example, each design had its own timeout, and in version 1 all machines held a copy, and some failures never struck.
  * Version 3 gained the fields of the object store later, and no built-in design of earlier files used one.
+ * It also gained `needs.failures` later.
  */
 const stored = v.strictObject({
   machines: v.pipe(
@@ -60,6 +61,7 @@ const stored = v.strictObject({
     lost: amount,
     lostTime: v.optional(natural, 0),
     writesBackWithin: natural,
+    failures: v.optional(positive, 1),
     minutesAYear: amount,
     budget: v.optional(amount, 0),
   }),

@@ -96,6 +96,8 @@ export interface System {
     readonly lostTime: Duration;
     /** The RTO. */
     readonly writesBackWithin: Duration;
+    /** How many machines may fail at the same time, with their disks. The RPO and the RTO must hold then too. */
+    readonly failures: number;
     /** Minutes in a year in which writes may not work. */
     readonly minutesAYear: number;
     /** The cost of a month; 0 for no limit. */
@@ -213,6 +215,7 @@ export const DEFAULT_SYSTEM: System = {
     lost: 0,
     lostTime: 0,
     writesBackWithin: MINUTE,
+    failures: 1,
     minutesAYear: 53,
     budget: 0,
   },

@@ -2,6 +2,7 @@
 
 import type { Topology } from "../topologies/topology.ts";
 import type { Variation } from "./costs.ts";
+import { needsMoreMachines } from "./deployment.ts";
 import { EXPERIMENT_IDS, EXPERIMENTS, SPEED_EXPERIMENTS, type ExperimentId } from "./experiments.ts";
 import { DEFINITIONS, type Definition } from "./figures/definitions.ts";
 import { figureOf, MIN_SEEDS } from "./figures/figures.ts";
@@ -23,6 +24,7 @@ export function seedCountOf({ experiment, variation }: Series, topology: Topolog
  * affect.
  */
 export function seriesOf(topology: Topology, system: System, variations: readonly Variation[] = []): Series[] {
+  if (needsMoreMachines(topology, system)) return [];
   const design = topology.id;
   return EXPERIMENT_IDS.filter((id) => EXPERIMENTS[id].appliesTo(topology, system)).flatMap((experiment) => [
     { design, experiment },

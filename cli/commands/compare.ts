@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { BOUNDS, SINGLE_VARIATIONS, type Variation } from "../../evaluation/costs.ts";
+import { needsMoreMachines } from "../../evaluation/deployment.ts";
 import { EXPERIMENT_IDS, SPEED_EXPERIMENTS, type ExperimentId } from "../../evaluation/experiments.ts";
 import { designsIn, keepExhausted, withOnlyOwn, type Measurements } from "../../evaluation/saved/measurements.ts";
 import { withShipped } from "../../evaluation/saved/shipped.ts";
@@ -135,7 +136,7 @@ export const compare = defineCommand({
     };
     const variations = vary === undefined ? [] : oneOf("variation", vary, VARIATIONS);
     const experiments = only?.split(",").map((name) => oneOf("experiment", name, EXPERIMENT_NAMES)) ?? EXPERIMENT_IDS;
-    const { taken = [] } = file ?? {};
+    const taken = [...(file?.taken ?? []), ...(measure === true ? [] : (file?.ownNeeds ?? []))];
     const notes = values.json === true ? err : out;
     if (taken.length > 0) notes.write(`${taken.map((line) => wordsOf(line, out.language)).join("\n")}\n\n`);
     const size = long === true ? "full" : "quick";
@@ -169,6 +170,11 @@ async function measureAll(path: string, request: MeasureRequest, context: Comman
   const { err, interrupted } = context;
   const saved = findMeasurements(path);
   const system = request.system ?? (saved === undefined || saved.size === "burst" ? DEFAULT_SYSTEM : saved.system);
+  const tooLarge = request.designs.filter((topology) => needsMoreMachines(topology, system)).map(({ id }) => id);
+  // Leave the saved measurements in their place if nothing could replace them.
+  if (tooLarge.length === request.designs.length)
+    throw new UsageError(text("error-too-large", { designs: err.list(tooLarge) }));
+  if (tooLarge.length > 0) printWrapped(err, err.say("choice-too-large", { designs: err.list(tooLarge) }));
   const only = request.designs
     .flatMap((topology) => seriesOf(topology, system, request.variations))
     .filter(({ experiment }) => request.experiments.includes(experiment));

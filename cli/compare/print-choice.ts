@@ -4,6 +4,7 @@ import { untestedRemedies, type Remedy } from "../../evaluation/choice/remedies.
 import { namesWithin, valueOfField, valueText, type Field } from "../../evaluation/choice/system-fields.ts";
 import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { latencyPriceText } from "../../report/choice/latency-price.ts";
 import { factsOf, flawText, reasonText } from "../../report/choice/reason.ts";
 import {
   caveatsOf,
@@ -67,6 +68,10 @@ export function printChoice(out: Terminal, answer: Answer): void {
     out.write("\n");
     printItem(out, "", out.say("choice-unmeasured", { designs: out.list(choice.unmeasured.map(({ id }) => id)) }));
   }
+  if (choice.tooLarge.length > 0) {
+    out.write("\n");
+    printItem(out, "", out.say("choice-too-large", { designs: out.list(choice.tooLarge.map(({ id }) => id)) }));
+  }
   if (designs.length > 0) printConfidence(out, answer);
   printDefaults(out, answer);
   if (designs.length > 0) out.write(`\n${out.say("choice-figures")} ${out.cyan(answer.figures)}\n`);
@@ -81,6 +86,7 @@ function printHeadline(out: Terminal, choice: Choice, partial: boolean, remedies
   const sentences = [
     partial && choice.fitting.length > 0 ? out.say("choice-so-far", { headline }) : headline,
     ...warningsOf(choice, out.language),
+    latencyPriceText(choice, out.language),
     ...alternativeTexts(choice, out.language),
     nextStepText(choice, out.language),
     ...remedies.map((remedy) => remedyText(remedy, out.language)),

@@ -1,7 +1,9 @@
 import { existsSync } from "node:fs";
 import JSON5 from "json5";
 import { readSystem, type ReadSystem } from "../../evaluation/choice/read-system.ts";
+import { differingNeeds, valueOfField, valueText } from "../../evaluation/choice/system-fields.ts";
 import { isStandardSystem, STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
+import { DEFAULT_SYSTEM } from "../../evaluation/system.ts";
 import { systemTemplate } from "../../report/choice/system-template.ts";
 import { didYouMean } from "../../terminal/arguments.ts";
 import { writeOutput } from "../../files/output-file.ts";
@@ -15,14 +17,30 @@ const HINT = text("system-file-template");
 /** The maximum number of mistakes to list. A file with more is probably not a system file. */
 const MAX_MISTAKES = 50;
 
+interface SystemFile extends ReadSystem {
+  /** Lines that show which numbers came from other files. */
+  readonly taken: readonly Sentence[];
+  /** Lines that name the needs in which a standard system differs from the defaults. */
+  readonly ownNeeds?: readonly Sentence[];
+}
+
 /**
  * Reads an architect's system file, or takes the standard system of that name.
  *
  * @throws UsageError that lists everything that is wrong with it
  */
-export function readSystemFile(path: string): ReadSystem & { readonly taken: readonly Sentence[] } {
+export function readSystemFile(path: string): SystemFile {
   if (isStandardSystem(path) && !existsSync(path)) {
-    return { system: STANDARD_SYSTEMS[path], defaults: [], mistakes: [], taken: [] };
+    const system = STANDARD_SYSTEMS[path];
+    const ownNeeds = differingNeeds(system, DEFAULT_SYSTEM).map((field) =>
+      text("system-own-need", {
+        system: path,
+        place: field.path,
+        value: valueText(field, valueOfField(system, field)),
+        usual: valueText(field, valueOfField(DEFAULT_SYSTEM, field)),
+      }),
+    );
+    return { system, defaults: [], mistakes: [], taken: [], ownNeeds };
   }
   const { content, problems, taken } = withSources(path, parse(path, readTextFile("system", path, HINT)));
   const read = readSystem(content);

@@ -2,6 +2,7 @@ import { MINUTE, SECOND, type Duration } from "../../host/time.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { frequencyOf, isSurvivable, lossBoundOf, replicasOf } from "../deployment.ts";
 import type { ExperimentId } from "../experiments.ts";
+import { costDependsOnLoad } from "../figures/cost.ts";
 import { rtoOf, testedFailures, unverifiedFailures, type FigureId } from "../figures/definitions.ts";
 import type { Figure } from "../figures/figures.ts";
 import { robustnessOf, type Robustness } from "../figures/robustness.ts";
@@ -22,12 +23,16 @@ import {
   type ReadPromise,
 } from "./guarantees.ts";
 import type { KnownFigures } from "./known-figures.ts";
+import { isHeavier, isSameLoad, throughputFactors, type Load } from "./load-ratios.ts";
+import { harmOfFailures, type Harm } from "./several-failures.ts";
+import { fieldAt } from "./system-fields.ts";
 
 /** The needs of a system: first the guarantees, then the limits. `rate` is that of its load. */
 export const NEEDS = [
   "lost",
   "consistency",
   "writesBackWithin",
+  "failures",
   "rate",
   "minutesAYear",
   "writeP99",
@@ -63,7 +68,7 @@ interface Judged {
 
 /** How a figure of a design compares with its limit. */
 export interface LimitJudgement extends Judged {
-  readonly need: Exclude<Need, "consistency">;
+  readonly need: Exclude<Need, "consistency" | "failures">;
   readonly figure: Figure;
   readonly limit: number;
   /** For downtime: the minutes a year that are due to `failure`. */
@@ -86,6 +91,11 @@ export interface LimitJudgement extends Judged {
   readonly mayKeepSome?: true;
   /** Undefined for a loss, which promises decide, and for a limit that the user did not state. */
   readonly robustness?: Robustness;
+  /**
+   * Set if the figure was not measured with the system's load. It is then the value at the measured load, a value that
+   * was calculated from it, or a bound.
+   */
+  readonly estimated?: "other-load" | "scaled" | "at-least" | "at-most";
 }
 
 /** How the promises of a design compare with the consistency that is needed. */
@@ -95,7 +105,14 @@ export interface PromiseJudgement extends Judged {
   readonly promised: ReadPromise;
 }
 
-export type NeedJudgement = LimitJudgement | PromiseJudgement;
+/** What several failures at the same time do to a design. Only a system that asks for more than one has it. */
+export interface FailuresJudgement extends Judged {
+  readonly need: "failures";
+  readonly wanted: number;
+  readonly harm: Harm | undefined;
+}
+
+export type NeedJudgement = LimitJudgement | PromiseJudgement | FailuresJudgement;
 
 /** A design with everything that a choice depends on. */
 export interface Candidate {
@@ -108,6 +125,8 @@ export interface Candidate {
   readonly cost: Figure;
   /** Stated limits of latency that no run has tested, because the load has too few such operations for a percentile. */
   readonly untested: readonly Need[];
+  /** The load of the design's runs, if that is not the system's load. */
+  readonly measuredLoad?: Load;
 }
 
 type Route = Pick<Candidate, "readsFrom" | "judgements" | "untested">;
@@ -135,6 +154,7 @@ export class NeedsJudge {
   private readonly known: KnownFigures;
   private readonly unstated: readonly Need[];
   private readonly failures: readonly FailureKind[];
+  private readonly measuredLoad: Load;
 
   /** @param unstated the needs that the user left to their defaults */
   constructor(topology: Topology, measurements: Measurements, known: KnownFigures, unstated: readonly Need[]) {
@@ -143,19 +163,20 @@ export class NeedsJudge {
     this.measurements = measurements;
     this.known = known;
     this.failures = testedFailures(topology, measurements);
+    this.measuredLoad = measurements.measuredLoads?.get(topology.id) ?? measurements.system.load;
   }
 
   /** Returns undefined unless every figure that a need depends on has been measured. */
   candidate(): Candidate | undefined {
-    const { topology, failures, unstated } = this;
-    const { needs } = this.measurements.system;
+    const { topology, failures, unstated, measuredLoad } = this;
+    const { needs, load } = this.measurements.system;
     const [cost, primary] = [this.figure("monthly-cost"), this.route("primary")];
     const ofFailures = this.judgeFailures();
     if (cost === undefined || primary === undefined || ofFailures === undefined) return undefined;
-    const budget = needs.budget === 0 ? [] : [this.estimate("budget", cost, needs.budget)];
+    const budget = needs.budget === 0 ? [] : [this.judgeCost(cost)];
     const completed = (route: Route): Route => ({
       ...route,
-      judgements: [...ofFailures, ...route.judgements, ...budget]
+      judgements: [...ofFailures, ...this.judgeSeveralFailures(), ...route.judgements, ...budget]
         .map((each): NeedJudgement =>
           each.is === "missed" && unstated.includes(each.need) ? { ...each, is: "waived" } : each,
         )
@@ -182,6 +203,7 @@ export class NeedsJudge {
       topology,
       guarantees: { ...guarantees, assumesClocks },
       cost,
+      ...(isSameLoad(load, measuredLoad) ? {} : { measuredLoad }),
     };
   }
 
@@ -199,20 +221,16 @@ export class NeedsJudge {
     if (readsFrom === "replica" && (replicas < 2 || !this.areReplicasRecent())) return undefined;
     // If a replica is lost, the others must answer its reads too.
     const spare = readsFrom === "replica" ? replicas / (replicas - 1) : 1;
-    const carried = this.estimate("rate", rate, HEADROOM * spare * load.rate);
-    // A throughput below the average load always counts as missed. Only the headroom for peaks may be in doubt.
-    const overloaded = { need: "rate", is: "missed", figure: rate, limit: carried.limit, proven: false } as const;
-    const judgements = [
-      this.judgeReads(judgedReaderOf(this.topology, readsFrom)),
-      rate.value < load.rate ? overloaded : carried,
-    ];
+    const carried = this.judgeThroughput(rate, HEADROOM * spare * load.rate);
+    const isOverloaded = carried.is === "missed" && carried.figure.value < load.rate;
+    const judgements = [this.judgeReads(judgedReaderOf(this.topology, readsFrom)), carried];
     const untested: Need[] = [];
     for (const [need, share] of [
       ["writeP99", 1 - load.reads],
       ["readP99", load.reads],
     ] as const) {
       // Latencies of a cluster that cannot keep up grow for as long as the run lasts, and mean nothing.
-      if (share === 0 || rate.value < load.rate) continue;
+      if (share === 0 || isOverloaded) continue;
       const slow = this.figure(ids[need]);
       if (slow === undefined) {
         // The latency experiment is skipped if the first seed of the throughput experiment is below the load.
@@ -222,9 +240,50 @@ export class NeedsJudge {
         continue;
       }
       const witness = this.worst([ids.experiment], (values) => values[need] ?? 0);
-      judgements.push({ ...this.estimate(need, slow, needs[need] === 0 ? Infinity : needs[need]), witness });
+      const found = this.estimate(need, slow, needs[need] === 0 ? Infinity : needs[need]);
+      judgements.push({ ...this.qualifyByLoad(found, "other-load"), witness });
     }
     return { readsFrom, judgements, untested };
+  }
+
+  private judgeThroughput(rate: Figure, limit: number): LimitJudgement {
+    const { load } = this.measurements.system;
+    const judgeTimes = (factor: number): LimitJudgement => {
+      const common = { figure: factor === 1 ? rate : multiplied(rate, factor), limit };
+      // A throughput below the average load always counts as missed. Only the headroom for peaks may be in doubt.
+      if (common.figure.value < load.rate) return { need: "rate", is: "missed", ...common, proven: false };
+      return { ...this.estimate("rate", rate, limit / factor), ...common };
+    };
+    if (load.reads === this.measuredLoad.reads) return judgeTimes(1);
+    const { low, high } = throughputFactors(load, this.measuredLoad);
+    const [least, most] = [judgeTimes(low), judgeTimes(high)];
+    if (most.is === "missed") return { ...most, estimated: "at-most" };
+    if (least.is === "met") return { ...least, estimated: "at-least" };
+    const side = least.figure.value < limit ? "beyond" : "within";
+    return { ...least, is: "unsure", robustness: { side, dependsOn: "nothing", missing: [] }, estimated: "at-least" };
+  }
+
+  private judgeCost(cost: Figure): LimitJudgement {
+    const { system } = this.measurements;
+    const found = this.estimate("budget", cost, system.needs.budget);
+    return costDependsOnLoad(this.topology, system) ? this.qualifyByLoad(found, "scaled") : found;
+  }
+
+  /** Marks a figure that grows with the load, if another load was measured. A heavier one may exceed the limit. */
+  private qualifyByLoad(judgement: LimitJudgement, estimated: "other-load" | "scaled"): LimitJudgement {
+    const { load } = this.measurements.system;
+    if (isSameLoad(load, this.measuredLoad)) return judgement;
+    const hasLimit = judgement.limit < fieldAt(`needs.${judgement.need}`).max;
+    const isOpen = judgement.is === "met" && hasLimit && isHeavier(load, this.measuredLoad);
+    return { ...judgement, is: isOpen ? "unsure" : judgement.is, estimated };
+  }
+
+  private judgeSeveralFailures(): FailuresJudgement[] {
+    const { system } = this.measurements;
+    const wanted = system.needs.failures;
+    const harm = harmOfFailures(this.topology, system, wanted);
+    const is = harm === undefined ? "met" : "missed";
+    return wanted === 1 ? [] : [{ need: "failures", is, wanted, harm, proven: false }];
   }
 
   /** Replicas that lag by more than reads allow would refuse them, so their measured speed would mean nothing. */
@@ -271,10 +330,13 @@ export class NeedsJudge {
       })
       .sort((a, b) => b.part - a.part);
     const downtime = this.estimate("minutesAYear", minutes, system.needs.minutesAYear);
-    return [this.judgeLosses(writes, time), ...this.judgeReturn(), { ...downtime, ...costliest }];
+    const loss = this.judgeLosses(writes, time);
+    const { unit, value } = loss.figure;
+    const isScaled = !isSameLoad(system.load, this.measuredLoad) && unit === "count" && value > 0 && value < Infinity;
+    return [isScaled ? { ...loss, estimated: "scaled" } : loss, ...this.judgeReturn(), { ...downtime, ...costliest }];
   }
 
-  private judgeLosses(writes: Figure, time: Figure): NeedJudgement {
+  private judgeLosses(writes: Figure, time: Figure): LimitJudgement {
     const { lost, lostTime } = this.measurements.system.needs;
     const byTime = lostTime > 0 && (lost === 0 || time.value > lostTime);
     const [figure, limit] = byTime ? [time, lostTime] : [writes, lost];
@@ -345,6 +407,11 @@ export class NeedsJudge {
     const run = runs[values.indexOf(Math.max(...values))];
     return run && { experiment: run.experiment, seed: run.seed };
   }
+}
+
+function multiplied(figure: Figure, factor: number): Figure {
+  const seeds = figure.seeds.map(({ seed, value }) => ({ seed, value: value * factor }));
+  return { ...figure, value: figure.value * factor, seeds, interval: undefined };
 }
 
 export function missedBy({ judgements }: Pick<Candidate, "judgements">): NeedJudgement[] {

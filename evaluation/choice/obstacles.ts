@@ -13,6 +13,7 @@ import {
   effortStepOf,
 } from "./guarantees.ts";
 import type { Need } from "./judge-needs.ts";
+import { harmOfFailures } from "./several-failures.ts";
 
 const NEED_OF = {
   "one-copy": "lost",
@@ -23,6 +24,9 @@ const NEED_OF = {
   person: "writesBackWithin",
   "machine-majority": "writesBackWithin",
   "zone-majority": "writesBackWithin",
+  "no-copy-left": "failures",
+  "too-many-disks": "failures",
+  "too-few-left": "failures",
   distance: "writeP99",
   "slow-store": "writeP99",
   machines: "budget",
@@ -52,6 +56,7 @@ export function obstaclesOf(topology: Topology, system: System, unstated: readon
   const hasZones = machines.zones > 1 && failures.includes("zone");
   const inOneZone = acknowledgesInOneZone(topology, system);
   const waitsForZone = hasZones && durability === "keeps-writes" && !inOneZone && load.reads < 1;
+  const harm = harmOfFailures(topology, system, needs.failures);
   const found: Readonly<Record<Obstacle["kind"], boolean>> = {
     "one-copy": durability === "one-copy" && copies === 1,
     "loses-tail": allowsNoLoss && durability === "loses-tail",
@@ -66,6 +71,9 @@ export function obstaclesOf(topology: Topology, system: System, unstated: readon
     person: step === "manual" && outlastsRto("machine") && repair.person > needs.writesBackWithin,
     "machine-majority": votes && copies === 2 && outlastsRto("machine"),
     "zone-majority": votes && hasZones && 2 * copiesInZone(topology, system) >= copies && outlastsRto("zone"),
+    "no-copy-left": harm === "no-copy-left",
+    "too-many-disks": harm === "too-many-disks",
+    "too-few-left": harm === "too-few-left",
     distance: waitsForZone && roundTrip["node-node"] > needs.writeP99,
     "slow-store": waitsForStore && load.reads < 1 && objectStore.write.p50 > needs.writeP99,
     machines: needs.budget > 0 && machinesOf(topology, system) * prices.machineMonth > needs.budget,

@@ -2,10 +2,11 @@ import type { Message } from "../../host/text/message.ts";
 import { parseDuration } from "../../host/parse-duration.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { COST_CONSTANTS, costsFor } from "../costs.ts";
-import { CONSISTENCIES, DEFAULT_SYSTEM, type System } from "../system.ts";
+import { CONSISTENCIES, consistencyOf, DEFAULT_SYSTEM, type System } from "../system.ts";
 import { usualTimeoutOf } from "../timeouts.ts";
 import { NEEDS, type Need } from "./judge-needs.ts";
 import {
+  fieldAt,
   namesWithin,
   parseValue,
   REQUEST_COST,
@@ -16,7 +17,7 @@ import {
   type Field,
 } from "./system-fields.ts";
 
-type MistakeKind = "p99" | "more-than-machines" | "read-age" | "lost" | "lost-twice" | "group" | "unknown";
+type MistakeKind = "p99" | "more-than-machines" | "one-copy" | "read-age" | "lost" | "lost-twice" | "group" | "unknown";
 
 /** Something that is wrong with a system file. */
 export interface Mistake extends Message {
@@ -63,8 +64,11 @@ export function readSystem(content: unknown): ReadSystem {
     if (system.machines[name] <= count) continue;
     mistakes.push({ id: "system-file-more-than-machines", params: { place: `machines.${name}`, count } });
   }
+  if (system.machines.copies === 1 && system.machines.count > 1) {
+    mistakes.push({ id: "system-file-one-copy", params: { place: "machines.copies" } });
+  }
   // Zero means that `timeouts.detection` applies. Any other value must be in the range of that field.
-  const detection = SYSTEM_FIELDS.find(({ path }) => path === "timeouts.detection") as Field;
+  const detection = fieldAt("timeouts.detection");
   for (const name of ["election", "lease"] as const) {
     const timeout = system.timeouts[name];
     if (timeout === 0 || timeout >= detection.min) continue;
@@ -135,17 +139,39 @@ export function readWith(
   changed: Field,
   value: number,
 ): ReadSystem {
-  const content: Record<string, unknown> = {};
   const follows = ({ path }: Field): boolean => changed === REQUEST_COST && path.startsWith("costs.");
   const kept = SYSTEM_FIELDS.filter((each) => each !== changed && !defaults.includes(each) && !follows(each));
-  for (const field of [...kept, changed]) {
+  return readSystem(
+    contentOf([...kept, changed], (field) => (field === changed ? value : valueOfField(system, field))),
+  );
+}
+
+/** Returns the content of a system file that states all needs of a system, and no other field that it can leave out. */
+export function describeSystem(system: System): Readonly<Record<string, unknown>> {
+  const stated = { ...system, needs: { ...system.needs, consistency: consistencyOf(system) } };
+  const given = new Set(SYSTEM_FIELDS.filter(({ path }) => path.startsWith("needs.")));
+  for (;;) {
+    const fields = SYSTEM_FIELDS.filter((field) => given.has(field));
+    const content = contentOf(fields, (field) => valueOfField(stated, field));
+    // The default of a field may depend on other fields, so read the content again after each addition.
+    const read = readSystem(content).system;
+    const missing = SYSTEM_FIELDS.find(
+      (field) => !given.has(field) && valueOfField(read, field) !== valueOfField(stated, field),
+    );
+    if (missing === undefined) return content;
+    given.add(missing);
+  }
+}
+
+function contentOf(fields: readonly Field[], valueOf: (field: Field) => number): Record<string, unknown> {
+  const content: Record<string, unknown> = {};
+  for (const field of fields) {
     const names = field.path.split(".");
     const name = names.pop() as string;
     const group = names.reduce((outer, inner) => (outer[inner] ??= {}) as Record<string, unknown>, content);
-    const number = field === changed ? value : valueOfField(system, field);
-    group[name] = field.kind === "whole" || field.kind === "number" ? number : valueText(field, number);
+    group[name] = field.kind === "whole" || field.kind === "number" ? valueOf(field) : valueText(field, valueOf(field));
   }
-  return readSystem(content);
+  return content;
 }
 
 /** Returns suggestions for an unknown name: the fields with that name in other groups, or else `names`. */

@@ -6,8 +6,8 @@
 import { MINUTE } from "../../host/time.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { usesObjectStore } from "../../topologies/uses-object-store.ts";
-import { exposureOf, isSharded } from "../deployment.ts";
-import type { Measurements } from "../saved/measurements.ts";
+import { exposureOf, isSharded, lossBoundOf } from "../deployment.ts";
+import { noMeasurements, type Measurements } from "../saved/measurements.ts";
 import { CONSISTENCIES, DEFAULT_SYSTEM, type System } from "../system.ts";
 import { failoverTimeoutOf } from "../timeouts.ts";
 import { chooseDesign, isRuledOut, type Choice } from "./choose.ts";
@@ -15,7 +15,8 @@ import { durabilityOf, judgedReaderOf, promisesConsistency, effortStepOf } from 
 import { isGuarantee, judgementOf, missedBy, type Candidate, type NeedJudgement, type Need } from "./judge-needs.ts";
 import { KnownFigures } from "./known-figures.ts";
 import { obstaclesOf } from "./obstacles.ts";
-import { SYSTEM_FIELDS, valueOfField, withValue, type Field } from "./system-fields.ts";
+import { harmOfFailures } from "./several-failures.ts";
+import { fieldAt, valueOfField, withValue, type Field } from "./system-fields.ts";
 
 export interface SystemChange {
   readonly field: Field;
@@ -31,6 +32,7 @@ export interface Remedy {
     | "third-machine"
     | "third-both"
     | "odd-copies"
+    | "more-copies"
     | "more-machines";
   readonly changes: readonly SystemChange[];
   readonly design: Topology;
@@ -42,8 +44,7 @@ export interface Remedy {
 
 /** The needs that only a failure can make a design miss. */
 const OF_FAILURES: ReadonlySet<Need> = new Set(["writesBackWithin", "minutesAYear"]);
-
-const fieldAt = (path: string): Field => SYSTEM_FIELDS.find((field) => field.path === path) as Field;
+const OF_SPEED_AND_COST: ReadonlySet<Need> = new Set(["rate", "writeP99", "readP99", "budget"]);
 
 export function withChanges(system: System, changes: readonly SystemChange[]): System {
   return changes.reduce((changed, { field, value }) => withValue(changed, field, value), system);
@@ -62,7 +63,8 @@ export function looserNeeds(
   if (fitting.length > 0) return [];
   const { system } = measurements;
   const designs = others.map(({ topology }) => topology);
-  const factorOf = ({ field, value }: SystemChange): number => value / valueOfField(system, field);
+  const factorOf = ({ field, value }: SystemChange): number =>
+    field.path === "needs.failures" ? system.needs.failures / value : value / valueOfField(system, field);
   const options = others.flatMap((candidate) => {
     const missed = missedBy(candidate);
     const each = missed.map((judgement) => loosened(judgement, candidate, system));
@@ -93,11 +95,13 @@ export function looserNeeds(
  * Returns the relaxed needs that a design would meet; an empty list if its throughput is too low or it can lose all
  * data.
  */
-function loosened(
-  judgement: NeedJudgement,
-  { topology, readsFrom }: Candidate,
-  { needs, replication }: System,
-): SystemChange[] {
+function loosened(judgement: NeedJudgement, { topology, readsFrom }: Candidate, system: System): SystemChange[] {
+  const { needs, replication } = system;
+  if (judgement.need === "failures") {
+    let value = judgement.wanted;
+    while (harmOfFailures(topology, system, value) !== undefined) value--;
+    return [{ field: fieldAt("needs.failures"), value }];
+  }
   if (judgement.need === "consistency") {
     const age = needs.readAge || DEFAULT_SYSTEM.needs.readAge;
     const value = CONSISTENCIES.findIndex((wanted) =>
@@ -109,6 +113,10 @@ function loosened(
   const { need, figure } = judgement;
   if (need === "rate" || figure.value === Infinity) return [];
   if (judgement.inOneZone === true) return [{ field: fieldAt("needs.lostTime"), value: replication.lag }];
+  // The choice compares the RPO with the promised bound, so the smaller loss of the runs would not be enough.
+  const bound = need === "lost" ? lossBoundOf(topology) : undefined;
+  if (bound !== undefined && needs.lost === 0 && (figure.unit !== "ns" || figure.value <= bound))
+    return [{ field: fieldAt("needs.lostTime"), value: bound }];
   const field = fieldAt(`needs.${need === "lost" && figure.unit === "ns" ? "lostTime" : need}`);
   const worst = Math.max(figure.value, ...figure.seeds.map(({ value }) => value));
   return [{ field, value: worst === 0 ? 1 : rounded(field, worst) }];
@@ -128,14 +136,14 @@ function rounded({ kind, min, max }: Field, value: number): number {
  * Proposes other machines or zones, if no design fits, or none that gets over every failure by itself. It takes new
  * runs of the named design to tell whether that helps: see {@link helps}.
  */
-export function largerSystem({ fitting, others, standings, system }: Choice): Remedy | undefined {
+export function largerSystem(choice: Choice): Remedy | undefined {
+  const { fitting, others, standings, system } = choice;
   const [chosen] = fitting;
   if (fitting.some(recoversAlone)) return undefined;
-  const changesOf = (machines: Partial<System["machines"]>): SystemChange[] =>
-    Object.entries(machines)
-      .map(([name, value]) => ({ field: fieldAt(`machines.${name}`), value }))
-      .filter(({ field, value }) => value !== valueOfField(system, field));
   const { count, copies, zones } = system.machines;
+  const { failures } = system.needs;
+  if (count === 1 || (failures > 1 && copies <= 2 * failures))
+    return chosen === undefined ? moreCopies(choice) : undefined;
   // A design on an object store needs no majority, so further machines would not help it.
   const hindered = standings.find(
     ({ topology, flaws }) =>
@@ -153,7 +161,7 @@ export function largerSystem({ fitting, others, standings, system }: Choice): Re
   // A majority must remain when any machine or zone is lost.
   const needsSites = zones === 2 || (zones === 1 && count > 2);
   const odd = Math.max(3, copies - 1 + (copies % 2));
-  const changes = changesOf({ count: Math.max(3, count), copies: odd, zones: needsSites ? 3 : zones });
+  const changes = changesOf(system, { count: Math.max(3, count), copies: odd, zones: needsSites ? 3 : zones });
   if (hindered !== undefined && changes.length > 0) {
     const ofSites = zones === 2 ? "third-site" : "three-sites";
     const kind = count < 3 ? (needsSites ? "third-both" : "third-machine") : needsSites ? ofSites : "odd-copies";
@@ -167,7 +175,32 @@ export function largerSystem({ fitting, others, standings, system }: Choice): Re
   const more = Math.ceil((count * rate.limit) / rate.figure.value / zones) * zones;
   if (more > fieldAt("machines.count").max) return undefined;
   const shards = Math.max(more, system.machines.shards);
-  return { kind: "more-machines", changes: changesOf({ count: more, shards }), design: sharded.topology };
+  return { kind: "more-machines", changes: changesOf(system, { count: more, shards }), design: sharded.topology };
+}
+
+/** Proposes so many copies that a majority of them remains after the failures that the system must survive. */
+function moreCopies({ standings, others, tooLarge, system, unstated }: Choice): Remedy | undefined {
+  const { count, zones } = system.machines;
+  const copies = 2 * system.needs.failures + 1;
+  const machines = Math.max(count, copies);
+  const shards = Math.max(machines, system.machines.shards);
+  const changes = changesOf(system, { count: machines, copies, shards, zones: zones === 2 ? 3 : zones });
+  // More copies make no design faster or cheaper.
+  const hopeless = others.filter((each) => missedBy(each).some(({ need }) => OF_SPEED_AND_COST.has(need)));
+  const designs = [...standings.map(({ topology }) => topology), ...tooLarge].filter(
+    (topology) => !hopeless.some((each) => each.topology === topology),
+  );
+  const changed = withChanges(system, changes);
+  const found = chooseDesign(designs, noMeasurements(changed, "quick"), { unstated }).standings.find(
+    (each) => !isRuledOut(each) && ["automatic", "shards"].includes(effortStepOf(each.topology, changed)),
+  );
+  return found && { kind: "more-copies", changes, design: found.topology };
+}
+
+function changesOf(system: System, machines: Partial<System["machines"]>): SystemChange[] {
+  return Object.entries(machines)
+    .map(([name, value]) => ({ field: fieldAt(`machines.${name}`), value }))
+    .filter(({ field, value }) => value !== valueOfField(system, field));
 }
 
 /**

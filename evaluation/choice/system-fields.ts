@@ -63,8 +63,8 @@ const latencies = (...paths: string[]): string[] => paths.flatMap((path) => [`${
 
 /** All fields of a system file. Their order is that of {@link System}. */
 export const SYSTEM_FIELDS: readonly Field[] = [
-  ...fields("whole", 2, 1_000, "machines.count"),
-  ...fields("whole", 2, 12, "machines.copies"),
+  ...fields("whole", 1, 1_000, "machines.count"),
+  ...fields("whole", 1, 12, "machines.copies"),
   ...fields("whole", 1, 100_000, "machines.shards"),
   ...fields("whole", 1, 9, "machines.zones"),
   ...fields("whole", 1, 256, "machines.cores"),
@@ -99,6 +99,8 @@ export const SYSTEM_FIELDS: readonly Field[] = [
   ...fields("number", 0, 1_000_000_000_000, "needs.lost"),
   ...fields("duration", 0, 365 * DAY, "needs.lostTime"),
   ...fields("duration", MILLISECOND, 365 * DAY, "needs.writesBackWithin"),
+  // A majority of the most copies that a system may have remains after five failures.
+  ...fields("whole", 1, 5, "needs.failures"),
   ...fields("number", 0, MINUTES_A_YEAR, "needs.minutesAYear"),
   ...fields("number", 0, 1_000_000_000_000, "needs.budget"),
   ...fields("number", 0, 100_000, ...Object.keys(DEFAULT_SYSTEM.failuresAYear).map((kind) => `failuresAYear.${kind}`)),
@@ -110,6 +112,10 @@ export const SYSTEM_FIELDS: readonly Field[] = [
  * Not a field of a {@link System}: the time of a request with its two messages, which sets all `costs` in proportion.
  */
 export const REQUEST_COST: Field = { path: "machines.requestCost", kind: "duration", min: MICROSECOND, max: SECOND };
+
+export function fieldAt(path: string): Field {
+  return SYSTEM_FIELDS.find((field) => field.path === path) as Field;
+}
 
 /** Returns the names of the groups and fields directly within a group. @param place "" for the whole file */
 export function namesWithin(place: string): string[] {
@@ -127,6 +133,15 @@ export function valueOfField(system: System, { path, kind }: Field): number {
   if (kind === "consistency") return CONSISTENCIES.indexOf(system.needs.consistency);
   const found = path.split(".").reduce<Tree[string]>((tree, name) => (tree as Tree)[name] ?? NaN, system as never);
   return found as number;
+}
+
+/** Returns the needs in which two systems differ. The rate of the load and its share of reads count as needs. */
+export function differingNeeds(one: System, other: System): Field[] {
+  return SYSTEM_FIELDS.filter(
+    (field) =>
+      (field.path.startsWith("needs.") || field.path === "load.rate" || field.path === "load.reads") &&
+      valueOfField(one, field) !== valueOfField(other, field),
+  );
 }
 
 /** Returns the system with another value of a field. */

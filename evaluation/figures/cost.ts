@@ -35,3 +35,8 @@ export function monthlyCost(topology: Topology, system: System, values: SeedValu
     (requests * HOURS_A_MONTH) / PRICED_REQUESTS
   );
 }
+
+/** Whether the cost of a design includes traffic or requests, which grow with the load. */
+export function costDependsOnLoad(topology: Topology, { prices }: System): boolean {
+  return prices.trafficGigabyte > 0 || usesObjectStore(topology);
+}

@@ -30,6 +30,8 @@ export interface Measurements {
   readonly designs?: readonly Outline[] | undefined;
   /** The series that have no values, because a run has exhausted its budget. Missing if there are none. */
   readonly exhausted?: readonly ExhaustedRun[] | undefined;
+  /** The load of each design's runs, if the system has been given another load since. No file contains it. */
+  readonly measuredLoads?: ReadonlyMap<string, System["load"]>;
 }
 
 /** A run that Faultline has ended at the limit of its budget. */

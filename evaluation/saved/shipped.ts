@@ -1,7 +1,7 @@
 import { usesObjectStore } from "../../topologies/uses-object-store.ts";
 import { chooseDesign } from "../choice/choose.ts";
-import { isSharded, machinesOf } from "../deployment.ts";
-import { MAIN_DESIGNS, type StandardSystem } from "../standard-systems.ts";
+import { isSharded, machinesOf, needsMoreMachines } from "../deployment.ts";
+import { MAIN_DESIGNS, STANDARD_SYSTEMS, type StandardSystem } from "../standard-systems.ts";
 import { isSameTrial, type System } from "../system.ts";
 import { hasSystemLoad } from "../wanted-runs.ts";
 import twoMachines from "./many-reads-2-machines.json" with { type: "json" };
@@ -18,17 +18,19 @@ import threeZones from "./three-zones.json" with { type: "json" };
 import twelveMachines from "./twelve-machines.json" with { type: "json" };
 import twoSites from "./two-sites.json" with { type: "json" };
 
+const rack = unpack(oneRack);
 const zones = unpack(threeZones);
 const twoSitesOwn = unpack(twoSites);
 const twelveSharded = unpack(twelveMachines);
 
 /** The measurements that the product contains. `npm run renew` writes them, and the gate repeats a sample. */
 export const SHIPPED: Readonly<Record<StandardSystem, Measurements>> = {
-  "one-rack": unpack(oneRack),
+  "one-rack": rack,
   "three-zones": zones,
   "three-regions": unpack(threeRegions),
   "two-sites": withSmallDesigns(twoSitesOwn),
   "twelve-machines": withUnsharded(twelveSharded),
+  "one-machine": onOneMachine(),
 };
 
 /** The batches that other systems take from "three-zones". */
@@ -64,6 +66,13 @@ export function systemOfRuns({ system, batches }: Measurements, series: Series):
   return isBorrowed && !isSameTrial(system, zones.system) ? zones.system : system;
 }
 
+/** Returns the runs of the designs that use only one of the machines of "one-rack". */
+function onOneMachine(): Measurements {
+  const system = STANDARD_SYSTEMS["one-machine"];
+  const alone = new Set(MAIN_DESIGNS.filter((each) => !needsMoreMachines(each, system)).map(({ id }) => id));
+  return { ...rack, system, batches: rack.batches.filter(({ design }) => alone.has(design)) };
+}
+
 /** Adds the designs that never use more than two machines. Their runs in two zones are those of "three-zones". */
 function withSmallDesigns(two: Measurements): Measurements {
   const small = new Set(MAIN_DESIGNS.filter((each) => machinesOf(each, zones.system) <= 2).map(({ id }) => id));
@@ -85,6 +94,17 @@ function withUnsharded(twelve: Measurements): Measurements {
       return lost === undefined ? batch : { ...batch, values: { ...batch.values, lost } };
     });
   return { ...twelve, batches: [...batches, ...twelve.batches] };
+}
+
+/**
+ * Returns the runs under load that {@link withUnsharded} has dropped, with the system on which they were made. They
+ * tell the latency of those designs if a user asks about a load that they can carry.
+ */
+export function lighterRunsOf({ system, batches }: Measurements): Pick<Measurements, "system" | "batches"> {
+  const borrowing = new Set(batches.filter((batch) => BORROWED.has(batch)).map(({ design }) => design));
+  const isDropped = (batch: Batch): boolean =>
+    system.load.rate > zones.system.load.rate && borrowing.has(batch.design) && hasSystemLoad(batch.experiment);
+  return { system: zones.system, batches: zones.batches.filter(isDropped) };
 }
 
 /**

@@ -58,10 +58,13 @@ export function LatencyChart({
       ]}
       legend={compared.map((each) => ({
         mark: <DistanceShape system={each.system} />,
-        text: page.say("chart-latency-apart", {
-          system: page.say(`chart-place-${each.system}`),
-          time: roundValue(roundTripOf(each), "ns"),
-        }),
+        text: page.say(
+          each.measurements.system.machines.count === 1 ? "chart-place-one-machine" : "chart-latency-apart",
+          {
+            system: page.say(`chart-place-${each.system}`),
+            time: roundValue(roundTripOf(each), "ns"),
+          },
+        ),
       }))}
       notes={[page.say("chart-latency-note", { runs: formatRange(runs, "count", language) })]}
     >

@@ -1,5 +1,6 @@
 import type { Choice } from "../../evaluation/choice/choose.ts";
 import { NEEDS, type Candidate, type Need, type NeedJudgement } from "../../evaluation/choice/judge-needs.ts";
+import { costDependsOnLoad } from "../../evaluation/figures/cost.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { achievedText, reasonText } from "../../report/choice/reason.ts";
 import { playablePlan } from "../../report/designs/figure-runs.ts";
@@ -12,6 +13,7 @@ const HEADS = {
   lost: "measured-lost-writes",
   consistency: "head-measured-primary-reads",
   writesBackWithin: "choice-need-writesBackWithin",
+  failures: "head-failures",
   rate: "head-measured-highest-rate",
   minutesAYear: "head-measured-minutes-a-year",
   writeP99: "head-measured-write-p99-under-load",
@@ -21,15 +23,20 @@ const HEADS = {
 
 /** Shows a table of what each design achieves for each need, the preferred design first. */
 export function Candidates({
-  choice: { fitting, others, unmeasured },
+  choice: { fitting, others, unmeasured, tooLarge, system },
   measurements,
 }: {
   readonly choice: Choice;
+  /** As they were made, so that a link repeats the very run. */
   readonly measurements: Measurements;
 }) {
   const page = usePage();
   const language = page.language.value;
   const candidates = [...fitting, ...others];
+  const withoutFigures = [
+    ...unmeasured.map(({ id }) => ({ id, reason: page.say("measured-untested") })),
+    ...tooLarge.map(({ id }) => ({ id, reason: page.say("needs-more-machines") })),
+  ];
   const needs = NEEDS.filter(
     (need) => need === "budget" || candidates.some(({ judgements }) => judgements.some((each) => each.need === need)),
   );
@@ -62,11 +69,11 @@ export function Candidates({
                 ))}
               </tr>
             ))}
-            {unmeasured.map(({ id }) => (
+            {withoutFigures.map(({ id, reason }) => (
               <tr key={id} class="candidate" data-topology={id}>
                 <th scope="row">{fullName(id, language)}</th>
                 <td colSpan={needs.length} class="faint">
-                  {page.say("measured-untested")}
+                  {reason}
                 </td>
               </tr>
             ))}
@@ -74,7 +81,7 @@ export function Candidates({
         </table>
       </div>
       <p class="compare-note">
-        {page.say("decide-prices", { price: measurements.system.prices.machineMonth })}{" "}
+        {page.say("decide-prices", { price: system.prices.machineMonth })}{" "}
         {measurements.size !== "burst" && page.say("decide-runs-about")}
       </p>
     </section>
@@ -93,10 +100,33 @@ function NeedCell({
   const page = usePage();
   const language = page.language.value;
   const judgement = candidate.judgements.find((each) => each.need === need);
-  if (judgement === undefined)
-    return <td>{need === "budget" ? roundValue(candidate.cost.value, "money") : page.say("measured-untested")}</td>;
+  if (judgement === undefined && need !== "budget") return <td>{page.say("measured-untested")}</td>;
+  if (judgement === undefined) {
+    const isScaled = candidate.measuredLoad !== undefined && costDependsOnLoad(candidate.topology, measurements.system);
+    return (
+      <td>
+        {roundValue(candidate.cost.value, "money")}
+        {isScaled && <small>{page.say("cell-scaled")}</small>}
+      </td>
+    );
+  }
   const value = achievedText(judgement, language);
-  if (judgement.is === "met") return <td>✔ {value}</td>;
+  const estimated = "figure" in judgement ? judgement.estimated : "counted";
+  const origin = judgement.need !== "consistency" && estimated !== undefined && (
+    <small>
+      {page.say(`cell-${estimated}`, {
+        rate: candidate.measuredLoad?.rate ?? 0,
+        reads: Math.round(100 * (candidate.measuredLoad?.reads ?? 0)),
+      })}
+    </small>
+  );
+  if (judgement.is === "met")
+    return (
+      <td>
+        ✔ {value}
+        {origin}
+      </td>
+    );
   const run = runAddress(candidate, judgement, measurements);
   return (
     <td>
@@ -108,6 +138,7 @@ function NeedCell({
         )}
         {reasonText(judgement, language)} {run !== undefined && <a href={run}>{page.say("decide-run")}</a>}
       </details>
+      {origin}
     </td>
   );
 }

@@ -1,5 +1,6 @@
-import { looserNeeds, untestedRemedies } from "../../evaluation/choice/remedies.ts";
+import { looserNeeds, untestedRemedies, withChanges } from "../../evaluation/choice/remedies.ts";
 import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
+import { latencyPriceText } from "../../report/choice/latency-price.ts";
 import {
   becauseText,
   caveatsOf,
@@ -16,6 +17,8 @@ import { usePage } from "../shell/page.ts";
 import { formatRoute } from "../shell/route.ts";
 import { BrokenWarning } from "./broken-warning.tsx";
 import { Candidates } from "./candidates.tsx";
+import { FormNotices } from "./form-notices.tsx";
+import { HowToMeasure } from "./how-to-measure.tsx";
 import { MissingRow } from "./missing-row.tsx";
 import { changeText, NeedsForm } from "./needs-form.tsx";
 import { useChoice } from "./use-choice.ts";
@@ -30,8 +33,10 @@ export function NeedsScreen({ report }: { readonly report: SuiteReport | undefin
   const chosen = choice.fitting[0]?.topology.id;
   const headline = headlineOf(choice, language);
   const seeds = seedsBehind(choice);
+  const [larger] = untestedRemedies(choice);
+  const isEstimated = asked.measuredLoads !== undefined;
   const remedies = [
-    ...untestedRemedies(choice).map(({ kind, design }) => untestedText(kind, nameOf(design.id), language)),
+    ...(larger === undefined ? [] : [untestedText(larger, nameOf(larger.design.id), language)]),
     ...looserNeeds(choice, asked, known).map(({ changes, design }) =>
       page.say("remedy-looser-needs", {
         changes: changes.map((change) => changeText(page, change)).join(page.say("list-semicolon")),
@@ -41,6 +46,7 @@ export function NeedsScreen({ report }: { readonly report: SuiteReport | undefin
   ];
   const sentences = [
     capitalise(becauseText(choice, language, nameOf)),
+    latencyPriceText(choice, language, nameOf),
     ...alternativeTexts(choice, language, nameOf),
     nextStepText(choice, language, nameOf),
     ...(chosen === undefined && remedies.length === 0 ? [page.say("remedy-not-found")] : remedies),
@@ -54,13 +60,18 @@ export function NeedsScreen({ report }: { readonly report: SuiteReport | undefin
     <article class="comparison">
       <h1>{page.say("needs-title")}</h1>
       <NeedsForm systems={systems} system={measured.system} />
+      <FormNotices systems={systems} system={measured.system} />
       <section class="decision-answer" aria-live="polite">
         <h2>{choice.unmeasured.length === 0 ? headline : page.say("headline-so-far", { headline })}</h2>
         {chosen !== undefined && <BrokenWarning report={report} design={chosen} />}
+        {isEstimated && <p class="decision-estimate">{page.say("needs-estimated")}</p>}
         {sentences.map((sentence) => sentence !== "" && <p key={sentence}>{sentence}</p>)}
         <MissingRow design={chosen} />
       </section>
-      <Candidates choice={choice} measurements={asked} />
+      {(isEstimated || larger !== undefined) && (
+        <HowToMeasure system={withChanges(asked.system, larger?.changes ?? [])} />
+      )}
+      <Candidates choice={choice} measurements={measured} />
       <a href={formatRoute({ at: "figures", settings: { system } })}>{page.say("needs-figures")}</a>
     </article>
   );

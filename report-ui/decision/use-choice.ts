@@ -1,6 +1,7 @@
 import { useMemo } from "preact/hooks";
 import { chooseDesign } from "../../evaluation/choice/choose.ts";
 import { KnownFigures } from "../../evaluation/choice/known-figures.ts";
+import { withLoad } from "../../evaluation/choice/other-load.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { designsToChooseFrom, ownDesignsIn, type OwnDesign } from "../../report/choice/own-designs.ts";
 import { conditionalPicks, type ConditionalPick } from "../../report/choice/picks.ts";
@@ -10,16 +11,18 @@ import { chosenSystem, currentSettings, systemsOf, withNeeds } from "./question.
 
 /**
  * Chooses a design for the settings in the URL. `measured` has the system's default needs, and `asked` has the user's
- * needs.
+ * needs and load.
  */
 export function useChoice(report: SuiteReport | undefined) {
   const { settings } = usePage();
   const systems = useMemo(() => systemsOf(report ?? {}), [report]);
   const system = chosenSystem(systems, settings);
   const measured = systems.all.get(system) as Measurements;
-  const known = useMemo(() => new KnownFigures(), [measured]);
+  const wanted = withNeeds(measured.system, currentSettings(settings));
+  const loaded = useMemo(() => withLoad(measured, wanted.load), [measured, wanted.load.rate, wanted.load.reads]);
+  const known = useMemo(() => new KnownFigures(), [loaded]);
   const own = useMemo(() => ownDesignsIn(report, measured), [report, measured]);
-  const asked = { ...measured, system: withNeeds(measured.system, currentSettings(settings)) };
+  const asked = { ...loaded, system: wanted };
   const choice = chooseDesign(designsToChooseFrom(own), asked, { known });
   return { systems, system, measured, asked, known, own, choice };
 }

@@ -22,7 +22,17 @@ export function reasonText(judgement: NeedJudgement | Obstacle, language: Langua
       wanted: say(language, `wanted-${wanted}`),
     });
   }
+  if (judgement.need === "failures")
+    return judgement.harm === undefined ? "" : say(language, `obstacle-${judgement.harm}`);
   const reason = limitText(judgement, language);
+  if (judgement.estimated !== undefined) {
+    const { estimated, figure, limit } = judgement;
+    return say(language, `choice-estimated-${estimated}`, {
+      reason,
+      value: roundValue(figure.value, figure.unit, language),
+      limit: roundValue(limit, figure.unit, language),
+    });
+  }
   const { variation, varied, dependsOn } = judgement.robustness ?? {};
   if (dependsOn === "seeds") return say(language, "choice-by-seeds", { reason });
   if (dependsOn === "untested") return say(language, "choice-costs-untested", { reason });
@@ -75,6 +85,8 @@ export function flawText(flaw: NeedJudgement | Obstacle, language: Language): st
 export function achievedText(judgement: NeedJudgement, language: Language): string {
   if (judgement.need === "consistency")
     return say(language, `promised-${judgement.promised}`).replace("|", say(language, "list-comma"));
+  if (judgement.need === "failures")
+    return say(language, `failures-${judgement.harm ?? "survived"}`, { count: judgement.wanted });
   const { need, is, figure, failure, bound, mayKeepSome } = judgement;
   if (need === "lost" && figure.value === Infinity)
     return say(language, mayKeepSome === true ? "hazard-cell-lost-writes" : "measured-everything");

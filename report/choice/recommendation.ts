@@ -148,7 +148,8 @@ function durabilityIn(candidate: Candidate): (typeof SHOWN_DURABILITIES)[number]
 }
 
 /** Names the cost constant or setting that decides whether a figure is within its limit. */
-function constantText({ robustness }: LimitJudgement, language: Language): string {
+function constantText({ robustness, estimated }: LimitJudgement, language: Language): string {
+  if (robustness !== undefined && estimated !== undefined) return say(language, "constant-load");
   if (robustness?.variation !== undefined)
     return say(language, `constant-${parseVariation(robustness.variation).constant}`);
   return say(language, robustness === undefined ? "constant-lag" : "constant-chance");
@@ -157,6 +158,8 @@ function constantText({ robustness }: LimitJudgement, language: Language): strin
 /** Says on what the choice depends; undefined if it is robust. */
 export function dependenceOf(choice: Choice, language: Language): string | undefined {
   const doubt = doubtOf(choice);
+  // An answer for a load that was not measured is marked as an estimate as a whole.
+  if (doubt?.judgement.estimated !== undefined) return undefined;
   if (doubt !== undefined) return constantText(doubt.judgement, language);
   return shortfallAtRealCosts(choice) === undefined ? undefined : say(language, "constant-request");
 }
@@ -204,17 +207,19 @@ function dependenceText(choice: Choice, language: Language, nameOf: (id: string)
 }
 
 /** Says that a larger system may let a design fit, and that no run has shown it. */
-export function untestedText(kind: Remedy["kind"], design: string, language: Language): string {
+export function untestedText({ kind, changes }: Remedy, design: string, language: Language): string {
   if (kind === "looser-needs") return "";
-  return say(language, "remedy-untested", { change: say(language, `remedy-change-${kind}`), design });
+  const copies = changes.find(({ field }) => field.path === "machines.copies")?.value ?? 0;
+  return say(language, "remedy-untested", { change: say(language, `remedy-change-${kind}`, { copies }), design });
 }
 
-export function remedyText({ kind, changes, design, timeout, isUntested }: Remedy, language: Language): string {
+export function remedyText(proposed: Remedy, language: Language): string {
+  const { kind, changes, design, timeout, isUntested } = proposed;
   const values = changes.map(({ field, value }) =>
     say(language, "remedy-value", { name: field.path, value: valueText(field, value) }),
   );
   if (isUntested === true) {
-    const remedy = untestedText(kind, design.id, language);
+    const remedy = untestedText(proposed, design.id, language);
     return say(language, "remedy-how-to-test", { remedy, changes: listOf(values, language) });
   }
   const remedy = say(language, `remedy-${kind}`, {
@@ -237,9 +242,7 @@ export function caveatsOf(choice: Choice, language: Language): string[] {
   // mentioned.
   const unsaid = ["lost", "minutesAYear", ...(unstated.includes("minutesAYear") ? [] : ["writesBackWithin"])];
   const told = doubtOf(choice)?.judgement;
-  const untested = judgements.filter(
-    (each) => each.need !== "consistency" && each.robustness?.dependsOn === "untested",
-  );
+  const untested = judgements.filter((each) => "figure" in each && each.robustness?.dependsOn === "untested");
   const [used, count] = [machinesOf(first.topology, system), system.machines.count];
   const wanted = consistencyOf(system);
   const mustAsk = guarantees.reads !== "linearizable" && wanted !== "any";
@@ -271,6 +274,7 @@ export function caveatsOf(choice: Choice, language: Language): string[] {
           }),
         ]),
     ...first.untested.map((need) => say(language, "choice-too-few", { need: say(language, `choice-need-${need}`) })),
+    ...(system.needs.failures > 1 ? [say(language, "choice-failures-counted", { count: system.needs.failures })] : []),
     ...(mustAsk && ask !== "any" && ask !== "linearizable" ? [say(language, `choice-ask-${ask}`)] : []),
     ...(guarantees.assumesClocks ? [say(language, "choice-lease")] : []),
     ...(used < count ? [say(language, "choice-some-machines", { used, count })] : []),
@@ -280,7 +284,7 @@ export function caveatsOf(choice: Choice, language: Language): string[] {
       : []),
     ...objectStoreTexts(first, choice, language),
     ...rebuildText(first, system, language),
-    ...(system.machines.zones === 1 ? [say(language, "choice-one-zone")] : []),
+    ...(system.machines.zones === 1 && count > 1 ? [say(language, "choice-one-zone")] : []),
   ];
 }
 
@@ -290,7 +294,7 @@ export function caveatsOf(choice: Choice, language: Language): string[] {
  */
 export function seedsBehind({ fitting: [first], others }: Choice): number {
   const seedsOf = ({ judgements }: Candidate): number =>
-    Math.max(...judgements.map((each) => (each.need === "consistency" ? 0 : each.figure.seeds.length)));
+    Math.max(...judgements.map((each) => ("figure" in each ? each.figure.seeds.length : 0)));
   return Math.max(0, ...(first === undefined ? others : [first]).map(seedsOf));
 }
 

@@ -22,6 +22,8 @@ export function ownStandingText(choice: Choice, design: OwnDesign, language: Lan
 
 function standingOf(choice: Choice, { id, is }: OwnDesign, language: Language): string[] {
   if (is === "broken" || is === "untested") return [say(language, `standing-${is}`)];
+  if (choice.tooLarge.some((topology) => topology.id === id))
+    return [say(language, "standing-misses", { reason: say(language, "standing-too-large") })];
   const own = [...choice.fitting, ...choice.others].find(({ topology }) => topology.id === id);
   if (own === undefined) return [say(language, "standing-no-figures")];
   const [[chosen], [missed], [unsure]] = [choice.fitting, missedBy(own), doubtsOf(own)];

@@ -28,6 +28,7 @@ export function systemText(
   );
   const [shared, ...others] = new Set(own.map(({ count }) => count));
   const count = shared !== undefined && others.length === 0 && own.length === designs.length ? shared : machines.count;
+  const several = machines.zones === 1 ? "system-one-zone" : "system-zones";
   const params = {
     machines: count,
     zones: machines.zones,
@@ -36,7 +37,7 @@ export function systemText(
     reads: Math.round(load.reads * 100),
   };
   return [
-    say(language, machines.zones === 1 ? "system-one-zone" : "system-zones", params),
+    say(language, machines.count === 1 && count === 1 ? "system-one-machine" : several, params),
     ...[...new Set(own.map((each) => each.count))]
       .filter((other) => other !== count)
       .map((other) => {

@@ -197,6 +197,9 @@ async function decide(context, address) {
   const terminal = await faultline(["compare", "--system", "three-regions"], [0]);
   await page.selectOption('select[name="system"]', "three-regions");
   await page.waitForURL(/three-regions/);
+  check("another system keeps the needs", (await page.inputValue('select[name="write"]')) === "10ms");
+  await page.selectOption('select[name="write"]', "");
+  await page.waitForSelector(".needs-notices .warn");
   const strict = await answer();
   const reason = `Choose ${await page.getAttribute(".candidate", "data-topology")}:`;
   check("the page answers like the terminal", terminal.replaceAll(/\s+/g, " ").includes(reason), reason);
@@ -217,6 +220,14 @@ async function decide(context, address) {
   await page.getByLabel(textOf("needs-budget")).fill("1");
   await page.keyboard.press("Enter");
   await page.getByRole("heading", { name: textOf("choice-none") }).waitFor();
+  await page.goto(`${address}#needs`);
+  await page.getByLabel(textOf("needs-share")).fill("120");
+  await page.keyboard.press("Enter");
+  await page.waitForSelector(".needs-notices .bad");
+  await page.getByLabel(textOf("needs-share")).fill("90");
+  await page.keyboard.press("Enter");
+  await page.waitForSelector(".decision-estimate");
+  check("the address holds the share of reads", page.url().includes("share=90%25"), page.url());
   await page.goto(`${address}#comparison?writes=tail&fast=reads`);
   await page.reload();
   check("an older address keeps its needs", (await page.inputValue('select[name="rpo"]')) === "1s");

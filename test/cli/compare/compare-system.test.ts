@@ -212,3 +212,25 @@ test("faultline compare --template writes a file that describes the default syst
   expect(await compare("new.json5")).not.toContain("Defaults used");
   expect((await answer("compare --template new.json5")).err).toContain("exists already");
 });
+
+describe("the command", () => {
+  test("names the need that a standard system changes, and the price of its answer in latency", async () => {
+    process.chdir(folder);
+    const out = flowing((await answer("compare --system two-sites")).out);
+    expect(out).toContain("The system two-sites sets needs.writeP99 to 500ms instead of the default 10ms.");
+    expect(out).toMatch(/Writes take \d{3} ms \(p99\) instead of \d\.\d ms with wal-stream/);
+  });
+
+  test("chooses a backup for one machine, and says which designs need more", async () => {
+    const file = systemFile("one.json5", '{ machines: { count: 1 }, needs: { lost: "1min" } }');
+    const out = flowing((await answer(`compare --system ${file}`)).out);
+    expect(out).toContain("Choose object-store:backup");
+    expect(out).toMatch(/These designs need more than one machine: .*raft:read-index/);
+  });
+
+  test("refuses to measure only a cluster on one machine", async () => {
+    process.chdir(folder);
+    const { err } = await answer("compare --measure --system one-machine raft:lease");
+    expect(flowing(err)).toContain("the system has one machine, which is not enough for raft:lease");
+  });
+});

@@ -18,7 +18,7 @@ test.each(STANDARD_NAMES)("%s has been measured as it is defined, with every des
   const measurements = SHIPPED[name];
   expect(measurements.system).toEqual(STANDARD_SYSTEMS[name]);
   expect(chooseDesign(MAIN_DESIGNS, measurements).unmeasured).toEqual([]);
-  const variations = name === "one-rack" ? SINGLE_VARIATIONS : BOUNDS;
+  const variations = name === "one-rack" || name === "one-machine" ? SINGLE_VARIATIONS : BOUNDS;
   const lacking = MAIN_DESIGNS.flatMap((topology) =>
     seriesOf(topology, measurements.system, variations)
       .filter((series) => !isOverloaded(series, topology, measurements))

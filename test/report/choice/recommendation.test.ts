@@ -137,6 +137,6 @@ test.each([
 test("no remedy asks the reader to accept lost writes for a design that loses none", { tags: ["slow"] }, () => {
   const strict = needing({ minutesAYear: 5, writesBackWithin: 60 * MINUTE });
   const remedies = looserNeeds(chooseDesign(MAIN_DESIGNS, strict), strict);
-  const ofDurable = remedies.filter(({ design }) => design.id !== "wal-stream:async");
+  const ofDurable = remedies.filter(({ design }) => !["wal-stream:async", "object-store:backup"].includes(design.id));
   expect(ofDurable.flatMap(({ changes }) => changes.map(({ field }) => field.path))).toEqual(["needs.minutesAYear"]);
 });

@@ -1,0 +1,33 @@
+/** Counts copies and machines to tell what several failures at the same time do to a design. No run simulates them. */
+
+import type { Topology } from "../../topologies/topology.ts";
+import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import { copiesOf, replicasOf } from "../deployment.ts";
+import type { System } from "../system.ts";
+import { durabilityOf, effortStepOf } from "./guarantees.ts";
+
+export type Harm = "no-copy-left" | "too-many-disks" | "too-few-left";
+
+/**
+ * Returns why a design misses the system's RPO or RTO if this many machines fail with their disks; undefined if it does
+ * not. It also returns undefined for a single failure, because the runs judge that.
+ */
+export function harmOfFailures(topology: Topology, system: System, failures: number): Harm | undefined {
+  if (failures === 1) return undefined;
+  const [copies, hasStore] = [copiesOf(topology, system), usesObjectStore(topology)];
+  if (!hasStore && failures >= copies) return "no-copy-left";
+  const limit = topology.faultModel.within.get("wipe") ?? 0;
+  const tolerated = limit === "any" ? Infinity : limit === "minority" ? Math.floor((copies - 1) / 2) : limit;
+  if (failures > tolerated) return "too-many-disks";
+  const isRepairedInTime = system.repair.machine <= system.needs.writesBackWithin;
+  const left = replicasOf(topology, system) + 1 - failures;
+  return isRepairedInTime || left >= machinesToWrite(topology, system) ? undefined : "too-few-left";
+}
+
+/** Returns how many of the machines that serve a key must work for a write to succeed. */
+function machinesToWrite(topology: Topology, system: System): number {
+  if (usesObjectStore(topology)) return 1;
+  if (effortStepOf(topology, system) !== "manual") return Math.floor((replicasOf(topology, system) + 1) / 2) + 1;
+  // A primary that loses no acknowledged write waits for a replica.
+  return durabilityOf(topology, ["disk"]) === "keeps-writes" ? 2 : 1;
+}
