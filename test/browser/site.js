@@ -1,9 +1,9 @@
 /**
- * Starts `npm run docs` below a path, as on GitHub Pages, and uses the site like a reader: follows every link, searches, and
- * replays a run in the demo.
+ * Starts `npm run docs` below a path, as on GitHub Pages, and uses the site like a reader: reads the home page, follows every
+ * link, searches, and replays a run in the demo.
  */
 import { spawn } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { launchChromium, TIMEOUT } from "../../tooling/programs/chromium.js";
@@ -14,6 +14,10 @@ import { WHOLE_STORY } from "./cells.js";
 /** @typedef {import("playwright-core").Page} Page */
 
 const root = join(import.meta.dirname, "../..");
+const { description } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+
+const PHONE = { width: 390, height: 844 };
+const LAPTOP = { width: 1440, height: 900 };
 
 /** Returns the address that the server prints. @param {import("node:stream").Readable} output */
 async function readAddress(output) {
@@ -61,11 +65,48 @@ async function followLinks(page, home) {
   const { files, links, broken } = await page.evaluate(crawl, home);
   check(`${links} links lead to files and anchors of the site`, broken.length === 0, broken.join("\n"));
   const manual = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" }).map((name) => `docs/${name}`);
-  const wanted = [...manual, "README.zh-CN.md", "CONTRIBUTING.md", "examples/etcd/README.md"]
+  const wanted = [...manual, "README.md", "README.zh-CN.md", "CONTRIBUTING.md", "examples/etcd/README.md"]
     .filter((path) => path.endsWith(".md"))
-    .map((path) => path.replace(/README\.md$/, "").replace(/\.md$/, ".html"));
+    .map((path) => path.replace(/(?<=\/)README\.md$/, "").replace(/\.md$/, ".html"));
   const missing = wanted.filter((file) => !files.includes(file));
   check(`a reader reaches all of ${wanted.length} pages`, missing.length === 0, missing.join("\n"));
+}
+
+/** @param {Page} page @param {string} home */
+async function readHomePage(page, home) {
+  const ways = { "Test a server": "servers", "Test a model": "tutorial", "Choose a design": "choosing-a-design" };
+  const linkTo = (/** @type {string} */ name) => page.getByRole("link", { name });
+  for (const [name, file] of Object.entries(ways)) {
+    const address = await linkTo(name).evaluate((link) => link.href);
+    check(`"${name}" leads to its guide`, address === `${home}docs/${file}.html`, address);
+  }
+  const picture = page.getByRole("img", { name: "The page of a hunt" });
+  check("the picture of a hunt has loaded", await picture.evaluate((image) => image.naturalWidth > 0));
+  const parts = [page.getByText(description), ...Object.keys(ways).map(linkTo), picture];
+  for (const size of [PHONE, LAPTOP]) {
+    await page.setViewportSize(size);
+    const boxes = await Promise.all(parts.map((part) => part.boundingBox()));
+    const fits = boxes.every(
+      (box) => box !== null && box.x + box.width <= size.width && box.y + box.height <= size.height,
+    );
+    check(
+      `at ${size.width} px, the sentence, the ways in and the picture are on the first screen`,
+      fits,
+      JSON.stringify(boxes),
+    );
+  }
+}
+
+/** @param {Page} page */
+async function readLongPage(page) {
+  await page.setViewportSize(LAPTOP);
+  await page.getByRole("link", { name: "Overview" }).click();
+  const outline = page.locator(".VPDocAsideOutline .outline-link").first();
+  await outline.waitFor({ state: "attached" });
+  check(`at ${LAPTOP.width} px, a long page shows its outline`, await outline.isVisible());
+  const table = page.locator(".vp-doc pre", { hasText: "Which replication should you build?" });
+  const hidden = await table.evaluate((block) => block.scrollWidth - block.clientWidth);
+  check("the output of a command fits beside the outline", hidden === 0, `${hidden} px are hidden`);
 }
 
 /** Returns the addresses of the results. @param {Page} page @param {string} words */
@@ -131,6 +172,8 @@ try {
     await page.goto(home, { waitUntil: "networkidle" });
     await page.waitForFunction(() => document.querySelector("#app").__vue_app__ !== undefined);
     await followLinks(page, home);
+    await readHomePage(page, home);
+    await readLongPage(page);
     await trySearch(page);
     await tryDemo(page);
     check("the site shows no error, and loads nothing from elsewhere", problems.length === 0, problems.join("\n"));

@@ -1,10 +1,11 @@
-/** The pictures of both READMEs, which are screenshots of the page without a report. */
+/** The pictures of both READMEs, which are screenshots of the page without a report and of the page of a hunt. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { launchChromium } from "../programs/chromium.js";
 import { computeBuildHash } from "../build-hash.js";
 import { buildPage } from "../build-page.js";
+import { writeHuntPage } from "./hunt-page.js";
 import { digestOf, digestOfFiles, readState, RenewError, replaceFile, ROOT, updateState } from "./step.js";
 import { BUNDLED_FOLDERS } from "../source-folders.js";
 
@@ -46,6 +47,28 @@ async function shootTimeline(page) {
   return encodePng(await page.screenshot({ animations: "disabled" }));
 }
 
+/** Both languages show the same hunt. @type {string | undefined} */
+let huntAddress;
+
+/** Opens the page of a hunt, in a window so narrow that its text can still be read in a README. @param {Page} page */
+async function openHunt(page) {
+  huntAddress ??= writeHuntPage();
+  await page.setViewportSize({ width: 960, height: 900 });
+  await page.goto(huntAddress);
+  await page.waitForSelector(".hunt-pin");
+}
+
+/** Returns the page from its headline to the end of the finding. @param {Page} page */
+async function shootHunt(page) {
+  const [head, finding] = [
+    await page.locator(".hunt-head").boundingBox(),
+    await page.locator(".hunt-findings").boundingBox(),
+  ];
+  if (head === null || finding === null) throw new Error("the page of the hunt has no finding");
+  const [top, bottom] = [Math.round(head.y) - 20, Math.round(finding.y + finding.height) + 14];
+  return encodePng(await page.screenshot({ fullPage: true, clip: { x: 0, y: top, width: 960, height: bottom - top } }));
+}
+
 /** Reduces a screenshot to a palette, which keeps the package small. @param {Buffer} screenshot */
 export function encodePng(screenshot) {
   const input = ["-f", "image2pipe", "-i", "-"];
@@ -61,9 +84,11 @@ export function encodePng(screenshot) {
   return stdout;
 }
 
+/** The selector `shown` finds the parts of the page whose text is compared. */
 const PICTURES = [
-  { name: "timeline", open: openTimeline, shoot: shootTimeline },
-  { name: "chart", open: openCharts, shoot: shootChart },
+  { name: "timeline", open: openTimeline, shoot: shootTimeline, shown: "main" },
+  { name: "chart", open: openCharts, shoot: shootChart, shown: "main" },
+  { name: "hunt", open: openHunt, shoot: shootHunt, shown: ".hunt-head, .hunt-findings" },
 ].flatMap(({ name, ...steps }) => [
   { path: `docs/pictures/${name}.png`, locale: "en-GB", ...steps },
   { path: `docs/pictures/${name}.zh-CN.png`, locale: "zh-CN", ...steps },
@@ -72,12 +97,14 @@ const PICTURES = [
 /**
  * Reads the page's words. Pixels cannot be compared, because they depend on the machine's fonts, and so may the labels of
  * drawings, and the number of rows that fit into a timeline. It is given as text, because it uses names that exist only in browsers.
+ *
+ * @param {string} selector
  */
-const READ_TEXT = `(() => {
-  const main = document.querySelector("main").cloneNode(true);
-  for (const hidden of main.querySelectorAll("svg, .row-scroller, details:not([open]) > :not(summary)")) hidden.remove();
-  return main.textContent;
-})()`;
+const scriptForText = (selector) => `[...document.querySelectorAll("${selector}")].map((shown) => {
+  const copy = shown.cloneNode(true);
+  for (const hidden of copy.querySelectorAll("svg, .row-scroller, details:not([open]) > :not(summary)")) hidden.remove();
+  return copy.textContent;
+}).join("")`;
 
 /**
  * Opens the screen of each picture, and returns the paths of the outdated ones.
@@ -93,7 +120,8 @@ async function visitScreens(visit) {
       // A busy machine may need long for the story's runs.
       page.setDefaultTimeout(300_000);
       await picture.open(page);
-      if (await visit(picture, page, digestOf(String(await page.evaluate(READ_TEXT))))) outdated.push(picture.path);
+      const text = String(await page.evaluate(scriptForText(picture.shown)));
+      if (await visit(picture, page, digestOf(text))) outdated.push(picture.path);
       await page.close();
     }
     return outdated;

@@ -133,11 +133,12 @@ export function updateState(change) {
  * Runs the command line, which first bundles the sources if they have changed.
  *
  * @param {readonly string[]} words
- * @param {{ readonly prints?: boolean }} [options] whether to print its output instead of returning it; errors are always printed
+ * @param {{ readonly prints?: boolean, readonly cwd?: string }} [options] with `prints`, it prints its output instead of
+ *   returning it; errors are always printed
  */
-export function faultline(words, { prints = false } = {}) {
+export function faultline(words, { prints = false, cwd = ROOT } = {}) {
   const { status, stdout } = spawnSync(process.execPath, [join(ROOT, "cli/faultline.js"), ...words], {
-    cwd: ROOT,
+    cwd,
     encoding: "utf8",
     env: { ...process.env, NO_COLOR: "1", FORCE_COLOR: undefined },
     maxBuffer: Infinity,

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import MarkdownIt from "markdown-it";
+import { HOME_PAGE, HOME_TEXT } from "./home.js";
 import { ROOT } from "./places.js";
 
 const INDEX = "docs/README.md";
@@ -37,14 +38,14 @@ const LANGUAGES = {
 const parser = new MarkdownIt({ html: true });
 
 /**
- * Returns every page that a reader can reach from the READMEs, the manual or the examples.
+ * Returns every page that a reader can reach from the home page, the READMEs, the manual or the examples.
  *
  * @returns {ReadonlyMap<string, Page>} by their paths
  * @throws {Error} if a link leads to no file
  */
 export function readPages() {
   const pages = new Map();
-  const paths = new Set(["README.md", `README${CHINESE}`, ...listManual(), ...listExamples()]);
+  const paths = new Set([HOME_PAGE, "README.md", `README${CHINESE}`, ...listManual(), ...listExamples()]);
   for (const path of paths) {
     const page = readPage(path);
     pages.set(path, page);
@@ -97,8 +98,10 @@ export function resolveLink(folder, link) {
 
 /** Returns the name of the Markdown file from which the generator makes the page for a path. @param {string} path */
 export function stagedName(path) {
+  if (path === HOME_PAGE) return path;
   if (isFolder(path)) return `${path}/index.md`;
-  return path.endsWith(".md") ? path.replace(/(?<=^|\/)README\.md$/, "index.md") : `${path}.md`;
+  // A README is the index of its folder, except at the root, where the home page is the index.
+  return path.endsWith(".md") ? path.replace(/(?<=\/)README\.md$/, "index.md") : `${path}.md`;
 }
 
 /** @param {string} path @returns {Page} */
@@ -135,6 +138,7 @@ function readPage(path) {
  * @param {string} path
  */
 function readAsMarkdown(path) {
+  if (path === HOME_PAGE) return HOME_TEXT;
   if (isFolder(path)) {
     const items = readdirSync(join(ROOT, path)).map((name) => `- [\`${name}\`](${encodeURIComponent(name)})\n`);
     return `# \`${path}/\`\n\n${items.join("")}`;

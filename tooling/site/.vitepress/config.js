@@ -1,15 +1,13 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { AS_ON_GITHUB } from "../as-on-github.js";
+import { DESCRIPTION } from "../home.js";
 import { groupPages, readPages, stagedName } from "../manual.js";
-import { DEMO, PUBLISHED, ROOT, STAGED } from "../places.js";
+import { DEMO, PUBLISHED, STAGED } from "../places.js";
 
 /** A page with this comment is found only by the text before its first section. */
 const NOT_SEARCHED = "<!-- not searched";
 
 const pages = readPages();
 const pagesByName = new Map([...pages.values()].map((page) => [stagedName(page.path), page]));
-const { description } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: repository } = process.env;
 
 /** The sidebar takes HTML. */
@@ -36,7 +34,7 @@ function splitWords(text) {
 /** @type {import("vitepress").UserConfig} */
 export default {
   title: "Faultline",
-  description,
+  description: DESCRIPTION,
   srcDir: STAGED,
   outDir: PUBLISHED,
   // Without an icon, browsers ask for one at the root of the host, which is not ours on GitHub Pages.
@@ -48,6 +46,7 @@ export default {
   vite: { build: { chunkSizeWarningLimit: Infinity } },
   themeConfig: {
     nav: [
+      { text: "Overview", link: "/README" },
       { text: "Manual", link: "/docs/" },
       // With a target, the browser loads the report itself. VitePress would look for it among its own pages.
       { text: "Live demo", link: `/${DEMO}`, target: "_self" },
