@@ -37,7 +37,9 @@ export function roleClues({ trace }: ToldRun, fields: readonly FieldChange[], cl
     const record = own.find(isTakeover) ?? own.at(-1) ?? trace.records.find((each) => each.event > event);
     if (record === undefined || (leads(change) && isTold && rival === undefined)) return [];
     const wasDown = all.some((each) => each.host === host && each.event > since && each.event < event && !each.after);
-    const role = storyMessage(wasDown ? "role-back" : "role-taken", {
+    // A program that reports no role counts as a replica. Without a leader, that word would describe nothing in it.
+    const back = after === "replica" && !all.some(leads) ? "role-restarted" : "role-back";
+    const role = storyMessage(wasDown ? back : "role-taken", {
       host,
       role: String(after),
       kernelEvent: event,

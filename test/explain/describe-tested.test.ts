@@ -46,7 +46,7 @@ describe("the evidence of an entry", () => {
     expect(testedText(entry.counts, "en")).toEqual([
       "promises 2 checked: durable (1 of 2 runs), linearizable; invariants checked: 2; not checked: converges (nothing happened in the runs that could break it)",
       "ops 8 succeeded, of 10; errors: 2\u00a0×\u00a0timeout; 6 left out, because they are not declared or their results cannot be read back: scan",
-      "faults 4 injected: operator, pause; never took effect: disk-full (it had no effect, or no node held the role)",
+      "faults 4 injected: operator, pause; never took effect: disk-full (it changed nothing, or it aimed at a role, such as the primary, that no node had)",
     ]);
     expect(testedText(entry.counts, "zh-CN").join()).not.toMatch(/[{}]|tested-/);
   });

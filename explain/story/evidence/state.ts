@@ -25,10 +25,8 @@ export const STATE_PROOFS: Proofs = {
   },
   "story-role-taken": roleThen,
   "story-role-shared": roleThen,
-  "story-role-back": (t) => {
-    roleThen(t);
-    t.that(t.find({ host: t.text("host"), kind: "host-started" }, 0, t.indexAt(t.at.time)).event > t.number("since"));
-  },
+  "story-role-back": roleAfterRestart,
+  "story-role-restarted": roleAfterRestart,
   "story-state": (t) => t.that(t.text("state").includes(`role=${textOf(now(t, "role"))}`)),
 
   "story-observed-leader": observed,
@@ -60,6 +58,11 @@ function observed(t: Evidence): void {
 
 function roleThen(t: Evidence): void {
   t.that(fieldOf(t.sources.fields, t.text("host"), "role", { event: t.number("kernelEvent") }) === t.text("role"));
+}
+
+function roleAfterRestart(t: Evidence): void {
+  roleThen(t);
+  t.that(t.find({ host: t.text("host"), kind: "host-started" }, 0, t.indexAt(t.at.time)).event > t.number("since"));
 }
 
 function role(t: Evidence): void {

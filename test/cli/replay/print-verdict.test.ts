@@ -91,5 +91,5 @@ test("a crash is said to leave the data unchecked only if the final reads did no
   const report = await runOn(scripted(crashing, { promises }), writing);
   expect(linesOf(report)[0]).toContain("a node crashed, and the data could not be checked");
   const { tested } = await runOn(scripted(registers, { promises }), writing);
-  expect(linesOf({ ...report, tested })[0]).toContain("a promise was broken; the checks found no forbidden harm");
+  expect(linesOf({ ...report, tested })[0]).toContain("a check failed; no forbidden loss or wrong answer was seen");
 });

@@ -45,7 +45,7 @@ test(
       throw new Error(log.reportEnd({ status: 2 }));
     };
     const story = await tell(serve, "node-crashed", "program-ended");
-    expect(story).toContain("A node's program could not start again");
+    expect(story).toContain("The program on a machine could not start again");
     expect(story).toContain(String.raw`logs “opening \u202e{host}”`);
     expect(story).toContain("its program stops with “panic: no log”");
     expect(story).not.toMatch(/goroutine|Sent|exception/);
