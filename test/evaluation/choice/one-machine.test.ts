@@ -2,10 +2,12 @@ import { expect, test } from "vitest";
 import { chooseDesign } from "../../../evaluation/choice/choose.ts";
 import { readSystem } from "../../../evaluation/choice/read-system.ts";
 import { looserNeeds, untestedRemedies } from "../../../evaluation/choice/remedies.ts";
+import { figureOf } from "../../../evaluation/figures/figures.ts";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { MAIN_DESIGNS } from "../../../evaluation/standard-systems.ts";
 import { seriesOf } from "../../../evaluation/wanted-runs.ts";
 import { SECOND } from "../../../host/time.ts";
+import { topologies } from "../../../scenarios/catalogue.ts";
 
 const ALONE = SHIPPED["one-machine"];
 
@@ -17,6 +19,11 @@ test("a file with one machine describes the standard system, and a single copy n
 test("only the designs with one node are measured on one machine", () => {
   const measurable = MAIN_DESIGNS.filter((topology) => seriesOf(topology, ALONE.system).length > 0);
   expect(measurable.map(({ id }) => id)).toEqual(["single", "object-store:backup"]);
+});
+
+test("a mode that refuses a single copy has no figure on one machine, and asking for it is no error", () => {
+  const modes = [...topologies.values()].filter((mode) => figureOf("minutes-a-year", mode, ALONE) !== undefined);
+  expect(modes.map(({ id }) => id).sort()).toEqual(["object-store:backup", "single"]);
 });
 
 test("one machine gets a backup if the needs allow it, and otherwise the advice to use three", () => {
