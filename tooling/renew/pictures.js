@@ -17,21 +17,6 @@ const MAX_BYTES = 1_000_000;
 /** Turns off the coloured edges of letters, which suit only one kind of screen and would fill a picture's palette. */
 export const launchForScreenshots = () => launchChromium(["--disable-lcd-text"]);
 
-/** @param {Page} page */
-async function openCharts(page) {
-  await page.setViewportSize({ width: 1100, height: 900 });
-  await page.goto(`${address}#figures`);
-  await page.waitForSelector(".chart-fates");
-}
-
-/** Returns the chart of what became of each write in a crash. @param {Page} page */
-async function shootChart(page) {
-  const chart = await page.locator(".chart-fates").boundingBox();
-  if (chart === null) throw new Error("the page has no chart of writes");
-  const clip = { x: 0, y: Math.round(chart.y) - 20, width: 1100, height: Math.round(chart.height) };
-  return encodePng(await page.screenshot({ fullPage: true, clip }));
-}
-
 /** Opens the timeline of cell D4, and selects the message with which the write is lost. @param {Page} page */
 async function openTimeline(page) {
   await page.setViewportSize({ width: 1280, height: 800 });
@@ -87,7 +72,6 @@ export function encodePng(screenshot) {
 /** The selector `shown` finds the parts of the page whose text is compared. */
 const PICTURES = [
   { name: "timeline", open: openTimeline, shoot: shootTimeline, shown: "main" },
-  { name: "chart", open: openCharts, shoot: shootChart, shown: "main" },
   { name: "hunt", open: openHunt, shoot: shootHunt, shown: ".hunt-head, .hunt-findings" },
 ].flatMap(({ name, ...steps }) => [
   { path: `docs/pictures/${name}.png`, locale: "en-GB", ...steps },
