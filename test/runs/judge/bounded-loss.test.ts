@@ -91,7 +91,9 @@ describe("a design that may lose its last 300 ms", () => {
       expect(report.data).toMatchObject({ state: "broken", harms: [{ harm: "lost-writes", allowed: false }] });
       const losses = report.findings.filter(({ kind }) => kind === "lost-write");
       expect(Math.min(...losses.map(({ message }) => Number(message.params["before"])))).toBeGreaterThan(BOUND);
-      expect(render(losses[0]!.message)).toMatch(/from k0, .* old when the next kill .* only the last 300.000 ms$/);
+      expect(render(losses[0]!.message)).toMatch(
+        /from k0, .* old when the next kill .* only the last 300.000 ms may be lost$/,
+      );
       expect(story?.explained).toBe(true);
     },
   );

@@ -123,7 +123,7 @@ test.each<[string, Store, string]>([
 
 test("a synced file whose name is lost is put down to its directory", async () => {
   const story = await tell((_log, value, fs) => writeFile(fs, "/table", text(value), true));
-  expect(story).toMatch(/was in \/data\/table, .* sync of its directory/);
+  expect(story).toMatch(/was in \/data\/table, .* sync the directory that contains it/);
 });
 
 test("a value that takes two writes, in a page that is written again, is still there after an exchange", async () => {
