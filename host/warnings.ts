@@ -56,7 +56,7 @@ export function printToConsole({ kind, where, key, known = [] }: Warning): void 
     "memory-only": `writes no file, so a crash loses its data; to test it without crashes, give its design the option disk: "none"`,
     "outside-disk":
       "is not on the server's disk, so a restart loses what it writes there; if that is data, set 'mountPoint'",
-    "never-compacted": `renamed or removed no file in ${key} writes. If it flushes or compacts its files, lower its size limits so that the hunt tests that code. Otherwise, ignore this warning`,
+    "never-compacted": `renamed or removed no file in ${key} writes. If it ever rotates or compacts its files, lower its size limits so that the hunt tests that code. Otherwise, ignore this warning`,
     "unknown-outcomes": `has had no fault, but many calls of the adapter's '${key}' gave no result (${known.join(", ")}). Faultline can check little about such calls, so return a result whenever the server's reply is clear`,
     "trial-repeats": `has not passed the adapter check yet, because the adapter's '${key}' keeps failing (${known.join(", ")}); Faultline repeats the call for up to 30 simulated seconds`,
     "change-not-shown": `has had no fault, but reads in the adapter check did not show an acknowledged '${key}' (${known.join(", ")}); if the server is right, correct the adapter`,

@@ -222,7 +222,7 @@ describe("a command", () => {
       const replay = await answer("replay compaction-race --design single --seed 1 --build 0000000");
       expect(replay.code).toBe(0);
       expect(replay.out).toMatch(/✔ safe: [^]*verdict holds/);
-      expect(replay.err).toMatch(/this is build [0-9a-f]{7}, the seed was found by 0000000/);
+      expect(replay.err).toMatch(/this is build [0-9a-f]{7}, but the seed was found by 0000000/);
     },
   );
 
