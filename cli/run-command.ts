@@ -3,6 +3,7 @@ import { warnings } from "../host/warnings.ts";
 import { oneOf, parseArguments } from "../terminal/arguments.ts";
 import { build, version } from "../files/build.ts";
 import { PlanError } from "../runs/plans/plan-error.ts";
+import { withoutStrictMode } from "../sim/strict-mode.ts";
 import { commands } from "./commands/all.ts";
 import type { CommandContext } from "./shell/command.ts";
 import { ExitCode } from "./shell/exit-code.ts";
@@ -31,7 +32,8 @@ export async function runCommand(words: readonly string[], context: Omit<Command
         if (err.interactive) err.write(CLEAR_LINE);
         err.write(`${err.say(`warning-${kind}`, { where, key, known: known.join(", ") })}\n`);
       };
-      if (kind === "trial-repeats") setTimeout(print, TRIAL_WARNING_DELAY_MS).unref();
+      // This warning comes from inside a run, where strict mode would make the timer crash the user's node.
+      if (kind === "trial-repeats") withoutStrictMode(() => setTimeout(print, TRIAL_WARNING_DELAY_MS).unref());
       else print();
     });
     if (name !== undefined && VERSION_WORDS.has(name)) {

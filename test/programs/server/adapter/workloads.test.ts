@@ -1,5 +1,6 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { runQuickly } from "../../../../cases/plan-runner.ts";
+import { printToConsole, warnings } from "../../../../host/warnings.ts";
 import { defineWorkload, queueWorkload } from "../../../../library/workloads/index.ts";
 import { checkedTopology } from "../../../../loading/load-topology.ts";
 import { designOfServer } from "../../../../programs/server/adapter/server-design.ts";
@@ -7,6 +8,7 @@ import { serverDesign, type ServerClient } from "../../../../programs/server/ind
 import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
 import { fitToWorkload } from "../../../../runs/workloads/fit-plan.ts";
 import { scenarios } from "../../../../scenarios/catalogue.ts";
+import { answer } from "../../../cli/support/faultline.ts";
 import { createProgram, type Handler } from "./fake-server.ts";
 
 async function run(scenario: string, handle: Handler, methods: object) {
@@ -133,4 +135,11 @@ test("a server can have counters, sets or accounts without any registers", async
 test("the trial names a counter that is not read back", async () => {
   const blind = { ...COUNTER, "read-counter": async () => ({ ok: true, value: 0 }) };
   expect(await run("counter", lists, blind)).toMatch(/'read-counter' gave .* for a counter that was just incremented/);
+});
+
+test("the command line's delayed warning about a failing adapter check does not crash the server", async () => {
+  await answer("--version");
+  onTestFinished(() => warnings.printWith(printToConsole));
+  const refusing = { ...QUEUE, enqueue: async () => undefined };
+  expect(await run("register", lists, refusing)).toMatch(/'enqueue' gave a refusal/);
 });
