@@ -1,5 +1,5 @@
 import type { Choice } from "../../evaluation/choice/choose.ts";
-import { missedBy, type Candidate, type NeedJudgement } from "../../evaluation/choice/judge-needs.ts";
+import { missedBy, type Candidate, type NeedJudgement } from "../../evaluation/choice/judgements.ts";
 import { untestedRemedies, type Remedy } from "../../evaluation/choice/remedies.ts";
 import { namesWithin, valueOfField, valueText, type Field } from "../../evaluation/choice/system-fields.ts";
 import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";

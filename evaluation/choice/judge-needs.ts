@@ -5,10 +5,10 @@ import type { ExperimentId } from "../experiments.ts";
 import { costDependsOnLoad } from "../figures/cost.ts";
 import { rtoOf, testedFailures, unverifiedFailures, type FigureId } from "../figures/definitions.ts";
 import type { Figure } from "../figures/figures.ts";
-import { robustnessOf, type Robustness } from "../figures/robustness.ts";
+import { robustnessOf } from "../figures/robustness.ts";
 import { restoreTimeOf } from "../object-store.ts";
 import { seedsOf, type Measurements } from "../saved/measurements.ts";
-import { consistencyOf, type Consistency, type FailureKind } from "../system.ts";
+import { consistencyOf, type FailureKind } from "../system.ts";
 import type { SeedValues } from "../trial.ts";
 import {
   acknowledgesInOneZone,
@@ -18,116 +18,26 @@ import {
   judgedReaderOf,
   promisesConsistency,
   readPromiseOf,
-  type Guarantees,
   type Reader,
-  type ReadPromise,
 } from "./guarantees.ts";
+import { judgeThroughput, qualifyByLoad, type Loads } from "./judge-other-load.ts";
+import {
+  doubtsOf,
+  missedBy,
+  NEEDS,
+  type Candidate,
+  type FailuresJudgement,
+  type LimitJudgement,
+  type Need,
+  type NeedJudgement,
+  type Witness,
+} from "./judgements.ts";
 import type { KnownFigures } from "./known-figures.ts";
-import { isHeavier, isSameLoad, throughputFactors, type Load } from "./load-ratios.ts";
-import { harmOfFailures, type Harm } from "./several-failures.ts";
-import { fieldAt } from "./system-fields.ts";
-
-/** The needs of a system: first the guarantees, then the limits. `rate` is that of its load. */
-export const NEEDS = [
-  "lost",
-  "consistency",
-  "writesBackWithin",
-  "failures",
-  "rate",
-  "minutesAYear",
-  "writeP99",
-  "readP99",
-  "budget",
-] as const;
-
-export type Need = (typeof NEEDS)[number];
+import { isSameLoad } from "./load-ratios.ts";
+import { harmOfFailures } from "./several-failures.ts";
 
 /** A design must be able to carry this many times the load, which is an average. */
 const HEADROOM = 1.5;
-
-/** Identifies a run that serves as evidence for a judgement. */
-export interface Witness {
-  readonly experiment: ExperimentId;
-  readonly seed: number;
-}
-
-interface Judged {
-  /**
-   * - "unsure": the figure is not robust, or the design does not promise to stay within the limit. It rules nothing
-   *   out.
-   * - "waived": the design misses a default that the user did not state. That rules nothing out either.
-   */
-  readonly is: "met" | "missed" | "unsure" | "waived";
-  /** The failure that matters most for the figure. */
-  readonly failure?: FailureKind | undefined;
-  /** The run with the worst value. */
-  readonly witness?: Witness | undefined;
-  /** Whether that run alone proves that the need is missed. Estimates and assumed times of repair never do. */
-  readonly proven: boolean;
-}
-
-/** How a figure of a design compares with its limit. */
-export interface LimitJudgement extends Judged {
-  readonly need: Exclude<Need, "consistency" | "failures">;
-  readonly figure: Figure;
-  readonly limit: number;
-  /** For downtime: the minutes a year that are due to `failure`. */
-  readonly part?: number;
-  /** The loss that the design's promise allows, if that is what misses the limit. */
-  readonly bound?: Duration;
-  /** Whether the design's promises say nothing about a lost disk, which the system expects. */
-  readonly lacksWipe?: true;
-  /** For an outage: the part of it in which the data is downloaded from the object store. */
-  readonly restore?: Duration;
-  /**
-   * Whether writes are acknowledged before a second zone has them. No run shows that loss, because a simulated zone
-   * failure is only a power loss.
-   */
-  readonly inOneZone?: true;
-  /**
-   * Set if a user's design lost data from before the run. Unlike a built-in design, it may have lost only part of that
-   * data.
-   */
-  readonly mayKeepSome?: true;
-  /** Undefined for a loss, which promises decide, and for a limit that the user did not state. */
-  readonly robustness?: Robustness;
-  /**
-   * Set if the figure was not measured with the system's load. It is then the value at the measured load, a value that
-   * was calculated from it, or a bound.
-   */
-  readonly estimated?: "other-load" | "scaled" | "at-least" | "at-most";
-}
-
-/** How the promises of a design compare with the consistency that is needed. */
-export interface PromiseJudgement extends Judged {
-  readonly need: "consistency";
-  readonly wanted: Consistency;
-  readonly promised: ReadPromise;
-}
-
-/** What several failures at the same time do to a design. Only a system that asks for more than one has it. */
-export interface FailuresJudgement extends Judged {
-  readonly need: "failures";
-  readonly wanted: number;
-  readonly harm: Harm | undefined;
-}
-
-export type NeedJudgement = LimitJudgement | PromiseJudgement | FailuresJudgement;
-
-/** A design with everything that a choice depends on. */
-export interface Candidate {
-  readonly topology: Topology;
-  readonly guarantees: Guarantees;
-  /** "replica" if reading from replicas meets more needs than reading from the primary, or leaves fewer in doubt. */
-  readonly readsFrom: Reader;
-  /** In the order of {@link NEEDS}. */
-  readonly judgements: readonly NeedJudgement[];
-  readonly cost: Figure;
-  /** Stated limits of latency that no run has tested, because the load has too few such operations for a percentile. */
-  readonly untested: readonly Need[];
-  /** The load of the design's runs, if that is not the system's load. */
-  readonly measuredLoad?: Load;
-}
 
 type Route = Pick<Candidate, "readsFrom" | "judgements" | "untested">;
 
@@ -154,7 +64,7 @@ export class NeedsJudge {
   private readonly known: KnownFigures;
   private readonly unstated: readonly Need[];
   private readonly failures: readonly FailureKind[];
-  private readonly measuredLoad: Load;
+  private readonly loads: Loads;
 
   /** @param unstated the needs that the user left to their defaults */
   constructor(topology: Topology, measurements: Measurements, known: KnownFigures, unstated: readonly Need[]) {
@@ -163,13 +73,15 @@ export class NeedsJudge {
     this.measurements = measurements;
     this.known = known;
     this.failures = testedFailures(topology, measurements);
-    this.measuredLoad = measurements.measuredLoads?.get(topology.id) ?? measurements.system.load;
+    const { load } = measurements.system;
+    this.loads = { load, measuredLoad: measurements.measuredLoads?.get(topology.id) ?? load };
   }
 
   /** Returns undefined unless every figure that a need depends on has been measured. */
   candidate(): Candidate | undefined {
-    const { topology, failures, unstated, measuredLoad } = this;
-    const { needs, load } = this.measurements.system;
+    const { topology, failures, unstated } = this;
+    const { load, measuredLoad } = this.loads;
+    const { needs } = this.measurements.system;
     const [cost, primary] = [this.figure("monthly-cost"), this.route("primary")];
     const ofFailures = this.judgeFailures();
     if (cost === undefined || primary === undefined || ofFailures === undefined) return undefined;
@@ -221,7 +133,9 @@ export class NeedsJudge {
     if (readsFrom === "replica" && (replicas < 2 || !this.areReplicasRecent())) return undefined;
     // If a replica is lost, the others must answer its reads too.
     const spare = readsFrom === "replica" ? replicas / (replicas - 1) : 1;
-    const carried = this.judgeThroughput(rate, HEADROOM * spare * load.rate);
+    const carried = judgeThroughput(rate, HEADROOM * spare * load.rate, this.loads, (limit) =>
+      this.estimate("rate", rate, limit),
+    );
     const isOverloaded = carried.is === "missed" && carried.figure.value < load.rate;
     const judgements = [this.judgeReads(judgedReaderOf(this.topology, readsFrom)), carried];
     const untested: Need[] = [];
@@ -241,41 +155,15 @@ export class NeedsJudge {
       }
       const witness = this.worst([ids.experiment], (values) => values[need] ?? 0);
       const found = this.estimate(need, slow, needs[need] === 0 ? Infinity : needs[need]);
-      judgements.push({ ...this.qualifyByLoad(found, "other-load"), witness });
+      judgements.push({ ...qualifyByLoad(found, "other-load", this.loads), witness });
     }
     return { readsFrom, judgements, untested };
-  }
-
-  private judgeThroughput(rate: Figure, limit: number): LimitJudgement {
-    const { load } = this.measurements.system;
-    const judgeTimes = (factor: number): LimitJudgement => {
-      const common = { figure: factor === 1 ? rate : multiplied(rate, factor), limit };
-      // A throughput below the average load always counts as missed. Only the headroom for peaks may be in doubt.
-      if (common.figure.value < load.rate) return { need: "rate", is: "missed", ...common, proven: false };
-      return { ...this.estimate("rate", rate, limit / factor), ...common };
-    };
-    if (load.reads === this.measuredLoad.reads) return judgeTimes(1);
-    const { low, high } = throughputFactors(load, this.measuredLoad);
-    const [least, most] = [judgeTimes(low), judgeTimes(high)];
-    if (most.is === "missed") return { ...most, estimated: "at-most" };
-    if (least.is === "met") return { ...least, estimated: "at-least" };
-    const side = least.figure.value < limit ? "beyond" : "within";
-    return { ...least, is: "unsure", robustness: { side, dependsOn: "nothing", missing: [] }, estimated: "at-least" };
   }
 
   private judgeCost(cost: Figure): LimitJudgement {
     const { system } = this.measurements;
     const found = this.estimate("budget", cost, system.needs.budget);
-    return costDependsOnLoad(this.topology, system) ? this.qualifyByLoad(found, "scaled") : found;
-  }
-
-  /** Marks a figure that grows with the load, if another load was measured. A heavier one may exceed the limit. */
-  private qualifyByLoad(judgement: LimitJudgement, estimated: "other-load" | "scaled"): LimitJudgement {
-    const { load } = this.measurements.system;
-    if (isSameLoad(load, this.measuredLoad)) return judgement;
-    const hasLimit = judgement.limit < fieldAt(`needs.${judgement.need}`).max;
-    const isOpen = judgement.is === "met" && hasLimit && isHeavier(load, this.measuredLoad);
-    return { ...judgement, is: isOpen ? "unsure" : judgement.is, estimated };
+    return costDependsOnLoad(this.topology, system) ? qualifyByLoad(found, "scaled", this.loads) : found;
   }
 
   private judgeSeveralFailures(): FailuresJudgement[] {
@@ -332,7 +220,8 @@ export class NeedsJudge {
     const downtime = this.estimate("minutesAYear", minutes, system.needs.minutesAYear);
     const loss = this.judgeLosses(writes, time);
     const { unit, value } = loss.figure;
-    const isScaled = !isSameLoad(system.load, this.measuredLoad) && unit === "count" && value > 0 && value < Infinity;
+    const isScaled =
+      !isSameLoad(system.load, this.loads.measuredLoad) && unit === "count" && value > 0 && value < Infinity;
     return [isScaled ? { ...loss, estimated: "scaled" } : loss, ...this.judgeReturn(), { ...downtime, ...costliest }];
   }
 
@@ -407,25 +296,4 @@ export class NeedsJudge {
     const run = runs[values.indexOf(Math.max(...values))];
     return run && { experiment: run.experiment, seed: run.seed };
   }
-}
-
-function multiplied(figure: Figure, factor: number): Figure {
-  const seeds = figure.seeds.map(({ seed, value }) => ({ seed, value: value * factor }));
-  return { ...figure, value: figure.value * factor, seeds, interval: undefined };
-}
-
-export function missedBy({ judgements }: Pick<Candidate, "judgements">): NeedJudgement[] {
-  return judgements.filter(({ is }) => is === "missed");
-}
-
-export function isGuarantee({ need }: { readonly need: Need }): boolean {
-  return need === "lost" || need === "consistency";
-}
-
-export function doubtsOf({ judgements }: Pick<Candidate, "judgements">): LimitJudgement[] {
-  return judgements.filter((judgement): judgement is LimitJudgement => judgement.is === "unsure");
-}
-
-export function judgementOf({ judgements }: Candidate, need: LimitJudgement["need"]): LimitJudgement | undefined {
-  return judgements.find((judgement): judgement is LimitJudgement => judgement.need === need);
 }

@@ -12,7 +12,7 @@ import {
   promisesConsistency,
   effortStepOf,
 } from "./guarantees.ts";
-import type { Need } from "./judge-needs.ts";
+import type { Need } from "./judgements.ts";
 import { harmOfFailures } from "./several-failures.ts";
 
 const NEED_OF = {

@@ -4,7 +4,7 @@ import { MILLISECOND } from "../../host/time.ts";
 import { COST_CONSTANTS, costsFor } from "../costs.ts";
 import { CONSISTENCIES, consistencyOf, DEFAULT_SYSTEM, type System } from "../system.ts";
 import { usualTimeoutOf } from "../timeouts.ts";
-import { NEEDS, type Need } from "./judge-needs.ts";
+import { NEEDS, type Need } from "./judgements.ts";
 import {
   fieldAt,
   namesWithin,

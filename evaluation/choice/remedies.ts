@@ -12,7 +12,7 @@ import { CONSISTENCIES, DEFAULT_SYSTEM, type System } from "../system.ts";
 import { failoverTimeoutOf } from "../timeouts.ts";
 import { chooseDesign, isRuledOut, type Choice } from "./choose.ts";
 import { durabilityOf, judgedReaderOf, promisesConsistency, effortStepOf } from "./guarantees.ts";
-import { isGuarantee, judgementOf, missedBy, type Candidate, type NeedJudgement, type Need } from "./judge-needs.ts";
+import { isGuarantee, judgementOf, missedBy, type Candidate, type NeedJudgement, type Need } from "./judgements.ts";
 import { KnownFigures } from "./known-figures.ts";
 import { obstaclesOf } from "./obstacles.ts";
 import { harmOfFailures } from "./several-failures.ts";

@@ -1,5 +1,5 @@
 import type { Choice } from "../../evaluation/choice/choose.ts";
-import { NEEDS, type Candidate, type Need, type NeedJudgement } from "../../evaluation/choice/judge-needs.ts";
+import { NEEDS, type Candidate, type Need, type NeedJudgement } from "../../evaluation/choice/judgements.ts";
 import { costDependsOnLoad } from "../../evaluation/figures/cost.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { achievedText, reasonText } from "../../report/choice/reason.ts";

@@ -1,7 +1,7 @@
 /** Says what the chosen design costs in latency. */
 
 import { isClearlyBetter, type Choice } from "../../evaluation/choice/choose.ts";
-import { isGuarantee, judgementOf, missedBy, type Candidate } from "../../evaluation/choice/judge-needs.ts";
+import { isGuarantee, judgementOf, missedBy, type Candidate } from "../../evaluation/choice/judgements.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
 

@@ -4,7 +4,7 @@
  */
 
 import { chooseDesign, type Choice } from "../../evaluation/choice/choose.ts";
-import { judgementOf, type Candidate } from "../../evaluation/choice/judge-needs.ts";
+import { judgementOf, type Candidate } from "../../evaluation/choice/judgements.ts";
 import { KnownFigures } from "../../evaluation/choice/known-figures.ts";
 import { lossBoundOf, machinesOf, replicasOf } from "../../evaluation/deployment.ts";
 import { rtoOf } from "../../evaluation/figures/definitions.ts";

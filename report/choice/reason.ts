@@ -5,7 +5,7 @@ import {
   type Candidate,
   type LimitJudgement,
   type NeedJudgement,
-} from "../../evaluation/choice/judge-needs.ts";
+} from "../../evaluation/choice/judgements.ts";
 import type { Obstacle } from "../../evaluation/choice/obstacles.ts";
 import { parseVariation } from "../../evaluation/costs.ts";
 import { settingText } from "../designs/figure-text.ts";

@@ -14,7 +14,7 @@ import {
   type Choice,
 } from "../../evaluation/choice/choose.ts";
 import { boundsAgeByClock, effortStepOf, FAILOVERS, READ_PROMISES } from "../../evaluation/choice/guarantees.ts";
-import { doubtsOf, judgementOf, type Candidate, type LimitJudgement } from "../../evaluation/choice/judge-needs.ts";
+import { doubtsOf, judgementOf, type Candidate, type LimitJudgement } from "../../evaluation/choice/judgements.ts";
 import { obstaclesOf, type Obstacle } from "../../evaluation/choice/obstacles.ts";
 import type { Remedy } from "../../evaluation/choice/remedies.ts";
 import { valueText } from "../../evaluation/choice/system-fields.ts";

@@ -3,7 +3,7 @@
 import { summarizeExhausted } from "../designs/budget-notes.ts";
 import { isClearlyBetter, type Choice } from "../../evaluation/choice/choose.ts";
 import { effortStepOf } from "../../evaluation/choice/guarantees.ts";
-import { doubtsOf, judgementOf, missedBy, type Candidate } from "../../evaluation/choice/judge-needs.ts";
+import { doubtsOf, judgementOf, missedBy, type Candidate } from "../../evaluation/choice/judgements.ts";
 import { settingText } from "../designs/figure-text.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import { designName, fullName } from "../../messages/design-names.ts";

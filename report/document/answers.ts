@@ -1,7 +1,7 @@
 /** Answers the two questions of the evaluated document that ask for a choice. The terminal and the page show both. */
 
 import { chooseDesign } from "../../evaluation/choice/choose.ts";
-import { missedBy } from "../../evaluation/choice/judge-needs.ts";
+import { missedBy } from "../../evaluation/choice/judgements.ts";
 import { sharesStorage } from "../../evaluation/deployment.ts";
 import { figureOf } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { chooseDesign } from "../../evaluation/choice/choose.ts";
-import { judgementOf, type Candidate } from "../../evaluation/choice/judge-needs.ts";
+import { judgementOf, type Candidate } from "../../evaluation/choice/judgements.ts";
 import { exposureOf, machinesOf } from "../../evaluation/deployment.ts";
 import { EXPERIMENTS } from "../../evaluation/experiments.ts";
 import { figureOf } from "../../evaluation/figures/figures.ts";

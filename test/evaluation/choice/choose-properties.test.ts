@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { chooseDesign, rivalOf, type Choice } from "../../../evaluation/choice/choose.ts";
-import { NEEDS, type Candidate, type Need } from "../../../evaluation/choice/judge-needs.ts";
+import { NEEDS, type Candidate, type Need } from "../../../evaluation/choice/judgements.ts";
 import { KnownFigures } from "../../../evaluation/choice/known-figures.ts";
 import { looserNeeds, withChanges } from "../../../evaluation/choice/remedies.ts";
 import { SINGLE_VARIATIONS, parseVariation } from "../../../evaluation/costs.ts";

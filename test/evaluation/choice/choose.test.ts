@@ -6,7 +6,7 @@ import {
   shortfallAtRealCosts,
   type ChoiceOptions,
 } from "../../../evaluation/choice/choose.ts";
-import { missedBy } from "../../../evaluation/choice/judge-needs.ts";
+import { missedBy } from "../../../evaluation/choice/judgements.ts";
 import { withSeed } from "../../../evaluation/saved/measurements.ts";
 import { DEFAULT_SYSTEM, type System } from "../../../evaluation/system.ts";
 import { MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { chooseDesign, type Choice } from "../../../evaluation/choice/choose.ts";
-import { judgementOf, type Candidate } from "../../../evaluation/choice/judge-needs.ts";
+import { judgementOf, type Candidate } from "../../../evaluation/choice/judgements.ts";
 import { throughputFactors, type Load } from "../../../evaluation/choice/load-ratios.ts";
 import { withLoad } from "../../../evaluation/choice/other-load.ts";
 import { figureOf } from "../../../evaluation/figures/figures.ts";

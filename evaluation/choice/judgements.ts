@@ -1,0 +1,126 @@
+/** The needs of a system, and what is known about how a design meets them. */
+
+import type { Duration } from "../../host/time.ts";
+import type { Topology } from "../../topologies/topology.ts";
+import type { ExperimentId } from "../experiments.ts";
+import type { Figure } from "../figures/figures.ts";
+import type { Robustness } from "../figures/robustness.ts";
+import type { Consistency, FailureKind } from "../system.ts";
+import type { Guarantees, Reader, ReadPromise } from "./guarantees.ts";
+import type { Load } from "./load-ratios.ts";
+import type { Harm } from "./several-failures.ts";
+
+/** The needs of a system: first the guarantees, then the limits. `rate` is that of its load. */
+export const NEEDS = [
+  "lost",
+  "consistency",
+  "writesBackWithin",
+  "failures",
+  "rate",
+  "minutesAYear",
+  "writeP99",
+  "readP99",
+  "budget",
+] as const;
+
+export type Need = (typeof NEEDS)[number];
+
+/** Identifies a run that serves as evidence for a judgement. */
+export interface Witness {
+  readonly experiment: ExperimentId;
+  readonly seed: number;
+}
+
+interface Judged {
+  /**
+   * - "unsure": the figure is not robust, or the design does not promise to stay within the limit. It rules nothing
+   *   out.
+   * - "waived": the design misses a default that the user did not state. That rules nothing out either.
+   */
+  readonly is: "met" | "missed" | "unsure" | "waived";
+  /** The failure that matters most for the figure. */
+  readonly failure?: FailureKind | undefined;
+  /** The run with the worst value. */
+  readonly witness?: Witness | undefined;
+  /** Whether that run alone proves that the need is missed. Estimates and assumed times of repair never do. */
+  readonly proven: boolean;
+}
+
+/** How a figure of a design compares with its limit. */
+export interface LimitJudgement extends Judged {
+  readonly need: Exclude<Need, "consistency" | "failures">;
+  readonly figure: Figure;
+  readonly limit: number;
+  /** For downtime: the minutes a year that are due to `failure`. */
+  readonly part?: number;
+  /** The loss that the design's promise allows, if that is what misses the limit. */
+  readonly bound?: Duration;
+  /** Whether the design's promises say nothing about a lost disk, which the system expects. */
+  readonly lacksWipe?: true;
+  /** For an outage: the part of it in which the data is downloaded from the object store. */
+  readonly restore?: Duration;
+  /**
+   * Whether writes are acknowledged before a second zone has them. No run shows that loss, because a simulated zone
+   * failure is only a power loss.
+   */
+  readonly inOneZone?: true;
+  /**
+   * Set if a user's design lost data from before the run. Unlike a built-in design, it may have lost only part of that
+   * data.
+   */
+  readonly mayKeepSome?: true;
+  /** Undefined for a loss, which promises decide, and for a limit that the user did not state. */
+  readonly robustness?: Robustness;
+  /**
+   * Set if the figure was not measured with the system's load. It is then the value at the measured load, a value that
+   * was calculated from it, or a bound.
+   */
+  readonly estimated?: "other-load" | "scaled" | "at-least" | "at-most";
+}
+
+/** How the promises of a design compare with the consistency that is needed. */
+export interface PromiseJudgement extends Judged {
+  readonly need: "consistency";
+  readonly wanted: Consistency;
+  readonly promised: ReadPromise;
+}
+
+/** What several failures at the same time do to a design. Only a system that asks for more than one has it. */
+export interface FailuresJudgement extends Judged {
+  readonly need: "failures";
+  readonly wanted: number;
+  readonly harm: Harm | undefined;
+}
+
+export type NeedJudgement = LimitJudgement | PromiseJudgement | FailuresJudgement;
+
+/** A design with everything that a choice depends on. */
+export interface Candidate {
+  readonly topology: Topology;
+  readonly guarantees: Guarantees;
+  /** "replica" if reading from replicas meets more needs than reading from the primary, or leaves fewer in doubt. */
+  readonly readsFrom: Reader;
+  /** In the order of {@link NEEDS}. */
+  readonly judgements: readonly NeedJudgement[];
+  readonly cost: Figure;
+  /** Stated limits of latency that no run has tested, because the load has too few such operations for a percentile. */
+  readonly untested: readonly Need[];
+  /** The load of the design's runs, if that is not the system's load. */
+  readonly measuredLoad?: Load;
+}
+
+export function missedBy({ judgements }: Pick<Candidate, "judgements">): NeedJudgement[] {
+  return judgements.filter(({ is }) => is === "missed");
+}
+
+export function isGuarantee({ need }: { readonly need: Need }): boolean {
+  return need === "lost" || need === "consistency";
+}
+
+export function doubtsOf({ judgements }: Pick<Candidate, "judgements">): LimitJudgement[] {
+  return judgements.filter((judgement): judgement is LimitJudgement => judgement.is === "unsure");
+}
+
+export function judgementOf({ judgements }: Candidate, need: LimitJudgement["need"]): LimitJudgement | undefined {
+  return judgements.find((judgement): judgement is LimitJudgement => judgement.need === need);
+}
