@@ -137,6 +137,8 @@ const formats: Formats = new Map([
   ["duration", (value) => formatDuration(Number(value))],
   ["moment", (value) => formatMoment(Number(value))],
   ["count", (value) => formatCount(Number(value))],
+  // A share between 0 and 1, without the sign. Whole numbers would turn 99.9 % of reads into a load without writes.
+  ["percent", (value) => String(Math.round(Number(value) * 1_000) / 10)],
   // The last part of a path, or of each path in a list.
   [
     "name",

@@ -40,8 +40,7 @@ function listFaults(names: readonly string[], out: Terminal): string {
 
 function describeLoad(load: Load, out: Terminal): string {
   const { rate, duration, reads, keys, bytes } = fullLoad(load);
-  const [seconds, percent] = [duration / SECOND, Math.round(reads * 1_000) / 10];
-  return out.say("replay-load", { rate, seconds, reads: percent, keys, bytes });
+  return out.say("replay-load", { rate, seconds: duration / SECOND, reads, keys, bytes });
 }
 
 function countEach<T>(items: readonly T[]): Map<T, number> {

@@ -43,7 +43,7 @@ export function ThroughputChart({ source, modes, picked }: ChartSelection & { re
       name="throughput"
       title={throughputTitle(rows, language)}
       about={[
-        page.say("chart-throughput-about", { system, reads: Math.round(measurements.system.load.reads * 100) }),
+        page.say("chart-throughput-about", { system, reads: measurements.system.load.reads }),
         throughputReason(rows, language),
       ]}
       legend={[...new Set(bars.map(({ reads }) => reads))].map((reads) => ({

@@ -116,7 +116,7 @@ function NeedCell({
     <small>
       {page.say(`cell-${estimated}`, {
         rate: candidate.measuredLoad?.rate ?? 0,
-        reads: Math.round(100 * (candidate.measuredLoad?.reads ?? 0)),
+        reads: candidate.measuredLoad?.reads ?? 0,
       })}
     </small>
   );

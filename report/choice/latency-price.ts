@@ -30,7 +30,7 @@ export function latencyPriceText(choice: Choice, language: Language, nameOf = (i
   const origin =
     measuredLoad === undefined
       ? []
-      : [say(language, "latency-other-load", { rate: measuredLoad.rate, reads: Math.round(100 * measuredLoad.reads) })];
+      : [say(language, "latency-other-load", { rate: measuredLoad.rate, reads: measuredLoad.reads })];
   return [...sentences, ...origin].join(language === "zh-CN" ? "" : " ");
 }
 

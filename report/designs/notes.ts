@@ -34,7 +34,7 @@ export function systemText(
     zones: machines.zones,
     apart: roundValue(roundTrip["node-node"], "ns"),
     rate: load.rate,
-    reads: Math.round(load.reads * 100),
+    reads: load.reads,
   };
   return [
     say(language, machines.count === 1 && count === 1 ? "system-one-machine" : several, params),

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { chinese } from "../../messages/chinese.ts";
 import { english } from "../../messages/english.ts";
-import { languages, render } from "../../messages/render.ts";
+import { languages, render, say } from "../../messages/render.ts";
 import { FAULT_KINDS } from "../../topologies/fault-model.ts";
 
 const FOLDER = new URL("../../messages/", import.meta.url);
@@ -126,4 +126,10 @@ describe("message catalogues", () => {
     expect(render({ id: "event-unheard-of", params: { a: 1, b: "x" } })).toBe("event-unheard-of a=1 b=x");
     expect(render({ id: "event-flush-finished", params: {} })).toContain("{file}");
   });
+});
+
+test("a load with very few writes does not appear as one of reads alone", () => {
+  const sayLoad = (reads: number) => say("en", "cell-other-load", { rate: 100, reads });
+  expect(sayLoad(0.999)).toBe("at 100 ops/s, 99.9 % reads");
+  expect(sayLoad(0.57)).toBe("at 100 ops/s, 57 % reads");
 });
