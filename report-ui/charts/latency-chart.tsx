@@ -48,6 +48,11 @@ export function LatencyChart({
     .map((time) => ({ x: x(time), label: `${time / MILLISECOND} ms` }));
   const firstSpread = rows.find((row) => row.points.length > 1 && !ignoresDistance(row));
   const runs = figures.map(({ seeds }) => seeds.length);
+  const nameSystem = (measured: MeasuredSystem): string => {
+    const system = page.say(`chart-place-${measured.system}`);
+    if (measured.measurements.system.machines.count === 1) return system;
+    return page.say("chart-latency-apart", { system, time: roundValue(roundTripOf(measured), "ns") });
+  };
   return (
     <Chart
       name="latency"
@@ -56,16 +61,7 @@ export function LatencyChart({
         page.say("chart-latency-about", { rate: source.measurements.system.load.rate }),
         latencyReason(rows, language),
       ]}
-      legend={compared.map((each) => ({
-        mark: <DistanceShape system={each.system} />,
-        text: page.say(
-          each.measurements.system.machines.count === 1 ? "chart-place-one-machine" : "chart-latency-apart",
-          {
-            system: page.say(`chart-place-${each.system}`),
-            time: roundValue(roundTripOf(each), "ns"),
-          },
-        ),
-      }))}
+      legend={compared.map((each) => ({ mark: <DistanceShape system={each.system} />, text: nameSystem(each) }))}
       notes={[page.say("chart-latency-note", { runs: formatRange(runs, "count", language) })]}
     >
       {rows.map((row) => (
