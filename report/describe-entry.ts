@@ -12,7 +12,7 @@ import { counted, subjectOf } from "../explain/describe-problem.ts";
 import { render, say, wordFor, type Language } from "../messages/render.ts";
 import type { SuiteReport, SuiteReportEntry, UnexpectedRun } from "./suite-report.ts";
 
-/** Returns "holds" or, for example, "violates SD-2". */
+/** Returns "keeps its promises" or, for example, "violates SD-2". */
 export function expectationText(expectation: Expectation, language: Language = "en"): string {
   if (expectation.kind === "holds") return say(language, expectation.except ? "expect-holds-except" : "expect-holds");
   return say(language, "expect-violates", { what: subjectOf(expectation, language) });

@@ -2,6 +2,7 @@ import { counted, findingTitle } from "../explain/describe-problem.ts";
 import { say, type Language } from "../messages/render.ts";
 import { namesPlace } from "../runs/judge/crash-stack.ts";
 import type { FindingIdentity } from "../runs/judge/finding-identity.ts";
+import { propertiesOf } from "../runs/judge/finding-table.ts";
 import type { NamedFinding } from "./hunt/hunt-schema.ts";
 import type { SuiteReport } from "./suite-report.ts";
 
@@ -23,7 +24,9 @@ export function describeFinding({ kind, claim, detail, stack, line }: NamedFindi
   const what = findingTitle(kind, claim, language);
   const title = stack ? say(language, "hunt-finding-in", { title: what, stack: stack.join(" ← ") }) : what;
   if (detail === undefined || (stack && namesPlace({ stack, line }))) return title;
-  return say(language, "hunt-known-detail", { title, detail });
+  // The identity of an error has "#" in place of each value, which a reader would take for the program's own text.
+  const isMasked = propertiesOf(kind).distinguishedBy === "error";
+  return say(language, "hunt-known-detail", { title, detail: isMasked ? detail.replaceAll("#", "…") : detail });
 }
 
 /** Says how many runs of a hunt met the finding of a known case, or that none did. */

@@ -42,7 +42,9 @@ test("no line is wider than 100 columns, and the last line is the command to run
   reporter.result(result(failing(2, long)), true);
   reporter.end(report);
   for (const line of buffer.text.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
-  expect(buffer.text).toContain("✘ compaction-race · single · breaks a promise · not as expected · expected: holds");
+  expect(buffer.text).toContain(
+    "✘ compaction-race · single · breaks a promise · not as expected · expected: keeps its promises",
+  );
   expect(buffer.text).toContain("faults        0   injected, from 0 of 6 kinds; never took effect: bit-rot,");
   expect(buffer.text).toContain("some runs could not be judged · 2 of 2 results failed");
   expect(buffer.text).toMatch(
