@@ -49,6 +49,13 @@ function quoteMessage(head: string, bytes: Buffer = Buffer.alloc(0)): string {
   return excerpt(`${head} ${firstBytes(bytes)}`.replaceAll(/\s+/g, " ").replaceAll(/\.{4,}/g, "…"), 160);
 }
 
+/** Quotes only the text of an error page, because its markup alone would fill the quotation. */
+function quoteHttpReply({ status, text }: HttpReply, body: Buffer): string {
+  const start = text.slice(0, QUOTED_BYTES);
+  if (status < 400 || !/^\s*<(!doctype )?html/i.test(start)) return quoteMessage(String(status), body);
+  return quoteMessage(`${status} ${start.replaceAll(/<(title|style|script)\b.*?(<\/\1>|$)|<[^>]*>?/gis, " ")}`);
+}
+
 /** One call of an adapter's method, with the connections that it opens. */
 export class AdapterCall {
   /** Whether a request got no reply after a connection was reused. The server may have closed it just then. */
@@ -237,7 +244,7 @@ export class AdapterCall {
     const reply = next === undefined ? decodeReply(sent) : sent;
     const body = Buffer.from(reply.bytes);
     this.received.push(body);
-    this.noteReply(url, quoteMessage(String(reply.status), body));
+    this.noteReply(url, quoteHttpReply(reply, body));
     if (next !== undefined) return this.exchange(next, redirects - 1);
     this.answering.add(this.findNode(url));
     this.addReply(classifyHttpReply(reply));

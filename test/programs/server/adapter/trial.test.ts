@@ -67,6 +67,12 @@ describe("the mistake is named of an adapter that", () => {
     ["takes 503 for a missing key", failingReads("503 loading"), { read: elseMissing }, /took an error.*503 loading/],
     ["takes 500 for a missing key", failingReads("500 oops"), { read: elseMissing }, /took an error.*500 oops/],
     [
+      "takes an error page for a missing key",
+      failingReads(`500 <!DOCTYPE HTML>\n<html><head><style>${"p {} ".repeat(50)}</style></head><p>No space left</p>`),
+      { read: elseMissing },
+      /took an error.*500 No space left/,
+    ],
+    [
       "takes a broken connection for a missing key",
       failingReads(""),
       { read: (read, client) => elseMissing(read, client).catch(() => ({ ok: true, value: null })) },
