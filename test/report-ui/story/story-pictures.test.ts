@@ -99,11 +99,15 @@ test.for([
 ])("the draft of the story of %s on %s takes one run, and lacks only faults and the remedy", SLOW, async (cell) => {
   const [scenario, topology, harm] = cell;
   const real = new NodeDrain();
-  let runs = 0;
-  const drain: Pick<NodeDrain, "run"> = { run: (step, options) => (runs++, real.run(step, options)) };
+  let calls = 0;
+  const drain: Pick<NodeDrain, "run"> = { run: (step, options) => (calls++, real.run(step, options)) };
   const around = { drain, build: "test", now: () => 0, onProgress: () => undefined };
-  const { outcome, tell } = await recordRun(planOf(scenario, topology, 1), "draft", around, harm);
-  expect(runs).toBe(1);
+  const plan = planOf(scenario, topology, 1);
+  // One run may use the drain several times, because its judge can resume it to look for stuck operations.
+  await recordRun(plan, "verdict", around);
+  const callsOfOneRun = calls;
+  const { outcome, tell } = await recordRun(plan, "draft", around, harm);
+  expect(calls - callsOfOneRun).toBe(callsOfOneRun);
   const [draft, whole] = [outcome.recording.story, await tell(harm)];
   expect(draft).toMatchObject({ title: whole.title, why: whole.why, copies: whole.copies, explained: true });
   expect([draft.remedy, whole.remedy?.cures]).toEqual([undefined, harm && true]);
