@@ -135,7 +135,8 @@ export const raftCoreBugs: readonly PlantedDesignBug[] = [
         },
       },
     }),
-    hunt: { scenario: "membership", seeds: 30 },
+    // Only about one seed in ninety needs the vote of a node that has just been added.
+    hunt: { scenario: "membership", seeds: 300 },
   },
   {
     id: "RF-21",

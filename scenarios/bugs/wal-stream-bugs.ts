@@ -220,7 +220,7 @@ export const walStreamBugs: readonly PlantedDesignBug[] = [
         },
       },
     }),
-    hunt: { scenario: "failover", seeds: 60 },
+    hunt: { scenario: "returning-primary", seeds: 20 },
   },
   {
     id: "PB-9",
