@@ -129,6 +129,14 @@ export const SECOND_TIER = [
       `${THOROUGH} vitest related test/support/thorough.ts ${LONG_TESTS.join(" ")} --run --passWithNoTests=false ${SHORT_OUTPUT}`,
     ],
   },
+  {
+    name: "linux-full",
+    covers:
+      "RocksDB, Redis and its upgrades, beanstalkd, PostgreSQL, ZooKeeper, the stories of losses, servers in Python, Java and native Go, clusters of several programs, Linux programs with musl, panics of Rust, more of their failures, an unprivileged user, and all versions of Node",
+    commands: ["node test/linux/run.js second-tier"],
+    // The unprivileged user may be unable to read a version of Node that the gate has installed.
+    checksPlatform: true,
+  },
   { name: "sweep-full", covers: `all ${SWEEP_PARTS} parts of the sweep`, commands: [SWEEP] },
   {
     name: "page-full",
@@ -159,14 +167,6 @@ export const SECOND_TIER = [
     covers:
       "the etcd server, builds with vendor/ and go.work, hunts and stories of Go libraries, more seeds of their rows, and all versions of Node",
     commands: ["node test/wasi/run.js second-tier"],
-  },
-  {
-    name: "linux-full",
-    covers:
-      "RocksDB, Redis and its upgrades, beanstalkd, PostgreSQL, ZooKeeper, the stories of losses, servers in Python, Java and native Go, clusters of several programs, Linux programs with musl, panics of Rust, more of their failures, an unprivileged user, and all versions of Node",
-    commands: ["node test/linux/run.js second-tier"],
-    // The unprivileged user may be unable to read a version of Node that the gate has installed.
-    checksPlatform: true,
   },
   {
     name: "many-seeds",
