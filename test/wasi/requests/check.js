@@ -7,7 +7,7 @@ import { run } from "../../support/run.js";
 
 /** What the replay must print for each mistake of main.go. */
 const MISTAKES = {
-  "forgets-deletes": /An acknowledged write was lost.*delete x/,
+  "forgets-deletes": /An acknowledged write was lost.*delete b/,
   "scan-misses": /it found no value/,
   "scan-invents": /a value that nobody wrote/,
   "logs-first-step": /x=\[1 2\], y=\[\]/,
