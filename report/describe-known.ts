@@ -19,14 +19,17 @@ export function nameFinding({ kind, claim, detail, stack, line }: FindingIdentit
   };
 }
 
+/** The identity of an error has "#" in place of each value, which a reader would take for the program's own text. */
+export function describeDetail(kind: NamedFinding["kind"], detail: string): string {
+  return propertiesOf(kind).distinguishedBy === "error" ? detail.replaceAll("#", "…") : detail;
+}
+
 /** Names a finding by what tells it from the others of its hunt: "node crashed in recover ← main". */
 export function describeFinding({ kind, claim, detail, stack, line }: NamedFinding, language: Language): string {
   const what = findingTitle(kind, claim, language);
   const title = stack ? say(language, "hunt-finding-in", { title: what, stack: stack.join(" ← ") }) : what;
   if (detail === undefined || (stack && namesPlace({ stack, line }))) return title;
-  // The identity of an error has "#" in place of each value, which a reader would take for the program's own text.
-  const isMasked = propertiesOf(kind).distinguishedBy === "error";
-  return say(language, "hunt-known-detail", { title, detail: isMasked ? detail.replaceAll("#", "…") : detail });
+  return say(language, "hunt-known-detail", { title, detail: describeDetail(kind, detail) });
 }
 
 /** Says how many runs of a hunt met the finding of a known case, or that none did. */

@@ -1,5 +1,6 @@
 import { counted, findingTitle } from "../../explain/describe-problem.ts";
 import { render, type Language } from "../../messages/render.ts";
+import { describeDetail } from "../../report/describe-known.ts";
 import type { ShownRun, SourceExcerpt } from "../../report/hunt/shown-run.ts";
 import type { HuntFinding } from "../../report/hunt/hunt-schema.ts";
 import { capitalise } from "../shell/data-words.tsx";
@@ -22,7 +23,7 @@ export function FindingCard({ finding, run, isChosen, onChoose }: Props) {
   const page = usePage();
   const language = page.language.value;
   const { story, source, frames = finding.stack ?? [] } = run ?? {};
-  const { runs, number, scenario, detail, message } = finding;
+  const { kind, runs, number, scenario, detail, message } = finding;
   const facts = [
     story?.faults?.needed === 0 && page.say("hunt-page-no-fault"),
     story?.ext4?.recurs === true && page.say("hunt-page-also-ext4"),
@@ -36,7 +37,9 @@ export function FindingCard({ finding, run, isChosen, onChoose }: Props) {
         <b class="hunt-card-runs">{counted("run", runs, language)}</b>
       </button>
       <p class="hint">{capitalise(facts.filter(Boolean).join(" · "))}</p>
-      {detail !== undefined && <p class="hunt-card-detail">{message === undefined ? detail : page.words(message)}</p>}
+      {detail !== undefined && (
+        <p class="hunt-card-detail">{message === undefined ? describeDetail(kind, detail) : page.words(message)}</p>
+      )}
       {source !== undefined && <Source source={source} />}
       {frames.length > 0 && (
         <ol class="hunt-stack" aria-label={page.say("hunt-page-stack")}>

@@ -58,6 +58,14 @@ test("the gravest finding comes first, and the address can choose another, even 
   expect(read(report, "code", "#verdicts?entry=0")[0]).toMatch(/replay hot-key .* --seed 1/);
 });
 
+test("the card of a crash without a message marks the values that it leaves out", () => {
+  const findings = [
+    { kind: "node-crashed", detail: "exited with status #", case: null, runs: 1, scenario: "hot-key", seed: 1 },
+  ] as const;
+  const report = huntOf([violating(1, ...findings)], { findings });
+  expect(read(report, ".hunt-card-detail")).toEqual(["exited with status …"]);
+});
+
 test("the report of an older hunt shows its case as a finding, and does not count it as a run", () => {
   const lost = violating(2, { kind: "lost-write" });
   const report = reportOf(
