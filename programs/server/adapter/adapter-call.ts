@@ -50,9 +50,9 @@ function quoteMessage(head: string, bytes: Buffer = Buffer.alloc(0)): string {
 }
 
 /** Quotes only the text of an error page, because its markup alone would fill the quotation. */
-function quoteHttpReply({ status, text }: HttpReply, body: Buffer): string {
+function quoteHttpReply({ status, text, bytes }: HttpReply): string {
   const start = text.slice(0, QUOTED_BYTES);
-  if (status < 400 || !/^\s*<(!doctype )?html/i.test(start)) return quoteMessage(String(status), body);
+  if (status < 400 || !/^\s*<(!doctype )?html/i.test(start)) return quoteMessage(String(status), Buffer.from(bytes));
   return quoteMessage(`${status} ${start.replaceAll(/<(title|style|script)\b.*?(<\/\1>|$)|<[^>]*>?/gis, " ")}`);
 }
 
@@ -242,9 +242,8 @@ export class AdapterCall {
     const next = redirects > 0 ? redirectRequest(request, sent) : undefined;
     // Nobody reads the body of a redirect that is followed, so damage to it does not matter.
     const reply = next === undefined ? decodeReply(sent) : sent;
-    const body = Buffer.from(reply.bytes);
-    this.received.push(body);
-    this.noteReply(url, quoteHttpReply(reply, body));
+    this.received.push(Buffer.from(reply.bytes));
+    this.noteReply(url, quoteHttpReply(reply));
     if (next !== undefined) return this.exchange(next, redirects - 1);
     this.answering.add(this.findNode(url));
     this.addReply(classifyHttpReply(reply));
