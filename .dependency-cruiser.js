@@ -3,7 +3,7 @@ const SIMULATED = ["evaluation", "scenarios", "runs", "checkers", "topologies", 
 /** The folders that run in a browser too. */
 const PORTABLE = ["report", "explain", "messages", ...SIMULATED];
 /** The folders that need Node, lowest first. Each may import from the earlier ones, and from all portable folders. */
-const ON_NODE = ["terminal", "files", "programs", "loading", "cases", "hunt", "library", "cli"];
+const ON_NODE = ["terminal", "files", "programs", "loading", "hunt", "library", "cli"];
 
 /**
  * The layers of the code. A folder may import from itself and from the folders listed for it, which all come earlier in this

@@ -6,7 +6,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { thisThread } from "../cases/plan-runner.ts";
+import { thisThread } from "../hunt/plan-runner.ts";
 import { huntSchedule } from "../hunt/schedule.ts";
 import { findTopology } from "../loading/find-topology.ts";
 import { loadTopology } from "../loading/load-topology.ts";

@@ -4,7 +4,7 @@ import { checkedMessage } from "../messages/english.ts";
 import { runPlan } from "../scenarios/run-plan.ts";
 import { warnings } from "../host/warnings.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
-import { summarizeRun, surveyWithFirstRun, type SurveyWithRun } from "../cases/plan-runner.ts";
+import { summarizeRun, surveyWithFirstRun, type SurveyWithRun } from "../hunt/plan-runner.ts";
 import { recordLastWrites } from "../report/charts/last-writes.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { Plan } from "../runs/plans/plan.ts";

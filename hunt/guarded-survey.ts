@@ -1,4 +1,4 @@
-import type { PlanRunner } from "../cases/plan-runner.ts";
+import type { PlanRunner } from "./plan-runner.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { isSlowProgram } from "../runs/program-run.ts";

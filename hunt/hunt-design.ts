@@ -10,17 +10,10 @@ import { surveyGuarded } from "./guarded-survey.ts";
 import { huntSchedule, type HuntSchedule } from "./schedule.ts";
 import { isOwnDesign } from "../topologies/family.ts";
 import type { Topology } from "../topologies/topology.ts";
-import { DraftCase } from "../cases/case-file.ts";
+import { DraftCase } from "./case-file.ts";
 import { OutputError } from "../files/output-file.ts";
-import {
-  caseOfRun,
-  shrinkFailure,
-  tellFailure,
-  toCase,
-  type Shrinking,
-  type ShrunkFailure,
-} from "../cases/make-case.ts";
-import { runQuickly, type PlanRunner } from "../cases/plan-runner.ts";
+import { caseOfRun, shrinkFailure, tellFailure, toCase, type Shrinking, type ShrunkFailure } from "./make-case.ts";
+import { runQuickly, type PlanRunner } from "./plan-runner.ts";
 import { nameFinding } from "../report/describe-known.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
 import type { Case } from "../runs/plans/case.ts";

@@ -19,7 +19,7 @@ import { sourcesOf } from "../loading/sources.ts";
 import type { Finding } from "../runs/scenario.ts";
 import { identityOf } from "../runs/judge/finding-identity.ts";
 import { total } from "../runs/results/tested.ts";
-import { summarizeRun } from "../cases/plan-runner.ts";
+import { summarizeRun } from "./plan-runner.ts";
 
 /** Formats a hunt for programs, as docs/hunting.md describes. It holds no timing, so that equal hunts give equal text. */
 export function huntJson(outcome: HuntOutcome, language: Language): string {

@@ -1,7 +1,7 @@
 /** Reads the saved cases whose findings a user names as known. */
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { listCases, readDesignOfCase, readFindingOfCase } from "../cases/read-case.ts";
+import { listCases, readDesignOfCase, readFindingOfCase } from "./read-case.ts";
 import { shellWord } from "../explain/replay-command.ts";
 import { fileError } from "../files/read-text-file.ts";
 import { isSameTopology } from "../loading/find-topology.ts";

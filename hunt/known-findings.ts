@@ -1,7 +1,7 @@
 /** Decides which findings of a run are new to a hunt. */
 import { isSameFinding, type FindingIdentity } from "../runs/judge/finding-identity.ts";
 import { compareSeverity, gravestFinding, propertiesOf } from "../runs/judge/finding-table.ts";
-import type { PlanRunner, SearchedRun } from "../cases/plan-runner.ts";
+import type { PlanRunner, SearchedRun } from "./plan-runner.ts";
 
 type JudgedRun = Pick<SearchedRun, "verdict" | "findings" | "identities">;
 

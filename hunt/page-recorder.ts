@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { thisThread } from "../cases/plan-runner.ts";
+import { thisThread } from "./plan-runner.ts";
 import { recordRun } from "../explain/recording/record-run.ts";
 import type { RunOutcome } from "../explain/recording/run-outcome.ts";
 import { savedRunText, type PackedRun } from "../explain/recording/saved-run.ts";

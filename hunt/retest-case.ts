@@ -2,7 +2,7 @@
  * Looks for the bug of a saved case whose own run has passed. One passing run proves little, because any edit of a
  * design changes its timing.
  */
-import type { PlanRunner, SearchedRun } from "../cases/plan-runner.ts";
+import type { PlanRunner, SearchedRun } from "./plan-runner.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import { loadScenario } from "../loading/load-scenario.ts";
 import type { CaseRetest } from "../report/suite-report.ts";

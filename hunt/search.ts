@@ -1,7 +1,7 @@
 import { judgeCounts, type ExpectationProblem } from "../runs/results/agreement.ts";
 import { DataTally, type HarmCount } from "../runs/results/data-tally.ts";
 import type { Plan } from "../runs/plans/plan.ts";
-import type { PlanRunner, SearchedRun } from "../cases/plan-runner.ts";
+import type { PlanRunner, SearchedRun } from "./plan-runner.ts";
 import { isSameFinding, type FindingIdentity } from "../runs/judge/finding-identity.ts";
 import { propertiesOf } from "../runs/judge/finding-table.ts";
 import { Tally, type Counts } from "../runs/results/tally.ts";

@@ -9,18 +9,9 @@
  */
 
 /** The unit tests of code that uses Node's own modules. They run under the oldest supported version. */
-const PLATFORM_TESTS = [
-  "host",
-  "terminal",
-  "files",
-  "programs",
-  "loading",
-  "cases",
-  "hunt",
-  "library",
-  "cli",
-  "tooling",
-].map((folder) => `test/${folder}/`);
+const PLATFORM_TESTS = ["host", "terminal", "files", "programs", "loading", "hunt", "library", "cli", "tooling"].map(
+  (folder) => `test/${folder}/`,
+);
 
 /** These few files take most of the time of all unit tests, so their slow tests are left to the second tier. */
 const LONG_TESTS = [

@@ -5,7 +5,7 @@ export const SIMULATED_FOLDERS = ["host", "engine", "sim", "topologies", "checke
  * The folders that can change a run, which the build's hash covers. Those beyond the simulation read, load and run users'
  * code, or choose its plans.
  */
-export const HASHED_FOLDERS = [...SIMULATED_FOLDERS, "files", "programs", "loading", "cases", "hunt", "library"];
+export const HASHED_FOLDERS = [...SIMULATED_FOLDERS, "files", "programs", "loading", "hunt", "library"];
 
 /**
  * Exceptions within these folders: parsers for histories of other tools, which no run uses, saved cases, which are input to a

@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import { existsSync, statSync } from "node:fs";
-import { JSON_FILE } from "../../cases/read-case.ts";
+import { JSON_FILE } from "../../hunt/read-case.ts";
 import { checkWritable, OutputError, writeOutput } from "../../files/output-file.ts";
 import { PageError, reportPage, type OwnParts } from "../../files/report-page.ts";
 import { describeAttempt, printHunt } from "../../hunt/describe-hunt.ts";

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { loadCase } from "../../cases/read-case.ts";
+import { loadCase } from "../../hunt/read-case.ts";
 import { readTextFile } from "../../files/read-text-file.ts";
 import { isDataFile, looksLikePlan, looksLikeTrace } from "../../loading/scenario-word.ts";
 import { expectationOf, type Case } from "../../runs/plans/case.ts";

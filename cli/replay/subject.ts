@@ -1,4 +1,4 @@
-import { listChangedFolders } from "../../cases/changed-folders.ts";
+import { listChangedFolders } from "../../hunt/changed-folders.ts";
 import { MomentCodeError, parseMomentCode, type MomentCode } from "../../explain/timeline/moment-code.ts";
 import { unpackPlan } from "../../explain/timeline/plan-code.ts";
 import type { Plan } from "../../runs/plans/plan.ts";

@@ -23,7 +23,7 @@ import { sourcesOf } from "../../loading/sources.ts";
 import { seedsToRun, type SuiteRequest } from "./suite-request.ts";
 import { TRACE_OPTIONS } from "../../loading/trace-options.ts";
 import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
-import { listCases } from "../../cases/read-case.ts";
+import { listCases } from "../../hunt/read-case.ts";
 import { DEFAULT_VARIANTS } from "../../runs/plans/variants.ts";
 import { expandDesignName } from "../../scenarios/short-names.ts";
 

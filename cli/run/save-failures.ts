@@ -1,7 +1,7 @@
 /** Turns the unexpected runs of a report into cases. */
-import { saveCase } from "../../cases/case-file.ts";
-import { shrinkFailure, toCase, type Shrinking } from "../../cases/make-case.ts";
-import { runQuickly } from "../../cases/plan-runner.ts";
+import { saveCase } from "../../hunt/case-file.ts";
+import { shrinkFailure, toCase, type Shrinking } from "../../hunt/make-case.ts";
+import { runQuickly } from "../../hunt/plan-runner.ts";
 import { isSameTopology } from "../../loading/find-topology.ts";
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";

@@ -4,7 +4,7 @@ import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunFailure } from "../../runs/simulate-plan.ts";
 import type { OperationTrace } from "../../scenarios/traces/trace-table.ts";
 import type { FromThread } from "./watched-thread.ts";
-import type { SearchedRun } from "../../cases/plan-runner.ts";
+import type { SearchedRun } from "../../hunt/plan-runner.ts";
 
 /** A job that runs one seed. */
 export interface SeedJob {

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
-import { runOnThisThread, runQuickly, thisThread } from "../../cases/plan-runner.ts";
-import { listCases, loadCase } from "../../cases/read-case.ts";
-import { tellFailure } from "../../cases/make-case.ts";
+import { runOnThisThread, runQuickly, thisThread } from "../../hunt/plan-runner.ts";
+import { listCases, loadCase } from "../../hunt/read-case.ts";
+import { tellFailure } from "../../hunt/make-case.ts";
 import { problemText } from "../../explain/describe-problem.ts";
 import { shellWord } from "../../explain/replay-command.ts";
 import { problemsOfCase, retestCase } from "../../hunt/retest-case.ts";

@@ -1,8 +1,8 @@
 /** Words the failure of a test, and saves its case. */
 import { join } from "node:path";
-import { saveCase } from "../../cases/case-file.ts";
-import { shrinkFailure, tellFailure, toCase, type FailingRun } from "../../cases/make-case.ts";
-import { runOnThisThread } from "../../cases/plan-runner.ts";
+import { saveCase } from "../../hunt/case-file.ts";
+import { shrinkFailure, tellFailure, toCase, type FailingRun } from "../../hunt/make-case.ts";
+import { runOnThisThread } from "../../hunt/plan-runner.ts";
 import { fileReplay } from "../../explain/replay-command.ts";
 import { OutputError } from "../../files/output-file.ts";
 import { wordFor } from "../../loading/subjects.ts";

@@ -1,5 +1,5 @@
 import type { HuntResult } from "../../hunt/hunt-result.ts";
-import { runOnThisThread } from "../../cases/plan-runner.ts";
+import { runOnThisThread } from "../../hunt/plan-runner.ts";
 import { printHunt, resultOfHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign } from "../../hunt/hunt-design.ts";
 import { readKnownCases } from "../../hunt/known-cases.ts";

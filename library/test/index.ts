@@ -27,7 +27,7 @@ import { describeBriefly, describeFailure, type FailureOptions } from "./failure
 import { testCases, type CaseResult } from "./cases.ts";
 import { DEFAULT_VARIANTS } from "../../runs/plans/variants.ts";
 import { KnownPlans, originOf, type PlanOrigin } from "./known-plans.ts";
-import { runQuickly } from "../../cases/plan-runner.ts";
+import { runQuickly } from "../../hunt/plan-runner.ts";
 import { checkOperations, checkPlans } from "../../loading/check-fit.ts";
 import { isScenarioModule } from "../../loading/scenario-word.ts";
 import { ownDesignNamed, designNamed, registered, scenarioAtOnce, scenarioOf } from "../../loading/subjects.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { SearchedRun } from "../../cases/plan-runner.ts";
+import type { SearchedRun } from "../../hunt/plan-runner.ts";
 import { KnownFindings } from "../../hunt/known-findings.ts";
 import type { FindingIdentity } from "../../runs/judge/finding-identity.ts";
 import type { Plan } from "../../runs/plans/plan.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { changeSource } from "../../bench/flaws/designs.ts";
-import { runOnThisThread } from "../../cases/plan-runner.ts";
+import { runOnThisThread } from "../../hunt/plan-runner.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { problemsOfCase, retestCase } from "../../hunt/retest-case.ts";
 import { assertCases } from "../../library/test/index.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { KnownFindings } from "../../hunt/known-findings.ts";
 import { Search } from "../../hunt/search.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
-import type { SearchedRun } from "../../cases/plan-runner.ts";
+import type { SearchedRun } from "../../hunt/plan-runner.ts";
 
 const HOLDS = { verdict: "holds", findings: [], faults: [], metrics: [], fingerprint: "a", nodeDigest: "a" } as const;
 const STALL = { verdict: "violated", findings: [{ kind: "no-recovery" }] } as const;

@@ -28,7 +28,6 @@ function templates(): string[] {
     "files",
     "programs",
     "loading",
-    "cases",
     "hunt",
     "library",
     "cli",

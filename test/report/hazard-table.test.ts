@@ -20,7 +20,7 @@ import { comparison } from "../../scenarios/comparison-suite.ts";
 import { runPlan } from "../../scenarios/run-plan.ts";
 import { recordLastWrites } from "../../report/charts/last-writes.ts";
 import { EntryRecord } from "../../report/entry-record.ts";
-import { summarizeRun } from "../../cases/plan-runner.ts";
+import { summarizeRun } from "../../hunt/plan-runner.ts";
 import { runPlanOn } from "../../runs/run.ts";
 import { ROLES } from "../../topologies/design.ts";
 import { raftReadIndex } from "../../topologies/raft/raft.ts";

@@ -1,7 +1,7 @@
 // @module-tag slow
 /** No sabotage of a correct design that breaks one of its promises may pass. */
 import { describe, expect, test } from "vitest";
-import { runQuickly, thisThread } from "../../cases/plan-runner.ts";
+import { runQuickly, thisThread } from "../../hunt/plan-runner.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { huntSchedule, type HuntSchedule } from "../../hunt/schedule.ts";
 import * as workloads from "../../library/workloads/index.ts";

@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import chain from "../../cli/project/templates/designs/chain.ts";
 import raft from "../../cli/project/templates/designs/raft.ts";
-import { runOnThisThread } from "../../cases/plan-runner.ts";
-import { shrinkFailure, tellFailure } from "../../cases/make-case.ts";
+import { runOnThisThread } from "../../hunt/plan-runner.ts";
+import { shrinkFailure, tellFailure } from "../../hunt/make-case.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { FaultReport } from "../../runs/faults/fault-report.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { runOnThisThread, thisThread } from "../../cases/plan-runner.ts";
+import { runOnThisThread, thisThread } from "../../hunt/plan-runner.ts";
 import { printHunt, resultOfHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign } from "../../hunt/hunt-design.ts";
 import { listPerformedActions } from "../../runs/faults/fault-report.ts";

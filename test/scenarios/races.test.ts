@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import smallStore from "../../bench/flaws/small-store.ts";
 import failover from "../../cli/project/templates/designs/failover.ts";
-import { runQuickly, thisThread } from "../../cases/plan-runner.ts";
+import { runQuickly, thisThread } from "../../hunt/plan-runner.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { isBeyondModel } from "../../runs/plans/scenario-fit.ts";

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { runQuickly, thisThread } from "../../cases/plan-runner.ts";
+import { runQuickly, thisThread } from "../../hunt/plan-runner.ts";
 import { checkedTopology } from "../../loading/load-topology.ts";
 import { serverDesign, type ServerOptions } from "../../programs/server/index.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";

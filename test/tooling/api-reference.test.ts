@@ -27,7 +27,6 @@ function declaredNames(): Set<string> {
     "messages",
     "explain",
     "report",
-    "cases",
     "hunt",
     "runs",
     "scenarios",

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { runOnThisThread } from "../../../cases/plan-runner.ts";
+import { runOnThisThread } from "../../../hunt/plan-runner.ts";
 import { huntDesign } from "../../../hunt/hunt-design.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
 import type { Design } from "../../../topologies/design.ts";

@@ -1,4 +1,4 @@
-import { runQuickly } from "../../../cases/plan-runner.ts";
+import { runQuickly } from "../../../hunt/plan-runner.ts";
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import type { KeyHistory, Workload, WorkloadCall } from "../../../library/workloads/index.ts";

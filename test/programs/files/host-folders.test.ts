@@ -1,7 +1,7 @@
 import { chmodSync, symlinkSync, truncateSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { listChangedFolders } from "../../../cases/changed-folders.ts";
+import { listChangedFolders } from "../../../hunt/changed-folders.ts";
 import { OpenFlag } from "../../../host/file-system.ts";
 import { listHostFolders } from "../../../programs/files/host-folders.ts";
 import { hashHostFolders, HostTree } from "../../../programs/files/host-tree.ts";

@@ -1,6 +1,6 @@
 // @module-tag slow
 import { expect, test } from "vitest";
-import { runOnThisThread } from "../../../cases/plan-runner.ts";
+import { runOnThisThread } from "../../../hunt/plan-runner.ts";
 import { storyJson } from "../../../explain/story/story-json.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import { huntDesign } from "../../../hunt/hunt-design.ts";

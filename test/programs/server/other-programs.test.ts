@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { toCase } from "../../../cases/make-case.ts";
+import { toCase } from "../../../hunt/make-case.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
 import type { Program } from "../../../programs/program.ts";
 import { designOfServer } from "../../../programs/server/adapter/server-design.ts";

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { runOnThisThread, thisThread } from "../../../cases/plan-runner.ts";
+import { runOnThisThread, thisThread } from "../../../hunt/plan-runner.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import { huntSchedule } from "../../../hunt/schedule.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";

@@ -1,6 +1,6 @@
 // @module-tag slow
 import { expect, onTestFinished, test } from "vitest";
-import { runOnThisThread } from "../../../../cases/plan-runner.ts";
+import { runOnThisThread } from "../../../../hunt/plan-runner.ts";
 import { printToConsole, warnings } from "../../../../host/warnings.ts";
 import { printHunt } from "../../../../hunt/describe-hunt.ts";
 import { huntDesign } from "../../../../hunt/hunt-design.ts";

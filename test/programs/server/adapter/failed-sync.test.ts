@@ -1,6 +1,6 @@
 // @module-tag slow
 import { expect, test } from "vitest";
-import { thisThread } from "../../../../cases/plan-runner.ts";
+import { thisThread } from "../../../../hunt/plan-runner.ts";
 import { checkedTopology } from "../../../../loading/load-topology.ts";
 import type { ServerOptions } from "../../../../programs/server/index.ts";
 import type { Fault } from "../../../../runs/faults/fault.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { toCase } from "../../../../cases/make-case.ts";
+import { toCase } from "../../../../hunt/make-case.ts";
 import { toldRunOf } from "../../../../explain/story/story-of-run.ts";
 import { tellFinding } from "../../../../explain/story/tell.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
-import { runQuickly } from "../../../../cases/plan-runner.ts";
+import { runQuickly } from "../../../../hunt/plan-runner.ts";
 import { printToConsole, warnings } from "../../../../host/warnings.ts";
 import { defineWorkload, queueWorkload } from "../../../../library/workloads/index.ts";
 import { checkedTopology } from "../../../../loading/load-topology.ts";

@@ -2,9 +2,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { DraftCase, saveCase } from "../../cases/case-file.ts";
+import { DraftCase, saveCase } from "../../hunt/case-file.ts";
 import { parseCase, type Case } from "../../runs/plans/case.ts";
-import released from "../hunt/fixtures/kafka-1.0.0.json" with { type: "json" };
+import released from "./fixtures/kafka-1.0.0.json" with { type: "json" };
 
 const home = mkdtempSync(join(tmpdir(), "faultline-case-file-"));
 afterAll(() => rmSync(home, { recursive: true }));
