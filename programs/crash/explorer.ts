@@ -1,6 +1,6 @@
 import { msg } from "../../host/text/translatable.ts";
 import { CrashStates, VariantCache } from "../../runs/crash/states/crash-states.ts";
-import { crashChoices } from "../../sim/fs/crash-choice.ts";
+import { crashChoices } from "../../sim/fs/power-loss/crash-choice.ts";
 import type { Volume } from "../../sim/fs/volume.ts";
 import { NamedStream } from "../../sim/random.ts";
 import type { Baseline } from "./baseline.ts";

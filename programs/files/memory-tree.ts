@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { OpenFlag, type FileHandle, type FileStat } from "../../host/file-system.ts";
-import { settleEverything } from "../../sim/fs/crash.ts";
+import { settleEverything } from "../../sim/fs/power-loss/crash.ts";
 import { Errno, withContext } from "../../sim/fs/errno.ts";
 import { FileBytes } from "../../sim/fs/file-bytes.ts";
 import type { AnyInode, DirectoryInode, FileInode, NewFile } from "../../sim/fs/inode.ts";

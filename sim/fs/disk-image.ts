@@ -1,5 +1,5 @@
 import type { DiskImageEntry } from "../../host/disk-image.ts";
-import { settleEverything } from "./crash.ts";
+import { settleEverything } from "./power-loss/crash.ts";
 import { FileBytes } from "./file-bytes.ts";
 import type { Volume } from "./volume.ts";
 

@@ -1,7 +1,7 @@
 import { createFsFromVolume, Volume as Memfs, type IFs } from "memfs";
 import { copyVolume } from "./copy-volume.ts";
-import { applyCrash } from "./crash.ts";
-import { crashChoices } from "./crash-choice.ts";
+import { applyCrash } from "./power-loss/crash.ts";
+import { crashChoices } from "./power-loss/crash-choice.ts";
 import type { AnyInode } from "./inode.ts";
 import type { Volume } from "./volume.ts";
 

@@ -1,4 +1,4 @@
-import { settleEverything } from "./crash.ts";
+import { settleEverything } from "./power-loss/crash.ts";
 import type { FileBytes } from "./file-bytes.ts";
 import type { DirectoryInode, FileInode } from "./inode.ts";
 import type { Volume } from "./volume.ts";

@@ -2,7 +2,7 @@ import type { RandomStream } from "../../host/random.ts";
 import type { Duration } from "../../host/time.ts";
 import { EventKind } from "../event-kind.ts";
 import type { Kernel } from "../kernel.ts";
-import { filesInOrder } from "./crash-choice.ts";
+import { filesInOrder } from "./power-loss/crash-choice.ts";
 import type { DiskFaults } from "./disk-faults.ts";
 import type { DeviceQueue } from "./device-queue.ts";
 import type { StallGate } from "./stall-gate.ts";

@@ -1,4 +1,4 @@
-import { crashChoices } from "../../../sim/fs/crash-choice.ts";
+import { crashChoices } from "../../../sim/fs/power-loss/crash-choice.ts";
 import type { AnyInode } from "../../../sim/fs/inode.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";
 

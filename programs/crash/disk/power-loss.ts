@@ -1,5 +1,5 @@
-import { applyCrash, settleEverything } from "../../../sim/fs/crash.ts";
-import { crashChoices } from "../../../sim/fs/crash-choice.ts";
+import { applyCrash, settleEverything } from "../../../sim/fs/power-loss/crash.ts";
+import { crashChoices } from "../../../sim/fs/power-loss/crash-choice.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";
 import { resolvePath } from "../../files/resolve-path.ts";
 import { attributesOf, modesAfterPowerLoss, setAttributes, settleModes } from "./attributes.ts";

@@ -1,6 +1,6 @@
 import { msg, type Translatable } from "../../../host/text/translatable.ts";
 import { describeOutcome } from "../../../runs/crash/states/describe-outcome.ts";
-import { crashChoices } from "../../../sim/fs/crash-choice.ts";
+import { crashChoices } from "../../../sim/fs/power-loss/crash-choice.ts";
 import type { FileInode } from "../../../sim/fs/inode.ts";
 import { pathOfInode } from "../../../sim/fs/path-of.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";

@@ -1,5 +1,5 @@
 import { copyVolume } from "../../../sim/fs/copy-volume.ts";
-import { settleEverything } from "../../../sim/fs/crash.ts";
+import { settleEverything } from "../../../sim/fs/power-loss/crash.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";
 import type { Kernel } from "../../../sim/kernel.ts";
 import { reportsDamage } from "./judge-fault.ts";

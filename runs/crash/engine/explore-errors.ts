@@ -1,8 +1,8 @@
 import { defaultEngineParts, type EngineParts } from "../../../engine/index.ts";
 import type { Drain } from "../../../host/drain.ts";
 import type { RandomStream } from "../../../host/random.ts";
-import { applyCrash } from "../../../sim/fs/crash.ts";
-import { crashChoices } from "../../../sim/fs/crash-choice.ts";
+import { applyCrash } from "../../../sim/fs/power-loss/crash.ts";
+import { crashChoices } from "../../../sim/fs/power-loss/crash-choice.ts";
 import { copyVolume } from "../../../sim/fs/copy-volume.ts";
 import { SlabPool } from "../../../sim/fs/slab.ts";
 import { NamedStream } from "../../../sim/random.ts";

@@ -1,5 +1,5 @@
 import type { RandomStream } from "../../../host/random.ts";
-import { crashChoices, isJournaled, type CrashChoice } from "../../../sim/fs/crash-choice.ts";
+import { crashChoices, isJournaled, type CrashChoice } from "../../../sim/fs/power-loss/crash-choice.ts";
 import type { AnyInode, DirectoryInode, DirectoryOperation, FileInode } from "../../../sim/fs/inode.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";
 import { hashText, mixHashes } from "./content-hash.ts";

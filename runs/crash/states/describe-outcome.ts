@@ -1,4 +1,4 @@
-import { isJournaled, pageFate, type CrashChoice } from "../../../sim/fs/crash-choice.ts";
+import { isJournaled, pageFate, type CrashChoice } from "../../../sim/fs/power-loss/crash-choice.ts";
 import type { FileInode } from "../../../sim/fs/inode.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";
 import type { OutcomeLine } from "./outcome-texts.ts";

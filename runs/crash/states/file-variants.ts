@@ -1,5 +1,5 @@
 import type { RandomStream } from "../../../host/random.ts";
-import { pageAfterCrash, possibleFate, sizeAfterCrash } from "../../../sim/fs/crash.ts";
+import { pageAfterCrash, possibleFate, sizeAfterCrash } from "../../../sim/fs/power-loss/crash.ts";
 import {
   garbageOption,
   pageFate,
@@ -10,7 +10,7 @@ import {
   type PageFate,
   type SizeAfterCrash,
   type SizeChoice,
-} from "../../../sim/fs/crash-choice.ts";
+} from "../../../sim/fs/power-loss/crash-choice.ts";
 import type { FileInode } from "../../../sim/fs/inode.ts";
 import { PAGE_BYTES } from "../../../sim/fs/page.ts";
 import { TRUNCATION, type DataEntry } from "../../../sim/fs/data-entry.ts";

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { copyVolume } from "../../../sim/fs/copy-volume.ts";
-import { applyCrash } from "../../../sim/fs/crash.ts";
-import { crashChoices, drawOutcome } from "../../../sim/fs/crash-choice.ts";
+import { applyCrash } from "../../../sim/fs/power-loss/crash.ts";
+import { crashChoices, drawOutcome } from "../../../sim/fs/power-loss/crash-choice.ts";
 import type { CrashModel, Volume } from "../../../sim/fs/volume.ts";
 import { Kernel } from "../../../sim/kernel.ts";
 import { NamedStream } from "../../../sim/random.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { copyVolume } from "../../../sim/fs/copy-volume.ts";
-import { crashChoices } from "../../../sim/fs/crash-choice.ts";
-import { applyCrash, settleEverything } from "../../../sim/fs/crash.ts";
+import { crashChoices } from "../../../sim/fs/power-loss/crash-choice.ts";
+import { applyCrash, settleEverything } from "../../../sim/fs/power-loss/crash.ts";
 import type { CrashModel, Volume } from "../../../sim/fs/volume.ts";
 import { World } from "./support/world.ts";
 

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { OpenFlag } from "../../../host/file-system.ts";
-import { drawOutcome } from "../../../sim/fs/crash-choice.ts";
+import { drawOutcome } from "../../../sim/fs/power-loss/crash-choice.ts";
 import { PAGE_BYTES } from "../../../sim/fs/page.ts";
 import { NamedStream } from "../../../sim/random.ts";
 import { codeOf, contentOf, onDisk, text, World } from "./support/world.ts";

@@ -8,8 +8,8 @@ import { recordWorkload } from "../../../../runs/crash/engine/record-workload.ts
 import { SlabPool } from "../../../../sim/fs/slab.ts";
 import type { CrashWorkload } from "../../../../runs/crash/engine/workload.ts";
 import { copyVolume } from "../../../../sim/fs/copy-volume.ts";
-import { applyCrash } from "../../../../sim/fs/crash.ts";
-import { crashChoices, drawOutcome } from "../../../../sim/fs/crash-choice.ts";
+import { applyCrash } from "../../../../sim/fs/power-loss/crash.ts";
+import { crashChoices, drawOutcome } from "../../../../sim/fs/power-loss/crash-choice.ts";
 import type { Volume } from "../../../../sim/fs/volume.ts";
 import { Kernel } from "../../../../sim/kernel.ts";
 import { NamedStream } from "../../../../sim/random.ts";

@@ -1,9 +1,9 @@
 import { touchedPages } from "./crash-choice.ts";
-import type { FileLoss } from "./disk-events.ts";
-import type { FileInode } from "./inode.ts";
-import { PAGE_BYTES } from "./page.ts";
-import { filesByPath } from "./path-of.ts";
-import type { Volume } from "./volume.ts";
+import type { FileLoss } from "../disk-events.ts";
+import type { FileInode } from "../inode.ts";
+import { PAGE_BYTES } from "../page.ts";
+import { filesByPath } from "../path-of.ts";
+import type { Volume } from "../volume.ts";
 
 const SECTOR_BYTES = 512;
 

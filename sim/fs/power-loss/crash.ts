@@ -1,4 +1,4 @@
-import { applyToPage, TRUNCATION, type DataEntry } from "./data-entry.ts";
+import { applyToPage, TRUNCATION, type DataEntry } from "../data-entry.ts";
 import {
   filesInOrder,
   isJournaled,
@@ -11,10 +11,10 @@ import {
   type SizeAfterCrash,
   type Sizes,
 } from "./crash-choice.ts";
-import type { DirectoryInode, DirectoryOperation, FileInode } from "./inode.ts";
-import { PAGE_BYTES, pagesOf } from "./page.ts";
+import type { DirectoryInode, DirectoryOperation, FileInode } from "../inode.ts";
+import { PAGE_BYTES, pagesOf } from "../page.ts";
 import { rebuildFromDurable } from "./rebuild.ts";
-import type { Volume, VolumeOptions } from "./volume.ts";
+import type { Volume, VolumeOptions } from "../volume.ts";
 
 /** Counts of what a crash kept and lost. */
 export interface CrashReport {

@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { OpenFlag, type FileSystem } from "../../../host/file-system.ts";
-import { pageFate } from "../../../sim/fs/crash-choice.ts";
-import type { CrashModel } from "../../../sim/fs/volume.ts";
-import type { VirtualDisk, VirtualDiskOptions } from "../../../sim/fs/virtual-disk.ts";
-import { carryOut, sequence } from "./support/operations.ts";
-import { contentOf, onDisk, text, treeOf, World, writeFile } from "./support/world.ts";
+import { OpenFlag, type FileSystem } from "../../../../host/file-system.ts";
+import { pageFate } from "../../../../sim/fs/power-loss/crash-choice.ts";
+import type { CrashModel } from "../../../../sim/fs/volume.ts";
+import type { VirtualDisk, VirtualDiskOptions } from "../../../../sim/fs/virtual-disk.ts";
+import { carryOut, sequence } from "../support/operations.ts";
+import { contentOf, onDisk, text, treeOf, World, writeFile } from "../support/world.ts";
 
 const CREATE = OpenFlag.READ_WRITE | OpenFlag.CREATE;
 const PAGE = 4096;
@@ -437,7 +437,7 @@ describe("different ends lose different data", () => {
         },
         { mounts: { local: disk } },
       );
-      await world.simulation.run({ drain: new (await import("../../../host/nodejs/drain.ts")).NodeDrain() });
+      await world.simulation.run({ drain: new (await import("../../../../host/nodejs/drain.ts")).NodeDrain() });
       expect(machine.running).toBe(false);
       found.add(JSON.stringify(treeOf(disk)));
     }

@@ -1,5 +1,5 @@
-import type { DirectoryInode } from "./inode.ts";
-import type { Volume } from "./volume.ts";
+import type { DirectoryInode } from "../inode.ts";
+import type { Volume } from "../volume.ts";
 
 /**
  * Makes the live image equal to the durable image after a crash, like a file system check and a mount. Deletes inodes

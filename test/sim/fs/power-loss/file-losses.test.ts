@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { OpenFlag } from "../../../host/file-system.ts";
-import { FILE_LOSSES } from "../../../sim/fs/disk-events.ts";
-import { contentOf, onDisk, text, writeFile } from "./support/world.ts";
+import { OpenFlag } from "../../../../host/file-system.ts";
+import { FILE_LOSSES } from "../../../../sim/fs/disk-events.ts";
+import { contentOf, onDisk, text, writeFile } from "../support/world.ts";
 
 test("a power loss traces what it did to each file, and nothing about a file that it left alone", async () => {
   const { world } = await onDisk(

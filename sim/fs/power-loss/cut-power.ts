@@ -1,11 +1,11 @@
-import type { RandomStream } from "../../host/random.ts";
-import type { Kernel } from "../kernel.ts";
+import type { RandomStream } from "../../../host/random.ts";
+import type { Kernel } from "../../kernel.ts";
 import { applyCrash, type CrashReport } from "./crash.ts";
 import { crashChoices, drawOutcome } from "./crash-choice.ts";
-import type { DiskEvent } from "./disk-events.ts";
+import type { DiskEvent } from "../disk-events.ts";
 import { watchLosses } from "./file-losses.ts";
-import { changedNames, filesByPath } from "./path-of.ts";
-import type { Volume } from "./volume.ts";
+import { changedNames, filesByPath } from "../path-of.ts";
+import type { Volume } from "../volume.ts";
 
 /** What a disk has lost with its power. */
 interface PowerCut {

@@ -1,8 +1,8 @@
-import type { RandomStream } from "../../host/random.ts";
-import type { DirectoryInode, DirectoryOperation, FileInode } from "./inode.ts";
-import { PAGE_BYTES, pagesOf } from "./page.ts";
-import { TRUNCATION, type DataEntry } from "./data-entry.ts";
-import type { Volume } from "./volume.ts";
+import type { RandomStream } from "../../../host/random.ts";
+import type { DirectoryInode, DirectoryOperation, FileInode } from "../inode.ts";
+import { PAGE_BYTES, pagesOf } from "../page.ts";
+import { TRUNCATION, type DataEntry } from "../data-entry.ts";
+import type { Volume } from "../volume.ts";
 
 /**
  * One independent decision of a crash. The possible outcomes are the product of all choices: an outcome is one number
