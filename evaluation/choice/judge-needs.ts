@@ -5,7 +5,6 @@ import type { ExperimentId } from "../experiments.ts";
 import { costDependsOnLoad } from "../figures/cost.ts";
 import { rtoOf, testedFailures, unverifiedFailures, type FigureId } from "../figures/definitions.ts";
 import type { Figure } from "../figures/figures.ts";
-import { robustnessOf } from "../figures/robustness.ts";
 import { restoreTimeOf } from "../object-store.ts";
 import { seedsOf, type Measurements } from "../saved/measurements.ts";
 import { consistencyOf, type FailureKind } from "../system.ts";
@@ -20,7 +19,8 @@ import {
   readPromiseOf,
   type Reader,
 } from "./guarantees.ts";
-import { judgeThroughput, qualifyByLoad, type Loads } from "./judge-other-load.ts";
+import { judgeLimit, type JudgedDesign } from "./judge-limit.ts";
+import { findMeasuredLoad, judgeThroughput, qualifyByLoad } from "./judge-other-load.ts";
 import {
   doubtsOf,
   missedBy,
@@ -58,30 +58,26 @@ const SPEED = {
 } as const;
 
 /** Judges a design by all needs of the measurements' system. */
-export class NeedsJudge {
-  private readonly topology: Topology;
-  private readonly measurements: Measurements;
+export class NeedsJudge implements JudgedDesign {
+  readonly topology: Topology;
+  readonly measurements: Measurements;
+  readonly unstated: readonly Need[];
   private readonly known: KnownFigures;
-  private readonly unstated: readonly Need[];
   private readonly failures: readonly FailureKind[];
-  private readonly loads: Loads;
 
-  /** @param unstated the needs that the user left to their defaults */
   constructor(topology: Topology, measurements: Measurements, known: KnownFigures, unstated: readonly Need[]) {
     this.unstated = unstated;
     this.topology = topology;
     this.measurements = measurements;
     this.known = known;
     this.failures = testedFailures(topology, measurements);
-    const { load } = measurements.system;
-    this.loads = { load, measuredLoad: measurements.measuredLoads?.get(topology.id) ?? load };
   }
 
   /** Returns undefined unless every figure that a need depends on has been measured. */
   candidate(): Candidate | undefined {
     const { topology, failures, unstated } = this;
-    const { load, measuredLoad } = this.loads;
-    const { needs } = this.measurements.system;
+    const { load, needs } = this.measurements.system;
+    const measuredLoad = findMeasuredLoad(this);
     const [cost, primary] = [this.figure("monthly-cost"), this.route("primary")];
     const ofFailures = this.judgeFailures();
     if (cost === undefined || primary === undefined || ofFailures === undefined) return undefined;
@@ -133,9 +129,7 @@ export class NeedsJudge {
     if (readsFrom === "replica" && (replicas < 2 || !this.areReplicasRecent())) return undefined;
     // If a replica is lost, the others must answer its reads too.
     const spare = readsFrom === "replica" ? replicas / (replicas - 1) : 1;
-    const carried = judgeThroughput(rate, HEADROOM * spare * load.rate, this.loads, (limit) =>
-      this.estimate("rate", rate, limit),
-    );
+    const carried = judgeThroughput(this, rate, HEADROOM * spare * load.rate);
     const isOverloaded = carried.is === "missed" && carried.figure.value < load.rate;
     const judgements = [this.judgeReads(judgedReaderOf(this.topology, readsFrom)), carried];
     const untested: Need[] = [];
@@ -154,16 +148,16 @@ export class NeedsJudge {
         continue;
       }
       const witness = this.worst([ids.experiment], (values) => values[need] ?? 0);
-      const found = this.estimate(need, slow, needs[need] === 0 ? Infinity : needs[need]);
-      judgements.push({ ...qualifyByLoad(found, "other-load", this.loads), witness });
+      const found = judgeLimit(this, need, slow, needs[need] === 0 ? Infinity : needs[need]);
+      judgements.push({ ...qualifyByLoad(this, found, "other-load"), witness });
     }
     return { readsFrom, judgements, untested };
   }
 
   private judgeCost(cost: Figure): LimitJudgement {
     const { system } = this.measurements;
-    const found = this.estimate("budget", cost, system.needs.budget);
-    return costDependsOnLoad(this.topology, system) ? qualifyByLoad(found, "scaled", this.loads) : found;
+    const found = judgeLimit(this, "budget", cost, system.needs.budget);
+    return costDependsOnLoad(this.topology, system) ? qualifyByLoad(this, found, "scaled") : found;
   }
 
   private judgeSeveralFailures(): FailuresJudgement[] {
@@ -191,15 +185,6 @@ export class NeedsJudge {
     return { need: "consistency", is, wanted, promised: readPromiseOf(topology, reader), proven: false };
   }
 
-  /** Compares a figure with a limit. */
-  private estimate(need: LimitJudgement["need"], figure: Figure, limit: number): LimitJudgement {
-    const robustness = robustnessOf(figure, limit, this.topology, this.measurements);
-    const side = robustness.side === "within" ? "met" : "missed";
-    if (this.unstated.includes(need)) return { need, is: side, figure, limit, proven: false };
-    const isOpen = robustness.dependsOn === "seeds" || robustness.dependsOn === "costs";
-    return { need, is: isOpen ? "unsure" : side, figure, limit, robustness, proven: false };
-  }
-
   private judgeFailures(): NeedJudgement[] | undefined {
     const { topology, failures } = this;
     const { system } = this.measurements;
@@ -217,11 +202,11 @@ export class NeedsJudge {
         return { failure, part: (frequencyOf(failure, topology, system) * down) / minutes.seeds.length / MINUTE };
       })
       .sort((a, b) => b.part - a.part);
-    const downtime = this.estimate("minutesAYear", minutes, system.needs.minutesAYear);
+    const downtime = judgeLimit(this, "minutesAYear", minutes, system.needs.minutesAYear);
     const loss = this.judgeLosses(writes, time);
     const { unit, value } = loss.figure;
     const isScaled =
-      !isSameLoad(system.load, this.loads.measuredLoad) && unit === "count" && value > 0 && value < Infinity;
+      !isSameLoad(system.load, findMeasuredLoad(this)) && unit === "count" && value > 0 && value < Infinity;
     return [isScaled ? { ...loss, estimated: "scaled" } : loss, ...this.judgeReturn(), { ...downtime, ...costliest }];
   }
 
@@ -273,7 +258,7 @@ export class NeedsJudge {
       .sort((a, b) => b.figure.value - a.figure.value);
     if (longest === undefined) return [];
     const { failure, figure } = longest;
-    const found = this.estimate("writesBackWithin", figure, system.needs.writesBackWithin);
+    const found = judgeLimit(this, "writesBackWithin", figure, system.needs.writesBackWithin);
     const witness = this.worst([failure], ({ down }) => down ?? 0);
     const restore = failure === "disk" && figure.assumes !== undefined ? restoreTimeOf(this.topology, system) : 0;
     return [{ ...found, failure, witness, restore, proven: found.is === "missed" && figure.assumes === undefined }];

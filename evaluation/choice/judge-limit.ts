@@ -1,0 +1,27 @@
+import type { Topology } from "../../topologies/topology.ts";
+import type { Figure } from "../figures/figures.ts";
+import { robustnessOf } from "../figures/robustness.ts";
+import type { Measurements } from "../saved/measurements.ts";
+import type { LimitJudgement, Need } from "./judgements.ts";
+
+/** A design, with the measurements by whose system it is judged. */
+export interface JudgedDesign {
+  readonly topology: Topology;
+  readonly measurements: Measurements;
+  /** The needs that the user left to their defaults. */
+  readonly unstated: readonly Need[];
+}
+
+/** Compares a figure with a limit. */
+export function judgeLimit(
+  { topology, measurements, unstated }: JudgedDesign,
+  need: LimitJudgement["need"],
+  figure: Figure,
+  limit: number,
+): LimitJudgement {
+  const robustness = robustnessOf(figure, limit, topology, measurements);
+  const side = robustness.side === "within" ? "met" : "missed";
+  if (unstated.includes(need)) return { need, is: side, figure, limit, proven: false };
+  const isOpen = robustness.dependsOn === "seeds" || robustness.dependsOn === "costs";
+  return { need, is: isOpen ? "unsure" : side, figure, limit, robustness, proven: false };
+}
