@@ -78,7 +78,10 @@ export function machinesOf(topology: Topology, system: System): number {
   return isSharded(topology) && isAsAsked ? Math.min(count, shards + copies) : placed;
 }
 
-/** Whether a system has only one machine, and a design cannot run on it. */
+/**
+ * Whether a system has only one machine, and a design cannot run on it. `seriesOf` then lists no runs, and `figureOf`
+ * returns no figure, so other code needs this only to tell the user why.
+ */
 export function needsMoreMachines(topology: Topology, system: System): boolean {
   if (system.machines.count > 1) return false;
   // A built-in design that replicates would start with one node, but its promises and its name are those of a cluster.

@@ -1,9 +1,9 @@
 import { usesObjectStore } from "../../topologies/uses-object-store.ts";
 import { chooseDesign } from "../choice/choose.ts";
-import { isSharded, machinesOf, needsMoreMachines } from "../deployment.ts";
+import { isSharded, machinesOf } from "../deployment.ts";
 import { MAIN_DESIGNS, STANDARD_SYSTEMS, type StandardSystem } from "../standard-systems.ts";
 import { isSameTrial, type System } from "../system.ts";
-import { hasSystemLoad } from "../wanted-runs.ts";
+import { hasSystemLoad, seriesOf } from "../wanted-runs.ts";
 import twoMachines from "./many-reads-2-machines.json" with { type: "json" };
 import fiveMachines from "./many-reads-5-machines.json" with { type: "json" };
 import manyReads from "./many-reads.json" with { type: "json" };
@@ -69,7 +69,7 @@ export function systemOfRuns({ system, batches }: Measurements, series: Series):
 /** Returns the runs of the designs that use only one of the machines of "one-rack". */
 function onOneMachine(): Measurements {
   const system = STANDARD_SYSTEMS["one-machine"];
-  const alone = new Set(MAIN_DESIGNS.filter((each) => !needsMoreMachines(each, system)).map(({ id }) => id));
+  const alone = new Set(MAIN_DESIGNS.flatMap((each) => seriesOf(each, system)).map(({ design }) => design));
   return { ...rack, system, batches: rack.batches.filter(({ design }) => alone.has(design)) };
 }
 
