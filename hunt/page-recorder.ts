@@ -90,7 +90,8 @@ export class PageRecorder {
     const around = { design, drain: thisThread.drain, build, now: () => performance.now(), onProgress, locateCall };
     try {
       onProgress();
-      const { outcome } = await recordRun(plan, "draft", around);
+      // An example is no finding, so the hunt spends no further runs on its story.
+      const { outcome } = await recordRun(plan, "recording", { ...around, trials: { searchEvents: 0 } });
       return outcome.fingerprint === fingerprint ? outcome : undefined;
     } catch (error) {
       if (interrupted?.aborted !== true) throw error;

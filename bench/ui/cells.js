@@ -1,13 +1,13 @@
 /**
- * Measures the time from a click on a cell of the table to the frame that shows its story, and to the frame that shows
- * the whole story with its remedy: `node bench/ui/cells.js [--page FILE] [--every N]`. Each cell gets a new page, so
+ * Measures the time from a click on a cell of the table to the frame that shows its story:
+ * `node bench/ui/cells.js [--page FILE] [--every N]`. Each cell gets a new page, so
  * its click is a reader's first one. It exits with 1 if the median or the slowest cell misses its target.
  */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { buildPage } from "../../tooling/build-page.js";
-import { listCells, WHOLE_STORY } from "../../test/browser/cells.js";
+import { listCells } from "../../test/browser/cells.js";
 import { launchChromium, TIMEOUT } from "../../tooling/programs/chromium.js";
 
 const TARGET_MS = { median: 1000, slowest: 3000 };
@@ -22,15 +22,14 @@ const OPEN = `async (link) => {
   });
   const begun = performance.now();
   location.hash = link;
-  const story = (await painted(".story-steps li")) - begun;
-  return { story, whole: (await painted("${WHOLE_STORY}")) - begun };
+  return (await painted(".story-steps li")) - begun;
 }`;
 
 /**
  * @param {import("playwright-core").Browser} browser
  * @param {string} address
  * @param {string} link
- * @returns {Promise<{ story: number, whole: number }>} milliseconds
+ * @returns {Promise<number>} milliseconds
  */
 async function measureCell(browser, address, link) {
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, locale: "en-GB" });
@@ -38,9 +37,9 @@ async function measureCell(browser, address, link) {
   await page.goto(address);
   await page.waitForSelector(".hazard-cell");
   await page.waitForTimeout(LOOK_MS);
-  const times = await page.evaluate(`(${OPEN})(${JSON.stringify(link)})`);
+  const time = await page.evaluate(`(${OPEN})(${JSON.stringify(link)})`);
   await page.close();
-  return /** @type {{ story: number, whole: number }} */ (times);
+  return Number(time);
 }
 
 /** @param {readonly number[]} times */
@@ -59,16 +58,14 @@ try {
   await table.close();
   const times = [];
   for (const { name, link } of cells) {
-    const { story, whole } = await measureCell(browser, address, link);
-    process.stdout.write(`${name.padEnd(40)} story ${story.toFixed(0)} ms, whole story ${whole.toFixed(0)} ms\n`);
-    times.push({ story, whole });
+    const time = await measureCell(browser, address, link);
+    process.stdout.write(`${name.padEnd(40)} ${time.toFixed(0)} ms\n`);
+    times.push(time);
   }
-  const story = summarise(times.map((each) => each.story));
-  const whole = summarise(times.map((each) => each.whole));
+  const story = summarise(times);
   process.stdout.write(
     `${cells.length} cells\n` +
-      `story: median ${story.median} ms, slowest ${story.slowest} ms; targets ${TARGET_MS.median} and ${TARGET_MS.slowest} ms\n` +
-      `whole story: median ${whole.median} ms, slowest ${whole.slowest} ms\n`,
+      `story: median ${story.median} ms, slowest ${story.slowest} ms; targets ${TARGET_MS.median} and ${TARGET_MS.slowest} ms\n`,
   );
   process.exitCode = story.median <= TARGET_MS.median && story.slowest <= TARGET_MS.slowest ? 0 : 1;
 } finally {

@@ -16,11 +16,12 @@ import type { RunFacts } from "../facts/run-facts.ts";
 import type { Story } from "../story/story.ts";
 import { storyOfRun } from "../story/story-of-run.ts";
 import { findingNamed } from "../story/topic.ts";
+import type { TrialOptions } from "../story/trials.ts";
 import type { OutcomeFinding, RunOutcome, RunPhase } from "./run-outcome.ts";
 import { RunRecorder } from "../facts/run-recorder.ts";
 
 /** The number of events between two progress reports. */
-const REPORT_EVERY = 20_000;
+const REPORT_EVERY = 2_000;
 
 export interface Surroundings {
   readonly drain: Drain;
@@ -34,24 +35,25 @@ export interface Surroundings {
   readonly locateCall?: CallLocator | undefined;
   /** The design to run. Default: the one that the plan names. */
   readonly design?: Topology;
+  /** Limits or replaces the further runs that a story needs. */
+  readonly trials?: Pick<TrialOptions, "searchEvents" | "known">;
 }
 
 /**
  * Returns the story of `topic`, which is a kind of finding or a harm. If the topic is undefined or did not occur, it
  * returns the run's most important story.
  */
-type Teller = (topic: string | undefined, isDraft?: boolean) => Promise<Story | undefined>;
+type Teller = (topic: string | undefined) => Promise<Story | undefined>;
 
 /**
  * Runs a plan, and returns its outcome as plain data.
  *
- * @param wanted "recording" includes everything that the screens show, with the story of `topic`. "draft" is the
- * same, but its story lacks what only runs of changed plans can tell.
+ * @param wanted "recording" includes everything that the screens show, with the story of `topic`.
  * @throws PlanError for an unknown topology
  */
 export async function recordRun(
   plan: Plan,
-  wanted: "verdict" | "draft" | "recording",
+  wanted: "verdict" | "recording",
   around: Surroundings,
   topic?: string,
 ): Promise<{ readonly outcome: RunOutcome; readonly tell: Teller }> {
@@ -61,7 +63,7 @@ export async function recordRun(
   // If the problem shows only when some of the faults are left out, show the run without them.
   const { recording, tell } =
     report.shownBy === undefined || first.recording === undefined ? first : await run(report.shownBy, true, around);
-  const story = await tell(topic, wanted === "draft");
+  const story = await tell(topic);
   const elapsed = around.now() - begun;
   return {
     outcome: outcomeOf(report, { build: around.build, plan, elapsed, recording: recording && { ...recording, story } }),
@@ -146,11 +148,11 @@ async function run(plan: Plan, recorded: boolean, around: Surroundings): Promise
   const trace = new RunRecorder(topology, plan, locateCall);
   const report = await runPlanOn(topology, plan, { ...watched, trace, onStep: trace.onStep });
   const recording = trace.recordingOf(report);
-  const tell: Teller = (topic, isDraft = false) => {
+  const tell: Teller = (topic) => {
     const finding = chosenFinding(plan, report, topic);
     return storyOfRun({ topology, plan, report, trace, thrownAt: placeOfCrash?.(crashes, finding) }, finding, {
+      ...around.trials,
       drain,
-      isDraft,
       onEvent: () => {
         if (++last % REPORT_EVERY === 0) onProgress(last, "judging");
       },

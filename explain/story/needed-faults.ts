@@ -17,9 +17,9 @@ type Struck = FaultReport & { readonly strike: StrikeReport };
 
 /**
  * How many faults a story shows, so that steps remain for their effects. After an incomplete search ("untried"), some
- * of the faults may not matter, so fewer are shown. A draft shows only the nearest, and the others are added later.
+ * of the faults may not matter, so fewer are shown.
  */
-const MAX_SHOWN = { tried: 5, untried: 3, draft: 1 };
+const MAX_SHOWN = { tried: 5, untried: 3 };
 
 /** Real servers may rightly assume that these do not occur, so their stories say how to exclude them. */
 const EXCLUDABLE: readonly FaultKind[] = ["short-transfer", "clock-skew", "clock-drift", "clock-step"];
@@ -47,7 +47,7 @@ export async function neededFaults(run: ToldRun, finding: Finding, clues: readon
     complete &&= recurs !== undefined;
   }
   const needed = nearestFirst.filter((each) => kept.includes(each));
-  const max = MAX_SHOWN[complete ? "tried" : run.isDraft === true ? "draft" : "untried"];
+  const max = MAX_SHOWN[complete ? "tried" : "untried"];
   // Of many faults, those of single messages mostly shift the timing. A step's causes name the late ones that matter.
   // Those of clocks, and of a single node's network, last long, and so would be nearer to a crash than its cause.
   const isBackground = (kind: FaultKind): boolean =>

@@ -23,9 +23,10 @@ import type { Story } from "./story.ts";
 import { tellFinding, tellIllustration, tellProtection } from "./tell.ts";
 import type { ToldRun } from "./told-run.ts";
 import { breaksPromise, harmShownBy, withEvidence } from "./topic.ts";
+import { recallTrialsOf } from "./trial-results.ts";
 import { createTrials, type TrialOptions } from "./trials.ts";
 import { hasStrictFileLoss, tryExt4 } from "./try-ext4.ts";
-import { causesIn, tryRemedy } from "./try-remedy.ts";
+import { causesIn, toRemedy, tryRemedy } from "./try-remedy.ts";
 
 /** A run whose whole trace was kept. */
 export interface TracedRun {
@@ -70,14 +71,17 @@ async function tell(
   const harm = harmShownBy(report, finding);
   const proven = withEvidence(finding, harm);
   const settings = listDrawnSettings(plan, topology);
-  const told = await tellFinding(run, proven, harm, breaksPromise(report, finding));
+  const recall = recallTrialsOf(runner.known, { plan, report }, proven);
+  const recursWith: ToldRun["recursWith"] = (kept, wanted) =>
+    recall(`faults [${kept.map((fault) => run.faults.indexOf(fault)).join()}]`, () => run.recursWith(kept, wanted));
+  const told = await tellFinding({ ...run, recursWith }, proven, harm, breaksPromise(report, finding));
   const refused = listRefusedFeatures(run);
   const story = { ...told, ...(settings.length > 0 && { settings }), ...(refused.length > 0 && { refused }) };
-  if (runner.isDraft === true) return story;
   const read = report.operations[proven.operation ?? -1];
   const trouble = { finding: story.finding, harm: harm?.harm, causes: causesIn(story) };
-  const ext4 = await tryExt4(run, plan, story, proven);
-  return { ...story, ext4, remedy: await tryRemedy(plan, trouble, read, runner) };
+  const ext4 = await recall("ext4", () => tryExt4(run, plan, story, proven));
+  const cure = await recall("remedy", () => tryRemedy(plan, trouble, read, runner));
+  return { ...story, ext4, remedy: cure && toRemedy(cure, plan) };
 }
 
 export function toldRunOf(traced: TracedRun, runner: TrialOptions): ToldRun {
@@ -96,7 +100,6 @@ export function toldRunOf(traced: TracedRun, runner: TrialOptions): ToldRun {
     operations: report.operations,
     machines,
     faults: report.faults,
-    isDraft: runner.isDraft,
     contentOf({ index }) {
       contents ??= new ContentIndex(trace.records, trace instanceof RunRecorder ? trace.contentsOf(report) : []);
       return contents.of(index);

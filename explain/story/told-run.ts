@@ -20,7 +20,6 @@ export interface ToldRun extends TracedFacts, MessageFacts {
   /** How the files have changed that a user's code writes itself; undefined if they were not all recorded. */
   readonly fileEdits?: readonly FileEdit[] | undefined;
   readonly faults: readonly FaultReport[];
-  readonly isDraft?: boolean | undefined;
   /** Returns how the nodes' states changed up to a kernel event. Anything but the roles may need a further run. */
   fieldsUntil(event: number, only?: "roles"): Promise<readonly FieldChange[]>;
   /** Returns the samples of the nodes' logs and databases, at least up to a kernel event. */

@@ -2,6 +2,7 @@ import type { Plan } from "../../runs/plans/plan.ts";
 import { isSlowProgram } from "../../runs/program-run.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../../runs/run.ts";
 import type { Topology } from "../../topologies/topology.ts";
+import type { KnownTrials } from "./trial-results.ts";
 
 /** Runs a changed plan. Resolves with undefined if the story's budget for such runs is used up. */
 type RunTrial = (changed: Plan) => Promise<RunReport | undefined>;
@@ -11,8 +12,8 @@ export interface TrialOptions extends Pick<RunPlanOptions, "drain" | "databases"
   readonly onEvent?: () => void;
   /** Limits the search for the faults that matter. It counts events, so that a story is the same on every machine. */
   readonly searchEvents?: number;
-  /** Runs no changed plan. The story then has no remedy, and may show faults that do not matter. */
-  readonly isDraft?: boolean;
+  /** The results of earlier trials, which are not repeated. Those of new trials are added to it. */
+  readonly known?: KnownTrials;
 }
 
 const SEARCH_EVENTS = 200_000;
@@ -21,7 +22,7 @@ const SLOW_PROGRAM_TRIALS = 1;
 
 /** @param events the number of events of the story's own run */
 export function createTrials(topology: Topology, events: number, options: TrialOptions): RunTrial {
-  let eventsLeft = options.isDraft === true ? 0 : (options.searchEvents ?? SEARCH_EVENTS);
+  let eventsLeft = options.searchEvents ?? SEARCH_EVENTS;
   let trialsLeft = isSlowProgram(topology) ? SLOW_PROGRAM_TRIALS : Infinity;
   return async (changed) => {
     if (eventsLeft < events || trialsLeft === 0) return undefined;

@@ -16,6 +16,9 @@ import type { Remedy, Story } from "./story.ts";
 /** What further runs of the plan need. */
 export type Runner = Pick<RunPlanOptions, "drain" | "databases">;
 
+/** A repair that has cured a run. It has no plan, so that it is small enough to be recorded. */
+type Cure = Repair & Pick<Remedy, "result">;
+
 /** Returns the causes that a story has proved, such as "left-behind". One sentence may include another. */
 export function causesIn({ why, explained }: Story): string[] {
   const ids = explained ? [why.id, ...Object.values(why.params)] : [];
@@ -34,28 +37,36 @@ export async function tryRemedy(
   trouble: Trouble,
   read: RecordedOperation | undefined,
   runner: Runner,
-): Promise<Remedy | undefined> {
+): Promise<Cure | undefined> {
   const { harm } = trouble;
   const isReplicaRead = read?.role === "replica";
   let weaker: Message | undefined;
-  for (const { readsPrimary, ...repair } of repairsFor(plan.topology, { ...trouble, isReplicaRead })) {
+  for (const repair of repairsFor(plan.topology, { ...trouble, isReplicaRead })) {
     const topology = topologyNamed(repair.topology);
     if (topology === undefined) continue;
-    const changed = readsPrimary && { ...plan, clients: plan.clients.map(readingFromPrimary) };
+    const changed = repair.readsPrimary && withPrimaryReads(plan);
     const report = await runOn(topology, changed ?? plan, runner);
     const trial = report && judgeRemedy(repair, report, harm);
     if (trial?.cures !== true) {
       if (changed === undefined) weaker ??= trial?.result;
       continue;
     }
-    const remedy = { ...repair, holds: true, cures: true, result: trial.result } as const;
-    if (changed !== undefined) return { ...remedy, plan: changed, result: storyMessage("remedy-read-primary-cures") };
+    if (changed !== undefined) return { ...repair, result: storyMessage("remedy-read-primary-cures") };
     // Unless the mode promises linearizable reads, its replica may have been up to date only by luck.
     if (harm === "stale-reads" && !promisesNewest(topology, read)) continue;
-    if (weaker === undefined) return remedy;
-    return { ...remedy, result: storyMessage("remedy-both", {}, { cure: remedy.result, weaker }) };
+    if (weaker === undefined) return { ...repair, result: trial.result };
+    return { ...repair, result: storyMessage("remedy-both", {}, { cure: trial.result, weaker }) };
   }
   return undefined;
+}
+
+/** @param plan the plan that was cured */
+export function toRemedy({ readsPrimary, ...cure }: Cure, plan: Plan): Remedy {
+  return { ...cure, holds: true, cures: true, ...(readsPrimary && { plan: withPrimaryReads(plan) }) };
+}
+
+function withPrimaryReads(plan: Plan): Plan {
+  return { ...plan, clients: plan.clients.map(readingFromPrimary) };
 }
 
 /** Returns undefined if the plan does not fit another design, as when a client has the name of one of its nodes. */

@@ -1,6 +1,7 @@
 import type { Drain } from "../../host/drain.ts";
 import { recordRun, type Surroundings } from "../../explain/recording/record-run.ts";
 import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
+import { readRecordedTrials } from "../../explain/story/recorded-trials.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";
@@ -9,7 +10,7 @@ import { completeScenario } from "../../scenarios/complete-scenario.ts";
 import { surveyDesign } from "../../scenarios/design-survey.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import { Sweep, SWEEP } from "../../scenarios/sweep/sweep.ts";
-import type { FromEngineRoom, ToEngineRoom } from "./messages.ts";
+import type { ToEngineRoom } from "./messages.ts";
 
 /** The requested scenario does not exist in this build. */
 export class UnknownScenarioError extends Error {
@@ -24,20 +25,8 @@ export class UnknownScenarioError extends Error {
  */
 export async function carryOut({ subject, wanted, finding }: ToEngineRoom, around: Surroundings): Promise<RunOutcome> {
   const plan = await planOf(subject, around.drain);
-  return (await recordRun(plan, wanted === "recording" ? wanted : "verdict", around, finding)).outcome;
-}
-
-/** Like {@link carryOut} for a recording, but hands over the outcome before the runs that only complete its story. */
-export async function carryOutInStages(
-  { subject, finding }: ToEngineRoom,
-  around: Surroundings,
-  send: (message: FromEngineRoom) => void,
-): Promise<FromEngineRoom> {
-  const { outcome, tell } = await recordRun(await planOf(subject, around.drain), "draft", around, finding);
-  // Only the story of a finding or a harm has faults to search and a remedy to try.
-  if (outcome.recording?.story?.faults === undefined) return { type: "done", outcome };
-  send({ type: "draft", outcome });
-  return { type: "told", story: await tell(finding) };
+  const withTrials = { ...around, trials: { known: readRecordedTrials() } };
+  return (await recordRun(plan, wanted === "recording" ? wanted : "verdict", withTrials, finding)).outcome;
 }
 
 /** @throws UnknownScenarioError @throws PlanShapeError for an invalid draft */

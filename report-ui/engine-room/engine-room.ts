@@ -1,11 +1,9 @@
-import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
 import type { Attempt } from "../challenges/attempt.ts";
 import type {
   Engine,
   EngineAnswer,
   LiveEngine,
   NoAnswer,
-  OnDraft,
   OnProgress,
   Referee,
   RulingAnswer,
@@ -41,13 +39,9 @@ export class EngineRoom implements Engine, LiveEngine, Referee {
     this.startWorker = startWorker;
   }
 
-  run(request: ToEngineRoom, onProgress: OnProgress, onDraft?: OnDraft): Promise<EngineAnswer> {
-    let draft: RunOutcome | undefined;
-    return this.ask({ ...request, wantsDraft: onDraft !== undefined }, (message): EngineAnswer | undefined => {
+  run(request: ToEngineRoom, onProgress: OnProgress): Promise<EngineAnswer> {
+    return this.ask(request, (message) => {
       if (message.type === "progress") onProgress(message.events, message.phase);
-      if (message.type === "draft") onDraft?.((draft = message.outcome));
-      if (message.type === "told" && draft?.recording !== undefined)
-        return { type: "done", outcome: { ...draft, recording: { ...draft.recording, story: message.story } } };
       return message.type === "done" ? message : undefined;
     });
   }

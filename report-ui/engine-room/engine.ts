@@ -18,12 +18,9 @@ export type RulingAnswer = { readonly type: "ruled"; readonly ruling: Ruling } |
 
 export type OnProgress = (events: number, phase: RunPhase) => void;
 
-export type OnDraft = (outcome: RunOutcome) => void;
-
 /** Executes requests, one at a time. A new request cancels the current one. */
 export interface Engine {
-  /** @param onDraft gets the outcome after the first run, if further runs will complete its story */
-  run(request: ToEngineRoom, onProgress: OnProgress, onDraft?: OnDraft): Promise<EngineAnswer>;
+  run(request: ToEngineRoom, onProgress: OnProgress): Promise<EngineAnswer>;
   /** Starts the worker and has its code compiled, so that the next request need not wait for that. */
   warmUp?(): void;
   /** Searches for the smallest plan that violates the same promise as this run. */

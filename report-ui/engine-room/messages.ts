@@ -2,7 +2,6 @@ import type { Machines } from "../../explain/facts/machines.ts";
 import type { Duration } from "../../host/time.ts";
 import type { RunNews } from "../../explain/picture/run-news.ts";
 import type { RunOutcome, RunPhase } from "../../explain/recording/run-outcome.ts";
-import type { Story } from "../../explain/story/story.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { PlanDraft } from "../../scenarios/complete-scenario.ts";
 import type { Attempt, Ruling } from "../challenges/attempt.ts";
@@ -40,8 +39,6 @@ export interface ToEngineRoom {
    * The kind of finding whose story to record. If it is undefined or did not occur, the most important finding is used.
    */
   readonly finding?: string | undefined;
-  /** Whether to send the recording after the first run, if its story needs further runs. */
-  readonly wantsDraft?: boolean;
 }
 
 /** Asks for the next part of the run of a playground's session. */
@@ -85,9 +82,6 @@ export const WARM_UP = "warm-up";
 export type FromEngineRoom =
   | { readonly type: "progress"; readonly events: number; readonly phase: RunPhase }
   | { readonly type: "done"; readonly outcome: RunOutcome }
-  /** Instead of "done": the outcome with a draft of its story, and later the whole story. */
-  | { readonly type: "draft"; readonly outcome: RunOutcome }
-  | { readonly type: "told"; readonly story: Story | undefined }
   | ({ readonly type: "stretch" } & Stretch)
   | ({ readonly type: "smaller" } & ShrinkProgress)
   | { readonly type: "ruled"; readonly ruling: Ruling }

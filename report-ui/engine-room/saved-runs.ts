@@ -8,10 +8,9 @@ import type { ToEngineRoom } from "./messages.ts";
 /** Returns an engine that shows the runs of users' designs from their recordings, and leaves all others to `engine`. */
 export function withSavedRuns(engine: Engine, runs: readonly PackedRun[]): Engine {
   return {
-    async run(request, onProgress, onDraft) {
+    async run(request, onProgress) {
       const { subject, finding } = request;
-      if (!isOwnDesign(("plan" in subject ? subject.plan : subject).topology))
-        return engine.run(request, onProgress, onDraft);
+      if (!isOwnDesign(("plan" in subject ? subject.plan : subject).topology)) return engine.run(request, onProgress);
       engine.cancel();
       // Two findings of a hunt may have equal plans, and each has the recording with its own story.
       const own = runs.find((run) => "plan" in subject && run.case?.plan === subject.plan);

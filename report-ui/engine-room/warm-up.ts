@@ -1,6 +1,5 @@
 import type { Drain } from "../../host/drain.ts";
-import { recordRun } from "../../explain/recording/record-run.ts";
-import { planOf } from "./carry-out.ts";
+import { carryOut } from "./carry-out.ts";
 
 /** Short runs that use the simulator, the engine, the recorders and the code of most rows of the table. */
 const SUBJECTS = ["raft:read-index", "wal-stream:semi"].map((topology) => ({
@@ -25,7 +24,7 @@ export async function warmUp(drain: Drain, isAsked: () => boolean): Promise<void
   };
   const around = { drain: interruptible, build: "", now: () => 0, onProgress: () => undefined };
   try {
-    for (const subject of SUBJECTS) await recordRun(await planOf(subject, drain), "draft", around);
+    for (const subject of SUBJECTS) await carryOut({ subject, wanted: "recording" }, around);
   } catch (error) {
     if (!isAsked()) throw error;
   }

@@ -2,7 +2,7 @@
 import { MessagePortDrain } from "../../host/browser/message-port-drain.ts";
 import type { Drain } from "../../host/drain.ts";
 import { judgeAttempt } from "../challenges/judge-attempt.ts";
-import { carryOut, carryOutInStages, planOf } from "./carry-out.ts";
+import { carryOut, planOf } from "./carry-out.ts";
 import { LiveSession } from "./live-session.ts";
 import type { RunPhase } from "../../explain/recording/run-outcome.ts";
 import { WARM_UP, type FromEngineRoom, type ShrinkProgress, type WorkerRequest } from "./messages.ts";
@@ -24,9 +24,7 @@ async function serve(request: WorkerRequest, drain: Drain, live: LiveSession): P
     return { type: "shrunk", plan: await shrinkRun(await planOf(request.subject, drain), { drain, now, onProgress }) };
   }
   const onProgress = (events: number, phase: RunPhase): void => answer({ type: "progress", events, phase });
-  const around = { drain, build, now, onProgress };
-  if (request.wantsDraft === true) return carryOutInStages(request, around, answer);
-  return { type: "done", outcome: await carryOut(request, around) };
+  return { type: "done", outcome: await carryOut(request, { drain, build, now, onProgress }) };
 }
 
 /** Answers the requests of the page, for as long as the worker lives. */

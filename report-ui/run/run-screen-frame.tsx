@@ -48,9 +48,9 @@ export function RunScreenFrame({
       {state.is === "done" ? (
         state.view &&
         (screen === "story" ? (
-          <StoryScreen key={state.view} view={state.view} outcome={state.outcome} isDraft={state.isDraft} />
+          <StoryScreen key={state.view} view={state.view} outcome={state.outcome} />
         ) : (
-          <Timeline key={state.view.source} run={state.view} storyAddress={page.addressOf("story")} />
+          <Timeline key={state.view} run={state.view} storyAddress={page.addressOf("story")} />
         ))
       ) : (
         <RunProgress opened={opened} state={state} />

@@ -29,13 +29,7 @@ export interface OpenedRun {
 export type RunState =
   | { readonly is: "none" }
   | { readonly is: "running"; readonly events: number; readonly phase: RunPhase }
-  | {
-      readonly is: "done";
-      readonly outcome: RunOutcome;
-      readonly view: RunView | undefined;
-      /** Whether further runs are still completing the story. */
-      readonly isDraft: boolean;
-    }
+  | { readonly is: "done"; readonly outcome: RunOutcome; readonly view: RunView | undefined }
   | { readonly is: "refused"; readonly reason: string }
   | { readonly is: "cancelled" };
 
@@ -58,11 +52,6 @@ export class RunSession {
   });
   private readonly engine: Engine;
   private readonly language: ReadonlySignal<Language>;
-  /** It stays the same when a story is completed, so that nobody returns to the moment of the address then. */
-  private readonly shownView = computed(() => {
-    const state = this.state.value;
-    return state.is === "done" ? state.view : undefined;
-  });
   private asked = 0;
 
   constructor(engine: Engine, language: ReadonlySignal<Language>) {
@@ -72,7 +61,8 @@ export class RunSession {
 
   /** The state that the screens of the run share; undefined until the run has finished. */
   get view(): RunView | undefined {
-    return this.shownView.value;
+    const state = this.state.value;
+    return state.is === "done" ? state.view : undefined;
   }
 
   /** Returns whether this run is open. */
@@ -99,18 +89,12 @@ export class RunSession {
     const answer = await this.engine.run(
       { subject: run.subject, wanted: "recording", finding: run.finding },
       (events, phase) => {
-        if (turn === this.asked && this.view === undefined) this.state.value = { is: "running", events, phase };
-      },
-      (outcome) => {
-        if (turn === this.asked) this.show(outcome, true);
+        if (turn === this.asked) this.state.value = { is: "running", events, phase };
       },
     );
     // Ignore the result if another run has been requested in the meantime.
     if (turn !== this.asked) return;
-    const state = this.state.peek();
-    if (answer.type === "done") this.show(answer.outcome, false);
-    // A draft whose further runs were cancelled is still true, and says that its faults were not searched.
-    else if (state.is === "done") this.show(state.outcome, false);
+    if (answer.type === "done") this.show(answer.outcome);
     else this.state.value = answer.type === "refused" ? { is: "refused", reason: answer.reason } : { is: "cancelled" };
   }
 
@@ -118,13 +102,9 @@ export class RunSession {
     this.engine.cancel();
   }
 
-  private show(outcome: RunOutcome, isDraft: boolean): void {
-    const { recording } = outcome;
-    const view = this.shownView.peek() ?? (recording && new RunView(recording, this.language));
-    batch(() => {
-      view?.retell(recording?.story);
-      this.state.value = { is: "done", outcome, view, isDraft };
-    });
+  private show(outcome: RunOutcome): void {
+    const view = outcome.recording && new RunView(outcome.recording, this.language);
+    this.state.value = { is: "done", outcome, view };
   }
 }
 

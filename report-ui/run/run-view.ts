@@ -1,5 +1,5 @@
 import { computed, signal, type ReadonlySignal, type Signal } from "@preact/signals";
-import { decisiveStep, type Story } from "../../explain/story/story.ts";
+import { decisiveStep } from "../../explain/story/story.ts";
 import type { RowChoice } from "../shell/row-choice.ts";
 import { RunSequence } from "../../explain/timeline/run-sequence.ts";
 import type { SequenceSource } from "../../explain/timeline/sequence.ts";
@@ -10,27 +10,23 @@ import type { TraceRecord } from "../../sim/trace.ts";
 
 /** The state that the screens of a run share, and that the address holds. */
 export class RunView {
+  readonly source: SequenceSource;
   readonly language: ReadonlySignal<Language>;
   /** The index of the last record that has happened. The timeline shows this record as selected. */
   readonly cursor: ReadonlySignal<number> = computed(() => Math.floor(this.moment));
   readonly choice = signal<RowChoice>({});
   private readonly current: Signal<number>;
   private hasMoved = false;
-  private readonly told: Signal<SequenceSource>;
   private readonly indexed = computed(() => new RunSequence(this.source));
 
   constructor(source: SequenceSource, language: ReadonlySignal<Language>) {
-    this.told = signal(source);
+    this.source = source;
     this.language = language;
     this.current = signal(decisiveStep(source.story)?.record ?? source.failure ?? 0);
   }
 
-  get source(): SequenceSource {
-    return this.told.value;
-  }
-
   get records(): readonly TraceRecord[] {
-    return this.told.peek().records;
+    return this.source.records;
   }
 
   /** The run is indexed on first use, so that a reader of the story does not wait for it. */
@@ -52,13 +48,6 @@ export class RunView {
   moveTo(moment: number): void {
     this.hasMoved = true;
     this.current.value = Math.max(0, moment < this.records.length ? moment : this.records.length - 1);
-  }
-
-  /** Replaces the draft of the story with the whole one. If their steps are equal, the screens need not change. */
-  retell(story: Story | undefined): void {
-    const source = this.told.peek();
-    const [before, after] = [source.story, story].map((each) => JSON.stringify([each?.steps, each?.names]));
-    if (before !== after) this.told.value = { ...source, story };
   }
 
   /** Renders a message in the language of the page. */

@@ -13,12 +13,10 @@ import { nameOfAgain } from "./same-again.tsx";
 /** What stands below the steps: why it happened and what helps, or else what was checked. */
 export function StoryNotes({
   outcome,
-  isDraft,
   view,
   onAgain,
 }: {
   readonly outcome: RunOutcome;
-  readonly isDraft: boolean;
   readonly view: RunView;
   readonly onAgain: (subject: RunSubject) => void;
 }) {
@@ -37,17 +35,12 @@ export function StoryNotes({
             {claim !== undefined && <a href={claimAddress(claim)}>{page.say("told-claim", { claim })}</a>}
           </p>
           {story.facts && <p>{story.facts.map((fact) => page.words(plainMessage(story, fact))).join(" ")}</p>}
-          {(isDraft ? [] : notesOf(story)).map((note, place) => (
+          {notesOf(story).map((note, place) => (
             <p key={place} class="story-note">
               {page.words(note)}
             </p>
           ))}
         </>
-      )}
-      {isDraft && (
-        <p class="story-note story-pending" role="status">
-          {page.say("told-pending")}
-        </p>
       )}
       {remedy !== undefined && (
         <>

@@ -20,7 +20,6 @@ import { usePage } from "../shell/page.ts";
 import type { RunView } from "../run/run-view.ts";
 import { usePageKeys } from "../run/use-page-keys.ts";
 import { CurrentStep } from "./current-step.tsx";
-import { LifelineHeading, Lifelines } from "./lifelines.tsx";
 import { SameAgain } from "./same-again.tsx";
 import { marksOf, openingStep, wordsOf } from "./story-marks.ts";
 import { StoryNotes } from "./story-notes.tsx";
@@ -40,20 +39,16 @@ const STEP_KEYS: Readonly<Record<string, 1 | -1>> = { ArrowRight: 1, PageDown: 1
 export function StoryScreen({
   view,
   outcome,
-  isDraft,
   isEmbedded = false,
 }: {
   readonly view: RunView;
   readonly outcome: RunOutcome;
-  /** Whether further runs are still completing the story. */
-  readonly isDraft: boolean;
   /** Whether the story is a part of a longer screen, which needs the keys for scrolling. */
   readonly isEmbedded?: boolean;
 }) {
   const page = usePage();
   const recording = outcome.recording as Recording;
-  // The steps come from the view, which keeps them if the whole story has the same ones as its draft.
-  const { story } = view.source;
+  const { story } = recording;
   const [showsAll, setShowsAll] = useState(false);
   const [zoom, setZoom] = useState<string>();
   const steps = useMemo(() => stepsOf(recording), [story]);
@@ -74,7 +69,7 @@ export function StoryScreen({
   // Two steps may show the same record, so the moment alone does not tell which one the reader has chosen.
   const chosen = useSignal<StoryStep | undefined>(undefined);
   const placeAt = (moment: number): number => {
-    const place = steps.findIndex((each) => each.record === moment && isSameStep(each, chosen.value));
+    const place = steps.findIndex((each) => each.record === moment && each === chosen.value);
     return place >= 0 ? place : steps.findLastIndex(({ record }) => record <= moment);
   };
   const goTo = (place: number): void => {
@@ -213,20 +208,14 @@ export function StoryScreen({
       </div>
       <div class="story-side">
         <div class="story-text">
-          {story?.copies && <LifelineHeading story={story} />}
           <Steps steps={steps} current={current} story={story} goTo={goTo} />
           {legend !== undefined && <p class="story-names">{page.words(legend)}</p>}
-          <StoryNotes outcome={outcome} isDraft={isDraft} view={view} onAgain={setAgain} />
+          <StoryNotes outcome={outcome} view={view} onAgain={setAgain} />
         </div>
       </div>
-      {again && !isDraft && <SameAgain key={again} outcome={outcome} film={told} subject={again} />}
+      {again && <SameAgain key={again} outcome={outcome} film={told} subject={again} />}
     </section>
   );
-}
-
-/** A step keeps its record, sentence and machine when the whole story replaces the draft, but not its number. */
-function isSameStep(one: StoryStep, other: StoryStep | undefined): boolean {
-  return one.record === other?.record && one.message.id === other.message.id && one.hosts[0] === other.hosts[0];
 }
 
 function Steps({
@@ -247,7 +236,6 @@ function Steps({
         <li key={place} class={wrong ? "is-wrong" : protects ? "is-good" : undefined}>
           <button type="button" aria-current={place === current ? "step" : undefined} onClick={() => goTo(place)}>
             <span class="step-number">{place + 1}</span>
-            {story?.copies && <Lifelines story={story} step={steps[place] as StoryStep} />}
             <span>
               {story === undefined && <b>{hosts[0]} </b>}
               {page.words(message)}

@@ -11,7 +11,7 @@ import "./timeline.css";
 
 /** The events of a run as a sequence diagram, with an overview and an inspector of the selected event. */
 export function Timeline({ run, storyAddress }: { readonly run: RunView; readonly storyAddress?: string }) {
-  const view = useMemo(() => new TimelineView(run), [run.source]);
+  const view = useMemo(() => new TimelineView(run), [run]);
   const panes = useRef<HTMLDivElement>(null);
   // The panes fill the rest of the window, however many lines the title and the warnings above them take.
   useLayoutEffect(() => {

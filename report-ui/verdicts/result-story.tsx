@@ -32,7 +32,7 @@ export function ResultStory({ result }: { readonly result: EntryResult }) {
         <a href={page.addressOf("timeline")}>{page.say("timeline-title")}</a>
       </p>
       <RunWarnings opened={opened} outcome={outcome} />
-      {view && <StoryScreen key={view} view={view} outcome={outcome} isDraft={state.isDraft} isEmbedded />}
+      {view && <StoryScreen key={view} view={view} outcome={outcome} isEmbedded />}
     </>
   );
 }

@@ -16,6 +16,3 @@ export async function listCells(page, address) {
     }),
   );
 }
-
-/** Selects a story that its further runs have completed. Before that, steps may still be added. */
-export const WHOLE_STORY = ".story:not(:has(.story-pending))";

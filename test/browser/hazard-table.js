@@ -1,5 +1,4 @@
 /** Reads the first screen, unfolds its rows, and follows its cells to their stories. */
-import { WHOLE_STORY } from "./cells.js";
 import { inEachLanguage } from "./languages.js";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -79,7 +78,7 @@ export async function readHazardTable({ check, checkAccess, open, address }) {
   const seen = new Set();
   for (const [kind, { severity, harm, link }] of kinds) {
     await page.locator(`a.hazard-cell[href="${link}"]`).first().press("Enter");
-    const story = page.locator(WHOLE_STORY);
+    const story = page.locator(".story");
     await story
       .locator(harm === undefined ? ".mark.good" : ".mark.wrong")
       .first()

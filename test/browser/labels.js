@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { launchChromium, TIMEOUT } from "../../tooling/programs/chromium.js";
-import { listCells, WHOLE_STORY } from "./cells.js";
+import { listCells } from "./cells.js";
 import { inEachLanguage } from "./languages.js";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -107,7 +107,7 @@ async function checkCell(page, link) {
     }
   };
   await page.evaluate(`location.hash = ${JSON.stringify(link)}`);
-  await page.waitForSelector(WHOLE_STORY);
+  await page.waitForSelector(".story");
   await checkScreen(CHECK_STEPS);
   await page.locator(".run-tabs a").last().dispatchEvent("click");
   await page.waitForSelector(".row-event");

@@ -2,7 +2,6 @@
  * The tasks for which readers open a report, each with the most clicks that it may need. Typing and
  * following a link that somebody has sent do not count.
  */
-import { WHOLE_STORY } from "./cells.js";
 import { inEachLanguage } from "./languages.js";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -75,8 +74,8 @@ export async function doReaderTasks({ check, say, open, address }) {
   // Find the cause of a violating seed, step back, and send the moment to a colleague.
   reader = await start();
   await reader.click(whyNot);
-  await reader.click(page.locator(`${WHOLE_STORY} .story-steps button`).first());
-  const current = `${WHOLE_STORY} .story-steps [aria-current="step"]`;
+  await reader.click(page.locator(".story .story-steps button").first());
+  const current = '.story .story-steps [aria-current="step"]';
   const seen = await page.locator(current).textContent();
   await reader.click(page.getByRole("button", { name: say("told-copy-link") }));
   await page.waitForSelector(".copied:not(:empty)");
@@ -100,7 +99,7 @@ export async function doReaderTasks({ check, say, open, address }) {
     await start("#verdicts");
     const title = (await failures.nth(place).locator("b").textContent())?.replace("▶ ", "");
     await failures.nth(place).click();
-    await page.locator(`${WHOLE_STORY} .mark.wrong .caption`).first().waitFor();
+    await page.locator(".story .mark.wrong .caption").first().waitFor();
     const steps = await page.locator(".story-steps button").count();
     await inEachLanguage(page, async (language) => {
       const box = await page.locator(".story").boundingBox();

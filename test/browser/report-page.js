@@ -14,7 +14,6 @@ import { buildPage } from "../../tooling/build-page.js";
 import { bundleForNode } from "../../tooling/programs/bundle-for-node.js";
 import { run } from "../support/run.js";
 import { findSeriousProblems, noticesUnnamedButton } from "./accessibility.js";
-import { WHOLE_STORY } from "./cells.js";
 import { winChallenges } from "./challenges.js";
 import { readCharts } from "./charts.js";
 import { launchChromium, TIMEOUT } from "../../tooling/programs/chromium.js";
@@ -114,7 +113,7 @@ async function checkSmall(page, screen) {
 
 /** @param {Page} page */
 async function waitForRun(page) {
-  await page.waitForSelector(".run:not(:has(.story-pending)) .run-tabs");
+  await page.waitForSelector(".run .run-tabs");
 }
 
 /**
@@ -326,7 +325,7 @@ async function readStory(context, address, build) {
   const { page, problems } = await openPage(context);
   await page.setViewportSize({ width: 1280, height: 800 });
   await page.goto(`${address}#m1/${build}/failover/shared-disk:as-written/549/story/-/-/table-vanished`);
-  await page.waitForSelector(`${WHOLE_STORY} .mark.wrong`);
+  await page.waitForSelector(".story .mark.wrong");
   const title = await page.locator("h1").textContent();
   check(
     "a link opens the finding that it names",

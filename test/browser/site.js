@@ -9,7 +9,6 @@ import { createInterface } from "node:readline";
 import { launchChromium, TIMEOUT } from "../../tooling/programs/chromium.js";
 import { check } from "../package/tools.js";
 import { run } from "../support/run.js";
-import { WHOLE_STORY } from "./cells.js";
 
 /** @typedef {import("playwright-core").Page} Page */
 
@@ -140,7 +139,7 @@ async function tryDemo(page) {
   await page.locator('a[href^="#comparison"]').first().waitFor();
   await page.goto(`${page.url().replace(/#.*/, "")}#comparison?modes=all`);
   await page.locator("td > .hazard-cell[href]").first().click();
-  await page.waitForSelector(WHOLE_STORY);
+  await page.waitForSelector(".story");
   const shown = await page.locator(".run-facts .mono").textContent();
   const { stdout } = await run([process.execPath, "cli/faultline.js", "replay", page.url(), "--json"], root);
   check(

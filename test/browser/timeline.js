@@ -1,5 +1,4 @@
 /** Debugs a lost write in the timeline, with the mouse and the keyboard. */
-import { WHOLE_STORY } from "./cells.js";
 
 /** @typedef {import("playwright-core").Page} Page */
 /** @typedef {import("./hazard-table.js").Tools} Tools */
@@ -25,7 +24,7 @@ export async function useTimeline(tools) {
  */
 async function switchScreens(page, { check }) {
   const stepOfStory = () => page.textContent('.story-steps [aria-current="step"] .step-number');
-  await page.locator(`${WHOLE_STORY} .story-steps button`).nth(1).click();
+  await page.locator(".story .story-steps button").nth(1).click();
   await page.click(".story-now a");
   check("a step of the story leads to its row", (await page.textContent(`${SELECTED} .step-number`)) === "2");
   const row = await page.getAttribute(SELECTED, "id");

@@ -21,7 +21,7 @@ export const launchForScreenshots = () => launchChromium(["--disable-lcd-text"])
 async function openTimeline(page) {
   await page.setViewportSize({ width: 1280, height: 800 });
   await page.goto(`${address}#m1/${computeBuildHash(ROOT).slice(0, 7)}/primary-crash/wal-stream:async/1/story`);
-  await page.locator(".story:not(:has(.story-pending)) .story-steps button").nth(2).click();
+  await page.locator(".story-steps button").nth(2).click();
   await page.click(".story-now a");
   await page.waitForSelector(".state-log .is-followed");
   await page.mouse.move(0, 0);

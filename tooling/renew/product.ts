@@ -13,6 +13,7 @@ export { readMeasurements } from "../../cli/compare/saved-measurements.ts";
 export { packedText, unpack } from "../../evaluation/saved/packed.ts";
 export { FAILURE_KINDS } from "../../evaluation/system.ts";
 export { GENERATED_PAGES } from "../../report/document/pages.ts";
+export { listHarmedCells, runTrials } from "./cell-trials.ts";
 export { digestClaims, type ClaimDigests } from "./claim-digests.ts";
 export { renewSeeds } from "./seeds.ts";
 

@@ -10,10 +10,11 @@ import { figures } from "./figures.js";
 import { pictures } from "./pictures.js";
 import { start } from "./start.js";
 import { digestOfFiles, readState, RenewError, updateState } from "./step.js";
+import { trials } from "./trials.js";
 import { tutorial } from "./tutorial.js";
 
 /** Later steps show what earlier ones have measured. */
-const STEPS = new Map(Object.entries({ figures, claims, tutorial, docs, start, pictures }));
+const STEPS = new Map(Object.entries({ figures, claims, tutorial, docs, start, trials, pictures }));
 
 /**
  * @param {string} name

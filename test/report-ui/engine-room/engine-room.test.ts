@@ -48,20 +48,6 @@ describe("the engine room", () => {
     expect(alive()).toBe(1);
   });
 
-  test("hands over a draft at once, and answers with its recording and the whole story", async () => {
-    const drafts = [];
-    const answer = room.run(
-      REQUEST,
-      () => undefined,
-      (draft) => drafts.push(draft),
-    );
-    await settled();
-    workers[0]?.answer({ type: "draft", outcome: { events: 7, recording: { records: [1], story: "draft" } } });
-    expect(drafts).toHaveLength(1);
-    workers[0]?.answer({ type: "told", story: "whole" });
-    expect(await answer).toEqual({ type: "done", outcome: { events: 7, recording: { records: [1], story: "whole" } } });
-  });
-
   test("gives the first request to the worker that it has started beforehand", async () => {
     room.warmUp();
     await settled();

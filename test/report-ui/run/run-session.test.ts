@@ -1,6 +1,6 @@
 import { signal } from "@preact/signals";
 import { describe, expect, test } from "vitest";
-import type { Engine, EngineAnswer, OnDraft, ShrinkAnswer } from "../../../report-ui/engine-room/engine.ts";
+import type { Engine, EngineAnswer, ShrinkAnswer } from "../../../report-ui/engine-room/engine.ts";
 import type { RunOutcome } from "../../../explain/recording/run-outcome.ts";
 import type { ToEngineRoom } from "../../../report-ui/engine-room/messages.ts";
 import { RunSession, type OpenedRun } from "../../../report-ui/run/run-session.ts";
@@ -18,11 +18,8 @@ class StillEngine implements Engine {
   readonly asked: ToEngineRoom[] = [];
   private answer: ((answer: EngineAnswer) => void) | undefined;
 
-  sendDraft: OnDraft | undefined;
-
-  run(request: ToEngineRoom, _: unknown, onDraft?: OnDraft): Promise<EngineAnswer> {
+  run(request: ToEngineRoom): Promise<EngineAnswer> {
     this.cancel();
-    this.sendDraft = onDraft;
     this.asked.push(request);
     return new Promise((resolve) => (this.answer = resolve));
   }
@@ -96,32 +93,6 @@ describe("the run that a page has open", () => {
     engine.say({ type: "refused", reason: "because" });
     await second;
     expect(session.state.value).toEqual({ is: "refused", reason: "because" });
-  });
-
-  const withSteps = (...records: number[]): RunOutcome => ({
-    ...outcome("aaaa"),
-    recording: { records: [{}, {}, {}], story: { steps: records.map((record) => ({ record })) } },
-  });
-
-  test("shows the draft of its story, and keeps the reader's moment when the whole story adds a step", async () => {
-    const { engine, session } = opened();
-    const done = session.open(RUN);
-    engine.sendDraft(withSteps(1, 2));
-    expect(session.state.value).toMatchObject({ is: "done", isDraft: true });
-    session.view.moveTo(1);
-    engine.say({ type: "done", outcome: withSteps(0, 1, 2) });
-    await done;
-    expect(session.state.value).toMatchObject({ is: "done", isDraft: false });
-    expect([session.view.source.story.steps.length, session.view.moment]).toEqual([3, 1]);
-  });
-
-  test("keeps the draft of its story if the further runs are cancelled", async () => {
-    const { engine, session } = opened();
-    const done = session.open(RUN);
-    engine.sendDraft(withSteps(1, 2));
-    session.cancel();
-    await done;
-    expect(session.state.value).toMatchObject({ is: "done", isDraft: false, outcome: withSteps(1, 2) });
   });
 
   test("can be cancelled", async () => {

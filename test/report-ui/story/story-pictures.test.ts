@@ -92,27 +92,6 @@ test(
   },
 );
 
-test.for([
-  ["primary-partition", "raft:local-reads", "stale-reads"],
-  ["primary-partition", "shared-disk:as-written", "offline"],
-  ["primary-partition", "raft:read-index", undefined],
-])("the draft of the story of %s on %s takes one run, and lacks only faults and the remedy", SLOW, async (cell) => {
-  const [scenario, topology, harm] = cell;
-  const real = new NodeDrain();
-  let calls = 0;
-  const drain: Pick<NodeDrain, "run"> = { run: (step, options) => (calls++, real.run(step, options)) };
-  const around = { drain, build: "test", now: () => 0, onProgress: () => undefined };
-  const plan = planOf(scenario, topology, 1);
-  // One run may use the drain several times, because its judge can resume it to look for stuck operations.
-  await recordRun(plan, "verdict", around);
-  const callsOfOneRun = calls;
-  const { outcome, tell } = await recordRun(plan, "draft", around, harm);
-  expect(calls - callsOfOneRun).toBe(callsOfOneRun);
-  const [draft, whole] = [outcome.recording.story, await tell(harm)];
-  expect(draft).toMatchObject({ title: whole.title, why: whole.why, copies: whole.copies, explained: true });
-  expect([draft.remedy, whole.remedy?.cures]).toEqual([undefined, harm && true]);
-});
-
 test("the step of a compaction shows the tables that it merges", SLOW, async () => {
   const { plan } = await firstRun(plansOf("hazard-compaction", "shared-disk:as-written"), { kind: "failed-reads" });
   const { run, story } = await filmed(plan, "failed-reads");

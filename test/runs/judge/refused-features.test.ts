@@ -39,7 +39,7 @@ test("a planted loss is still found after a harmless probe, and its story names 
     return method === "PUT" && key === "c" ? "201 " : undefined;
   });
   expect(run.report.verdict).toBe("violated");
-  const story = await storyOfRun(run, run.report.findings[0], { drain: new NodeDrain(), isDraft: true });
+  const story = await storyOfRun(run, run.report.findings[0], { drain: new NodeDrain(), searchEvents: 0 });
   expect(story && notesOf(story)).toContainEqual({ id: "story-note-refused", params: { features: "IPv6" } });
 });
 

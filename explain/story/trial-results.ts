@@ -1,0 +1,36 @@
+/** Keeps what the further runs for a story have found, so that the same story can be told again without them. */
+import type { Plan } from "../../runs/plans/plan.ts";
+import type { RunReport } from "../../runs/run.ts";
+import type { Finding } from "../../runs/scenario.ts";
+import { Fingerprint } from "../../sim/fingerprint.ts";
+
+/** The results of one story's trials, by their names. They are saved as JSON, so null stands for undefined. */
+export type TrialResults = Record<string, unknown>;
+
+/** The results for several stories. A key names the run, its fingerprint, its plan and its finding. */
+export type KnownTrials = Map<string, TrialResults>;
+
+/** Returns the known result of a trial, or else runs the trial and keeps its result. */
+export type RecallTrial = <Result>(
+  name: string,
+  trial: () => Promise<Result | undefined>,
+) => Promise<Result | undefined>;
+
+/** Returns the function through which the story of a finding runs its trials. Without `known`, it always runs them. */
+export function recallTrialsOf(
+  known: KnownTrials | undefined,
+  { plan, report }: { readonly plan: Plan; readonly report: Pick<RunReport, "fingerprint"> },
+  { kind, host, time, operation }: Finding,
+): RecallTrial {
+  if (known === undefined) return (_, trial) => trial();
+  // Two plans may give the same run and still differ without a fault, or on another design.
+  const subject = new Fingerprint();
+  subject.mixString(JSON.stringify([plan, kind, host, time, operation]));
+  const key = [plan.scenario, plan.topology, plan.seed, report.fingerprint, subject.toString()].join(", ");
+  const results = known.get(key) ?? {};
+  known.set(key, results);
+  return async <Result>(name: string, trial: () => Promise<Result | undefined>) => {
+    if (!(name in results)) results[name] = (await trial()) ?? null;
+    return (results[name] as Result | null) ?? undefined;
+  };
+}

@@ -1,0 +1,44 @@
+import { expect, test } from "vitest";
+import { storyOfRun } from "../../../explain/story/story-of-run.ts";
+import { recallTrialsOf, type KnownTrials } from "../../../explain/story/trial-results.ts";
+import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import type { Finding } from "../../../runs/scenario.ts";
+import { planOf, traceRun } from "./told.ts";
+
+const RUN = { plan: planOf("primary-crash", "wal-stream:async", 1), report: { fingerprint: "aaaa" } };
+const FINDING: Finding = { kind: "lost-write", host: "node-1", time: 5, message: { id: "lost", params: {} } };
+
+const saveAndRead = (known: KnownTrials): KnownTrials => new Map(JSON.parse(JSON.stringify([...known])));
+
+test("a result counts only for the same fingerprint, plan and finding", async () => {
+  const known: KnownTrials = new Map();
+  await recallTrialsOf(known, RUN, FINDING)("remedy", async () => "recorded");
+  const recall = (run = RUN, finding = FINDING) => recallTrialsOf(known, run, finding)("remedy", async () => "new");
+  expect(await recall()).toBe("recorded");
+  expect(await recall({ ...RUN, report: { fingerprint: "bbbb" } })).toBe("new");
+  expect(await recall({ ...RUN, plan: { ...RUN.plan, faults: [] } })).toBe("new");
+  expect(await recall(RUN, { ...FINDING, time: 6 })).toBe("new");
+});
+
+test("a trial that found nothing is not repeated either", async () => {
+  const known: KnownTrials = new Map();
+  await recallTrialsOf(known, RUN, FINDING)("remedy", async () => undefined);
+  expect(await recallTrialsOf(saveAndRead(known), RUN, FINDING)("remedy", async () => "new")).toBeUndefined();
+});
+
+test("saved results give the same story as the trials, and none of them runs", { tags: ["slow"] }, async () => {
+  const run = await traceRun(RUN.plan, "lost-writes");
+  const tell = async (known: KnownTrials) => {
+    let events = 0;
+    const story = await storyOfRun(run, run.finding, { drain: new NodeDrain(), known, onEvent: () => void events++ });
+    return { story, events };
+  };
+  const known: KnownTrials = new Map();
+  const tried = await tell(known);
+  expect(tried.story).toMatchObject({ faults: { complete: true }, remedy: { cures: true } });
+  const recalled = await tell(saveAndRead(known));
+  expect(recalled.story).toEqual(tried.story);
+  // One run remains, which samples the copies of the write.
+  expect(recalled.events).toBeLessThanOrEqual(run.report.events + 1);
+  expect(tried.events).toBeGreaterThan(2 * run.report.events);
+});

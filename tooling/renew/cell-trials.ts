@@ -1,0 +1,24 @@
+import { SHIPPED } from "../../evaluation/saved/shipped.ts";
+import { recordRun } from "../../explain/recording/record-run.ts";
+import type { CellTrials } from "../../explain/story/recorded-trials.ts";
+import type { KnownTrials } from "../../explain/story/trial-results.ts";
+import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { planOf } from "../../report-ui/engine-room/carry-out.ts";
+import { buildHazardTable, type CellRun, type HazardCell } from "../../report/hazard-table.ts";
+
+type HarmedCell = HazardCell & { readonly run: CellRun };
+
+/** Returns the cells of the recorded table whose stories need trials, which are those with a harm. */
+export function listHarmedCells(): HarmedCell[] {
+  const cells = buildHazardTable(undefined, SHIPPED["one-rack"]).rows.flatMap((row) => row.cells);
+  return cells.filter((cell): cell is HarmedCell => cell.harm !== undefined && cell.run !== undefined);
+}
+
+/** Tells the story of a cell as the page does, and returns what its trials have found. */
+export async function runTrials({ address, run, harm }: HarmedCell): Promise<CellTrials[]> {
+  const drain = new NodeDrain();
+  const known: KnownTrials = new Map();
+  const around = { drain, build: "", now: () => 0, onProgress: () => undefined, trials: { known } };
+  await recordRun(await planOf(run, drain), "recording", around, harm);
+  return [...known].map(([key, results]) => ({ cell: address, key, results }));
+}
