@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { say } from "../../messages/render.ts";
-import { saying } from "./saying.ts";
+import { pattern, saying } from "./saying.ts";
 
 const longer = { runs: "row-version-installed", version: 7, rowHost: "value-nothing", wanted: 40 };
 
@@ -19,8 +19,24 @@ describe("the pattern of a message", () => {
     expect(text).not.toMatch(saying("row-flush-finished"));
   });
 
+  it("takes a pattern for a parameter or a nested message, and keeps its groups", () => {
+    const text = say("en", "hunt-next-longer", longer);
+    const runs = saying("row-version-installed", { version: 7 });
+    expect(saying("hunt-next-longer", { runs: pattern`.*${runs}`, wanted: /(\d+)/ }).exec(text)?.[1]).toBe("40");
+    expect(text).not.toMatch(saying("hunt-next-longer", { wanted: /\d|x/ }));
+    expect(text).not.toMatch(saying("hunt-next-longer", { runs: saying("row-flush-finished") }));
+  });
+
+  it("can stand in a larger pattern, beside texts that match only themselves", () => {
+    const line = pattern`^${"a.b"}: ${saying("hunt-saved")}\n`;
+    const saved = say("en", "hunt-saved", { file: "case.json" });
+    expect(`a.b: ${saved}\n`).toMatch(line);
+    expect(`a-b: ${saved}\n`).not.toMatch(line);
+  });
+
   it("refuses an unknown id and a parameter that the text does not show, because neither could fail a test", () => {
     expect(() => saying("no-such-message" as never)).toThrow(RangeError);
     expect(() => saying("hunt-next-longer", { wanting: 40 })).toThrow(RangeError);
+    expect(() => saying("hunt-next-longer", { wanting: /40/ })).toThrow(RangeError);
   });
 });
