@@ -6,10 +6,12 @@ import { parseMeasurements, withExhausted, type Measurements } from "../../evalu
 import { withShipped } from "../../evaluation/saved/shipped.ts";
 import { DEFAULT_SYSTEM } from "../../evaluation/system.ts";
 import { lacksThroughput } from "../../evaluation/wanted-runs.ts";
+import { say } from "../../messages/render.ts";
 import { ownStandingText } from "../../report/choice/verdicts.ts";
 import { designRows, type DesignRow } from "../../report/designs/design-rows.ts";
 import { cellText } from "../../report/designs/figure-text.ts";
 import { notesOf } from "../../report/designs/notes.ts";
+import { saying } from "../support/saying.ts";
 import { measured, named } from "./support/measured.ts";
 
 const RAFT = named("raft:read-index");
@@ -52,11 +54,16 @@ test("one exhausted seed leaves every figure of its experiment unmeasured, also 
   const measurements = parseMeasurements(JSON.parse(JSON.stringify(exhaustedIn("machine"))));
   const [row] = designRows(measurements) as [DesignRow];
   for (const id of ["writes-back", "lost-writes", "minutes-a-year"] as const)
-    expect(cellText(row, id, "en").value).toBe("not measured");
+    expect(cellText(row, id, "en").value).toBe(say("en", "measured-over-budget"));
   expect(cellText(row, "highest-rate", "en").value).toBe("50,000");
   expect(notesOf([row], measurements, "en").at(-1)).toBe(
-    "raft:read-index: the effect of a machine without power was not measured, because seed 2 used up Faultline's " +
-      "budget of 900,000 events. This says nothing against the design; --budget 8 allows more.",
+    say("en", "budget-exhausted", {
+      design: RAFT.id,
+      subject: say("en", "budget-of-failure", { failure: say("en", "failure-machine") }),
+      seed: 2,
+      budget: say("en", "budget-limit-events", { amount: 900_000 }),
+      factor: 8,
+    }),
   );
 });
 
@@ -73,5 +80,5 @@ test.each(["rate", "load", "disk"] as const)("a design whose %s is not measured 
   const choice = chooseDesign([RAFT], measurements);
   expect([choice.fitting, choice.others, choice.unmeasured]).toEqual([[], [], [RAFT]]);
   const own = { id: RAFT.id, is: "unmeasured", exhausted: measurements.exhausted ?? [] } as const;
-  expect(ownStandingText(choice, own, "en")).toMatch(/Faultline's budget for a run was used up: .* --budget 8/);
+  expect(ownStandingText(choice, own, "en")).toMatch(saying("budget-summary", { factor: 8 }));
 });

@@ -13,6 +13,7 @@ import { DEFAULT_SYSTEM } from "../../evaluation/system.ts";
 import { MILLISECOND, MINUTE, SECOND } from "../../host/time.ts";
 import { alternativeTexts } from "../../report/choice/verdicts.ts";
 import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import { pattern, saying } from "../support/saying.ts";
 import { measured, named } from "./support/measured.ts";
 
 const [BACKUP, WRITER] = [named("object-store:backup"), named("object-store:writer")];
@@ -100,8 +101,9 @@ describe("the choice", () => {
   test("says what speaks against the writer where Raft meets the needs too", () => {
     const choice = choose({ lost: 0, writeP99: "1s", writesBackWithin: "1min" });
     expect(choice.fitting[0].topology.id).toBe("raft:read-index");
+    const fits = saying("standing-also", { design: WRITER.id });
     expect(alternativeTexts(choice, "en").join("\n")).toMatch(
-      /object-store:writer also meets .* no clock stops.* costs/,
+      pattern`${fits}.*${saying("standing-behind-assumptions")}.*${saying("standing-dearer")}`,
     );
   });
 

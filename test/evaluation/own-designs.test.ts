@@ -11,6 +11,7 @@ import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
 import { DEFAULT_SYSTEM, type FailureKind, type System } from "../../evaluation/system.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { MINUTE, SECOND } from "../../host/time.ts";
+import { say } from "../../messages/render.ts";
 import { reasonText } from "../../report/choice/reason.ts";
 import { designRows } from "../../report/designs/design-rows.ts";
 import { cellText } from "../../report/designs/figure-text.ts";
@@ -97,8 +98,12 @@ test("a design that has lost old data is not said to have lost all of it", () =>
   const runs = measured({ [topology.id]: { disk: { lost: 200, everything: 1 } } });
   const measurements = { ...runs, designs: [outlineOf(topology, DEFAULT_SYSTEM)] };
   const [candidate] = chooseDesign([topology], measurements).others;
-  expect(reasonText(judgementOf(candidate, "lost"), "en")).toBe("even old data is lost when the disk is lost");
-  expect(designRows(measurements).map((row) => cellText(row, "lost-writes", "en").value)).toEqual(["old data too"]);
+  expect(reasonText(judgementOf(candidate, "lost"), "en")).toBe(
+    say("en", "choice-miss-old-data", { failure: say("en", "when-disk") }),
+  );
+  expect(designRows(measurements).map((row) => cellText(row, "lost-writes", "en").value)).toEqual([
+    say("en", "measured-old-data"),
+  ]);
 });
 
 describe("a loss that the lag does not explain", () => {
@@ -121,7 +126,7 @@ describe("a loss that the lag does not explain", () => {
     const tooMuch = judged(bounded, { lostTime: MINUTE });
     expect([tooMuch?.is, tooMuch && reasonText(tooMuch, "en")]).toEqual([
       "missed",
-      "it may lose the writes of the last 30 min, as its promise allows; allowed: 1 min",
+      say("en", "choice-miss-lost-bound", { bound: "30 min", limit: "1 min" }),
     ]);
   });
 
@@ -131,7 +136,10 @@ describe("a loss that the lag does not explain", () => {
     const below = [silent, bounded].flatMap((each) =>
       designRows(measuredFor(each)).map((row) => cellText(row, "lost-time", "en").below),
     );
-    expect(below).toEqual(["or more: runs are short", "promised: up to 30 min"]);
+    expect(below).toEqual([
+      say("en", "measured-loss-or-more"),
+      say("en", "measured-promised-loss", { value: "30 min" }),
+    ]);
   });
 
   test("is in the shipped figures only if a promise bounds it", () => {

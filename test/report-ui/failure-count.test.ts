@@ -8,6 +8,7 @@ import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Harm } from "../../runs/judge/data-outcome.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 import { holding, reportOf, single, violating } from "../report/support/suite-reports.ts";
+import { saying } from "../support/saying.ts";
 import { draw } from "./support/drawn.ts";
 
 function harming(seed: number, harm: Harm): EntryRun {
@@ -35,7 +36,7 @@ const suite = reportOf([
 
 test("the terminal, JUnit and the page count failed entries, however many seeds failed", () => {
   const { terminal, junit, page } = show(suite);
-  expect(terminal).toContain("2 of 3 results failed");
+  expect(terminal).toMatch(saying("run-failed-entries", { failed: 2, all: 3 }));
   expect(junit).toContain('tests="3" failures="2"');
   expect(page("h1")).toEqual(["Failed 2 of 3 results"]);
 });

@@ -4,6 +4,7 @@ import { VerdictsScreen } from "../../report-ui/verdicts/verdicts-screen.tsx";
 import type { EntryRun } from "../../report/entry-record.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { failing, holding, losing, reportOf, shared, single, violating } from "../report/support/suite-reports.ts";
+import { pattern, saying } from "../support/saying.ts";
 import { draw } from "./support/drawn.ts";
 
 const reportWith = (...runs: EntryRun[]): SuiteReport => reportOf([[{ ...single, planned: runs.length }, runs]]);
@@ -33,9 +34,11 @@ test("a failure comes first with its command, and an expected violation is no fa
 test("a pass that loses a write says so, and is not shown as safe", () => {
   const [safe, harmed] = [reportWith(holding(1)), reportWith(holding(1), losing(2))];
   expect(read(safe, ".result-data")).toEqual(["✔ safe 1 of 1 run"]);
-  expect(read(safe, "header")[0]).not.toContain("harm");
+  expect(read(safe, "header")[0]).not.toMatch(saying("results-despite-allowed"));
   expect(read(harmed, ".result-data")).toEqual(["! loses writes 1 of 2 runs"]);
-  expect(read(harmed, "header")[0]).toMatch(/^Passed.*In 1 result, the data came to harm/);
+  expect(read(harmed, "header")[0]).toMatch(
+    pattern`^Passed.*${saying("results-despite-allowed", { entries: "1 result" })}`,
+  );
 });
 
 test("a report that did not pass gives the reason, also if no promise was broken", () => {
@@ -44,7 +47,9 @@ test("a report that did not pass gives the reason, also if no promise was broken
   const entries = passed.entries.map((entry) => ({ ...entry, nondeterministic }));
   const raftCore = { seeds: 1, commits: 1, reads: 1, failures: [{ problem: [], command: "repeat it" }] };
   const textOf = (changes: Partial<SuiteReport>) => read({ ...passed, ...changes }, "article")[0];
-  expect(textOf({ verdict: "failed", entries })).toMatch(/^Failed 1 of 1.*nondeterministic: seed 1/);
+  expect(textOf({ verdict: "failed", entries })).toMatch(
+    pattern`^Failed 1 of 1.*${saying("run-nondeterministic-seed", { seed: 1 })}`,
+  );
   expect(textOf({ verdict: "unexpected", raftCore })).toMatch(/^Failed suite.*repeat it/);
   expect(textOf({ verdict: "undecided", ended: "interrupted" })).toMatch(/^Undecided suite.*interrupted/);
   expect(textOf(reportWith(failing(3, "it hangs")))).toMatch(/^Failed.*it hangs.*--seed 3/);

@@ -5,6 +5,7 @@ import { deterministicPart, type SuiteReport } from "../../report/suite-report.t
 import type { EntrySubject, EntryRun } from "../../report/entry-record.ts";
 import { condition } from "../../scenarios/claims/claim.ts";
 import { metricsOf } from "../runs/support/runs-of-mode.ts";
+import { saying } from "../support/saying.ts";
 import { failing, holding, reportOf, shared, single, violating, type Asked } from "./support/suite-reports.ts";
 
 const KINDS = [
@@ -102,18 +103,22 @@ test("a merge fails if a shard is missing, duplicate or from another run, and na
   });
   const refused = (...parts: Parameters<typeof mergeReports>[0]) => expect(() => mergeReports(parts));
   refused().toThrow(MergeError);
-  refused(part(1, 3), part(3, 3)).toThrow("part 2/3 missing");
-  refused(part(1, 4)).toThrow("parts 2/4, 3/4, 4/4 missing");
-  refused(part(1, 2), part(1, 2)).toThrow("part 1/2 was given twice: 1.blob and 1.blob");
-  refused(part(1, 2), part(2, 3)).toThrow("numbers of parts differ");
-  refused(part(1, 2), part(2, 2, { build: "fff0000" })).toThrow(
-    "builds differ: 1.blob has abc1234, 2.blob has fff0000",
+  refused(part(1, 3), part(3, 3)).toThrow(saying("merge-shard-missing", { shards: "2/3" }));
+  refused(part(1, 4)).toThrow(saying("merge-shards-missing", { shards: "2/4, 3/4, 4/4" }));
+  refused(part(1, 2), part(1, 2)).toThrow(
+    saying("merge-shard-twice", { shard: "1/2", first: "1.blob", other: "1.blob" }),
   );
-  refused(part(1, 2), part(2, 2, { suite: "nightly" })).toThrow("suites differ");
+  refused(part(1, 2), part(2, 3)).toThrow(saying("merge-totals-differ"));
+  refused(part(1, 2), part(2, 2, { build: "fff0000" })).toThrow(
+    saying("merge-builds-differ", { first: "1.blob", a: "abc1234", other: "2.blob", b: "fff0000" }),
+  );
+  refused(part(1, 2), part(2, 2, { suite: "nightly" })).toThrow(saying("merge-suites-differ"));
   const options = { ...part(1, 2).report.options, firstSeed: 5 };
-  refused(part(1, 2), part(2, 2, { options })).toThrow("options (firstSeed) differ: 1.blob has 1, 2.blob has 5");
+  refused(part(1, 2), part(2, 2, { options })).toThrow(
+    saying("merge-options-differ", { option: "firstSeed", first: "1.blob", a: 1, other: "2.blob", b: 5 }),
+  );
   const entries = reportOf([[shared, []]], { index: 2, of: 2 }).entries;
-  refused(part(1, 2), part(2, 2, { entries })).toThrow("suites differ");
+  refused(part(1, 2), part(2, 2, { entries })).toThrow(saying("merge-entries-differ"));
 });
 
 test("one interrupted shard leaves the merged report undecided, and its duration is that of the slowest shard", () => {

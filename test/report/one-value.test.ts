@@ -15,6 +15,7 @@ import { rtoOf } from "../../evaluation/figures/definitions.ts";
 import { comparedBy } from "../../evaluation/saved/shipped.ts";
 import { STANDARD_NAMES } from "../../evaluation/standard-systems.ts";
 import { FAILURE_KINDS } from "../../evaluation/system.ts";
+import type { Message } from "../../host/text/message.ts";
 import { ComparisonScreen } from "../../report-ui/comparison/comparison-screen.tsx";
 import { FiguresScreen } from "../../report-ui/comparison/figures-screen.tsx";
 import { NeedsScreen } from "../../report-ui/decision/needs-screen.tsx";
@@ -24,12 +25,14 @@ import { FACT_GROUPS } from "../../report/designs/design-facts.ts";
 import { FIGURE_GROUPS } from "../../report/designs/design-rows.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { HAZARD_FIGURES } from "../../report/hazard-table.ts";
+import type { MessageId } from "../../messages/english.ts";
 import { render } from "../../messages/render.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import { COMPARED_MODES } from "../../scenarios/comparison-suite.ts";
 import { readLessons } from "../../tooling/build-page.js";
 import { answer } from "../cli/support/faultline.ts";
 import { draw, type Drawn } from "../report-ui/support/drawn.ts";
+import { saying } from "../support/saying.ts";
 import { reportOf } from "./support/suite-reports.ts";
 
 /** A value as it is printed. A quantity is a figure of a design on a system: "one-rack single monthly-cost". */
@@ -94,30 +97,39 @@ function inPageTables(page: Drawn): Found[] {
 }
 
 const VALUE = String.raw`(\d[\d,]*(?:\.\d+)?(?: (?:µs|ms|s|min|h)\b)?)`;
-/** The words around a value in a sentence about a design, its figure, and its figure if replicas answer the reads. */
-const WORDINGS: readonly (readonly [words: string, figure: string, withReplicas?: string])[] = [
-  ["# a month", "monthly-cost"],
-  ["(?:up to|it carries) # operations per second", "highest-rate", "replica-rate"],
-  ["(?:write p99|writes takes longer than) #", "write-p99-under-load", "replica-write-p99"],
-  ["(?:read p99|reads takes longer than) #", "read-p99-under-load", "replica-read-p99"],
-  [String.raw`(\d[\d,.]*) min(?:utes)? a year`, "minutes-a-year"],
-  ["longest RTO #", "longest-rto"],
-  ["# acknowledged writes are lost", "lost-writes"],
-  ["the writes of # are lost", "lost-time"],
-  ...FAILURE_KINDS.flatMap((kind) => [
-    [`do not work for # when ${say(`when-${kind}`)}`, rtoOf(kind)] as const,
-    [`when ${say(`when-${kind}`)}, [^;]* assumed to take #`, rtoOf(kind)] as const,
+/** Returns a pattern that finds a sentence, and captures its parameter `value`. */
+function capturing(id: MessageId, params: Message["params"] = {}): RegExp {
+  return new RegExp(saying(id, { ...params, value: new RegExp(VALUE) }), "g");
+}
+
+/** A sentence about a design, the figure in it, and that figure if replicas answer the reads. */
+const WORDINGS: readonly (readonly [sentence: RegExp, figure: string, withReplicas?: string])[] = [
+  ...(
+    [
+      ["budget", "cost", "monthly-cost"],
+      ["rate", "rate", "highest-rate", "replica-rate"],
+      ["writeP99", "writeP99", "write-p99-under-load", "replica-write-p99"],
+      ["readP99", "readP99", "read-p99-under-load", "replica-read-p99"],
+      ["minutesAYear", "minutesAYear", "minutes-a-year"],
+    ] as const
+  ).flatMap(([miss, fact, figure, withReplicas = figure]) => [
+    [capturing(`choice-miss-${miss}`), figure, withReplicas] as const,
+    [capturing(`choice-fact-${fact}`), figure, withReplicas] as const,
   ]),
+  [capturing("choice-fact-writesBackWithin"), "longest-rto"],
+  [capturing("choice-miss-lost"), "lost-writes"],
+  [capturing("choice-miss-lost-time"), "lost-time"],
+  ...FAILURE_KINDS.flatMap((kind) =>
+    (["writesBackWithin", "repair", "person"] as const).map(
+      (miss) => [capturing(`choice-miss-${miss}`, { failure: say(`when-${kind}`) }), rtoOf(kind)] as const,
+    ),
+  ),
 ];
 
 function inSentences(design: string, text: string): Found[] {
   const byReplicas = text.includes(say("choice-fact-replicas"));
-  return WORDINGS.flatMap(([words, figure, withReplicas = figure]) =>
-    [...text.matchAll(new RegExp(words.replace("#", VALUE), "g"))].map(([, value = ""]): Found => [
-      design,
-      byReplicas ? withReplicas : figure,
-      value,
-    ]),
+  return WORDINGS.flatMap(([sentence, figure, withReplicas = figure]) =>
+    [...text.matchAll(sentence)].map(([, value = ""]): Found => [design, byReplicas ? withReplicas : figure, value]),
   );
 }
 

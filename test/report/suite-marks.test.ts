@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { say } from "../../messages/render.ts";
 import { markProblems } from "../../report/describe-entry.ts";
 import { ENGINE_MARKS } from "../../engine/marks.ts";
 import { mergeReports } from "../../report/merge-reports.ts";
@@ -7,6 +8,7 @@ import { judgeMarks, needsOf } from "../../report/suite-marks.ts";
 import { readSuiteReport, type SuiteReport } from "../../report/suite-report.ts";
 import { MARKS, marksReached, type MarkNeeds } from "../../runs/marks.ts";
 import { suites } from "../../scenarios/suites.ts";
+import { saying } from "../support/saying.ts";
 import { holding, reportOf, single } from "./support/suite-reports.ts";
 
 const { tornLog, twoSnapshots, writeStall } = ENGINE_MARKS;
@@ -55,7 +57,7 @@ describe("a suite that must reach all marks", () => {
     expect(merged.marks).toEqual(marks);
     expect(merged.verdict).toBe("unexpected");
     expect(markProblems(merged)).toEqual([
-      `${tornLog.name}: no run tested that a recovery finds a log with a torn end`,
+      say("en", "problem-mark-never-reached", { name: tornLog.name, what: say("en", "mark-torn-log-recovered") }),
     ]);
     expect(readSuiteReport(JSON.parse(JSON.stringify(merged)))).toEqual(merged);
   });
@@ -65,7 +67,9 @@ describe("a suite that must reach all marks", () => {
     expect(reportWithout(twoSnapshots.name, { withinSeeds: 2, exempt }).marks?.problems).toEqual([]);
     const report = reportWithout("", { withinSeeds: 2, exempt });
     expect(report.marks?.problems).toEqual([twoSnapshots.name]);
-    expect(markProblems(report)[0]).toContain("1 run reached it, so remove its exemption (no design takes snapshots");
+    expect(markProblems(report)[0]).toMatch(
+      saying("problem-mark-exempt-reached", { runs: "1 run", reason: say("en", "exemption-no-snapshots") }),
+    );
   });
 
   test("decides nothing with fewer seeds, or on some topologies only", () => {

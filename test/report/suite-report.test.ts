@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { LISTED_RUNS } from "../../report/entry-record.ts";
 import { readSuiteReport, ReportFormatError } from "../../report/suite-report.ts";
+import { saying } from "../support/saying.ts";
 import { failing, holding, reportOf, shared, single, violating } from "./support/suite-reports.ts";
 
 const report = reportOf([
@@ -17,8 +18,8 @@ describe("a report", () => {
   test("is refused if it is no report, from a later build or invalid, and the error names the field", () => {
     const refused = (input: unknown) => expect(() => readSuiteReport(input));
     refused(7).toThrow(ReportFormatError);
-    refused({ format: "other" }).toThrow("it is not a report from Faultline");
-    refused({ ...report, schema: 99 }).toThrow("it has schema 99, and this build reads 2");
+    refused({ format: "other" }).toThrow(saying("report-foreign"));
+    refused({ ...report, schema: 99 }).toThrow(saying("report-schema", { found: 99, known: 2 }));
     refused({ ...report, verdict: "fine" }).toThrow(/^verdict: /);
     refused({ ...report, entries: [{ ...report.entries[0], planned: -1 }] }).toThrow(/^entries\.0\.planned: /);
     refused({ ...report, extra: 1 }).toThrow(/extra/);

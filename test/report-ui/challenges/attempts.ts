@@ -21,5 +21,6 @@ export function played(design: string, steps: readonly SolutionStep[], pause: Du
 
 export async function judged(challenge: ChallengeId, session: Session) {
   const ruling = await judgeAttempt(attemptOf(challenge, session), new NodeDrain());
-  return { ...ruling, text: ruling.sentences.map((sentence) => render(sentence)).join(" ") };
+  const { sentences } = ruling;
+  return { ...ruling, ids: sentences.map(({ id }) => id), text: sentences.map((each) => render(each)).join(" ") };
 }

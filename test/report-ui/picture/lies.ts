@@ -1,5 +1,6 @@
 /** Compares a frame with the true state of its run. Each function yields a sentence for each difference. */
 import { MILLISECOND } from "../../../host/time.ts";
+import { say } from "../../../messages/render.ts";
 import { legendOf, looksOf } from "../../../report-ui/picture/legend.ts";
 import type { Network } from "../../../report-ui/picture/network.ts";
 import type { Box, Card, Shape } from "../../../report-ui/picture/shapes.ts";
@@ -55,9 +56,11 @@ export function* liesAboutNetwork(frame: Frame, { cuts, nodes }: TrueState): Lie
         (each) => nodes.get(each)?.isRunning === true && nodes.get(each)?.isPaused === false,
       );
       const isWhole = members.every((one) => members.every((other) => reach(one, other)));
-      const expected = `${side.size} of ${hosts.length}${isWhole ? "" : ", partly cut"}${running.length < side.size ? `, ${running.length} running` : ""}`;
+      const id = `picture-side${isWhole ? "" : "-cut"}${running.length < side.size ? "-down" : ""}` as const;
       const name = words.side(frame.scene.sides, network.outlines.indexOf(outline));
-      if (!name.endsWith(`: ${expected}`)) yield `"${name}" should be "${expected}"`;
+      const counts = { count: side.size, all: hosts.length, working: running.length };
+      const expected = say("en", id, { name: /\b[A-Z]\b/.exec(name)?.[0] ?? "", ...counts });
+      if (name !== expected) yield `"${name}" should be "${expected}"`;
     }
   }
   const servers = [...hosts, ...frame.scene.disks.map(({ host }) => host)];

@@ -3,6 +3,7 @@ import { h } from "preact";
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import { say } from "../../../messages/render.ts";
 import { LiveSession } from "../../../report-ui/engine-room/live-session.ts";
 import { LastResult } from "../../../report-ui/playground/journal.tsx";
 import { LiveRun, type Take } from "../../../report-ui/playground/live-run.ts";
@@ -64,8 +65,8 @@ test("the cluster plays on in one run, never faster than the clock, and without 
 });
 
 test.each([
-  { when: "while the cluster starts", hasStarted: false, tables: 1, says: "Done." },
-  { when: "at the same instant", hasStarted: true, tables: 0, says: "No table was written" },
+  { when: "while the cluster starts", hasStarted: false, tables: 1, says: say("en", "playground-done") },
+  { when: "at the same instant", hasStarted: true, tables: 0, says: say("en", "playground-nothing-flushed") },
 ])("a write and a flush $when make $tables tables, and the page says so", async ({ hasStarted, tables, says }) => {
   const { live, settled } = start(newSession("single"));
   if (hasStarted) await settled();

@@ -3,6 +3,7 @@ import { h } from "preact";
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import { say } from "../../../messages/render.ts";
 import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
 import { planOfSession } from "../../../report-ui/playground/session-plan.ts";
 import { newSession, type Act } from "../../../report-ui/playground/session.ts";
@@ -34,21 +35,23 @@ const LOSS = FAILOVER.slice(1).toSpliced(1, 0, { at: 1_500 * MILLISECOND, kind: 
 
 test("a write that a failover loses is reported once a read has missed it", { tags: ["slow"] }, async () => {
   const acts: Act[] = [...LOSS, { at: 7 * SECOND, kind: "read", key: "x" }];
-  expect((await verdictAfter("wal-stream:async", acts))?.all("h2")[0]?.text).toBe("? No client has seen any harm yet");
+  expect((await verdictAfter("wal-stream:async", acts))?.all("h2")[0]?.text).toBe(
+    `? ${say("en", "playground-unseen")}`,
+  );
   const verdict = await verdictAfter("wal-stream:async", acts, 8 * SECOND);
   expect(verdict?.attributes.get("data-state")).toBe("allowed");
-  expect(verdict?.all("h2")[0]?.text).toBe("! Loses writes, which breaks no promise");
+  expect(verdict?.all("h2")[0]?.text).toBe(`! ${say("en", "data-harm-allowed", { harm: "Loses writes" })}`);
   expect(verdict?.all("a")[0]?.attributes.get("href")).toContain("finding=lost-writes");
 });
 
 test("the same failover is safe if the primary waits for a replica", { tags: ["slow"] }, async () => {
   const verdict = await verdictAfter("wal-stream:semi", FAILOVER);
-  expect(verdict?.all("h2")[0]?.text).toBe("✔ Safe so far");
+  expect(verdict?.all("h2")[0]?.text).toBe(`✔ ${say("en", "playground-safe")}`);
 });
 
 test("a harm that only the judged run's last reads show stays a forecast", { tags: ["slow"] }, async () => {
   const verdict = await verdictAfter("wal-stream:async", LOSS, 60 * SECOND);
-  expect(verdict?.all("p")[0]?.text).toMatch(/^If the cluster were repaired/);
+  expect(verdict?.all("p")[0]?.text).toBe(say("en", "playground-loss-ahead"));
   expect(verdict?.attributes.get("data-state")).toBe("untested");
 });
 

@@ -14,9 +14,11 @@ import { runPlan, topologyOf } from "../../../scenarios/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { expectTrueProtection } from "../../explain/facts/true-copies.ts";
 import { expectTrueTo, firstRun, planOf, plansOf, textOf } from "../../explain/story/told.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { liesOfStory } from "./story-lies.ts";
 
 const SLOW = { tags: ["slow"] };
+const SYNCED_THEN_ACKNOWLEDGED = pattern`${saying("story-synced-on-shared-disk")}\n.*write .* ✔`;
 
 /** Records a run and its story as the page does. */
 async function filmed(plan: Plan, harm?: string) {
@@ -41,13 +43,14 @@ test.each(cells)("%s under %s: the cell, its story and its pictures agree", SLOW
   const traced = { topology: topologyOf(plan), plan, report, trace };
   await expectTrueTo(story, traced);
   const isShared = run.machines.disks.length > 0;
-  if (story.safe && isShared) expect(textOf(story)).toMatch(/on the shared disk, synced\n.*write .* ✔/);
+  if (story.safe && isShared) expect(textOf(story)).toMatch(SYNCED_THEN_ACKNOWLEDGED);
   else if (story.safe) await expectTrueProtection(story, traced);
   // The nodes of an object store share its manifest and its checkpoints, so no story may say that they share no file.
   const sharesFiles = isShared || run.machines.nodes.includes("object-store");
   const readsOwnFiles =
     ["compaction", "manifest"].includes(cell.hazard) && !sharesFiles && run.machines.nodes.length > 1;
-  expect(/each node has its own/i.test(textOf(story))).toBe(readsOwnFiles);
+  const ownFiles = [saying("story-own-files-manifest"), saying("story-own-files-compaction")];
+  expect(ownFiles.some((sentence) => sentence.test(textOf(story)))).toBe(readsOwnFiles);
   expect(story).toMatchObject({ safe: harm === undefined, omitted: [] });
   expect(story.harm?.harm).toBe(harm);
   expect(story.explained).toBe(true);
@@ -61,7 +64,9 @@ test.each(cells)("%s under %s: the cell, its story and its pictures agree", SLOW
   expect(running.some(({ copies = [] }) => copies.length > 0)).toBe(running.length > 0);
   if (harm === "offline") {
     const [mark] = marksOf(film, openingStep(film), wordsOf(film, "en"));
-    expect(mark.caption).toMatch(/only node|no other node takes over|still asks here/);
+    expect(mark.caption).toMatch(
+      pattern`${saying("told-cause-only-node")}|${saying("told-cause-no-successor")}|${saying("told-cause-successor-unused")}`,
+    );
   }
   if (topology.startsWith("sharded")) expect(scenes.at(-1)?.ranges.flatMap(({ keys }) => keys)).toEqual(story.keys);
   const protecting = story.steps.find(({ protects }) => protects);

@@ -3,12 +3,14 @@ import { h } from "preact";
 import { beforeAll, describe, expect, test, vi } from "vitest";
 import type { Recording } from "../../../explain/recording/run-outcome.ts";
 import type { GapRow } from "../../../explain/timeline/sequence.ts";
+import { say } from "../../../messages/render.ts";
 import { Inspector } from "../../../report-ui/timeline/inspector/inspector.tsx";
 import { onKey } from "../../../report-ui/timeline/keys.ts";
 import { findLifetimeSpans, findMarkSpans } from "../../../report-ui/timeline/overview-spans.ts";
 import { Overview } from "../../../report-ui/timeline/overview.tsx";
 import type { TimelineView } from "../../../report-ui/timeline/timeline-view.ts";
 import { findSeed } from "../../support/find-seed.ts";
+import { saying } from "../../support/saying.ts";
 import { draw, type Drawn } from "../support/drawn.ts";
 import { openTimeline, record } from "./open-timeline.ts";
 
@@ -133,20 +135,17 @@ describe("the inspector", () => {
     expect(log?.all(".is-followed").map(({ text }) => text)).toEqual([expect.stringMatching(/^\d+: x = \d$/)]);
   });
 
-  test.each([
-    ["en", "gone with the process"],
-    ["zh-CN", "已随进程消失"],
-  ] as const)("says in %s that a node without power has no memtable", (language, text) => {
+  test.each(["en", "zh-CN"] as const)("says in %s that a node without power has no memtable", (language) => {
     const view = openTimeline(lostWrite, language);
     const fall = lostWrite.records.find(({ data }) => data.kind === "host-lost-power");
     view.select(fall?.index);
-    expect(stateOf(view, fall?.host ?? "").text).toContain(text);
+    expect(stateOf(view, fall?.host ?? "").text).toContain(say(language, "inspector-memory-gone"));
   });
 
   test("says so if a recording has no contents, as one of an older version", () => {
     const view = openTimeline({ ...lostWrite, contents: undefined });
     view.select(view.sequence.value.arrows[0]?.sent);
-    expect(inspect(view).text).toContain("No content was recorded");
+    expect(inspect(view).text).toMatch(saying("inspector-no-content"));
   });
 
   test("shows a user's content as text, with its call and with what was cut off", () => {

@@ -3,6 +3,8 @@ import type { GrowthPoint } from "../../../evaluation/figures/growth.ts";
 import type { Batch, Measurements } from "../../../evaluation/saved/measurements.ts";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
+import { fullName } from "../../../messages/design-names.ts";
+import { say } from "../../../messages/render.ts";
 import { MAIN_MODES } from "../../../report/charts/charted-designs.ts";
 import {
   fateReason,
@@ -17,6 +19,7 @@ import { ignoresDistance, latencyReason, latencyRows, latencyTitle } from "../..
 import { formatLosses, outageRows, outageTitle } from "../../../report/charts/outage.ts";
 import { throughputReason, throughputRows, throughputTitle } from "../../../report/charts/throughput.ts";
 import { RECORDED_ENTRIES } from "../../../report/hazard-table.ts";
+import { saying } from "../../support/saying.ts";
 import { RACK, withValues } from "../support/changed-measurements.ts";
 
 const RAFT = "raft:read-index";
@@ -33,6 +36,8 @@ function only(designs: Changes, measurements = RACK): Measurements {
   return { ...measurements, batches };
 }
 
+const formatRange = (low: string, high: string): string => say("en", "chart-range", { low, high });
+
 describe("the chart of writes", () => {
   const rows = fateRows([], "crash", MAIN_MODES);
   const raft = rows.find(({ design }) => design === RAFT) as FateRow;
@@ -42,34 +47,41 @@ describe("the chart of writes", () => {
   const reasonOf = (shown: FateRow[]): string => fateReason(shown, "crash", "en").join(" ");
 
   test("blames one design only if every other is known to have lost nothing", () => {
-    expect(titleOf(rows)).toMatch(/^In a crash, only one .*: WAL streaming \(asynchronous/);
-    expect(titleOf(changing(RAFT, { lost: 1 }))).toContain(`2 of these ${rows.length} designs lost`);
-    expect(titleOf(changing(RAFT, { lost: null }))).toMatch(/1 of these \d+ .* 1 could not be checked/);
-    expect(titleOf(changing(ASYNC, { lost: 0 }))).toContain("none of these designs lost");
+    const when = say("en", "chart-when-crash");
+    expect(titleOf(rows)).toBe(say("en", "chart-fates-only", { when, design: fullName(ASYNC, "en") }));
+    expect(titleOf(changing(RAFT, { lost: 1 }))).toMatch(saying("chart-fates-several", { count: 2, of: rows.length }));
+    expect(titleOf(changing(RAFT, { lost: null }))).toMatch(
+      saying("chart-fates-unknown", { count: 1, of: rows.length, unknown: 1 }),
+    );
+    expect(titleOf(changing(ASYNC, { lost: 0 }))).toMatch(saying("chart-fates-none"));
   });
 
   test("names the designs that lose everything with a disk", () => {
     const wiped = fateRows([], "disk-lost", MAIN_MODES);
-    expect(fateTitle(wiped, "disk-lost", "en")).toContain("3 of them lost everything");
-    expect(totalLossText(wiped, "en")).toMatch(/a single node; Shared disk \(unco.*; Shared disk \(leases, fencing\)/);
+    expect(fateTitle(wiped, "disk-lost", "en")).toMatch(saying("chart-fates-all", { all: 3 }));
+    const designs = ["single", "shared-disk:as-written", "shared-disk:careful"].map((id) => fullName(id, "en"));
+    expect(totalLossText(wiped, "en")).toBe(say("en", "chart-fates-everything", { designs: designs.join("; ") }));
     expect(totalLossText(rows, "en")).toBeUndefined();
   });
 
   test("credits waiting only if Raft acknowledged nothing without its replicas", () => {
-    expect(reasonOf(rows)).toContain("Raft needs a majority");
+    expect(reasonOf(rows)).toMatch(saying("chart-fates-majority", { keeper: "Raft" }));
     expect(reasonOf(changing(RAFT, { sent: { ...raft.sent, kept: [MILLISECOND] } }))).toBe("");
     expect(reasonOf(changing(RAFT, { lost: 1 }))).toBe("");
     expect(reasonOf(changing(ASYNC, { sent: raft.sent }))).toBe("");
   });
 
   test("blames a promotion only if an operator failed over and the disks survived", () => {
-    expect(reasonOf(rows)).toContain("promoted a replica that lacked them");
-    expect(reasonOf(changing(ASYNC, { resumed: "no" }))).toContain("only its primary had. Raft needs");
-    expect(fateReason(rows, "disk-lost", "en").join(" ")).toContain("only its primary had. Raft needs");
+    const unpromoted = `${say("en", "chart-fates-reason")} ${say("en", "chart-fates-majority", { keeper: "Raft" })}`;
+    expect(reasonOf(rows)).toMatch(saying("chart-fates-promoted"));
+    expect(reasonOf(changing(ASYNC, { resumed: "no" }))).toBe(unpromoted);
+    expect(fateReason(rows, "disk-lost", "en").join(" ")).toBe(unpromoted);
   });
 
   test("says so if the run lost more writes than the chart has crosses", () => {
-    expect(fateSummary({ ...raft, lost: 4, sent: { ...raft.sent, lost: [1] } }, "en")).toBe("4 lost, 1 of them shown");
+    expect(fateSummary({ ...raft, lost: 4, sent: { ...raft.sent, lost: [1] } }, "en")).toBe(
+      say("en", "chart-outcome-lost-more", { lost: 4, shown: 1 }),
+    );
   });
 
   test("shows no recorded run that denies the loss in an older report", () => {
@@ -95,16 +107,16 @@ describe("the chart of outages", () => {
   test("keeps assumed times out of its title, and speaks of people only if a design needs one", () => {
     const quick = { machine: { down: 2 * SECOND } };
     const unattended = { machine: { down: 9 * SECOND, person: 0 } };
-    expect(titleOf({ [RAFT]: quick, [ASYNC]: {} })).toBe("Automatic failover averages 2 s; the rest wait for a person");
+    expect(titleOf({ [RAFT]: quick, [ASYNC]: {} })).toBe(say("en", "chart-outage-mixed", { range: "2 s" }));
     expect(titleOf({ [RAFT]: quick, [ASYNC]: unattended })).toBe(
-      "Writes resume by themselves after 2 s to 9 s on average",
+      say("en", "chart-outage-automatic", { range: formatRange("2 s", "9 s") }),
     );
-    expect(titleOf({ [RAFT]: { machine: { assumed: 1 } }, [ASYNC]: {} })).toMatch(/^None of these designs/);
+    expect(titleOf({ [RAFT]: { machine: { assumed: 1 } }, [ASYNC]: {} })).toBe(say("en", "chart-outage-assumed"));
   });
 
   test("does not count an unknown loss as none", () => {
     const rows = outageRows(only({ [RAFT]: { machine: { lost: null } } }), "all");
-    expect(rows.map((row) => formatLosses(row, "en"))).toEqual(["not tested"]);
+    expect(rows.map((row) => formatLosses(row, "en"))).toEqual([say("en", "measured-untested")]);
   });
 });
 
@@ -119,13 +131,19 @@ describe("the chart of latencies", () => {
     );
 
   test("says that a Raft write includes a round trip only if it includes neither none nor two", () => {
-    expect(latencyTitle(rowsOf(1, 2, 80), "en")).toMatch(/a round trip.* 1 ms .* 80 ms across regions/);
-    expect(latencyTitle(rowsOf(1, 2, 3), "en")).toBe("A write takes 1 ms to 3 ms");
-    expect(latencyTitle(rowsOf(1, 2, 150), "en")).toBe("A write takes 1 ms to 150 ms");
+    expect(latencyTitle(rowsOf(1, 2, 80), "en")).toMatch(
+      saying("chart-latency-round-trip", { near: "1 ms", far: "80 ms" }),
+    );
+    expect(latencyTitle(rowsOf(1, 2, 3), "en")).toBe(
+      say("en", "chart-latency-range", { range: formatRange("1 ms", "3 ms") }),
+    );
+    expect(latencyTitle(rowsOf(1, 2, 150), "en")).toBe(
+      say("en", "chart-latency-range", { range: formatRange("1 ms", "150 ms") }),
+    );
   });
 
   test("explains the latency of shards only if it includes two round trips", () => {
-    expect(latencyReason(rowsOf(1, 2, 150), "en")).toMatch(/^Shards take 150 ms across regions/);
+    expect(latencyReason(rowsOf(1, 2, 150), "en")).toBe(say("en", "chart-latency-shards", { far: "150 ms" }));
     expect(latencyReason(rowsOf(1, 2, 80), "en")).toBeUndefined();
   });
 
@@ -140,9 +158,9 @@ test("the chart of throughput names the gain from replica reads only if there is
     const gaining = (factor: number) => ({ rate: { rate: 50_000 }, replicaRate: { rate: factor * 50_000 } });
     return throughputTitle(throughputRows(only({ [ASYNC]: gaining(stale), [RAFT]: gaining(fresh) }), "all"), "en");
   };
-  expect(titleOf(2, 1.5)).toMatch(/2\.0× .* may be stale, .* 1\.5× if not/);
-  expect(titleOf(1.5, 3)).toMatch(/1\.5× .* may be stale, .* 3\.0× if not/);
-  expect(titleOf(1, 0.5)).toContain("peaks at 50,000");
+  expect(titleOf(2, 1.5)).toMatch(saying("chart-throughput-gain", { stale: "2.0", fresh: "1.5" }));
+  expect(titleOf(1.5, 3)).toMatch(saying("chart-throughput-gain", { stale: "1.5", fresh: "3.0" }));
+  expect(titleOf(1, 0.5)).toMatch(saying("chart-throughput-range", { range: "50,000" }));
 });
 
 test("the chart of throughput explains slower replica reads of shards only if they are slower", () => {
@@ -151,7 +169,7 @@ test("the chart of throughput explains slower replica reads of shards only if th
       throughputRows(only({ [SHARDED]: { rate: { rate: 50_000 }, replicaRate: { rate } } }), "all"),
       "en",
     );
-  expect(reasonOf(40_000)).toMatch(/^Shards are slower with replica reads/);
+  expect(reasonOf(40_000)).toBe(say("en", "chart-throughput-shards"));
   expect(reasonOf(60_000)).toBeUndefined();
 });
 
@@ -168,13 +186,17 @@ describe("the chart of growth", () => {
     }));
 
   test("compares the largest sharded cluster with the best single group", () => {
-    expect(growthTitle(linesOf([10, 20, 36], [5, 4, 3]), "en")).toMatch(/12 machines carry 7\.2× .* group of 3$/);
-    expect(growthTitle(linesOf([10, 20, 36], [5, 9, 5]), "en")).toMatch(/12 machines carry 4\.0× .* group of 6$/);
-    expect(growthTitle([], "en")).toBe("Throughput by the number of machines");
+    expect(growthTitle(linesOf([10, 20, 36], [5, 4, 3]), "en")).toBe(
+      say("en", "chart-growth-gain", { machines: 12, factor: "7.2", members: 3 }),
+    );
+    expect(growthTitle(linesOf([10, 20, 36], [5, 9, 5]), "en")).toBe(
+      say("en", "chart-growth-gain", { machines: 12, factor: "4.0", members: 6 }),
+    );
+    expect(growthTitle([], "en")).toBe(say("en", "chart-growth-plain"));
   });
 
   test("advises sharding only if the shards carry more than the best single group", () => {
-    expect(growthAdvice(linesOf([10, 20, 36], [5, 7, 3]), "en")).toContain("exceeds the 7 ");
+    expect(growthAdvice(linesOf([10, 20, 36], [5, 7, 3]), "en")).toMatch(saying("chart-growth-advice", { rate: 7 }));
     expect(growthAdvice(linesOf([10, 20, 36], [40, 7, 3]), "en")).toBeUndefined();
   });
 });

@@ -3,6 +3,7 @@ import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import { figuresCsv, figuresMarkdown } from "../../../report/designs/copy-figures.ts";
 import { designRows, figureIn, type DesignRow } from "../../../report/designs/design-rows.ts";
+import { pattern, saying } from "../../support/saying.ts";
 
 const measurements = SHIPPED["one-rack"];
 const single = designRows(measurements).find(({ design }) => design === "single") as DesignRow;
@@ -10,7 +11,7 @@ const single = designRows(measurements).find(({ design }) => design === "single"
 test("copied Markdown names the system, has a row for each design, and names stay text", () => {
   const lines = figuresMarkdown([single, { ...single, design: "a|<b>" }], measurements, "en").split("\n");
   const [head = "", rule = "", first = "", second] = lines.slice(4);
-  expect(lines[0]).toMatch(/^3 machines in /);
+  expect(lines[0]).toMatch(pattern`^${saying("needs-system-one-rack")}`);
   expect(head).toMatch(/^\| design and mode \| consistency promised \| throughput ops\/s \|/);
   expect([rule, first].map((line) => line.split("|").length)).toEqual([10, 10]);
   expect(second).toBe(first.replace("single", String.raw`a\|\<b\>`));

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parseMeasurements } from "../../../evaluation/saved/measurements.ts";
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
+import { say } from "../../../messages/render.ts";
 import { bestIn, designRows, type DesignRow } from "../../../report/designs/design-rows.ts";
 import { cellText } from "../../../report/designs/figure-text.ts";
 import { roundValue } from "../../../messages/format-figure.ts";
@@ -12,7 +13,10 @@ import { changed } from "../support/changed-measurements.ts";
 test("having lost nothing earns no star without the promise to lose nothing", () => {
   const rows = designRows(measured({ "wal-stream:async": {}, "raft:read-index": {} }));
   expect([...bestIn("lost-time", rows)]).toEqual(["raft:read-index"]);
-  expect(cellText(rows[0] as DesignRow, "lost-time", "en")).toEqual({ value: "0", below: "not promised" });
+  expect(cellText(rows[0] as DesignRow, "lost-time", "en")).toEqual({
+    value: "0",
+    below: say("en", "measured-no-promise"),
+  });
 });
 
 test("a design far behind the best earns no star, however widely the seeds of the best scatter", () => {
@@ -34,7 +38,11 @@ test("a cell without a figure says why, and is never zero", () => {
   const cells = (["rto-replica", "write-p99-under-load", "write-at-rest"] as const).map((id) =>
     cellText(row, id, "en"),
   );
-  expect(cells.map(({ value }) => value)).toEqual(["–", "overloaded", "not tested"]);
+  expect(cells.map(({ value }) => value)).toEqual([
+    "–",
+    say("en", "measured-overloaded"),
+    say("en", "measured-untested"),
+  ]);
 });
 
 test("figures have two significant digits", () => {
@@ -62,10 +70,11 @@ test(
       "0.40 ms",
       "730 ms",
       "0.14",
-      "not tested",
+      say("en", "measured-untested"),
     ]);
+    const failures = [say("en", "failure-replica"), say("en", "failure-disk")].join(", ");
     expect(notesOf(rows, old, "en")).toContain(
-      "shared-disk:careful was not tested with a replica without power, a lost disk",
+      say("en", "designs-untested", { design: "shared-disk:careful", failures }),
     );
     expect(parseMeasurements(JSON.parse(JSON.stringify(old)))).toEqual(old);
   },
