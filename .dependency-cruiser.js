@@ -167,6 +167,14 @@ export default {
       to: { circular: true, viaOnly: { dependencyTypesNot: ["type-only"] } },
     },
     {
+      name: "no-cycle-through-world",
+      comment:
+        "the parts of a run must not import the code that runs and judges it, even for a type; one such import ties most of runs/ into a cycle",
+      severity: "error",
+      from: { path: "^runs/world\\.ts$" },
+      to: { circular: true },
+    },
+    {
       name: "no-node-in-layers",
       comment: "these folders run in a browser too, so Node's modules are for host/nodejs only",
       severity: "error",

@@ -1,12 +1,11 @@
 import type { Host } from "../host/host.ts";
 import type { Kernel } from "../sim/kernel.ts";
-import type { ClusterConfig, Topology } from "../topologies/topology.ts";
-import type { SimulatedRun, SimulatePlanOptions } from "./simulate-plan.ts";
+import type { Topology } from "../topologies/topology.ts";
 
-/** Carries out one particular plan on one design. */
-export type SimulateWith = (options: SimulatePlanOptions) => Promise<SimulatedRun>;
-
-/** Keeps the code of a user's design inside the simulation. That needs Node, so `loading/guard/` implements it. */
+/**
+ * Keeps the code of a user's design inside the simulation. That needs Node, so `loading/guard/` implements it. A guard
+ * is also the `RunSupervisor` of `simulate-plan.ts`.
+ */
 export interface DesignGuard {
   /** Replaces the real machine's console, files and network for a simulation. @returns the function that undoes this */
   intercept(kernel: Kernel): () => void;
@@ -16,12 +15,6 @@ export interface DesignGuard {
   listFrames(error: unknown): readonly string[];
   /** Adds checks to the host of a node that is about to start. */
   watchHost(host: Host, kernel: Kernel): void;
-  /**
-   * Carries out a run. It may repeat the run to find a mistake, which then becomes the run's failure.
-   *
-   * @param config the object that all nodes of this run get, and that no other run uses
-   */
-  supervise(simulate: SimulateWith, options: SimulatePlanOptions, config: ClusterConfig): Promise<SimulatedRun>;
 }
 
 /** The key of a design's guard. A symbol is copied with the design, and cannot collide with a field of the user. */

@@ -7,9 +7,9 @@ import type { RunResult } from "../sim/simulation.ts";
 import type { StepLog } from "../sim/step-log.ts";
 import { ObservedTrace, type RetainedTrace, type TraceSink } from "../sim/trace.ts";
 import type { ProgramRun } from "../topologies/compiled-program.ts";
-import type { NodeState, StepInvariant, Topology } from "../topologies/topology.ts";
+import type { ClusterConfig, NodeState, StepInvariant, Topology } from "../topologies/topology.ts";
 import type { Cluster } from "./cluster.ts";
-import { guardOf, type SimulateWith } from "./design-guard.ts";
+import { GUARD } from "./design-guard.ts";
 import { EffectWatch } from "./watches/effect-watch.ts";
 import type { FaultReport } from "./faults/fault-report.ts";
 import { definitionOf } from "./faults/fault-table.ts";
@@ -102,15 +102,28 @@ export interface SimulatedRun extends EndedRun {
   readonly invariants: InvariantWatch;
 }
 
-/** @param program the WASI program that the nodes run, if the design has one */
+/** Carries out one particular plan on one design. */
+export type SimulateWith = (options: SimulatePlanOptions) => Promise<SimulatedRun>;
+
+/** The part of a design's guard that deals with whole runs. The machines of a run know only its `DesignGuard`. */
+export interface RunSupervisor {
+  /**
+   * Carries out a run. It may repeat the run to find a mistake, which then becomes the run's failure.
+   *
+   * @param config the object that all nodes of this run get, and that no other run uses
+   */
+  supervise(simulate: SimulateWith, options: SimulatePlanOptions, config: ClusterConfig): Promise<SimulatedRun>;
+}
+
+/** @param program the real program that the nodes run, if the design has one */
 export function simulatePlan(
-  topology: Topology,
+  topology: Topology & { readonly [GUARD]?: RunSupervisor },
   plan: Plan,
   options: SimulatePlanOptions,
   program: ProgramRun | undefined,
 ): Promise<SimulatedRun> {
-  // A WASI program gets new memory at each start anyway, and what was opened for it serves only one run.
-  const guard = program === undefined && options.runsOnce !== true ? guardOf(topology) : undefined;
+  // A real program gets new memory at each start anyway, and what was opened for it serves only one run.
+  const guard = program === undefined && options.runsOnce !== true ? topology[GUARD] : undefined;
   if (guard === undefined) return simulateOnce(topology, plan, options, program);
   // A user's design may change its configuration, which must reach neither the plan nor a later run.
   const { engine, settings } = plan.cluster;

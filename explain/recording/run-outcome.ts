@@ -1,6 +1,7 @@
 import type { Message } from "../../host/text/message.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
-import type { RunReport, Verdict } from "../../runs/run.ts";
+import type { Verdict } from "../../runs/judge/verdict.ts";
+import type { RunReport } from "../../runs/run.ts";
 import type { FindingKind } from "../../runs/scenario.ts";
 import type { RunFacts } from "../facts/run-facts.ts";
 import type { Story } from "../story/story.ts";

@@ -5,9 +5,8 @@
 import { promiseHooks } from "node:v8";
 import { withOrigin } from "../../host/error-origin.ts";
 import { SECOND } from "../../host/time.ts";
-import type { SimulateWith } from "../../runs/design-guard.ts";
 import type { HarnessEvent } from "../../runs/events.ts";
-import type { SimulatedRun, SimulatePlanOptions } from "../../runs/simulate-plan.ts";
+import type { SimulatedRun, SimulatePlanOptions, SimulateWith } from "../../runs/simulate-plan.ts";
 import type { Incarnation } from "../../sim/incarnation.ts";
 import type { Kernel } from "../../sim/kernel.ts";
 import { connectInspector } from "../inspector.ts";

@@ -7,8 +7,7 @@
  * Loading the user's modules again for each start would not work for a design that a test passes as an object, and
  * would hide the counters from the test.
  */
-import type { SimulateWith } from "../../runs/design-guard.ts";
-import type { SimulatedRun, SimulatePlanOptions } from "../../runs/simulate-plan.ts";
+import type { SimulatedRun, SimulatePlanOptions, SimulateWith } from "../../runs/simulate-plan.ts";
 import type { Kernel } from "../../sim/kernel.ts";
 import type { ThreadInspector } from "../inspector.ts";
 import { describeSharedState } from "./describe-state.ts";

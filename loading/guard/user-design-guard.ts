@@ -1,7 +1,7 @@
 import { Mutex } from "../../engine/index.ts";
 import type { Host } from "../../host/host.ts";
-import type { DesignGuard, SimulateWith } from "../../runs/design-guard.ts";
-import type { SimulatedRun, SimulatePlanOptions } from "../../runs/simulate-plan.ts";
+import type { DesignGuard } from "../../runs/design-guard.ts";
+import type { RunSupervisor, SimulatedRun, SimulatePlanOptions, SimulateWith } from "../../runs/simulate-plan.ts";
 import { UnhandledRejectionFailure } from "../../sim/failure.ts";
 import type { Kernel } from "../../sim/kernel.ts";
 import type { ClusterConfig, Topology } from "../../topologies/topology.ts";
@@ -20,7 +20,7 @@ const STACK_FRAMES = 30;
 const turns = new Mutex();
 
 /** The guard of a user's design. */
-export class UserDesignGuard implements DesignGuard {
+export class UserDesignGuard implements DesignGuard, RunSupervisor {
   private readonly design: Topology;
   /** Created at the first run, because a command's main thread may never run the design. */
   private state: SharedStateCheck | undefined;

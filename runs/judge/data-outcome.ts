@@ -4,7 +4,7 @@
  */
 
 import type { Excuse } from "../faults/excuse.ts";
-import type { Verdict } from "../run.ts";
+import type { Verdict } from "./verdict.ts";
 import type { Finding } from "../scenario.ts";
 
 /**

@@ -4,7 +4,8 @@
  */
 
 import { activationsOf } from "../faults/fault-report.ts";
-import type { RunReport, Verdict } from "../run.ts";
+import type { Verdict } from "../judge/verdict.ts";
+import type { RunReport } from "../run.ts";
 import type { Counts } from "./tally.ts";
 import { mostFrequent, total, type MissedFaults, type MissReason, type Tested } from "./tested.ts";
 

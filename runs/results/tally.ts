@@ -1,5 +1,5 @@
 import type { FaultActivation } from "../faults/fault-report.ts";
-import type { Verdict } from "../run.ts";
+import type { Verdict } from "../judge/verdict.ts";
 import { selectFinding, isForeseen, type Expectation, type FindingKind } from "../scenario.ts";
 import { addBlamed, type BlamedPromises } from "./blamed-promises.ts";
 import { addTested, NOTHING_TESTED, type Tested } from "./tested.ts";

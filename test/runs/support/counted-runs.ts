@@ -1,4 +1,4 @@
-import type { Verdict } from "../../../runs/run.ts";
+import type { Verdict } from "../../../runs/judge/verdict.ts";
 import type { CountedRun } from "../../../runs/results/tally.ts";
 
 export const vanished = { kind: "table-vanished", claim: "SD-2" } as const;
