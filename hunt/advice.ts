@@ -6,6 +6,7 @@ import type { HuntAdvice } from "../report/hunt/hunt-schema.ts";
 import { builtFileOf } from "../runs/program-run.ts";
 import { planSize } from "../runs/shrink/items.ts";
 import { SURVEY_SCENARIO } from "../scenarios/design-survey.ts";
+import { realProgramOf } from "../topologies/real-program.ts";
 import { knownOptions } from "./describe-known.ts";
 import type { HuntOutcome, NewFinding } from "./hunt-design.ts";
 import type { Attempt } from "./search.ts";
@@ -108,7 +109,7 @@ function adviseLongerHunt({ request, verdict, runs }: HuntOutcome): HuntAdvice[]
   const { design, word, search } = request;
   const hasMadeFew = runs < Math.min(search.runs, WANTED_RUNS / 2);
   const hasPassed = verdict === "nothing-found" || verdict === "nothing-new";
-  if (design.wasiProgram === undefined || !hasPassed || !hasMadeFew) return [];
+  if (realProgramOf(design) === undefined || !hasPassed || !hasMadeFew) return [];
   const minutes = Math.ceil((search.seconds * WANTED_RUNS) / runs / 60);
   const time = minutes < 120 ? `${minutes}m` : `${Math.round(minutes / 60)}h`;
   const params = { runs: runs === 1 ? "count-run-one" : "count-run", count: runs, wanted: WANTED_RUNS };

@@ -10,6 +10,7 @@ import { listUntested } from "../explain/summarize-tested.ts";
 import { countUntestedRuns, DataTally } from "../runs/results/data-tally.ts";
 import type { FindingIdentity } from "../runs/judge/finding-identity.ts";
 import { toleratesKind } from "../topologies/fault-model.ts";
+import { realProgramOf } from "../topologies/real-program.ts";
 import { listUnmetAssertions } from "../report/hunt/unmet-assertions.ts";
 import type { HuntAdvice } from "../report/hunt/hunt-schema.ts";
 import { isGap } from "../runs/results/gaps.ts";
@@ -175,7 +176,7 @@ function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): v
 /** Whoever names an old build takes its upgrade for tested, so this comes before all else that was not. */
 function nameUntestedUpgrade(out: Terminal, { request: { design }, counts }: HuntOutcome): string[] {
   const hasUpgraded = counts.faults.some((fault) => fault.class === "upgrade" && fault.fired > 0);
-  if (design.wasiProgram?.upgrade === undefined || hasUpgraded) return [];
+  if (realProgramOf(design)?.upgrade === undefined || hasUpgraded) return [];
   return [out.say(toleratesKind(design.faultModel, "upgrade") ? "untested-upgrade" : "untested-upgrade-kills")];
 }
 

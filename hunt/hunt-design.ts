@@ -9,6 +9,7 @@ import type { Plan } from "../runs/plans/plan.ts";
 import { surveyGuarded } from "./guarded-survey.ts";
 import { huntSchedule, type HuntSchedule } from "./schedule.ts";
 import { isOwnDesign } from "../topologies/family.ts";
+import { realProgramOf } from "../topologies/real-program.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { DraftCase } from "./case-file.ts";
 import { OutputError } from "../files/output-file.ts";
@@ -203,10 +204,11 @@ async function scheduleFor({ design, run }: HuntRequest, search: Search): Promis
     return undefined;
   }
   // A model seldom compacts at all, whereas a real engine often has limits that no run reaches.
-  if (design.wasiProgram !== undefined && isNeverCleanedUp(survey.storage))
+  const program = realProgramOf(design);
+  if (program !== undefined && isNeverCleanedUp(survey.storage))
     warnings.add({
       kind: "never-compacted",
-      where: design.wasiProgram.name ?? basename(design.wasiProgram.path),
+      where: program.name ?? basename(program.path),
       key: String(survey.storage.writes),
     });
   const { fittingInvariants, breakingPlans = [] } = survey;

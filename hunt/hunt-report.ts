@@ -1,6 +1,7 @@
 import { basename } from "node:path";
 import { build } from "../files/build.ts";
 import { FAULT_KINDS, toleratesKind } from "../topologies/fault-model.ts";
+import { realProgramOf } from "../topologies/real-program.ts";
 import { listAdvice, repeatCommand } from "./advice.ts";
 import { describeFailure, resultOfHunt } from "./describe-hunt.ts";
 import type { HuntOutcome, NewFinding } from "./hunt-design.ts";
@@ -110,9 +111,10 @@ export function listSources(word: string): Sources {
 
 function detailsOf(outcome: HuntOutcome): HuntDetails {
   const { request, verdict, attempt, untried, untestedActions, problems } = outcome;
-  const { wasiProgram, faultModel } = request.design;
+  const { faultModel } = request.design;
+  const program = realProgramOf(request.design);
   return {
-    ...(wasiProgram && { program: wasiProgram.name ?? basename(wasiProgram.path) }),
+    ...(program && { program: program.name ?? basename(program.path) }),
     findings: outcome.findings.map(({ finding, file, runs, attempt: { number, plan } }) => ({
       ...nameFinding(identityOf(finding)),
       message: finding.message,

@@ -20,6 +20,7 @@ import { cutPlanAfter } from "../runs/shrink/cut-plan.ts";
 import { findKept, shrinkViolation } from "../runs/shrink/shrink-violation.ts";
 import type { ShrinkOptions, Shrunk } from "../runs/shrink/shrink.ts";
 import type { NodeCrash } from "../sim/machine.ts";
+import { realProgramOf } from "../topologies/real-program.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { listIdleFaults, runQuickly, thisThread, type PlanRunner } from "./plan-runner.ts";
 
@@ -107,20 +108,21 @@ export function toCase({ report, finding, ...run }: FailingRun): Case {
 
 export function caseOfRun(run: CaseRun): Case {
   const { design, designWord, scenarioWord = "", plan, identity, fingerprint, idleFaults = [] } = run;
-  const others = design.wasiProgram?.others ?? [];
-  const folders = design.wasiProgram?.hashFolders?.() ?? {};
+  const program = realProgramOf(design);
+  const others = program?.others ?? [];
+  const folders = program?.hashFolders?.() ?? {};
   return {
     schema: CASE_SCHEMA,
     build,
-    ...(design.wasiProgram && { program: design.wasiProgram.hash }),
-    ...(design.wasiProgram?.libraries && { libraries: design.wasiProgram.libraries }),
+    ...(program && { program: program.hash }),
+    ...(program?.libraries && { libraries: program.libraries }),
     ...(Object.keys(folders).length > 0 && { folders }),
     ...(others.length > 0 && { otherPrograms: Object.fromEntries(others.map(({ option, hash }) => [option, hash])) }),
     shows: showsOf(identity),
     ...(isScenarioModule(scenarioWord) && { scenarioFile: scenarioWord }),
     ...(idleFaults.length > 0 && { idleFaults }),
     fingerprint,
-    plan: { ...(design.wasiProgram ? withRules(plan, LATEST_RULES) : plan), topology: designWord },
+    plan: { ...(program ? withRules(plan, LATEST_RULES) : plan), topology: designWord },
   };
 }
 

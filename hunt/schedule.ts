@@ -2,6 +2,7 @@
 
 import { canRun, isBeyondModel } from "../runs/plans/scenario-fit.ts";
 import type { Scenario } from "../runs/scenario.ts";
+import { realProgramOf } from "../topologies/real-program.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { careful } from "../scenarios/careful-suite.ts";
 import { scenarios } from "../scenarios/catalogue.ts";
@@ -112,7 +113,7 @@ const UPGRADE_TURNS: TurnTable = {
     failover: 1,
     fixedRoles: 1,
     oneNode: 1,
-    isFor: ({ wasiProgram }) => wasiProgram?.upgrade !== undefined,
+    isFor: (design) => realProgramOf(design)?.upgrade !== undefined,
   },
 };
 
@@ -193,7 +194,7 @@ export function huntSchedule(design: Topology, survey: DesignSurvey): HuntSchedu
   const upgrades = fitTurns(UPGRADE_TURNS, design, survey);
   const all = [...usual, ...races, ...upgrades];
   const parts = [spreadTurns(usual), spreadTurns(races)].filter((part) => part.length > 0);
-  const cycles = design.wasiProgram?.interleaves === true ? parts : [parts.flat()];
+  const cycles = realProgramOf(design)?.interleaves === true ? parts : [parts.flat()];
   const [upgrade] = spreadTurns(upgrades);
   return {
     tried: all.flatMap(({ scenario, reason }) => (reason === undefined ? [scenario] : [])),

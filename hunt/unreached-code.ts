@@ -4,6 +4,7 @@ import type { CoveredFunction } from "../loading/function-coverage.ts";
 import type { UnreachedCode } from "../report/hunt/unreached.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
 import { guardOf } from "../runs/design-guard.ts";
+import { realProgramOf } from "../topologies/real-program.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { listCoveragePoints } from "./coverage-points.ts";
 
@@ -43,8 +44,8 @@ function compareTexts(one: string, other: string): number {
 }
 
 /** Lists the files that belong only to a server's old build, which is not under test. */
-function listOldFiles({ wasiProgram }: Topology): string[] {
-  const { modules = [], others = [] } = wasiProgram ?? {};
+function listOldFiles(design: Topology): string[] {
+  const { modules = [], others = [] } = realProgramOf(design) ?? {};
   const old = others.find(({ option }) => option === "upgradeFrom");
   return old?.files.filter((file) => !modules.includes(file)) ?? [];
 }

@@ -7,13 +7,14 @@ import { findTopology } from "./find-topology.ts";
 import { filesOfModule } from "./import-module.ts";
 import { contentHash } from "../files/content-hash.ts";
 import { isOwnDesign } from "../topologies/family.ts";
+import { realProgramOf } from "../topologies/real-program.ts";
 import { isScenarioModule } from "./scenario-word.ts";
 import { splitTraceOptions } from "./trace-options.ts";
 
 /** Hashes a user's scenarios and designs, which must have been loaded, and all files that they import or run. */
 export function sourcesOf(scenarios: readonly string[], topologies: readonly string[]): Sources {
   const modules = [...scenarios.filter(isScenarioModule), ...topologies.filter(isOwnDesign)];
-  const programs = topologies.filter(isOwnDesign).flatMap((word) => findTopology(word).wasiProgram ?? []);
+  const programs = topologies.filter(isOwnDesign).flatMap((word) => realProgramOf(findTopology(word)) ?? []);
   const programFiles = programs.flatMap(({ path, modules = [], others = [] }) => [
     path,
     ...modules,

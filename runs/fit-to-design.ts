@@ -1,3 +1,4 @@
+import { realProgramOf } from "../topologies/real-program.ts";
 import { hasExtremes } from "../topologies/settings.ts";
 import type { ClusterConfig, Topology } from "../topologies/topology.ts";
 import { guardOf } from "./design-guard.ts";
@@ -19,8 +20,8 @@ export function fitToDesign(scenario: Scenario, design: Topology, wasEngineOpene
 }
 
 /** Servers rename files that they go on writing, and a fault must be able to tell those from temporary files. */
-function withPresentNames(scenario: Scenario, { wasiProgram }: Topology): Scenario {
-  if (wasiProgram === undefined) return scenario;
+function withPresentNames(scenario: Scenario, design: Topology): Scenario {
+  if (realProgramOf(design) === undefined) return scenario;
   return {
     ...scenario,
     plan(random, seed) {
@@ -32,8 +33,8 @@ function withPresentNames(scenario: Scenario, { wasiProgram }: Topology): Scenar
 }
 
 /** Real clients keep their connections, which also saves many system calls. The other plans test accepting and closing. */
-function withKeptConnections(scenario: Scenario, { wasiProgram }: Topology): Scenario {
-  if (scenario.drawsSettings !== true || wasiProgram?.keepsConnections !== true) return scenario;
+function withKeptConnections(scenario: Scenario, design: Topology): Scenario {
+  if (scenario.drawsSettings !== true || realProgramOf(design)?.keepsConnections !== true) return scenario;
   return {
     ...scenario,
     plan(random, seed) {
@@ -46,7 +47,7 @@ function withKeptConnections(scenario: Scenario, { wasiProgram }: Topology): Sce
 
 /** A server may need its operator as much as its nodes, so that one runs in every scenario. It chooses its own pace. */
 function withOperator(scenario: Scenario, design: Topology): Scenario {
-  if (design.wasiProgram === undefined || design.onCall === undefined) return scenario;
+  if (realProgramOf(design) === undefined || design.onCall === undefined) return scenario;
   return { ...scenario, plan: (random, seed) => ({ onCall: { reaction: 0 }, ...scenario.plan(random, seed) }) };
 }
 

@@ -1,4 +1,5 @@
 import type { ProgramRun } from "../topologies/compiled-program.ts";
+import { realProgramOf, type WithRealProgram } from "../topologies/real-program.ts";
 import type { ClusterConfig, NodeState, OperatorAction, RoleRule, Topology } from "../topologies/topology.ts";
 import type { World } from "./world.ts";
 
@@ -6,20 +7,22 @@ import type { World } from "./world.ts";
  * Whether a run can take a second or more, as those of Go and Node servers do. This goes by the kind of program and not by a
  * clock, so that cases and stories are the same on every machine.
  */
-export function isSlowProgram({ wasiProgram }: Topology): boolean {
-  return wasiProgram?.interleaves === true || wasiProgram?.isScript === true;
+export function isSlowProgram(design: Topology): boolean {
+  const program = realProgramOf(design);
+  return program?.interleaves === true || program?.isScript === true;
 }
 
 /**
- * Calls `use` with a design that is ready for one run. If its nodes run a compiled program, that is opened and closed.
+ * Calls `use` with a design that is ready for one run. If its nodes run a real program, that is opened and closed.
  */
 export async function withProgram<Result>(
   topology: Topology,
   config: ClusterConfig,
   use: (design: Topology, program?: ProgramRun) => Promise<Result>,
 ): Promise<Result> {
-  if (topology.wasiProgram === undefined) return use(topology);
-  const program = await topology.wasiProgram.open(config);
+  const unopened = realProgramOf(topology);
+  if (unopened === undefined) return use(topology);
+  const program = await unopened.open(config);
   const roles = topology.roles.map((rule): RoleRule => ({
     ...rule,
     holders: (nodes) => rule.holders(withLeader(nodes, program.likelyLeader)),
@@ -52,11 +55,13 @@ function withLeader(nodes: ReadonlyMap<string, NodeState>, leader = ""): Readonl
 }
 
 /** Returns the path of the compiled file that a design runs; undefined for a model or a script. */
-export function builtFileOf({ wasiProgram }: Pick<Topology, "wasiProgram">): string | undefined {
-  return wasiProgram?.isScript === true ? undefined : wasiProgram?.path;
+export function builtFileOf(design: WithRealProgram): string | undefined {
+  const program = realProgramOf(design);
+  return program?.isScript === true ? undefined : program?.path;
 }
 
 /** Whether the code under test is a model or a script for Node. A script for Python has its interpreter's libraries. */
-export function runsJavaScript({ wasiProgram }: Topology): boolean {
-  return wasiProgram === undefined || (wasiProgram.isScript === true && wasiProgram.libraries === undefined);
+export function runsJavaScript(design: Topology): boolean {
+  const program = realProgramOf(design);
+  return program === undefined || (program.isScript === true && program.libraries === undefined);
 }

@@ -2,6 +2,7 @@
 import type { TraceEvent } from "../host/trace.ts";
 import { oneEntryPerIndex } from "../topologies/checks/one-entry-per-index.ts";
 import { oneLeaderPerEpoch } from "../topologies/checks/one-leader-per-epoch.ts";
+import { realProgramOf } from "../topologies/real-program.ts";
 import type { StepInvariant, StepWatch, Topology } from "../topologies/topology.ts";
 
 /** By the names under which "faultline/topologies" exports them. */
@@ -45,9 +46,10 @@ export class InvariantTrial implements StepInvariant {
 }
 
 /** Returns a trial of each ready-made invariant that a design lacks. Only users' designs define `failover`. */
-export function trialsFor({ failover, invariants, wasiProgram }: Topology): InvariantTrial[] {
+export function trialsFor(design: Topology): InvariantTrial[] {
+  const { failover, invariants } = design;
   // The design of a program has no option for invariants.
-  if (failover === undefined || wasiProgram !== undefined) return [];
+  if (failover === undefined || realProgramOf(design) !== undefined) return [];
   return Object.entries(READY_MADE)
     .filter(([, { name }]) => !invariants.some((own) => own.name === name))
     .map(([exported, invariant]) => new InvariantTrial(exported, invariant));

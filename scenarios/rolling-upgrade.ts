@@ -8,6 +8,7 @@ import type { Step } from "../runs/faults/trigger.ts";
 import { supportedWorkloads } from "../runs/plans/supported-operations.ts";
 import { keyedOperations } from "../runs/plans/workload-table.ts";
 import { listDrawnKinds } from "../topologies/fault-model.ts";
+import { realProgramOf } from "../topologies/real-program.ts";
 import { DEFAULT_LIMIT } from "./define-scenario.ts";
 import type { DesignSurvey, SurveyedDesign } from "./design-survey.ts";
 import { ALL_NODES, defineScenario, drawFaults, machines } from "./kit.ts";
@@ -47,7 +48,7 @@ const RESERVE = FOR_LARGE_LIMITS;
 const CONVERTING_CALLS = ["pwrite", "fsync", "rename", "unlink"] as const;
 
 export function rollingUpgradeOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
-  const canRollBack = design.wasiProgram?.upgrade?.canRollBack === true;
+  const canRollBack = realProgramOf(design)?.upgrade?.canRollBack === true;
   const ofOldBuild = { ...survey, storage: survey.oldStorage ?? survey.storage };
   return defineScenario({
     name: "rolling-upgrade",

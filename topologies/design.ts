@@ -15,6 +15,7 @@ import { isReadOnly, type ClientOperation, type DataValue } from "./operation.ts
 import { previewValue } from "./preview-value.ts";
 import type { ModePromise } from "./promises.ts";
 import type { ClientReply, RequestTerms } from "./protocol.ts";
+import { realProgramOf } from "./real-program.ts";
 import { nodeNames, onLocalDisks } from "./replication/local-disks.ts";
 import { holding } from "./roles.ts";
 import { RoutedClient } from "./routed-client.ts";
@@ -126,7 +127,7 @@ export function completeTopology(design: Design): Topology {
     },
     startNode: (host, config) => servingNode(design, host, config, nodesOf(config)),
     connect: (host, config, timeout) =>
-      createClient(design, host, design.wasiProgram?.clientNodes ?? nodesOf(config), timeout),
+      createClient(design, host, realProgramOf(design)?.clientNodes ?? nodesOf(config), timeout),
   };
   const missing = Object.entries(defaults).filter(([field]) => design[field as keyof Design] === undefined);
   const declared = design.promises?.map((each) => (typeof each === "string" ? { property: each } : each));

@@ -6,6 +6,7 @@ import { withShipped } from "../../evaluation/saved/shipped.ts";
 import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
 import { missingOperations } from "../../runs/plans/supported-operations.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { findTopology } from "../../loading/find-topology.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
@@ -54,7 +55,7 @@ export async function measureOwn(
   const { system } = beside;
   const size = beside.size === "full" ? "full" : "quick";
   const designs = request.designs.filter((topology) => {
-    if (topology.wasiProgram !== undefined) {
+    if (realProgramOf(topology) !== undefined) {
       err.write(`${err.say("wasi-not-measured", { design: topology.id })}\n`);
       return false;
     }

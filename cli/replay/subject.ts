@@ -11,6 +11,7 @@ import { scenarios } from "../../scenarios/catalogue.ts";
 import { SWEEP } from "../../scenarios/sweep/sweep.ts";
 import { wholeNumber } from "../../terminal/arguments.ts";
 import { build } from "../../files/build.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import { cellRun, isCellAddress } from "./cell-run.ts";
 import { mainFinding } from "./main-finding.ts";
 import { isCaseFile, planSubject, readSubject, variantSubject, type FileSubject } from "../inputs/read-case.ts";
@@ -97,7 +98,7 @@ function noteOtherProgram(
   { plan, program: saved, libraries: before = {}, folders, otherPrograms = {} }: FileSubject,
   { err }: CommandContext,
 ): void {
-  const { hash, libraries = {}, hashFolders, others = [] } = topologyOf(plan).wasiProgram ?? {};
+  const { hash, libraries = {}, hashFolders, others = [] } = realProgramOf(topologyOf(plan)) ?? {};
   if (saved === undefined || hash === undefined) return;
   const note = (words: string): void => void err.write(`${labelled(err.say("replay-note"), err.yellow, words)}\n`);
   if (saved !== hash) note(err.say("wasi-other-program", { saved, hash }));

@@ -4,6 +4,7 @@ import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunPlanOptions, RunReport } from "../../runs/run.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import type { CallLocator } from "../contents/call-places.ts";
 import { ContentRecorder } from "../contents/content-recorder.ts";
@@ -41,7 +42,7 @@ export class RunRecorder extends InsidesRecorder {
     this.plan = plan;
     this.lanes = machines;
     this.states = new StateRecorder(this.records, nodes);
-    const isCompiled = topology.wasiProgram !== undefined;
+    const isCompiled = realProgramOf(topology) !== undefined;
     this.fields = new FieldHistory(isCompiled ? undefined : "roles");
     this.observer = new ContentRecorder(isCompiled, isCompiled ? undefined : locateCall);
   }
@@ -58,7 +59,7 @@ export class RunRecorder extends InsidesRecorder {
 
   /** Samples only what a story cannot cheaply get from a further run. A caller that shows no events passes this to the run in place of `onStep`. */
   readonly onStoryStep: StepSampler = (inspect, now, ran, event) => {
-    if (this.topology.wasiProgram !== undefined) this.fields.sample(event, now, ran, inspect());
+    if (realProgramOf(this.topology) !== undefined) this.fields.sample(event, now, ran, inspect());
   };
 
   readonly onStep: StepSampler = (inspect, now, ran, event) => {

@@ -6,6 +6,7 @@ import type { Finding } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";
 import type { RetainedTrace } from "../../sim/trace.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { ContentIndex } from "../contents/content-index.ts";
 import { RunRecorder } from "../facts/run-recorder.ts";
@@ -94,8 +95,8 @@ export function toldRunOf(traced: TracedRun, runner: TrialOptions): ToldRun {
   return {
     trace: trace as StoryTrace,
     thrownAt: traced.thrownAt,
-    isCompiled: topology.wasiProgram !== undefined,
-    mountPoint: topology.wasiProgram?.mountPoint,
+    isCompiled: realProgramOf(topology) !== undefined,
+    mountPoint: realProgramOf(topology)?.mountPoint,
     fileEdits: trace instanceof RunRecorder && machines.disks.length === 0 ? trace.observer.files?.edits : undefined,
     operations: report.operations,
     machines,

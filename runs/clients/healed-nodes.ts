@@ -1,4 +1,5 @@
 /** Decides what the verifier may demand of the nodes of a healed cluster, and conclude from their answers. */
+import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import type { Cluster } from "../cluster.ts";
 import { excuseOf, excusesStall, hasFailedDiskCalls } from "../faults/excuse.ts";
@@ -39,7 +40,7 @@ export function findLeaders(cluster: Cluster): Leaders | undefined {
   });
   const highest = Math.max(...leaders.map(({ epoch }) => epoch));
   const newest = leaders.find(({ epoch }) => epoch === highest && epoch > -Infinity)?.node;
-  const asked = cluster.topology.wasiProgram?.clientNodes ?? [...cluster.machines.keys()];
+  const asked = realProgramOf(cluster.topology)?.clientNodes ?? [...cluster.machines.keys()];
   if (newest === undefined || !asked.includes(newest)) return undefined;
   return {
     newest,

@@ -3,6 +3,7 @@
  * notice that old keys stay locked, or that every `delete` hangs. The operations are repeated after the end of the run,
  * because they overwrite the data that the final reads have to judge.
  */
+import { realProgramOf } from "../../topologies/real-program.ts";
 import { OperationError } from "../../topologies/topology.ts";
 import { accessesOf, definitionOfOperation, toClientOperation } from "../plans/operation-table.ts";
 import type { PlannedOperation } from "../plans/plan.ts";
@@ -29,7 +30,7 @@ export async function findStuckOperation(world: World, options: SimulatePlanOpti
   if (first === undefined) return {};
   const { kernel } = world.simulation;
   // The adapter of a server may leave a proper reply unclassified, such as that to a `delete` of a missing key.
-  const isModel = world.cluster.topology.wasiProgram === undefined;
+  const isModel = realProgramOf(world.cluster.topology) === undefined;
   let found: StuckSearch = {};
   let current = { suspect: first, began: kernel.now };
   const repeatAll: VerifierTask = async ({ clock }, client, { within, reconnect }) => {

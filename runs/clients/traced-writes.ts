@@ -2,6 +2,7 @@ import { parseFileName } from "../../engine/base/file-names.ts";
 import { LOG_DIRECTORY } from "../../topologies/blocks/log.ts";
 import { VALUES_SEAL } from "../../topologies/blocks/values.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import type { Plan } from "../plans/plan.ts";
 
@@ -10,7 +11,7 @@ import type { Plan } from "../plans/plan.ts";
  * building blocks trace what they store themselves, so records of their writes would say everything twice.
  */
 export function tracesWritesTo(path: string, topology: Topology, plan: Plan): boolean {
-  if (topology.wasiProgram !== undefined) return true;
+  if (realProgramOf(topology) !== undefined) return true;
   if (!isOwnDesign(plan.topology)) return false;
   const isOfBlock = path.startsWith(`${LOG_DIRECTORY}/`) || path.startsWith(`/${VALUES_SEAL.name}`);
   return !isOfBlock && parseFileName(path.slice(path.lastIndexOf("/") + 1)) === undefined;

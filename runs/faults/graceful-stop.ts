@@ -1,7 +1,7 @@
 import type { Duration } from "../../host/time.ts";
 import type { Machine } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { realProgramOf, type WithRealProgram } from "../../topologies/real-program.ts";
 import type { HarnessEvent } from "../events.ts";
 
 /** How the servers of a cluster are stopped. */
@@ -12,9 +12,10 @@ export interface StopProcedure {
 }
 
 /** Returns undefined unless a design asks for graceful stops, and all its programs can get signals. */
-export function findStopTimeout({ wasiProgram }: Pick<Topology, "wasiProgram">): Duration | undefined {
-  if (wasiProgram?.unsupportedFaults?.includes("graceful-stop") === true) return undefined;
-  return wasiProgram?.gracefulStop?.timeout;
+export function findStopTimeout(design: WithRealProgram): Duration | undefined {
+  const program = realProgramOf(design);
+  if (program?.unsupportedFaults?.includes("graceful-stop") === true) return undefined;
+  return program?.gracefulStop?.timeout;
 }
 
 /** Stops one process as a service manager does: with a signal, and with a kill if it has not ended in time. */

@@ -2,6 +2,7 @@
 
 import { MISSING_DATA } from "../../checkers/register-flaws.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import { NOT_SERVING } from "../clients/no-answer.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import { definitionOf } from "../faults/fault-table.ts";
@@ -79,9 +80,9 @@ function keepUnexplained(reads: readonly RecordedOperation[], evidence: Evidence
   });
 }
 
-/** A WASI program without a fixed primary may hold elections without saying so. */
-function mayElect({ failover, leaderless, wasiProgram }: Evidence["topology"]): boolean {
-  return failover === true || (leaderless === true && wasiProgram !== undefined);
+/** A real program without a fixed primary may hold elections without saying so. */
+function mayElect(design: Evidence["topology"]): boolean {
+  return design.failover === true || (design.leaderless === true && realProgramOf(design) !== undefined);
 }
 
 /** Names a node together with the role that was asked for, since a working replica may refuse to act as primary. */

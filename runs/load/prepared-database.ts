@@ -6,6 +6,7 @@ import { SimulatedNetwork } from "../../sim/network/network.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import { ObservedTrace } from "../../sim/trace.ts";
 import type { ClientOperation } from "../../topologies/operation.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import { OperationError, type Topology } from "../../topologies/topology.ts";
 import { Cluster } from "../cluster.ts";
 import { PlanError } from "../plans/plan-error.ts";
@@ -66,7 +67,7 @@ export class PreparedDatabases {
     onEvent?: (events: number) => void,
   ): Promise<PreparedDisks | undefined> {
     if (plan.load === undefined) return undefined;
-    if (topology.wasiProgram !== undefined)
+    if (realProgramOf(topology) !== undefined)
       throw new PlanError(`load: ${topology.id} cannot be measured, because its program computes in no simulated time`);
     const load = fullLoad(plan.load);
     const key = JSON.stringify([plan.cluster, plan.mount, load.keys, load.bytes, load.idle]);

@@ -2,6 +2,7 @@
 import type { RandomStream } from "../../host/random.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { toleratesKind } from "../../topologies/fault-model.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import type { Fault, FaultSubject, PlannedFault } from "../faults/fault.ts";
 import { findStopTimeout } from "../faults/graceful-stop.ts";
@@ -16,7 +17,7 @@ const NODE_ROLES: readonly FaultSubject["role"][] = ["primary", "leader", "repli
 const SAVING_CALLS = ["pwrite", "fsync", "rename", "unlink"] as const;
 
 export function withGracefulStops(scenario: Scenario, design: Topology): Scenario {
-  if (scenario.drawsSettings !== true || design.wasiProgram?.gracefulStop === undefined) return scenario;
+  if (scenario.drawsSettings !== true || realProgramOf(design)?.gracefulStop === undefined) return scenario;
   // A stop that cannot strike is only added, so that the result names it and the plan keeps all its crashes.
   const canStrike = findStopTimeout(design) !== undefined && toleratesKind(design.faultModel, STOP.kind);
   return {

@@ -1,6 +1,7 @@
 /** Decides from the first plans of a scenario whether it can test a design. */
 
 import { toleratesKind } from "../../topologies/fault-model.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { drawPlan } from "./draw-plan.ts";
 import type { Plan } from "./plan.ts";
@@ -32,12 +33,12 @@ export function canRun(scenario: Scenario, design: Topology): boolean {
   const isPossible = ({ fault }: Plan["faults"][number]): boolean =>
     fault.kind === "operator"
       ? design.actions.some(({ name }) => name === fault.action)
-      : design.wasiProgram?.unsupportedFaults?.includes(fault.kind) !== true;
+      : realProgramOf(design)?.unsupportedFaults?.includes(fault.kind) !== true;
   let [hasOperations, hasFaults, canStrike] = [false, false, false];
   for (const plan of firstPlans(fitToWorkload(scenario, design), design.id)) {
     // A load needs a prepared database, and a design does not declare whether it can prepare one.
     if (plan.load !== undefined) return false;
-    if (plan.cluster.build === "old" && design.wasiProgram?.upgrade === undefined) return false;
+    if (plan.cluster.build === "old" && realProgramOf(design)?.upgrade === undefined) return false;
     if (plan.resentRequests !== undefined && design.isIdempotent === undefined) return false;
     hasOperations ||= missingOperations(plan, design).length === 0;
     hasFaults ||= plan.faults.length > 0;

@@ -4,6 +4,7 @@
  */
 
 import { MAX_ASSERTIONS, type Assertion, type AssertionOutcome } from "../../topologies/assertion.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { listPerformedActions, type FaultReport } from "../faults/fault-report.ts";
 import { addUpgradeCounts, type UpgradeCount } from "../faults/upgrade-count.ts";
@@ -261,14 +262,12 @@ interface Attempts {
   succeeded: number;
 }
 
-function missOf(
-  { planned: { fault, on }, fate }: FaultReport,
-  { roles, actions, wasiProgram }: Topology,
-): MissedFaults | undefined {
+function missOf({ planned: { fault, on }, fate }: FaultReport, design: Topology): MissedFaults | undefined {
   if (fate === "fired") return undefined;
+  const { roles, actions } = design;
   const missed = (reason: MissReason, lacks = ""): MissedFaults => ({ class: fault.kind, reason, lacks, count: 1 });
   if (fate !== "inapplicable") return missed(fate);
-  if (wasiProgram?.unsupportedFaults?.includes(fault.kind) === true) return missed("unsupported");
+  if (realProgramOf(design)?.unsupportedFaults?.includes(fault.kind) === true) return missed("unsupported");
   if (fault.kind === "operator" && !actions.some(({ name }) => name === fault.action)) {
     return missed("no-action", fault.action);
   }

@@ -4,6 +4,7 @@
  */
 import { SECOND } from "../../host/time.ts";
 import { isReadOnly, keysOf } from "../../topologies/operation.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import { guardOf } from "../design-guard.ts";
@@ -77,9 +78,10 @@ function withPauses(topology: Topology): Topology {
 }
 
 /** Returns undefined if a run has no finding that code of the user other than the store may have caused. */
-function planCalmTrial({ workload, wasiProgram }: Topology, plan: Plan, run: Judged): Plan | undefined {
+function planCalmTrial(design: Topology, plan: Plan, run: Judged): Plan | undefined {
+  const { workload } = design;
   if (workload === undefined || workload.trusted) return undefined;
-  if (workload.suspect === undefined && wasiProgram === undefined) return undefined;
+  if (workload.suspect === undefined && realProgramOf(design) === undefined) return undefined;
   const [, operation] = findContradiction(run);
   if (operation === undefined) return undefined;
   const steps = stepsInOrder(plan.clients)
@@ -119,6 +121,6 @@ function describeRemedy(topology: Topology): string {
   if (suspect === undefined) return `Check the adapter's methods. ${OTHERWISE}`;
   const place = guardOf(topology)?.locate(blame("the judge of the workload", suspect));
   const judge = place === undefined ? "the workload" : `the workload at ${place}`;
-  const adapter = topology.wasiProgram === undefined ? "" : ", and the adapter";
+  const adapter = realProgramOf(topology) === undefined ? "" : ", and the adapter";
   return `Check ${judge}${adapter}. ${OTHERWISE}`;
 }

@@ -1,5 +1,6 @@
 /** Divides a run of scenario `competing-operations` into contests: short periods in which operations on a key overlap. */
 
+import { realProgramOf } from "../../topologies/real-program.ts";
 import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
 import { MILLISECOND, SECOND, type Duration, type FaultSubject, type RandomStream } from "../kit.ts";
 
@@ -74,7 +75,7 @@ export function drawCompetingCourse(
   design: SurveyedDesign,
   { storage }: DesignSurvey,
 ): CompetingCourse {
-  const isProgram = design.wasiProgram !== undefined;
+  const isProgram = realProgramOf(design) !== undefined;
   // Five nodes cost twice as much, but with three, a node and any other are always a majority.
   const replicas = random.chance(1, isProgram ? 10 : 5) ? 4 : 2;
   // A design may have a fixed number of nodes, whatever a plan asks for.

@@ -1,4 +1,5 @@
 import { meetsDroppedPages } from "../../runs/faults/dropped-pages.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import { DEFAULT_LIMIT } from "../define-scenario.ts";
 import { SMALL_ENGINE, SURVEYED, type DesignSurvey, type SurveyedDesign } from "../design-survey.ts";
 import { defineScenario, drawCluster, hold, machines, type Plan, type Scenario } from "../kit.ts";
@@ -46,6 +47,6 @@ export function storageFaultsOf(design: SurveyedDesign, survey: DesignSurvey): S
 }
 
 function triesDroppedPages(design: SurveyedDesign): boolean {
-  if (design.wasiProgram?.dropsPages !== true) return false;
+  if (realProgramOf(design)?.dropsPages !== true) return false;
   return meetsDroppedPages(design) || design.faultModel.within.get("sync-failure") === "any";
 }

@@ -6,11 +6,12 @@ import { wholeNumber } from "../../../terminal/arguments.ts";
 import type { Terminal } from "../../../terminal/terminal.ts";
 import { text, UsageError } from "../../../terminal/usage-error.ts";
 import { isOwnDesign } from "../../../topologies/family.ts";
+import { realProgramOf } from "../../../topologies/real-program.ts";
 
 /** Returns the record that `--break-at` names. @throws UsageError if no debugger could stop there */
 export function chooseBreak(given: string, plan: Plan, err: Terminal): number {
   const row = wholeNumber("break-at", given.replace(/^#/, ""), 0);
-  if (!isOwnDesign(plan.topology) || topologyOf(plan).wasiProgram !== undefined)
+  if (!isOwnDesign(plan.topology) || realProgramOf(topologyOf(plan)) !== undefined)
     throw new UsageError(text("break-at-no-script", { design: plan.topology }), text("break-at-see-messages"));
   if (!isDebugged()) {
     // With npx, the debugger would attach to npx itself.
