@@ -21,19 +21,36 @@ export interface BoundMethod extends MethodDefinition {
 
 export type BoundMethods = ReadonlyMap<string, BoundMethod>;
 
-/** Version 1.2.0 lacked these options, so a workload may have operations of these names. Its adapter then lacks the option. */
-const LATER_OPTIONS: readonly string[] = [
-  "actions",
-  "diskImage",
-  "failedSync",
-  "gracefulStop",
-  "hostFolders",
-  "keepsConnections",
-  "operator",
-  "postgres",
-  "removeAtStart",
-  "settings",
-] satisfies (keyof StartOptions)[];
+/**
+ * The options of version 1.2.0. Never add one: a user's workload may already have an operation of that name. Such an
+ * operation keeps the name, and its adapter lacks the option.
+ */
+const RESERVED_NAMES: readonly string[] = [
+  "args",
+  "clients",
+  "cores",
+  "disk",
+  "env",
+  "faultModel",
+  "fileSystem",
+  "files",
+  "joins",
+  "leads",
+  "mount",
+  "mountPoint",
+  "nodes",
+  "oldBuild",
+  "port",
+  "programs",
+  "promises",
+  "rollback",
+  "route",
+  "setup",
+  "shortValues",
+  "summary",
+  "upgradeFrom",
+  "workload",
+] satisfies (keyof StartOptions | "workload")[];
 
 function workloadOf(adapter: object): Workload | undefined {
   return fieldsOf(adapter)["workload"] as Workload | undefined;
@@ -42,16 +59,15 @@ function workloadOf(adapter: object): Workload | undefined {
 /**
  * Names the methods that an adapter may have.
  *
- * @param options the names of all other options
- * @throws TypeError if its workload is none, or has an operation that is named like an option
+ * @throws TypeError if its workload is none, or has an operation with a reserved name
  */
-export function listMethodNames(adapter: object, options: readonly string[]): readonly string[] {
+export function listMethodNames(adapter: object): readonly string[] {
   const workload = workloadOf(adapter);
   if (workload === undefined) return ADAPTED_OPERATIONS;
   if (typeof fieldsOf(workload)["judge"] !== "function")
     throw new TypeError(`serverDesign: 'workload' must be made by a function of "faultline/workloads"`);
   const names = workload.operations.map(({ name }) => name);
-  const taken = names.find((name) => options.includes(name) && !LATER_OPTIONS.includes(name));
+  const taken = names.find((name) => RESERVED_NAMES.includes(name));
   if (taken !== undefined)
     throw new TypeError(
       `serverDesign: the workload's operation '${taken}' has the name of an option; rename the operation`,
@@ -59,9 +75,13 @@ export function listMethodNames(adapter: object, options: readonly string[]): re
   return names;
 }
 
-/** Returns an adapter without the methods that would be taken for options. */
-export function selectOptions(adapter: StartOptions): StartOptions {
-  const taken = workloadOf(adapter)?.operations.filter(({ name }) => LATER_OPTIONS.includes(name)) ?? [];
+/**
+ * Returns an adapter without the methods that would be taken for options.
+ *
+ * @param optionNames the names of all options
+ */
+export function selectOptions(adapter: StartOptions, optionNames: readonly string[]): StartOptions {
+  const taken = workloadOf(adapter)?.operations.filter(({ name }) => optionNames.includes(name)) ?? [];
   if (taken.length === 0) return adapter;
   const options = { ...adapter };
   for (const { name } of taken) Reflect.deleteProperty(options, name);

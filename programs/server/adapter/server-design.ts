@@ -67,10 +67,10 @@ export function serverDesign<Operation extends { readonly op: string }>(
   adapter: WorkloadServerOptions<Operation>,
 ): Design;
 export function serverDesign(file: string | URL, adapter: StartOptions): Design {
-  const methodNames = listMethodNames(adapter, Object.keys(RULES));
+  const methodNames = listMethodNames(adapter);
   const rules = { ...RULES, ...Object.fromEntries(methodNames.map((name) => [name, METHOD])) };
   const synonyms = Object.entries(SYNONYMS).filter(([, meant]) => meant in rules);
-  const options = selectOptions(adapter);
+  const options = selectOptions(adapter, Object.keys(RULES));
   checkOptions<StartOptions>("serverDesign", options, rules, Object.fromEntries(synonyms));
   if ((adapter as Partial<StartOptions>).port === undefined)
     throw new TypeError("serverDesign needs 'port' (docs/servers.md)");
@@ -84,7 +84,7 @@ export function designOfServer(program: Program, adapter: StartOptions, others: 
   for (const { hasSockets, path } of [program, others.upgradeFrom ?? [], ...(others.ofNodes?.values() ?? [])].flat())
     if (!hasSockets) throw new MessageError(text("wasi-no-sockets", { path }));
   const { methods, work } = findMethods(adapter);
-  const options = selectOptions(adapter);
+  const options = selectOptions(adapter, Object.keys(RULES));
   const { disk = "local", failedSync = "marked-clean", keepsConnections = true } = options;
   const common = Object.fromEntries(
     Object.entries(options).filter(([option]) => Object.hasOwn(COMMON_RULES, option) && !(option in ADAPTER_RULES)),
