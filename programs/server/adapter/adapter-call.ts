@@ -52,7 +52,8 @@ function quoteMessage(head: string, bytes: Buffer = Buffer.alloc(0)): string {
 /** Quotes only the text of an error page, because its markup alone would fill the quotation. */
 function quoteHttpReply({ status, text, bytes }: HttpReply): string {
   const start = text.slice(0, QUOTED_BYTES);
-  if (status < 400 || !/^\s*<(!doctype )?html/i.test(start)) return quoteMessage(String(status), Buffer.from(bytes));
+  if (status < 400 || !/^\s*<(!doctype )?html/i.test(start))
+    return quoteMessage(String(status), Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
   return quoteMessage(`${status} ${start.replaceAll(/<(title|style|script)\b.*?(<\/\1>|$)|<[^>]*>?/gis, " ")}`);
 }
 
