@@ -151,7 +151,7 @@ function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[], told:
     const parts = { event, struck: describeStruckCall(run, call) };
     event = storyMessage("fault-struck", { place: params.place, struckRecord: call.index }, parts);
   }
-  const exit = shutsDown && own.find((each) => is(each, "program-exited", "stop-overdue"));
+  const exit = shutsDown === true ? own.find((each) => is(each, "program-exited", "stop-overdue")) : undefined;
   return [{ record, weight: Weight.ESSENTIAL, message: event }, ...clueAt(exit, Weight.IMPORTANT)];
 }
 

@@ -16,7 +16,7 @@ export type Excuse = "nothing" | "outage" | "progress" | "harm";
 export function excusesHarm(report: FaultReport): boolean {
   const { fault } = report.planned;
   if (report.testsOnlyData === true) return false;
-  return excusesAnything(report) && definitionOf(fault.kind).isCleanFailure?.(fault) !== true;
+  return excusesAnything(report) && !definitionOf(fault.kind).isCleanFailure(fault);
 }
 
 export function excuseOf(faults: readonly FaultReport[], model: FaultModel): Excuse {

@@ -83,7 +83,58 @@ export type FaultDefinition<
   Of extends SettingDefinitions = SettingDefinitions,
 > = FaultTraits<Target, Of> & (StrikesEach<Target, Of> | StrikesTogether<Of>);
 
-interface FaultTraits<Target extends keyof Targets, Of extends SettingDefinitions> {
+/**
+ * The traits that decide which findings a fault excuses. They have no defaults, because a forgotten one would hide a
+ * bug or raise a false alarm.
+ */
+interface ExcusingTraits<Of extends SettingDefinitions> {
+  /**
+   * How it delays work, if that is all that it does. Other faults may send a node into recovery, where it refuses reads.
+   *
+   * - `slows`: work takes longer, but goes on.
+   * - `stalls`: work waits until the fault ends, which disturbs a node only if a timeout can expire meanwhile.
+   */
+  readonly delay: "slows" | "stalls" | undefined;
+  /** Whether it may lose recent changes under the promise "loss-bounded", unless the promise names its own faults. */
+  readonly losesRecentChanges: boolean;
+  /**
+   * Whether each call that it strikes reports the failure, and nothing is destroyed. Beyond a fault model, such a fault
+   * excuses only a lack of progress.
+   */
+  isCleanFailure(values: ValuesOf<Of>): boolean;
+}
+
+/** The further excusing traits that a fault must state if it strikes a process or its clock. */
+interface ProcessTraits {
+  /** Whether it lets the process end by itself, if the design has a graceful stop. Judges take it for a kill. */
+  readonly shutsDown: boolean;
+  /** Whether it halts a process without ending it. A client that it strikes cannot be expected to answer in time. */
+  readonly freezes: boolean;
+}
+
+/** The further excusing traits that a fault must state if it strikes a disk. */
+interface DiskTraits {
+  /**
+   * Whether data may be lost for good. If so, a fault model limits how many hosts are struck in the whole run, not at a
+   * time.
+   *
+   * - `possible`: while the fault lasts, calls can damage data.
+   * - `hidden`: some data is damaged at once, and nobody notices before it is read.
+   * - `erased`: data of the host is gone at once, so that its last known state no longer counts.
+   */
+  readonly damage: "possible" | "hidden" | "erased" | undefined;
+  /** Whether it makes calls on a disk fail with an error. A node may stop on that error, and is then restarted. */
+  readonly failsCalls: boolean;
+}
+
+type TraitsOfTarget<Target extends keyof Targets> = Target extends "process" | "clock"
+  ? ProcessTraits
+  : Target extends "disk" | "own-disk" | "disk-server"
+    ? DiskTraits
+    : unknown;
+
+interface FaultTraits<Target extends keyof Targets, Of extends SettingDefinitions>
+  extends ExcusingTraits<Of>, Partial<ProcessTraits>, Partial<DiskTraits> {
   readonly strikes: Target;
   /** The settings of such a fault in a plan, in addition to its kind. */
   readonly settings?: Of;
@@ -92,8 +143,6 @@ interface FaultTraits<Target extends keyof Targets, Of extends SettingDefinition
    * They never strike clients: a restarted client would do all its steps again.
    */
   readonly crash?: true;
-  /** Whether it lets the process end by itself, if the design has a graceful stop. Judges take it for a kill. */
-  readonly shutsDown?: true;
   /**
    * The build with which it restarts a node. It strikes only nodes that run the other build, and waits for its turn in
    * rollout.ts.
@@ -106,31 +155,11 @@ interface FaultTraits<Target extends keyof Targets, Of extends SettingDefinition
    * takeover is judged by such faults.
    */
   readonly disablesNode?: true;
-  /** Whether it halts a process without ending it. A client that it strikes cannot be expected to answer in time. */
-  readonly freezes?: true;
-  /**
-   * How it delays work, if that is all that it does. Other faults may send a node into recovery, where it refuses reads.
-   *
-   * - `slows`: work takes longer, but goes on.
-   * - `stalls`: work waits until the fault ends, which disturbs a node only if a timeout can expire meanwhile.
-   */
-  readonly delay?: "slows" | "stalls";
   /**
    * Whether it is a crash that takes data from a disk. A kill leaves even what was not synced, so it cannot stand in for
    * such a crash that was due and did not strike.
    */
   readonly takesDiskData?: true;
-  /** Whether it may lose recent changes under the promise "loss-bounded", unless the promise names its own faults. */
-  readonly losesRecentChanges?: true;
-  /**
-   * Whether data may be lost for good. If so, a fault model limits how many hosts are struck in the whole run, not at a
-   * time.
-   *
-   * - `possible`: while the fault lasts, calls can damage data.
-   * - `hidden`: some data is damaged at once, and nobody notices before it is read.
-   * - `erased`: data of the host is gone at once, so that its last known state no longer counts.
-   */
-  readonly damage?: "possible" | "hidden" | "erased";
   /**
    * Whether it separates hosts. Healing lifts such a fault only between the hosts of the core; it ends when all hosts
    * are reconnected.
@@ -142,13 +171,6 @@ interface FaultTraits<Target extends keyof Targets, Of extends SettingDefinition
   readonly tracesEffects?: true;
   /** Whether the machine traces its beginning and its end too, so that a timeline would show both twice. */
   readonly isTracedByMachine?: true;
-  /** Whether it makes calls on a disk fail with an error. A node may stop on that error, and is then restarted. */
-  readonly failsCalls?: true;
-  /**
-   * Whether each call that it strikes reports the failure, and nothing is destroyed. Beyond a fault model, such a fault
-   * excuses only a lack of progress. Default false.
-   */
-  isCleanFailure?(values: ValuesOf<Of>): boolean;
   /** For a fault that needs snapshots of the nodes' disks: how long before it is due they are taken. */
   snapshotAge?(values: ValuesOf<Of>): Duration;
 }
@@ -170,7 +192,7 @@ interface StrikesTogether<Of extends SettingDefinitions> {
  * own type would replace the type of the settings.
  */
 export function fault<Target extends keyof Targets, Of extends SettingDefinitions = SettingDefinitions>(
-  definition: FaultDefinition<Target, Of>,
+  definition: FaultDefinition<Target, Of> & NoInfer<TraitsOfTarget<Target>>,
 ): FaultDefinition<Target, NoInfer<Of>> {
   return definition;
 }

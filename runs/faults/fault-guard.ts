@@ -61,7 +61,7 @@ export class FaultGuard {
   allowsOnSharedDisk(fault: Fault): boolean {
     const { localDisks, population } = this.world;
     const definition = definitionOf(fault.kind);
-    const destroys = definition.damage !== undefined && definition.isCleanFailure?.(fault) !== true;
+    const destroys = definition.damage !== undefined && !definition.isCleanFailure(fault);
     // A design with both kinds of disks usually survives damage to a node's own disk by relying on the shared one.
     if (destroys && localDisks.size > 0) return false;
     return this.allows(fault, population.nodes);
