@@ -1,5 +1,5 @@
 import { readTimeoutFactor, TIMEOUT_FACTOR } from "../host/nodejs/watchdog.ts";
-import { warnings } from "../host/warnings.ts";
+import { describeWarning, warnings } from "../host/warnings.ts";
 import { oneOf, parseArguments } from "../terminal/arguments.ts";
 import { build, version } from "../files/build.ts";
 import { PlanError } from "../runs/plans/plan-error.ts";
@@ -26,14 +26,15 @@ export async function runCommand(words: readonly string[], context: Omit<Command
     const [name, ...rest] = own;
     const out = withLanguage(context.out, language);
     err = withLanguage(err, language);
-    warnings.printWith(({ kind, where, key, known = [] }) => {
+    warnings.printWith((warning) => {
+      const { id, params } = describeWarning(warning);
       const print = (): void => {
         // A line of progress may be showing.
         if (err.interactive) err.write(CLEAR_LINE);
-        err.write(`${err.say(`warning-${kind}`, { where, key, known: known.join(", ") })}\n`);
+        err.write(`${err.say(id, params)}\n`);
       };
       // This warning comes from inside a run, where strict mode would make the timer crash the user's node.
-      if (kind === "trial-repeats") withoutStrictMode(() => setTimeout(print, TRIAL_WARNING_DELAY_MS).unref());
+      if (warning.kind === "trial-repeats") withoutStrictMode(() => setTimeout(print, TRIAL_WARNING_DELAY_MS).unref());
       else print();
     });
     if (name !== undefined && VERSION_WORDS.has(name)) {

@@ -1,4 +1,5 @@
 import type { Message } from "../host/text/message.ts";
+import { warningTexts } from "../host/text/warning-texts.ts";
 import { outcomeTexts } from "../runs/crash/states/outcome-texts.ts";
 import cases from "./en/cases.json" with { type: "json" };
 import charts from "./en/charts.json" with { type: "json" };
@@ -58,6 +59,7 @@ const messages = {
   ...verdicts,
   ...words,
   ...outcomeTexts,
+  ...warningTexts,
 };
 
 export type MessageId = Exclude<keyof typeof messages, "__proto__">;

@@ -1,0 +1,30 @@
+/**
+ * The warnings in English. They are here because a module such as "faultline/topologies" warns without loading
+ * `messages/`, whose catalogue includes them.
+ */
+export const warningTexts = {
+  "warning-late-import":
+    "warning: {where} awaits import(), for which the simulation does not wait; import at the top of the file",
+  "warning-integers-refused":
+    "warning: {where} answers only with errors, such as '{key}'; if it expects strings as keys and values, give wasiDesign the option strings: true (docs/wasi.md)",
+  "warning-outside-disk":
+    "warning: {where} is not on the server's disk, so a restart loses what it writes there; if that is data, give the design the option mountPoint",
+  "warning-memory-only":
+    'warning: {where} writes no file, so a crash loses its data; to test it without crashes, give its design the option disk: "none" (docs/servers.md)',
+  "warning-short-sleeps":
+    "warning: {where} keeps pausing for {key} nanoseconds, which makes runs slow; if you mean milliseconds, write {key} * MILLISECOND",
+  "warning-short-duration": "warning: {where} is {key} nanoseconds; for milliseconds, write {key} * MILLISECOND",
+  "warning-unknown-host": "warning: {where} names '{key}', which is no host; the hosts are {known}",
+  "warning-ignored-key": "warning: {where}: '{key}' is ignored; the known keys are {known}",
+  "warning-never-compacted":
+    "warning: {where} renamed or removed no file in {key} writes. If it ever rotates or compacts its files, lower its size limits so that the hunt tests that code. Otherwise, ignore this warning (docs/hunting.md)",
+  "warning-loopback-only":
+    "warning: {known} listens only on {where}:{key}, so other nodes cannot reach it; make each node listen on :{key}, for example through the adapter's 'args' (docs/servers.md)",
+  "warning-change-not-shown":
+    "warning: {where} has had no fault, but reads in the adapter check did not show an acknowledged '{key}' ({known}); if the server is right, correct the adapter (docs/servers.md)",
+  "warning-trial-repeats":
+    "warning: {where} has not passed the adapter check yet, because the adapter's '{key}' keeps failing ({known}); Faultline repeats the call for up to 30 simulated seconds (docs/servers.md)",
+  "warning-unknown-outcomes":
+    "warning: {where} has had no fault, but many calls of the adapter's '{key}' gave no result ({known}). Faultline can check little about such calls, so return a result whenever the server's reply is clear (docs/servers.md)",
+  "warning-short-name": "note: {where} means {key}; faultline list names its other modes",
+} as const;
