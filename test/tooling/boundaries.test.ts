@@ -128,6 +128,14 @@ describe("the boundaries between layers", () => {
     expect(violations.find((violation) => violation.startsWith(`${rule}:`))).toContain(path);
   });
 
+  it("are violated by a cycle through the world of a run, even if only a type closes it", async () => {
+    const run = { ...VALID, "runs/run.ts": "./world.ts", "runs/world.ts": "./guard.ts", "runs/guard.ts": "" };
+    expect((await check(run)).violations).toEqual([]);
+    expect((await check({ ...run, "runs/guard.ts": "type:./run.ts" })).violations).toEqual([
+      "no-cycle-through-world: runs/world.ts -> runs/guard.ts",
+    ]);
+  });
+
   it("contain no cycle, because each layer imports only from those listed before it", () => {
     for (const [index, [layer, below]] of Object.entries(LAYERS).entries()) {
       expect(Object.keys(LAYERS).slice(0, index), layer).toEqual(expect.arrayContaining([...below]));
