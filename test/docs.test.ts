@@ -77,6 +77,10 @@ test("the pages of the package link only to what it contains", { tags: ["slow"] 
   expect(needed.filter((target) => !packed.some((path) => `${path}/`.startsWith(target)))).toEqual([]);
 });
 
+test("every source folder has a README", () => {
+  expect(SOURCE_FOLDERS.filter((folder) => !PAGES.includes(`${folder}/README.md`))).toEqual([]);
+});
+
 test("the index of the manual links to every page", () => {
   // A page that exists in both languages counts once.
   const linked = new Set(["README.md", ...linksOf("docs/README.md")].map((link) => `docs/${link}`));

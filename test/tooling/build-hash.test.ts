@@ -103,13 +103,17 @@ describe("the build's hash", () => {
     },
   );
 
-  it("does not depend on unused packages, the command line, saved cases and reports", { tags: ["slow"] }, () => {
-    expect(withPackage("node_modules/linter", { version: "2.0.0" })).toBe(original());
-    expect(withPackage("node_modules/bits", { version: "3.0.0" })).toBe(original());
-    for (const path of ["cli/main.ts", "scenarios/cases/race.json", "report/report.ts"]) {
-      expect(computeBuildHash(write({ ...FILES, [path]: "changed" }))).toBe(original());
-    }
-  });
+  it(
+    "does not depend on unused packages, the command line, saved cases, reports and READMEs",
+    { tags: ["slow"] },
+    () => {
+      expect(withPackage("node_modules/linter", { version: "2.0.0" })).toBe(original());
+      expect(withPackage("node_modules/bits", { version: "3.0.0" })).toBe(original());
+      for (const path of ["cli/main.ts", "scenarios/cases/race.json", "report/report.ts", "host/README.md"]) {
+        expect(computeBuildHash(write({ ...FILES, [path]: "changed" }))).toBe(original());
+      }
+    },
+  );
 
   it("refuses a package that is missing from the lock file", () => {
     const root = write({ ...FILES, "engine/engine.ts": 'export * from "unknown";\n' });
