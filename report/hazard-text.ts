@@ -16,6 +16,7 @@ import { say, type Language } from "../messages/render.ts";
 /** A mark says how bad the harm is. */
 export const SEVERITY_MARKS: Readonly<Record<Severity, string>> = {
   none: "✔",
+  unchanged: "=",
   mild: "~",
   serious: "!",
   severe: "✘",
@@ -119,7 +120,7 @@ export function rowFigure({ figures }: HazardRow, id: HazardFigure, language: La
  */
 export function legendOf({ rows }: HazardTable, language: Language): { severity: Severity; text: string }[] {
   const cells = rows.flatMap((row) => row.cells);
-  return (["none", "mild", "serious", "severe", "unknown"] as const).flatMap((severity) => {
+  return (["none", "unchanged", "mild", "serious", "severe", "unknown"] as const).flatMap((severity) => {
     const counts = cells.filter((cell) => cell.severity === severity).map(({ showing }) => showing);
     if (counts.length === 0) return [];
     const runs = Math.min(...counts);

@@ -19,6 +19,21 @@ export const COMPARED_MODES = {
   "object-store": ["object-store:backup", "object-store:writer"],
 } as const;
 
+/** The four designs of the evaluated document. The table opens with these rows. */
+const DOCUMENT_DESIGNS = [
+  { sketched: "shared-disk:as-written", repaired: "shared-disk:careful" },
+  { sketched: "wal-stream:async", repaired: "wal-stream:standby" },
+  { sketched: "raft:local-reads", repaired: "raft:read-index" },
+  { sketched: "sharded:as-written", repaired: "sharded:read-index" },
+] as const;
+
+export type Version = "sketched" | "repaired";
+
+/** Returns undefined for a mode that is none of the document's designs. */
+export function versionOf(mode: string): Version | undefined {
+  return (["sketched", "repaired"] as const).find((version) => DOCUMENT_DESIGNS.some((each) => each[version] === mode));
+}
+
 const compared: readonly string[] = Object.values(COMPARED_MODES).flat();
 const others = [...primaryCrash.expectations].filter(([topology]) => !compared.includes(topology));
 

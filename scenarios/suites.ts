@@ -9,7 +9,7 @@ import { raftClaims } from "./claims/raft.ts";
 import { sharedDiskClaims } from "./claims/shared-disk.ts";
 import { shardedClaims } from "./claims/sharded.ts";
 import { walStreamClaims } from "./claims/wal-stream.ts";
-import { HAZARDS } from "./hazards/all.ts";
+import { HAZARD_HUNTS } from "./hazards/all.ts";
 import { suiteCases } from "./kept-cases.ts";
 import { RESENT_SCENARIOS } from "./resent.ts";
 import type { Scenario } from "../runs/scenario.ts";
@@ -127,7 +127,7 @@ const ci: Suite = {
     { scenario: "upgrade-to-shards-struck", seeds: 1 },
     { scenario: "restored-backup", seeds: 10 },
     { scenario: "absent-writer", seeds: 10 },
-    ...HAZARDS.map(({ hunt }) => ({ scenario: hunt.name, seeds: 1 })),
+    ...HAZARD_HUNTS.map(({ name }) => ({ scenario: name, seeds: 1 })),
     ...RESENT_SCENARIOS.map((scenario) => ({ scenario, seeds: 2 })),
   ]),
   cases,
@@ -143,7 +143,7 @@ const nightly: Suite = {
   name: "nightly",
   summary: "the same with thousands of seeds: for a night, or for several machines",
   entries: withCarefulModes([
-    ...HAZARDS.map(({ hunt }) => ({ scenario: hunt.name, seeds: NIGHTLY_SEEDS })),
+    ...HAZARD_HUNTS.map(({ name }) => ({ scenario: name, seeds: NIGHTLY_SEEDS })),
     { scenario: "compaction-race", seeds: 2500 },
     { scenario: "stale-manifest", seeds: 2500 },
     { scenario: "torn-manifest", seeds: 500 },

@@ -25,7 +25,15 @@ export function paintOf(out: Terminal, state: DataState): Terminal["red"] {
 }
 
 export function paintOfSeverity({ green, yellow, red, dim }: Terminal, severity: Severity): Terminal["dim"] {
-  return { none: green, mild: yellow, serious: red, severe: red, unknown: dim, inapplicable: dim }[severity];
+  return {
+    none: green,
+    unchanged: (text: string) => text,
+    mild: yellow,
+    serious: red,
+    severe: red,
+    unknown: dim,
+    inapplicable: dim,
+  }[severity];
 }
 
 /** A short verdict gives the data this many lines. */

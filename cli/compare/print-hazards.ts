@@ -4,7 +4,6 @@ import { figureIn } from "../../report/designs/design-rows.ts";
 import { settingText } from "../../report/designs/figure-text.ts";
 import {
   CELL_RESULTS,
-  columnLetter,
   HAZARD_FIGURES,
   type HazardCell,
   type HazardRow,
@@ -135,12 +134,12 @@ function groupHeading(out: Terminal, row: HazardRow): string {
 function hazardColumns(out: Terminal, { hazards, rows }: HazardTable, space: string, planned?: PlannedSeeds): Column[] {
   const { language } = out;
   const widest = Math.max(...CELL_RESULTS.map((result) => displayWidth(`?${space}${cellWords({ result }, language)}`)));
-  return hazards.map(({ id }, at) => {
+  return hazards.map(({ id, letter }, at) => {
     const cells = rows.flatMap((row) => row.cells[at] ?? []);
     const shown = cells.map((cell) => describeCell(out, cell, space, planned?.get(cell.address)));
     const [first, ...rest] = hazardName(id, language).split(" ");
     return {
-      head: [`${columnLetter(at)} ${first}`, `  ${rest.join(" ")}`],
+      head: [`${letter} ${first}`, `  ${rest.join(" ")}`],
       texts: shown.map(({ text }) => text),
       severities: shown.map(({ severity }) => severity),
       // The columns of an unfinished table would otherwise move whenever a longer result appears.

@@ -2,11 +2,13 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { comparedBy } from "../../evaluation/saved/shipped.ts";
 import { buildHazardTable, type CellRun, type HazardCell } from "../../report/hazard-table.ts";
+import { hazardName } from "../../report/hazard-text.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Harm } from "../../runs/judge/data-outcome.ts";
 import { topologyFound } from "../../loading/found-again.ts";
 import { COMPARED_MODES } from "../../scenarios/comparison-suite.ts";
-import { labelled, type Terminal } from "../../terminal/terminal.ts";
+import { HAZARDS } from "../../scenarios/hazards/all.ts";
+import { labelled, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../inputs/saved-report.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import { ownDesignsOf } from "../../topologies/family.ts";
@@ -32,9 +34,18 @@ export function cellRun(
 ): CellRun & { readonly harm: Harm | undefined } {
   const place = path ?? join(REPORT_FOLDER, REPORT_JSON);
   const report = path !== undefined || existsSync(place) ? readSavedReport(place) : undefined;
-  const { run, harm } = findCell(address, report);
+  const cell = findCell(address, report);
+  const { run, harm } = cell;
+  if (cell.result === "no-added-harm") noteLag(cell, err);
   noteMovedRow(address, report, err);
   return { ...run, topology: topologyFound(run.topology, place), harm };
+}
+
+/** The story of such a cell is about a stale read, which a reader would otherwise blame on the hazard. */
+function noteLag({ address, hazard }: HazardCell, err: Terminal): void {
+  const lag = `${HAZARDS.find(({ id }) => id === "lag")?.letter}${address.slice(1)}`;
+  const note = err.say("replay-only-lag", { address, hazard: hazardName(hazard, err.language), lag });
+  printWrapped(err, labelled(err.say("replay-note"), err.yellow, note));
 }
 
 /** Says where a user's design is now, if version 1.1.0 gave it this address, which then names another run. */
@@ -51,7 +62,14 @@ function noteMovedRow(address: string, report: SuiteReport | undefined, err: Ter
 export function findCell(address: string, report: SuiteReport | undefined): HazardCell & { readonly run: CellRun } {
   const cells = buildHazardTable(report, comparedBy({})).rows.flatMap((row) => row.cells);
   const cell = cells.find((each) => each.address === address.toUpperCase());
-  if (cell?.run === undefined)
-    throw new UsageError(text("error-no-cell", { address, last: cells.at(-1)?.address ?? "" }));
+  if (cell?.run === undefined) {
+    const last =
+      cells
+        .slice(-HAZARDS.length)
+        .map((each) => each.address)
+        .sort()
+        .at(-1) ?? "";
+    throw new UsageError(text("error-no-cell", { address, last }));
+  }
   return { ...cell, run: cell.run };
 }

@@ -5,7 +5,6 @@ import { rowLabel } from "../../report/charts/charted-designs.ts";
 import { figureIn } from "../../report/designs/design-rows.ts";
 import { cellText, settingText } from "../../report/designs/figure-text.ts";
 import {
-  columnLetter,
   HAZARD_FIGURES,
   type HazardCell,
   type HazardFigure,
@@ -97,9 +96,9 @@ function TableHead({ table, showsLetters }: { readonly table: Table; readonly sh
         </th>
       </tr>
       <tr>
-        {table.hazards.map(({ id }, column) => (
+        {table.hazards.map(({ id, letter }) => (
           <th key={id} scope="col" title={hazardSummary(id, language)}>
-            {showsLetters && <span class="hazards-address">{columnLetter(column)}</span>} {hazardName(id, language)}
+            {showsLetters && <span class="hazards-address">{letter}</span>} {hazardName(id, language)}
             <small>{page.say(`hazard-brief-${id}`)}</small>
           </th>
         ))}

@@ -1,6 +1,7 @@
 import type { Scenario } from "../../runs/scenario.ts";
 import { deposedLeader } from "../raft/deposed-leader.ts";
 import { compactionHazard } from "./compaction.ts";
+import { lagHazard } from "./lag.ts";
 import { crashHazard, diskLostHazard, partitionHazard } from "./lost-primary.ts";
 import { manifestHazard } from "./manifest.ts";
 import { primaryCrash, primaryDiskLost, primaryPartition } from "./primary-reads.ts";
@@ -10,32 +11,51 @@ export type HazardId = (typeof LISTED)[number]["id"];
 /** A kind of trouble that every design must face, as scenarios with the same plans for all of them. */
 export interface Hazard {
   readonly id: HazardId;
+  /** The letter of its column in the address of a cell. It stays the same wherever the column is drawn. */
+  readonly letter: string;
   /** The nodes whose reads the hazard's column in the table judges. */
   readonly reads: "replica" | "primary";
   /** The scenario whose runs fill the hazard's column in the table. */
   readonly column: Scenario;
-  /** The scenario that is used to find bugs. It has random faults, and may be the same as `column`. */
-  readonly hunt: Scenario;
+  /**
+   * The scenario that is used to find bugs. It has random faults, and may be the same as `column`. Lag has none, because
+   * the replicas of the hazard "compaction" lag as much.
+   */
+  readonly hunt?: Scenario;
+  /** The scenario in which replicas only lag, if they lag under this hazard too. */
+  readonly control?: Scenario;
   /** By mode, the scenario that a safe cell opens, if the column's plans never need what protects that mode. */
   readonly illustrations?: Readonly<Record<string, Scenario>>;
 }
 
 const LISTED = [
-  { id: "compaction", reads: "replica", column: compactionHazard, hunt: compactionHazard },
-  { id: "manifest", reads: "replica", column: manifestHazard, hunt: manifestHazard },
+  {
+    id: "compaction",
+    letter: "A",
+    reads: "replica",
+    column: compactionHazard,
+    hunt: compactionHazard,
+    control: lagHazard,
+  },
+  { id: "manifest", letter: "B", reads: "replica", column: manifestHazard, hunt: manifestHazard, control: lagHazard },
+  { id: "lag", letter: "F", reads: "replica", column: lagHazard },
   {
     id: "partition",
+    letter: "C",
     reads: "primary",
     column: primaryPartition,
     hunt: partitionHazard,
     illustrations: { "raft:read-index": deposedLeader },
   },
-  { id: "crash", reads: "primary", column: primaryCrash, hunt: crashHazard },
-  { id: "disk-lost", reads: "primary", column: primaryDiskLost, hunt: diskLostHazard },
+  { id: "crash", letter: "D", reads: "primary", column: primaryCrash, hunt: crashHazard },
+  { id: "disk-lost", letter: "E", reads: "primary", column: primaryDiskLost, hunt: diskLostHazard },
 ] as const;
 
-/** The columns of the table. Add a new hazard last, so that the cells keep their addresses. */
+/** The columns of the table, from left to right. */
 export const HAZARDS: readonly Hazard[] = LISTED;
+
+/** The scenarios of the hazards that are used to find bugs. */
+export const HAZARD_HUNTS: readonly Scenario[] = HAZARDS.flatMap(({ hunt }) => hunt ?? []);
 
 /** The number of hazards as sentences write it, by language. */
 export const HAZARD_COUNT = {
@@ -44,5 +64,5 @@ export const HAZARD_COUNT = {
 } as const;
 
 export const HAZARD_SCENARIOS: readonly Scenario[] = [
-  ...new Set(HAZARDS.flatMap(({ column, hunt }) => [hunt, column])),
+  ...new Set(HAZARDS.flatMap(({ column, hunt }) => [hunt ?? column, column])),
 ];

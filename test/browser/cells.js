@@ -12,7 +12,7 @@ export async function listCells(page, address) {
     all.map((cell) => {
       const row = cell.closest("tr");
       const column = [...row.querySelectorAll("td")].indexOf(cell.parentElement);
-      return { name: `${"ABCDE"[column]} ${row.dataset.topology}`, link: String(cell.getAttribute("href")) };
+      return { name: `${"ABFCDE"[column]} ${row.dataset.topology}`, link: String(cell.getAttribute("href")) };
     }),
   );
 }

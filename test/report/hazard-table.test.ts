@@ -9,9 +9,9 @@ import {
   type HazardCell,
   type HazardEntry,
 } from "../../report/hazard-table.ts";
-import { cellRuns, cellWords, groupName, legendOf, rowName } from "../../report/hazard-text.ts";
+import { groupName, legendOf, rowName } from "../../report/hazard-text.ts";
 import { fullName } from "../../messages/design-names.ts";
-import { languages } from "../../messages/render.ts";
+import { languages, say } from "../../messages/render.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { modesOf } from "../../runs/suite.ts";
@@ -28,6 +28,7 @@ import { single } from "../../topologies/single/single.ts";
 
 const tableOf = (...entries: HazardEntry[]) => buildHazardTable({ entries }, comparedBy({}));
 const recorded = buildHazardTable(undefined, comparedBy({}));
+const CRASH = recorded.hazards.findIndex(({ id }) => id === "crash");
 
 function cellsOf(topology: string, ...entries: HazardEntry[]): readonly HazardCell[] {
   return tableOf(...entries).rows.find((row) => row.topology === topology)?.cells ?? [];
@@ -40,7 +41,7 @@ describe("a cell", () => {
     const stale = { harm: "stale-reads", allowed: false, runs: 30, smallestSeed: 1 } as const;
     const lost = { harm: "lost-writes", allowed: true, runs: 2, smallestSeed: 17 } as const;
     const data = { state: "broken", ...stale, harms: [stale, lost] } as const;
-    const cell = cellsOf("raft:lease", { ...crash, data })[3] as HazardCell;
+    const cell = cellsOf("raft:lease", { ...crash, data })[CRASH] as HazardCell;
     expect(cell).toMatchObject({
       address: "D10",
       severity: "serious",
@@ -48,14 +49,14 @@ describe("a cell", () => {
       recorded: false,
       run: { scenario: "primary-crash", seed: 17 },
     });
-    expect([cellWords(cell, "en"), cellRuns(cell, "en")]).toEqual(["loses some", "in 2 of 40 runs"]);
+    expect(cell).toMatchObject({ result: "lost-writes", showing: 2, runs: 40 });
   });
 
   test("is not safe if the report's runs proved nothing, although the recorded ones were", () => {
     const cell = cellsOf("raft:lease", {
       ...crash,
       data: { state: "untested", runs: 40, smallestSeed: 1, harms: [] },
-    })[3];
+    })[CRASH];
     expect(cell?.result).toBe("untested");
   });
 
@@ -67,7 +68,7 @@ describe("a cell", () => {
 
   test("counts only the runs that were safe as evidence of safety", () => {
     const table = tableOf({ ...crash, data: { state: "safe", runs: 3, smallestSeed: 1, harms: [] } });
-    expect(legendOf(table, "en")[0]).toEqual({ severity: "none", text: "no harm in 3 runs" });
+    expect(legendOf(table, "en")[0]).toEqual({ severity: "none", text: say("en", "hazard-legend-none", { runs: 3 }) });
   });
 });
 
@@ -82,6 +83,7 @@ test("a saved violation stands below a row of safe cells, until the case holds",
 
 test("the single node does not look best: it is offline without its machine, and loses all with its disk", () => {
   expect(cellsOf("single").map(({ result }) => result)).toEqual([
+    "no-replica",
     "no-replica",
     "no-replica",
     "offline",
@@ -126,7 +128,9 @@ describe("the recorded runs, which `npm run renew` saves,", () => {
         const { scenario, topology, seed } = run as CellRun;
         const plan = drawPlan(scenarios.get(scenario) as Scenario, topology, seed);
         const { data } = await runPlan(plan, { drain: new NodeDrain(), unmeasured: true });
-        expect([data.state, ...data.harms.map(nameHarm)], address).toContain(harm === undefined ? "safe" : result);
+        const harms = data.harms.map(nameHarm);
+        if (result === "no-added-harm") expect(harms, address).toEqual(["stale-reads"]);
+        else expect([data.state, ...harms], address).toContain(harm === undefined ? "safe" : result);
       }
     },
   );
@@ -157,7 +161,7 @@ test.each([
       record.add({ ...summarizeRun(plan, run), lastWrites });
       entries.push(record.finish(true));
     }
-    const [, manifest, , crash] = cellsOf(topology, ...entries);
+    const { 1: manifest, [CRASH]: crash } = cellsOf(topology, ...entries);
     expect([manifest?.result, crash?.result]).toEqual(expected);
   },
 );

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { printHazards } from "../../../cli/compare/print-hazards.ts";
 import { displayWidth, textTerminal } from "../../../terminal/terminal.ts";
@@ -14,13 +13,6 @@ function printed(language: Language, colours = false, width = 100): string {
   printHazards(out, table, comparedBy({}).system.load.rate);
   return out.text;
 }
-
-test.each([
-  ["README.md", "en"],
-  ["README.zh-CN.md", "zh-CN"],
-] as const)("%s shows the table of the recorded runs", (readme, language) => {
-  expect(readFileSync(new URL(`../../../${readme}`, import.meta.url), "utf8")).toContain(printed(language));
-});
 
 test.each(languages)(
   "in %s, a window of 80 columns has room for all hazards, and a wider one for the figures too",

@@ -47,7 +47,7 @@ test("a run of the report that lost a write replaces the recorded ones, and its 
   const data = { state: "allowed", harms: [{ harm: "lost-writes", allowed: true }] } as const;
   const subject = { ...single, scenario: "primary-crash", topology: "raft:lease", planned: 2 };
   const row = rowOf(tableOf(reportOf([[subject, [holding(1), { ...holding(2), data }]]])), "raft:lease");
-  expect(cellsOf(row).at(3)?.text).toBe("loses some. Raft, lease reads; crash; in 1 of 2 runs.");
+  expect(cellsOf(row).at(4)?.text).toBe("loses some. Raft, lease reads; crash; in 1 of 2 runs.");
 });
 
 const SAFE = { state: "safe", harms: [] } as const;
@@ -74,7 +74,7 @@ test("rows have numbers only if all are shown, and a cell always tells its addre
   const all = buildHazardTable(undefined, measurements).rows.map(({ number }) => number);
   const screen = firstScreen();
   expect(screen.all(".hazards-address")).toEqual([]);
-  expect(cellsOf(rowOf(screen, "wal-stream:async"))[3]?.attributes.get("title")).toMatch(/^D4: /);
+  expect(cellsOf(rowOf(screen, "wal-stream:async"))[4]?.attributes.get("title")).toMatch(/^D4: /);
   expect(screen.all("button")[0]?.text).toBe("Show all rows, numbered");
   expect(parseRoute("#comparison?modes=all").at).toBe("comparison");
   expect(numbersIn(firstScreen(undefined, "#comparison?modes=all")).sort((a, b) => a - b)).toEqual(all);
@@ -148,7 +148,7 @@ test("the heading does not say that a user's design has a primary", () => {
 });
 
 test.each([
-  ["passed all 5 tests", [SAFE, SAFE, SAFE, SAFE, SAFE]],
+  ["passed all 6 tests", [SAFE, SAFE, SAFE, SAFE, SAFE, SAFE]],
   ["has not been fully tested", [SAFE]],
   ["broke a promise", [SAFE, BROKEN]],
   ["returned old values. In another test, it broke a promise", [STALE, BROKEN]],
@@ -179,7 +179,7 @@ test(
       return firstScreen({ ...report, entries } as typeof report).all("h1")[0]?.text;
     });
     const untested = "Your design ./mine.ts has not been fully tested.";
-    expect(headlines).toEqual(["Your design ./mine.ts passed all 5 tests.", untested, untested]);
+    expect(headlines).toEqual(["Your design ./mine.ts passed all 6 tests.", untested, untested]);
   },
 );
 

@@ -1,13 +1,11 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { columnLetter } from "../../../report/hazard-table.ts";
 import { HAZARD_COUNT, HAZARDS } from "../../../scenarios/hazards/all.ts";
 
 /** Returns the letters of the columns with such reads: "A and B", "C to E" or "A, B and F". */
 function nameColumns(reads: string): string {
-  const columns = HAZARDS.flatMap((hazard, at) => (hazard.reads === reads ? at : []));
-  const letters = columns.map(columnLetter);
-  const isRange = columns.length > 2 && Math.max(...columns) - Math.min(...columns) === columns.length - 1;
+  const letters = HAZARDS.flatMap((hazard) => (hazard.reads === reads ? hazard.letter : []));
+  const isRange = letters.length > 2 && "ABCDEFGHIJ".includes(letters.join(""));
   return isRange ? `${letters[0]} to ${letters.at(-1)}` : new Intl.ListFormat("en-GB").format(letters);
 }
 
@@ -18,7 +16,7 @@ test.each<readonly [string, string, RegExp]>([
   ["docs/results.md", `${nameColumns("replica")}; ${nameColumns("primary")}`, /\b([A-Z], )*[A-Z] (and|to) [A-Z]\b/g],
   [
     "docs/results.md",
-    HAZARDS.map(({ column }, at) => `${columnLetter(at)}, \`${column.name}\``).join("; "),
+    HAZARDS.map(({ column, letter }) => `${letter}, \`${column.name}\``).join("; "),
     /\b[A-Z], `[\w-]+`/g,
   ],
 ])("%s agrees with the list of hazards: %s", (page, expected, pattern) => {

@@ -6,6 +6,7 @@ import type { RunReport } from "../../../runs/run.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { runPlan } from "../../../scenarios/run-plan.ts";
+import { RetainedTrace } from "../../../sim/trace.ts";
 
 const FIRST_SEED = 7001;
 const SEEDS = 20;
@@ -22,6 +23,7 @@ async function expectInHalf(name: string, topology: string, shows: (report: RunR
 test.each([
   ["hazard-compaction", "shared-disk:as-written", "failed-reads"],
   ["hazard-manifest", "shared-disk:as-written", "failed-reads"],
+  ["hazard-lag", "wal-stream:semi", "stale-reads"],
   ["hazard-partition", "wal-stream:async", "lost-writes"],
   ["hazard-crash", "wal-stream:async", "lost-writes"],
   ["hazard-partition", "wal-stream:semi:as-written", "lost-writes"],
@@ -52,4 +54,14 @@ test.each(["hazard-partition", "hazard-crash"])("%s strikes a primary that does 
   const plan = drawPlan(scenarios.get(name) as Scenario, "shared-disk:as-written", FIRST_SEED);
   const { faults } = await runPlan(plan, { drain: new NodeDrain(), unmeasured: true });
   expect(faults.filter(({ beyond, strike }) => beyond && strike?.primary === true)).not.toEqual([]);
+});
+
+test("the runs of lag replace no table, unlike those of the compaction race", { tags: ["slow"] }, async () => {
+  const replacesTables = async (name: string): Promise<boolean> => {
+    const trace = new RetainedTrace();
+    const plan = drawPlan(scenarios.get(name) as Scenario, "shared-disk:as-written", FIRST_SEED);
+    await runPlan(plan, { drain: new NodeDrain(), trace, unmeasured: true });
+    return trace.records.some(({ data }) => data.kind === "version-installed" && data["removed"] !== "");
+  };
+  expect([await replacesTables("hazard-lag"), await replacesTables("hazard-compaction")]).toEqual([false, true]);
 });

@@ -57,7 +57,7 @@ const diskDestroyed: Occurs = (report, records, isShared) =>
     ? report.data.harms.some(({ harm }) => harm === "lost-writes")
     : primaryReplaced("wipe")(report, records, isShared);
 
-export const OCCURS: Readonly<Record<HazardId, Occurs>> = {
+export const OCCURS: Readonly<Record<Exclude<HazardId, "lag">, Occurs>> = {
   compaction: tablesReplacedUnderRead,
   manifest: outdatedVersionUsed,
   partition: primaryReplaced("partition"),

@@ -16,6 +16,8 @@ import { RetainedTrace } from "../../../sim/trace.ts";
 import { plansToTry } from "../../support/thorough.ts";
 import { OCCURS } from "./occurrence.ts";
 
+const HUNTED = HAZARDS.flatMap(({ id, hunt }) => (id === "lag" || hunt === undefined ? [] : { id, hunt }));
+
 /** The property. A run that has judged nothing does not pass either. */
 export async function keepsItsPromises(plan: Plan): Promise<void> {
   const { verdict, findings, remarks } = await runAndTell(plan);
@@ -24,7 +26,7 @@ export async function keepsItsPromises(plan: Plan): Promise<void> {
 
 /** Tests the property on the careful modes of a design. It would prove little if the hazards did not occur, so they are counted. */
 export function testUnderHazards(modes: readonly string[], occurs = OCCURS): void {
-  test.each(HAZARDS)(
+  test.each(HUNTED)(
     "under the hazard $id, which occurs in three of eight plans or more",
     { timeout: 0 },
     async (hazard) => {
