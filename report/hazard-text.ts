@@ -39,9 +39,11 @@ export function groupName({ group }: HazardRow, language: Language): string {
   return say(language, `hazard-group-${group}`);
 }
 
-/** Says what the evaluated document thinks of a group; undefined if it does not discuss the group. */
+/** Says what sets a group apart; undefined if its name is enough, or if it shares the heading of another. */
 export function groupRemark({ group }: HazardRow, language: Language): string | undefined {
-  return group === "own" || group === "single" ? undefined : say(language, `hazard-remark-${group}`);
+  return group === "own" || group === "single" || group === "standby"
+    ? undefined
+    : say(language, `hazard-remark-${group}`);
 }
 
 /** Returns the titles above the columns, each with the number of neighbouring columns that it spans. */
@@ -102,11 +104,6 @@ export function elsewhereText({ elsewhere }: HazardRow, language: Language): str
 /** Says what the outcome of a cell rests on: "in 8 of 10 runs". */
 export function cellRuns({ runs, showing }: HazardCell, language: Language): string {
   return say(language, runs === 1 ? "hazard-in-one-run" : "hazard-in-runs", { showing, runs });
-}
-
-/** Returns the title of a column of figures, as two lines separated by "|". */
-export function figureHead(id: HazardFigure, language: Language): string {
-  return say(language, `hazard-figure-${id}`);
 }
 
 /** Formats a figure of a row; "" if the mode has not been measured. */

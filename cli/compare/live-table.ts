@@ -1,14 +1,22 @@
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import type { LastWrites } from "../../report/charts/last-writes.ts";
 import type { EntryRun, EntrySubject } from "../../report/entry-record.ts";
-import { buildHazardTable, cellsOf, type HazardEntry, type HazardTable } from "../../report/hazard-table.ts";
+import {
+  buildHazardTable,
+  cellsOf,
+  type HazardEntry,
+  type HazardRow,
+  type HazardTable,
+} from "../../report/hazard-table.ts";
+import { showRows, type ShownRows } from "../../report/shown-rows.ts";
 import { DataTally } from "../../runs/results/data-tally.ts";
 import { UNJUDGED } from "../../runs/judge/data-outcome.ts";
 import { MetricsTally } from "../../runs/metrics/metrics-tally.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";
-import { displayWidth, type Terminal } from "../../terminal/terminal.ts";
+import { displayWidth, wrap, type Terminal } from "../../terminal/terminal.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
-import { drawUnfinishedHazards } from "./print-hazards.ts";
+import { drawGrid } from "./hazard-grid.ts";
+import { drawLegend } from "./print-hazards.ts";
 
 /** The runs of one cell so far. */
 interface CellTally {
@@ -22,8 +30,8 @@ interface CellTally {
 }
 
 /**
- * The table of hazards while its seeds run, redrawn in place. It draws nothing unless the whole table fits into the
- * window of a terminal, because lines that have wrapped or scrolled away cannot be replaced.
+ * The table of hazards while its seeds run, marked as provisional and redrawn in place. It draws nothing unless all
+ * rows fit into the window of a terminal, because lines that have wrapped or scrolled away cannot be replaced.
  */
 export class LiveTable {
   private readonly out: Terminal;
@@ -34,20 +42,25 @@ export class LiveTable {
   private drawn: readonly string[] | undefined;
 
   /** @param subjects everything that will run. If there are designs of the user's, only those get rows. */
-  constructor(out: Terminal, subjects: readonly EntrySubject[], measurements: Measurements) {
+  constructor(out: Terminal, subjects: readonly EntrySubject[], measurements: Measurements, shown: ShownRows) {
     const entries = subjects.map((subject) => ({ ...subject, counts: { seeds: 0 } }));
-    const { hazards, rows } = buildHazardTable({ entries }, measurements);
+    const { hazards, rows } = showRows(buildHazardTable({ entries }, measurements), shown);
     const own = rows.filter(({ topology }) => isOwnDesign(topology));
     this.out = out;
     this.table = { hazards, rows: own.length > 0 ? own : rows, recorded: false };
     this.hasFigures = own.length === 0;
     this.tallies = subjects.flatMap((subject) => {
       const column = HAZARDS.findIndex((hazard) => hazard.column.name === subject.scenario);
-      const cell = rows.find(({ topology }) => topology === subject.topology)?.cells[column];
+      const cell = this.table.rows.find(({ topology }) => topology === subject.topology)?.cells[column];
       if (cell === undefined || subject.case !== null) return [];
       return [{ address: cell.address, subject, data: new DataTally(), machines: new MetricsTally(), seeds: 0 }];
     });
     this.drawn = out.interactive ? [] : undefined;
+  }
+
+  /** Whether the runs of a subject fill a cell that is shown. */
+  shows(subject: EntrySubject): boolean {
+    return this.tallyOf(subject) !== undefined;
   }
 
   add(subject: EntrySubject, { seed, fingerprint, data, metrics, lastWrites }: EntryRun): void {
@@ -65,12 +78,9 @@ export class LiveTable {
 
   /** Draws the table, and leaves the cursor on the line below it, which may show the progress. */
   draw(): void {
-    if (this.drawn === undefined) return;
-    const entries = this.tallies.map(toEntry);
-    const rows = this.table.rows.map((row) => ({ ...row, cells: cellsOf(row, entries) }));
-    const planned = new Map(this.tallies.map(({ address, subject }) => [address, subject.planned ?? Infinity]));
-    const lines = ["", ...drawUnfinishedHazards(this.out, { ...this.table, rows }, planned, this.hasFigures)];
-    if (this.fits(this.drawn) && this.fits(lines)) {
+    if (this.drawn === undefined || this.tallies.length === 0) return;
+    const lines = this.layOut();
+    if (lines !== undefined && this.fits(this.drawn)) {
       this.out.replaceLines(this.drawn.length, lines);
       this.drawn = lines;
     } else this.erase();
@@ -81,6 +91,36 @@ export class LiveTable {
     const { drawn = [] } = this;
     if (drawn.length > 0 && this.fits(drawn)) this.out.replaceLines(drawn.length, []);
     this.drawn = undefined;
+  }
+
+  /** Returns the most detailed drawing that fits into the window; undefined if none does. */
+  private layOut(): string[] | undefined {
+    const { out, tallies, hasFigures } = this;
+    const entries = tallies.map(toEntry);
+    const table = { ...this.table, rows: this.table.rows.map((row) => ({ ...row, cells: cellsOf(row, entries) })) };
+    const pending = new Set(table.rows.flatMap((row) => this.listPending(row)));
+    const rows = table.rows.map((row) => ({ ...row, cells: row.cells.filter(({ address }) => !pending.has(address)) }));
+    const runs = Math.min(...tallies.map(({ seeds }) => seeds));
+    const planned = Math.min(...tallies.map(({ subject }) => subject.planned ?? Infinity));
+    const status = wrap(out.say("hazard-provisional", { runs, planned }), out.width, "").map(out.yellow);
+    for (const hasHeadings of [true, false]) {
+      const grid = drawGrid(out, table, { hasFigures, hasHeadings, pending, expected: this.table });
+      const legend = drawLegend(out, { ...table, rows }, grid);
+      const lines = [
+        [...grid.lines, ...legend, ...status],
+        [...grid.lines, ...status],
+      ].find((each) => this.fits(each));
+      if (lines !== undefined) return lines;
+    }
+    return undefined;
+  }
+
+  /** Lists the cells without a run. Stale reads also wait for the first run of lag, which may explain them. */
+  private listPending({ cells }: HazardRow): string[] {
+    const waiting = cells.filter(({ address }) => this.tallies.find((each) => each.address === address)?.seeds === 0);
+    const awaitsLag = waiting.some(({ hazard }) => hazard === "lag");
+    const stale = cells.filter(({ harm }, at) => harm === "stale-reads" && HAZARDS[at]?.control !== undefined);
+    return [...waiting, ...(awaitsLag ? stale : [])].map(({ address }) => address);
   }
 
   private fits(lines: readonly string[]): boolean {

@@ -147,7 +147,7 @@ function crashOutageText({ chosen, measurements }: ConditionalPick, language: La
   return say(language, "pick-outage-after-crash", { time: outageTime(chosen, measurements, language) });
 }
 
-function outageTime({ topology }: Candidate, measurements: Measurements, language: Language): string {
+export function outageTime({ topology }: Candidate, measurements: Measurements, language: Language): string {
   const outage = figureOf("writes-back", topology, measurements);
   return outage === undefined ? say(language, "measured-untested") : roundValue(outage.value, "ns", language);
 }

@@ -1,4 +1,4 @@
-/** Answers the two questions of the evaluated document that ask for a choice. The terminal and the page show both. */
+/** Answers the two questions of the evaluated document that ask for a choice. */
 
 import { chooseDesign } from "../../evaluation/choice/choose.ts";
 import { missedBy } from "../../evaluation/choice/judgements.ts";
@@ -23,16 +23,11 @@ export interface DocumentAnswer {
 /** The mode that the document advises to build first. */
 const FIRST_STEP = "wal-stream:async";
 
-/** @param options with `followsPicks`, the answers refer to the picks above them instead of repeating them */
-export function documentAnswers(
-  measurements: Measurements,
-  language: Language,
-  { followsPicks = false } = {},
-): DocumentAnswer[] {
+export function documentAnswers(measurements: Measurements, language: Language): DocumentAnswer[] {
   const picks = conditionalPicks(measurements);
   const [manual, automatic] = (["manual", "automatic"] as const).map((id) => picks.find((pick) => pick.id === id));
   const answers = [
-    ["first-step", firstStepText(manual, automatic, followsPicks, language)],
+    ["first-step", firstStepText(manual, automatic, language)],
     ["shared-storage", sharedStorageText(automatic, language)],
   ] as const;
   return answers.map(([id, sentences]) => ({
@@ -45,7 +40,6 @@ export function documentAnswers(
 function firstStepText(
   manual: ConditionalPick | undefined,
   automatic: ConditionalPick | undefined,
-  followsPicks: boolean,
   language: Language,
 ): string[] {
   const [first, second] = [manual, automatic].flatMap((pick) => pick ?? []);
@@ -57,7 +51,7 @@ function firstStepText(
       ? say(language, "headline-plain", { design: nameOf(first) })
       : say(language, "answer-either", { manual: nameOf(first), automatic: nameOf(second) });
   const warnings = advised?.guarantees.durability === "loses-tail" ? [say(language, "answer-loses-tail")] : [];
-  return [followsPicks ? say(language, "answer-see-picks") : choice, ...warnings];
+  return [choice, ...warnings];
 }
 
 /** Chooses among the designs on shared storage, with the needs of an automatic failover but with slower writes. */

@@ -9,9 +9,10 @@ import { printOverview } from "../../../cli/compare/print-overview.ts";
 import { displayWidth, textTerminal } from "../../../terminal/terminal.ts";
 import { comparedBy } from "../../../evaluation/saved/shipped.ts";
 import { COLUMN_IDS } from "../../../report/comparison/columns.ts";
-import { languages } from "../../../messages/render.ts";
+import { languages, say } from "../../../messages/render.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
 import { topologies } from "../../../scenarios/catalogue.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer, faultline, withoutColours } from "../support/faultline.ts";
 
 /** Modes for upgrades begin like other designs, and nobody orders an upgrade here. */
@@ -29,7 +30,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-const MAX_LINES = 50;
+const MAX_LINES = 30;
 
 describe("faultline start", () => {
   test("finds nothing unexpected in any mode, whatever fails", () => {
@@ -37,11 +38,12 @@ describe("faultline start", () => {
     expect([0, 2], started.out).toContain(started.code);
   });
 
-  test("fits on one screen: the table first, then the picks, and finally where the report is", () => {
+  test("prints the table once, then the picks, and finally where the report is", () => {
     const lines = started.out.trimEnd().split("\n");
-    expect(lines.length).toBeLessThanOrEqual(MAX_LINES);
-    expect(lines[2]).toMatch(/^Simulated +Reading from a replica .* Losing the primary/);
-    expect(started.out).toMatch(/\n {2}If it must recover by itself +Raft, row 9: 3 machines, no write lost/);
+    expect(lines[1]).toMatch(pattern`${saying("hazard-reads-replica")} .* ${saying("hazard-reads-primary")}`);
+    expect(started.out.match(/^[ \d]\d /gm)?.map(Number)).toEqual([2, 3, 4, 13, 8, 9, 11, 12]);
+    expect(started.out).not.toMatch(saying("hazard-provisional"));
+    expect(started.out).toMatch(pattern`${saying("pick-if-automatic")} +${saying("pick-row", { number: 9 })}`);
     // Each command is on a line of its own, so that users can copy it.
     for (const line of lines.filter((each) => !each.includes("npx ") && !each.includes(folder))) {
       expect(displayWidth(line), line).toBeLessThanOrEqual(100);
@@ -49,8 +51,9 @@ describe("faultline start", () => {
     expect(lines.at(-1)).toContain(html);
   });
 
-  test.each(languages)("fits the screen in a window of 80 columns, in %s", (language) => {
-    const out = textTerminal(language, false, 80);
+  const windows = languages.flatMap((language) => [80, 100].map((width) => ({ language, width })));
+  test.each(windows)("fits 30 lines of $width columns, in $language", ({ language, width }) => {
+    const out = textTerminal(language, false, width);
     const report = readSuiteReport(JSON.parse(readFileSync(json, "utf8")));
     // With all its seeds, no expectation is undecided.
     const entries = report.entries.map((entry) => ({ ...entry, agreement: "met" as const }));
@@ -81,15 +84,14 @@ describe("faultline start", () => {
 
   test("fails before it runs anything if it could not write the report", async () => {
     const { code, out, err } = await answer(`start --out ${json}/deeper`);
-    expect([code, out, err]).toEqual([
-      255,
-      "",
-      `error: cannot write ${json}/deeper: a part of the path is not a folder\n`,
-    ]);
+    expect([code, out]).toEqual([255, ""]);
+    expect(err).toBe(
+      `error: ${say("en", "output-unwritable", { path: `${json}/deeper`, reason: say("en", "output-ENOTDIR") })}\n`,
+    );
   });
 
   test("says how little a single seed proves", () => {
-    expect(started.out).toContain("✔ no harm in one run");
+    expect(started.out).toContain(`✔ ${say("en", "hazard-legend-none-once")}`);
   });
 
   test("writes a report that lists every run with its fingerprint", () => {
@@ -138,12 +140,12 @@ describe("faultline report", () => {
     const other = join(folder, "other.json");
     writeFileSync(other, '{"format":"something"}');
     const refused = async (words: string) => (await answer(words)).err.split("\n")[0];
-    expect(await refused(`report ${other}`)).toBe(`error: report ${other}: it is not a report from Faultline`);
+    expect(await refused(`report ${other}`)).toBe(`error: report ${other}: ${say("en", "report-foreign")}`);
     expect(await refused(`report ${folder}/none.json`)).toBe(
-      `error: report ${folder}/none.json: there is no such file`,
+      `error: report ${folder}/none.json: ${say("en", "file-missing")}`,
     );
     writeFileSync(other, "{");
-    expect(await refused(`report ${other}`)).toContain(`error: report ${other}: it is not JSON`);
+    expect(await refused(`report ${other}`)).toMatch(pattern`^error: report ${other}: ${saying("file-not-json")}`);
   });
 });
 
@@ -152,8 +154,8 @@ describe("faultline why", () => {
     for (const metric of ["consistency", ...COLUMN_IDS]) {
       const { code, out } = await answer(`why raft:as-written ${metric} --report ${json}`);
       expect(code, metric).toBe(0);
-      expect(out).toMatch(/based on +1 run, seeds 1 to 1\n/);
-      expect(out).toMatch(/definition +\w/);
+      expect(out).toMatch(pattern`${saying("why-seeds", { runs: "1 run", first: 1, last: 1 })}\n`);
+      expect(out).toMatch(pattern`${saying("why-definition")} +\w`);
       expect(out).toContain("npx faultline replay primary-crash --design raft:as-written --seed 1 --build ");
       for (const line of out.split("\n").slice(0, -3)) expect(displayWidth(line), line).toBeLessThanOrEqual(100);
     }
@@ -170,10 +172,8 @@ describe("faultline why", () => {
 
   test("suggests valid names if it does not know one", async () => {
     const { code, err } = await answer(`why raft:leas recovery --report ${json}`);
-    expect([code, err.split("\n").slice(0, 2)]).toEqual([
-      254,
-      ["error: unknown design 'raft:leas'", "  did you mean 'raft:lease'?"],
-    ]);
+    expect(code).toBe(254);
+    expect(err).toMatch(pattern`^error: ${saying("error-unknown-name", { name: "raft:leas" })}\n.*'raft:lease'`);
   });
 });
 

@@ -3,10 +3,12 @@ import { printHazards } from "../../../cli/compare/print-hazards.ts";
 import { displayWidth, textTerminal } from "../../../terminal/terminal.ts";
 import { comparedBy } from "../../../evaluation/saved/shipped.ts";
 import { buildHazardTable, RECORDED_ENTRIES } from "../../../report/hazard-table.ts";
-import { languages, type Language } from "../../../messages/render.ts";
+import { showRows } from "../../../report/shown-rows.ts";
+import { languages, say, type Language } from "../../../messages/render.ts";
+import { saying } from "../../support/saying.ts";
 import { withoutColours } from "../support/faultline.ts";
 
-const table = buildHazardTable({ entries: structuredClone(RECORDED_ENTRIES) }, comparedBy({}));
+const table = showRows(buildHazardTable({ entries: structuredClone(RECORDED_ENTRIES) }, comparedBy({})), "main");
 
 function printed(language: Language, colours = false, width = 100): string {
   const out = textTerminal(language, colours, width);
@@ -14,25 +16,43 @@ function printed(language: Language, colours = false, width = 100): string {
   return out.text;
 }
 
-test.each(languages)(
-  "in %s, a window of 80 columns has room for all hazards, and a wider one for the figures too",
-  (language) => {
-    const narrow = printed(language, false, 80);
-    expect(Math.max(...narrow.split("\n").map(displayWidth))).toBeLessThanOrEqual(80);
-    expect(narrow).toMatch(/ A .* B .* C .* D .* E /);
-    expect([narrow, printed(language)].map((text) => text.includes("0.18 ms"))).toEqual([false, true]);
+const WINDOWS = languages.flatMap((language) => [50, 80, 100, 160].map((width) => ({ language, width })));
+
+test.each(WINDOWS)(
+  "in $language and $width columns, every mark stands below the letter of its column",
+  ({ language, width }) => {
+    const lines = printed(language, false, width).split("\n");
+    const placesIn = (line: string, pattern: RegExp): number[] =>
+      [...line.matchAll(pattern)].map(({ index }) => displayWidth(line.slice(0, index)));
+    const letters = placesIn(lines.find((line) => / A .* E\b/.test(line)) ?? "", /\b[A-F]\b/g);
+    const rows = lines.filter((line) => /^[ \d]\d /.test(line));
+    expect(rows.map((line) => placesIn(line, /[✔=~!✘]/g))).toEqual(table.rows.map(() => letters));
+    expect(letters).toHaveLength(table.hazards.length);
+    expect(Math.max(...lines.map(displayWidth))).toBeLessThanOrEqual(width);
   },
 );
 
-test("explains the figures only where it shows some", () => {
-  expect([80, 100].map((width) => printed("en", false, width).includes("Figures"))).toEqual([false, true]);
+test.each(languages)("in %s, a window of 80 columns has words, and a wider one the figures too", (language) => {
+  const parts = [say(language, "hazard-cell-failed-reads"), "0.18 ms", say(language, "hazard-meaning-writes-back")];
+  const found = [80, 100].map((width) => parts.map((part) => printed(language, false, width).includes(part)));
+  expect(found).toEqual([
+    [true, false, false],
+    [true, true, true],
+  ]);
+});
+
+test("a table of marks explains each mark and each letter", () => {
+  const narrow = printed("en", false, 50);
+  expect(narrow).toContain(`✘ ${say("en", "hazard-legend-severe")}`);
+  expect(narrow).toContain(`A ${say("en", "hazard-name-compaction")}`);
 });
 
 test("a user's row says under which hazards it broke a promise, which the marks do not", () => {
-  const own = { ...table.rows[4], topology: "./mine.mjs", group: "own", number: 13 } as const;
+  const own = { ...table.rows[4]!, topology: "./mine.mjs", group: "own", version: undefined, number: 16 } as const;
   const out = textTerminal("en", false, 100);
   printHazards(out, { ...table, rows: [own] }, 4_000);
-  expect(out.text).toContain("✘ breaks a promise: partition, crash, disk lost\n");
+  const hazards = (["lag", "partition", "crash", "disk-lost"] as const).map((id) => say("en", `hazard-name-${id}`));
+  expect(out.text).toMatch(saying("hazard-broken", { hazards: hazards.join(", ") }));
 });
 
 test("only what is safe is green, and colours change no text", () => {
@@ -41,6 +61,8 @@ test("only what is safe is green, and colours change no text", () => {
     .split("\u001b[32m")
     .slice(1)
     .map((rest) => rest.split("\u001b")[0]);
-  expect(new Set(green)).toEqual(new Set(["✔ safe", "✔ no harm in 5 runs"]));
+  expect(new Set(green)).toEqual(
+    new Set([`✔ ${say("en", "hazard-cell-safe")}`, `✔ ${say("en", "hazard-legend-none", { runs: 5 })}`]),
+  );
   expect(withoutColours(coloured)).toBe(printed("en"));
 });

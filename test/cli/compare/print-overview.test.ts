@@ -1,41 +1,42 @@
+// @module-tag slow
 import { expect, test } from "vitest";
 import { printOverview } from "../../../cli/compare/print-overview.ts";
 import { comparedBy } from "../../../evaluation/saved/shipped.ts";
+import { say } from "../../../messages/render.ts";
 import type { EntryRun } from "../../../report/entry-record.ts";
+import type { ShownRows } from "../../../report/shown-rows.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
 import { holding, reportOf, single, violating } from "../../report/support/suite-reports.ts";
+import { pattern, saying } from "../../support/saying.ts";
+
+const RAFT = saying("pick-row", { design: "Raft", number: 9 });
+const AUTOMATIC = pattern`${saying("pick-if-automatic")} +${RAFT}`;
 
 /** Returns the overview of a report with one run of Raft. */
-function overviewAfter(run: EntryRun): string {
+function overviewAfter(run: EntryRun, shown: ShownRows = "main"): string {
   const out = textTerminal("en", false);
   const report = reportOf([[{ ...single, topology: "raft:read-index" }, [run]]]);
-  printOverview(out, report, comparedBy({}), "out");
+  printOverview(out, report, comparedBy({}), "out", shown);
   return out.text;
 }
 
-/** Returns the pick for an automatic failover and the line after it. */
-function pickAfter(run: EntryRun): string | undefined {
-  return /If it must recover by itself.*\n.*/.exec(overviewAfter(run))?.[0];
-}
-
-test("the picks name the default, the failure behind each outage, and their prices", { tags: ["slow"] }, () => {
-  const text = overviewAfter(holding(1)).replaceAll(/\s+/g, " ");
-  expect(text).toContain("If you are unsure, choose Raft, row 9.");
-  expect(text).toMatch(/row 13: [^:]* after a crash; losing the standby stops writes too If it must recover/);
-  expect(text).toMatch(/row 12: 12 machines, \d+\.\d× the throughput of Raft /);
+test("the picks name the default, and their prices", () => {
+  const text = overviewAfter(holding(1));
+  expect(text).toMatch(saying("pick-if-unsure", { design: RAFT }));
+  expect(text).toMatch(pattern`${AUTOMATIC}.*${saying("pick-no-loss")}, ${saying("pick-outage-brief")}`);
+  expect(text).toMatch(pattern`${saying("pick-needs-standby")}\s+${AUTOMATIC}`);
+  const ratio = saying("pick-throughput-brief", { ratio: /\d+\.\d/ });
+  expect(text).toMatch(pattern`${say("en", "pick-machines", { count: 12 })},\s+${ratio}`);
 });
 
-test("a design that broke a promise in the report is not the default", { tags: ["slow"] }, () => {
-  expect(overviewAfter(violating(1, { kind: "lost-write" }))).not.toContain("If you are unsure");
+test("a design that broke a promise in the report is not the default, and has a warning instead of its promises", () => {
+  const text = overviewAfter(violating(1, { kind: "lost-write" }));
+  expect(text).not.toMatch(saying("pick-if-unsure"));
+  expect(text).toMatch(pattern`${AUTOMATIC}\n${saying("decide-warning", { design: "raft:read-index" })}`);
 });
 
-test(
-  "a pick whose design broke a promise in the report has a warning instead of its promises",
-  { tags: ["slow"] },
-  () => {
-    expect(pickAfter(holding(1))).toContain("no write lost");
-    expect(pickAfter(violating(1, { kind: "lost-write" }))).toMatch(
-      /Raft, row 9\nWarning: raft:read-index broke a promise/,
-    );
-  },
-);
+test("the overview has eight rows and names the option for the others", () => {
+  const [main = "", all = ""] = (["main", "all"] as const).map((shown) => overviewAfter(holding(1), shown));
+  expect([main, all].map((text) => text.match(/^[ \d]\d /gm)?.length)).toEqual([8, 15]);
+  expect([main, all].map((text) => text.includes("start --all"))).toEqual([true, false]);
+});

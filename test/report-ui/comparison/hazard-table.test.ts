@@ -110,7 +110,7 @@ test("each figure of a card is also in its row or behind its link", { tags: ["sl
   const found = screen.all(".pick").flatMap((card) => {
     const row = rowOf(screen, card.attributes.get("data-picked") ?? "");
     const linked = draw(h(NeedsScreen, { report: undefined }), card.attributes.get("href")).all(".candidate")[0];
-    const [, outage] = /back (.+?) after a crash/.exec(card.text) ?? [];
+    const [, outage] = /back (.+?) after a machine dies/.exec(card.text) ?? [];
     const [, loss] = /measured: (.+?)\)/.exec(card.text) ?? [];
     const inRow = row?.all(".hazards-figure")[0]?.all("a")[0]?.childNodes[0]?.text;
     return [...(outage ? [[outage, inRow]] : []), ...(loss ? [[`✔ ${loss}`, linked?.all("td")[0]?.text]] : [])];
