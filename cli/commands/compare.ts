@@ -62,6 +62,7 @@ export const compare = defineCommand({
       options: {
         system: { value: "FILE" },
         quick: { help: "help-compare-quick" },
+        verbose: { help: "help-compare-verbose" },
         sweep: { value: "NAME=FROM..TO", help: "help-compare-sweep" },
       },
     },
@@ -85,7 +86,7 @@ export const compare = defineCommand({
   async run({ values, lists, words: typed }, context) {
     const words = [...new Set([...lists.design, ...typed].map(nameOfDesign))];
     const files = words.filter(isOwnDesign);
-    const { measure, long, only, vary, from, seeds, workers, system, sweep, quick, template } = values;
+    const { measure, long, only, vary, from, seeds, workers, system, sweep, quick, verbose, template } = values;
     const { out, err } = context;
     const budget = readBudget(values.budget);
     const show = values.json === true ? printJson : printFigures;
@@ -93,9 +94,9 @@ export const compare = defineCommand({
       writeTemplate(template, out);
       return ExitCode.AS_EXPECTED;
     }
-    if (system === undefined && (sweep ?? quick) !== undefined) {
-      throw new UsageError(text("error-needs-system", { option: sweep === undefined ? "quick" : "sweep" }));
-    }
+    const [ofChoice] = Object.entries({ sweep, quick, verbose }).find(([, value]) => value !== undefined) ?? [];
+    if (system === undefined && ofChoice !== undefined)
+      throw new UsageError(text("error-needs-system", { option: ofChoice }));
     if (measure !== true) {
       const ofFiles = files.length === 0 ? { workers, budget } : {};
       const ofMeasuring = { only, vary, ...(system === undefined ? { seeds, long, ...ofFiles } : {}) };
@@ -141,7 +142,7 @@ export const compare = defineCommand({
     if (taken.length > 0) notes.write(`${taken.map((line) => wordsOf(line, out.language)).join("\n")}\n\n`);
     const size = long === true ? "full" : "quick";
     if (measure !== true && file !== undefined)
-      await compareSystem({ ...request, ...file, size, sweep, quick }, context);
+      await compareSystem({ ...request, ...file, size, sweep, quick, verbose }, context);
     else {
       if (only === undefined) printWrapped(err, err.say("console-takes-minutes"));
       const asked = { ...request, system: file?.system, size, experiments, variations } as const;

@@ -1,21 +1,15 @@
 import type { Choice } from "../../evaluation/choice/choose.ts";
 import { missedBy, type Candidate, type NeedJudgement } from "../../evaluation/choice/judgements.ts";
+import type { FittingSystem } from "../../evaluation/choice/larger-standard-system.ts";
 import { untestedRemedies, type Remedy } from "../../evaluation/choice/remedies.ts";
 import { namesWithin, valueOfField, valueText, type Field } from "../../evaluation/choice/system-fields.ts";
 import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { latencyPriceText } from "../../report/choice/latency-price.ts";
+import { answerText, type AnswerText } from "../../report/choice/answer.ts";
 import { factsOf, flawText, reasonText } from "../../report/choice/reason.ts";
-import {
-  caveatsOf,
-  nextStepText,
-  recommendationText,
-  remedyText,
-  seedsBehind,
-  warningsOf,
-} from "../../report/choice/recommendation.ts";
-import { alternativeTexts } from "../../report/choice/verdicts.ts";
+import { remedyText, seedsBehind, standardSystemText } from "../../report/choice/recommendation.ts";
 import { familyOf, isOwnDesign } from "../../topologies/family.ts";
+import type { Topology } from "../../topologies/topology.ts";
 import { budgetNotes } from "../../report/designs/budget-notes.ts";
 import { methodOf, systemText } from "../../report/designs/notes.ts";
 import { hasRow } from "../../report/hazard-table.ts";
@@ -29,79 +23,106 @@ export interface Answer {
   readonly defaults: readonly Field[];
   /** Changes that are known to help. */
   readonly remedies: readonly Remedy[];
+  readonly standard: FittingSystem | undefined;
   /** Whether the measurement was interrupted, so that the rest may change the choice. */
   readonly partial: boolean;
   /** Whether the measurement stopped at the first answer. */
   readonly quick: boolean;
+  /** Whether to print more than the choice, one reason and one risk. */
+  readonly verbose: boolean;
   /** The command that prints all figures. */
   readonly figures: string;
   /** Saves the run that shows a judgement, and returns the command that replays it. */
   readonly replay: (candidate: Candidate, judgement: NeedJudgement) => string | undefined;
 }
 
-/** Prints which design to choose and why, on one page. */
+/** Prints which design to choose, one reason and one risk, or what to change if no design fits. */
 export function printChoice(out: Terminal, answer: Answer): void {
-  const { choice, measurements, partial } = answer;
-  const { system } = measurements;
-  const { language } = out;
+  const { choice, measurements, partial, verbose } = answer;
   const designs = [...choice.fitting, ...choice.others].map(({ topology }) => topology);
-  printItem(out, "", systemText(system, language, designs));
+  printItem(out, "", systemText(measurements.system, out.language, designs));
   out.write("\n");
-  printHeadline(out, choice, partial, answer.remedies);
-  if (!partial && choice.fitting.length === 0 && answer.remedies.length === 0)
-    printItem(
-      out,
-      "",
-      out.say(answer.quick && choice.unmeasured.length > 0 ? "remedy-measure-more" : "remedy-not-found"),
-    );
-  for (const caveat of caveatsOf(choice, language)) printItem(out, "  ", caveat);
-  const design = choice.fitting[0]?.topology.id;
-  if (design !== undefined && !hasRow(design)) {
-    printItem(out, "  ", out.say("choice-no-row", { design }));
-    const scenarios = HAZARDS.map(({ column }) => column.name).join(" ");
-    out.write(`    ${out.cyan(`npx faultline run ${scenarios} --design ${design} --seeds 5`)}\n`);
-  }
-  printFitting(out, choice);
-  if (choice.others.length > 0) out.write(`\n${out.say("choice-others")}\n`);
-  for (const candidate of choice.others) printMiss(out, candidate, answer);
-  if (choice.unmeasured.length > 0) {
-    out.write("\n");
-    printItem(out, "", out.say("choice-unmeasured", { designs: out.list(choice.unmeasured.map(({ id }) => id)) }));
-  }
-  if (choice.tooLarge.length > 0) {
-    out.write("\n");
-    printItem(out, "", out.say("choice-too-large", { designs: out.list(choice.tooLarge.map(({ id }) => id)) }));
-  }
-  if (designs.length > 0) printConfidence(out, answer);
-  printDefaults(out, answer);
-  if (designs.length > 0) out.write(`\n${out.say("choice-figures")} ${out.cyan(answer.figures)}\n`);
+  const text = answerText(choice, out.language);
+  printAnswer(out, text, partial && choice.fitting.length > 0);
+  printRemedies(out, answer);
+  if (verbose) printDetails(out, text.details, answer);
+  else printOwnDesigns(out, answer);
+  // The user must learn why a design took no part, if that design is their own or the answer is incomplete.
+  const unmeasured = choice.unmeasured.filter(({ id }) => verbose || partial || isOwnDesign(id));
+  const tooLarge = choice.tooLarge.filter(({ id }) => verbose || isOwnDesign(id));
+  const ids = choice.standings.map(({ topology }) => topology.id);
+  const absences = [
+    ...(unmeasured.length === 0 ? [] : [out.say("choice-unmeasured", { designs: listIds(out, unmeasured) })]),
+    ...(tooLarge.length === 0 ? [] : [out.say("choice-too-large", { designs: listIds(out, tooLarge) })]),
+    ...budgetNotes(measurements, ids, out.language),
+  ];
+  if (absences.length > 0) out.write("\n");
+  for (const sentence of absences) printItem(out, "", sentence);
+  if (verbose && designs.length > 0) printConfidence(out, answer);
+  if (verbose) printDefaults(out, answer);
+  if (designs.length === 0) return;
+  out.write("\n");
+  if (!verbose) printWrapped(out, out.say("answer-verbose"), "", out.dim);
+  out.write(`${out.say("choice-figures")} ${out.cyan(answer.figures)}\n`);
+}
+
+function listIds(out: Terminal, designs: readonly Topology[]): string {
+  return out.list(designs.map(({ id }) => id));
 }
 
 function printItem(out: Terminal, indent: string, text: string): void {
   printWrapped(out, `${indent}${text}`, `${indent}  `);
 }
 
-function printHeadline(out: Terminal, choice: Choice, partial: boolean, remedies: readonly Remedy[]): void {
-  const headline = recommendationText(choice, out.language);
-  const sentences = [
-    partial && choice.fitting.length > 0 ? out.say("choice-so-far", { headline }) : headline,
-    ...warningsOf(choice, out.language),
-    latencyPriceText(choice, out.language),
-    ...alternativeTexts(choice, out.language),
-    nextStepText(choice, out.language),
-    ...remedies.map((remedy) => remedyText(remedy, out.language)),
-  ];
-  for (const sentence of sentences.filter((each) => each !== "")) {
-    printWrapped(out, sentence, "", out.bold);
+function printLabelled(out: Terminal, part: "reason" | "risk" | "remedy", sentence: string | undefined): void {
+  if (sentence !== undefined) printItem(out, "", `${out.bold(out.say(`answer-${part}`))}${out.colon}${sentence}`);
+}
+
+function printAnswer(out: Terminal, { headline, reason, risk }: AnswerText, isPartial: boolean): void {
+  printWrapped(out, isPartial ? out.say("choice-so-far", { headline }) : headline, "", out.bold);
+  printLabelled(out, "reason", reason);
+  printLabelled(out, "risk", risk);
+}
+
+function printRemedies(out: Terminal, { choice, remedies, standard, partial, quick }: Answer): void {
+  if (standard !== undefined) {
+    printLabelled(out, "remedy", standardSystemText(standard, out.language));
+    out.write(`  ${out.cyan(`npx faultline compare --system ${standard.name}`)}\n`);
   }
+  for (const remedy of remedies) printLabelled(out, "remedy", remedyText(remedy, out.language));
+  if (!partial && choice.fitting.length === 0 && remedies.length === 0 && standard === undefined)
+    printItem(out, "", out.say(quick && choice.unmeasured.length > 0 ? "remedy-measure-more" : "remedy-not-found"));
+}
+
+/** Prints how the user's designs fare, because the user has named them. */
+function printOwnDesigns(out: Terminal, answer: Answer): void {
+  const { choice } = answer;
+  const [fitting = [], others = []] = [choice.fitting, choice.others].map((candidates) =>
+    candidates.filter(({ topology }) => isOwnDesign(topology.id)),
+  );
+  printFitting(out, fitting, choice);
+  printMisses(out, others, answer);
+}
+
+function printDetails(out: Terminal, details: readonly string[], answer: Answer): void {
+  const { choice } = answer;
+  if (details.length > 0) out.write(`\n${out.say("answer-more")}\n`);
+  for (const sentence of details) printItem(out, "  ", sentence);
+  const design = choice.fitting[0]?.topology.id;
+  if (design !== undefined && !hasRow(design)) {
+    printItem(out, "  ", out.say("choice-no-row", { design }));
+    const scenarios = HAZARDS.map(({ column }) => column.name).join(" ");
+    out.write(`    ${out.cyan(`npx faultline run ${scenarios} --design ${design} --seeds 5`)}\n`);
+  }
+  printFitting(out, choice.fitting, choice);
+  printMisses(out, choice.others, answer);
 }
 
 /** Prints the choice as soon as no design that is yet to be measured can change it. */
 export function printFirstAnswer(out: Terminal, choice: Choice): void {
-  const [chosen] = choice.fitting;
-  if (chosen !== undefined) out.write(`${out.say("choice-first")}\n`);
-  printHeadline(out, choice, false, untestedRemedies(choice));
-  if (chosen !== undefined) printFacts(out, chosen);
+  if (choice.fitting.length > 0) out.write(`${out.say("choice-first")}\n`);
+  printAnswer(out, answerText(choice, out.language), false);
+  for (const remedy of untestedRemedies(choice)) printLabelled(out, "remedy", remedyText(remedy, out.language));
   printItem(out, "", out.say("choice-goes-on"));
   out.write("\n");
 }
@@ -130,14 +151,14 @@ function printFacts(out: Terminal, candidate: Candidate): void {
 }
 
 /** Prints what the best mode of each design achieves, and its most important flaw unless it is the chosen one. */
-function printFitting(out: Terminal, { fitting, standings }: Choice): void {
+function printFitting(out: Terminal, fitting: readonly Candidate[], { fitting: [chosen], standings }: Choice): void {
   if (fitting.length > 0) out.write(`\n${out.say("choice-fitting")}\n`);
   const ids = fitting.map(({ topology }) => topology.id);
   const further = ids.filter((id) => !isOwnDesign(id) && id !== ids.find((other) => familyOf(other) === familyOf(id)));
   for (const candidate of fitting.filter(({ topology }) => !further.includes(topology.id))) {
     printFacts(out, candidate);
     const flaw = standings.find((each) => each.candidate === candidate)?.flaws[0];
-    if (flaw === undefined || candidate === fitting[0]) continue;
+    if (flaw === undefined || candidate === chosen) continue;
     printItem(
       out,
       "    ",
@@ -145,6 +166,11 @@ function printFitting(out: Terminal, { fitting, standings }: Choice): void {
     );
   }
   if (further.length > 0) printItem(out, "  ", out.say("choice-other-modes", { designs: out.list(further) }));
+}
+
+function printMisses(out: Terminal, others: readonly Candidate[], answer: Answer): void {
+  if (others.length > 0) out.write(`\n${out.say("choice-others")}\n`);
+  for (const candidate of others) printMiss(out, candidate, answer);
 }
 
 /** Prints the most important need that a design misses, and the run that shows it. */
@@ -171,21 +197,16 @@ function printConfidence(out: Terminal, { choice, measurements }: Answer): void 
   const [chosen] = choice.fitting;
   const seeds = seedsBehind(choice);
   const all = [...choice.fitting, ...choice.others];
-  if (chosen !== undefined) {
+  // Too few seeds are among the risks.
+  if (chosen !== undefined && seeds >= MIN_SEEDS) {
     const failures = measurements.batches.filter(
       ({ design, values }) => design === chosen.topology.id && "down" in values,
     );
     const failureSeeds = Math.min(seeds, ...failures.map((batch) => batch.seeds.length));
-    printItem(
-      out,
-      "  ",
-      out.say(seeds < MIN_SEEDS ? "choice-sure-few" : "choice-sure-estimates", { seeds, failureSeeds }),
-    );
+    printItem(out, "  ", out.say("choice-sure-estimates", { seeds, failureSeeds }));
   }
   if (seeds > 1 && all.some(({ cost }) => cost.seeds.length === 1)) printItem(out, "  ", out.say("choice-sure-one"));
-  const designs = choice.standings.map(({ topology }) => topology.id);
-  for (const note of [...methodOf(measurements, out.language), ...budgetNotes(measurements, designs, out.language)])
-    printItem(out, "  ", note);
+  for (const note of methodOf(measurements, out.language)) printItem(out, "  ", note);
 }
 
 function printDefaults(out: Terminal, { measurements: { system }, defaults }: Answer): void {

@@ -1,18 +1,11 @@
+import { findLargerStandardSystem } from "../../evaluation/choice/larger-standard-system.ts";
 import { looserNeeds, untestedRemedies, withChanges } from "../../evaluation/choice/remedies.ts";
-import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
-import { latencyPriceText } from "../../report/choice/latency-price.ts";
-import {
-  becauseText,
-  caveatsOf,
-  nextStepText,
-  seedsBehind,
-  untestedText,
-  warningsOf,
-} from "../../report/choice/recommendation.ts";
-import { alternativeTexts, headlineOf, ownStandingText } from "../../report/choice/verdicts.ts";
 import { fullName } from "../../messages/design-names.ts";
+import { answerText } from "../../report/choice/answer.ts";
+import { standardSystemText, untestedText } from "../../report/choice/recommendation.ts";
+import { ownStandingText } from "../../report/choice/verdicts.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { capitalise } from "../shell/data-words.tsx";
+import { Fold } from "../shell/fold.tsx";
 import { usePage } from "../shell/page.ts";
 import { formatRoute } from "../shell/route.ts";
 import { BrokenWarning } from "./broken-warning.tsx";
@@ -21,6 +14,7 @@ import { FormNotices } from "./form-notices.tsx";
 import { HowToMeasure } from "./how-to-measure.tsx";
 import { MissingRow } from "./missing-row.tsx";
 import { changeText, NeedsForm } from "./needs-form.tsx";
+import { currentSettings, settingsOn } from "./question.ts";
 import { useChoice } from "./use-choice.ts";
 import "./decision.css";
 
@@ -31,12 +25,12 @@ export function NeedsScreen({ report }: { readonly report: SuiteReport | undefin
   const { systems, system, measured, asked, known, own, choice } = useChoice(report);
   const nameOf = (id: string): string => fullName(id, language);
   const chosen = choice.fitting[0]?.topology.id;
-  const headline = headlineOf(choice, language);
-  const seeds = seedsBehind(choice);
-  const [larger] = untestedRemedies(choice);
+  const { headline, reason, risk, details } = answerText(choice, language, nameOf);
+  const standard = findLargerStandardSystem(choice);
+  const [untested] = standard === undefined ? untestedRemedies(choice) : [];
   const isEstimated = asked.measuredLoads !== undefined;
   const remedies = [
-    ...(larger === undefined ? [] : [untestedText(larger, nameOf(larger.design.id), language)]),
+    ...(untested === undefined ? [] : [untestedText(untested, nameOf(untested.design.id), language)]),
     ...looserNeeds(choice, asked, known).map(({ changes, design }) =>
       page.say("remedy-looser-needs", {
         changes: changes.map((change) => changeText(page, change)).join(page.say("list-semicolon")),
@@ -44,18 +38,8 @@ export function NeedsScreen({ report }: { readonly report: SuiteReport | undefin
       }),
     ),
   ];
-  const sentences = [
-    capitalise(becauseText(choice, language, nameOf)),
-    latencyPriceText(choice, language, nameOf),
-    ...alternativeTexts(choice, language, nameOf),
-    nextStepText(choice, language, nameOf),
-    ...(chosen === undefined && remedies.length === 0 ? [page.say("remedy-not-found")] : remedies),
-    ...own.map((design) => ownStandingText(choice, design, language)),
-    ...warningsOf(choice, language, nameOf),
-    asked.size === "burst" ? page.say("designs-burst") : "",
-    seeds < MIN_SEEDS ? page.say("choice-sure-few", { seeds }) : "",
-    ...caveatsOf(choice, language),
-  ];
+  if (remedies.length === 0 && standard === undefined) remedies.push(page.say("remedy-not-found"));
+  const settings = standard && settingsOn(standard.name, measured.system, currentSettings(page.settings));
   return (
     <article class="comparison">
       <h1>{page.say("needs-title")}</h1>
@@ -64,15 +48,60 @@ export function NeedsScreen({ report }: { readonly report: SuiteReport | undefin
       <section class="decision-answer" aria-live="polite">
         <h2>{choice.unmeasured.length === 0 ? headline : page.say("headline-so-far", { headline })}</h2>
         {chosen !== undefined && <BrokenWarning report={report} design={chosen} />}
+        <dl>
+          <AnswerPart part="reason" sentence={reason} />
+          <AnswerPart part="risk" sentence={risk} />
+          {chosen === undefined && (
+            <>
+              <dt>{page.say("answer-remedy")}</dt>
+              {standard && settings && (
+                <dd class="answer-remedy">
+                  {standardSystemText(standard, language, nameOf)}{" "}
+                  <a href={formatRoute({ at: "needs", settings })}>{page.say("remedy-open-system")}</a>
+                </dd>
+              )}
+              {remedies.map((sentence) => (
+                <dd key={sentence} class="answer-remedy">
+                  {sentence}
+                </dd>
+              ))}
+            </>
+          )}
+        </dl>
+        {own.map((design) => (
+          <p key={design.id}>{ownStandingText(choice, design, language)}</p>
+        ))}
+        {asked.size === "burst" && <p>{page.say("designs-burst")}</p>}
         {isEstimated && <p class="decision-estimate">{page.say("needs-estimated")}</p>}
-        {sentences.map((sentence) => sentence !== "" && <p key={sentence}>{sentence}</p>)}
-        <MissingRow design={chosen} />
+        {details.length > 0 && (
+          <Fold name="answer" title={page.say("answer-more")}>
+            {() => (
+              <>
+                {details.map((sentence) => (
+                  <p key={sentence}>{sentence}</p>
+                ))}
+                <MissingRow design={chosen} />
+              </>
+            )}
+          </Fold>
+        )}
       </section>
-      {(isEstimated || larger !== undefined) && (
-        <HowToMeasure system={withChanges(asked.system, larger?.changes ?? [])} />
+      {(isEstimated || untested !== undefined) && (
+        <HowToMeasure system={withChanges(asked.system, untested?.changes ?? [])} />
       )}
       <Candidates choice={choice} measurements={measured} />
       <a href={formatRoute({ at: "figures", settings: { system } })}>{page.say("needs-figures")}</a>
     </article>
+  );
+}
+
+function AnswerPart({ part, sentence }: { readonly part: "reason" | "risk"; readonly sentence: string | undefined }) {
+  const page = usePage();
+  if (sentence === undefined) return null;
+  return (
+    <>
+      <dt>{page.say(`answer-${part}`)}</dt>
+      <dd class={`answer-${part}`}>{sentence}</dd>
+    </>
   );
 }

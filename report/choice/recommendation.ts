@@ -1,60 +1,20 @@
-/**
- * Describes a choice in words: which design to choose, what a design that takes more effort to build would add, which
- * assumptions the choice depends on, and what to change if no design fits.
- */
+/** Says what a design that takes more effort to build would add to the chosen one, and what to change if none fits. */
 
-import {
-  carriesMore,
-  doubtOf,
-  isBeyond,
-  isRuledOut,
-  nextStepOf,
-  rivalOf,
-  shortfallAtRealCosts,
-  type Choice,
-} from "../../evaluation/choice/choose.ts";
-import { boundsAgeByClock, effortStepOf, FAILOVERS, READ_PROMISES } from "../../evaluation/choice/guarantees.ts";
-import { doubtsOf, judgementOf, type Candidate, type LimitJudgement } from "../../evaluation/choice/judgements.ts";
-import { obstaclesOf, type Obstacle } from "../../evaluation/choice/obstacles.ts";
+import { carriesMore, nextStepOf, type Choice } from "../../evaluation/choice/choose.ts";
+import { effortStepOf, FAILOVERS, READ_PROMISES } from "../../evaluation/choice/guarantees.ts";
+import { doubtsOf, judgementOf, type Candidate } from "../../evaluation/choice/judgements.ts";
+import type { FittingSystem } from "../../evaluation/choice/larger-standard-system.ts";
 import type { Remedy } from "../../evaluation/choice/remedies.ts";
 import { valueText } from "../../evaluation/choice/system-fields.ts";
-import { parseVariation, REAL_COST_FACTOR } from "../../evaluation/costs.ts";
-import { copiesOf, machinesOf } from "../../evaluation/deployment.ts";
-import { rebuildOf } from "../../evaluation/figures/rebuild.ts";
-import { restoreBandwidthOf, restoreTimeOf } from "../../evaluation/object-store.ts";
-import { consistencyOf, DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
-import { familyOf, isOwnDesign } from "../../topologies/family.ts";
-import { roundFigure, roundValue } from "../../messages/format-figure.ts";
+import { familyOf } from "../../topologies/family.ts";
+import { roundValue } from "../../messages/format-figure.ts";
 import type { MessageId } from "../../messages/english.ts";
 import { say, type Language } from "../../messages/render.ts";
-import { usesObjectStore } from "../../topologies/uses-object-store.ts";
-import { flawText, reasonText } from "./reason.ts";
+import { flawText } from "./reason.ts";
 
-function listOf(items: readonly string[], language: Language): string {
+export function listOf(items: readonly string[], language: Language): string {
   const [some, last = ""] = [items.slice(0, -1).join(say(language, "list-comma")), items.at(-1)];
   return items.length < 2 ? last : say(language, "choice-and", { some, last });
-}
-
-/** Says which design to choose, and why. */
-export function recommendationText(choice: Choice, language: Language): string {
-  const [first] = choice.fitting;
-  if (first === undefined) return say(language, choice.standings.every(isRuledOut) ? "choice-none" : "choice-nothing");
-  return say(language, "choice-choose", { design: first.topology.id, because: becauseText(choice, language) });
-}
-
-/** Says why the recommended design was chosen over simpler designs. Returns "" if no design fits. */
-export function becauseText(choice: Choice, language: Language, nameOf = (id: string): string => id): string {
-  const [[first], rival] = [choice.fitting, rivalOf(choice)];
-  if (first === undefined) return "";
-  const doubts = doubtsOf(first);
-  const withinLimits = doubts.length > 0 ? "choice-because-unsure" : "choice-because";
-  const because = say(language, doubts.some(isBeyond) ? "choice-because-may" : withinLimits);
-  if (rival?.flaws[0] === undefined) return because;
-  return say(language, "choice-rival", {
-    because,
-    design: nameOf(rival.topology.id),
-    reason: flawText(rival.flaws[0], language),
-  });
 }
 
 /**
@@ -147,70 +107,23 @@ function durabilityIn(candidate: Candidate): (typeof SHOWN_DURABILITIES)[number]
   return loss.is === "met" ? promised : "unverified";
 }
 
-/** Names the cost constant or setting that decides whether a figure is within its limit. */
-function constantText({ robustness, estimated }: LimitJudgement, language: Language): string {
-  if (robustness !== undefined && estimated !== undefined) return say(language, "constant-load");
-  if (robustness?.variation !== undefined)
-    return say(language, `constant-${parseVariation(robustness.variation).constant}`);
-  return say(language, robustness === undefined ? "constant-lag" : "constant-chance");
-}
-
-/** Says on what the choice depends; undefined if it is robust. */
-export function dependenceOf(choice: Choice, language: Language): string | undefined {
-  const doubt = doubtOf(choice);
-  // An answer for a load that was not measured is marked as an estimate as a whole.
-  if (doubt?.judgement.estimated !== undefined) return undefined;
-  if (doubt !== undefined) return constantText(doubt.judgement, language);
-  return shortfallAtRealCosts(choice) === undefined ? undefined : say(language, "constant-request");
-}
-
-/**
- * Lists the warnings to show with the recommendation: uncertain figures, a data loss that the user has not explicitly
- * accepted, or needs that conflict.
- */
-export function warningsOf(choice: Choice, language: Language, nameOf = (id: string): string => id): string[] {
-  const {
-    fitting: [first],
-    system,
-    unstated,
-  } = choice;
-  if (first === undefined) {
-    const obstacles = choice.standings.flatMap(({ topology }) => obstaclesOf(topology, system, unstated));
-    const has = (wanted: Obstacle["kind"]): boolean =>
-      obstacles.some(({ kind, is }) => kind === wanted && is === "missed");
-    return has("distance") && has("loses-tail") ? [say(language, "choice-too-far")] : [];
-  }
-  const [least, loss] = [shortfallAtRealCosts(choice), judgementOf(first, "lost")];
-  return [
-    loss?.is === "waived" ? say(language, "choice-loses", { reason: flawText(loss, language) }) : [],
-    dependenceText(choice, language, nameOf) ?? [],
-    least === undefined
-      ? []
-      : say(language, "choice-real-costs", { factor: REAL_COST_FACTOR, least: roundValue(least, "per-second") }),
-  ].flat();
-}
-
-/** Says on what the choice depends, and what to choose if that turns out otherwise; undefined if it is robust. */
-function dependenceText(choice: Choice, language: Language, nameOf: (id: string) => string): string | undefined {
-  const doubt = doubtOf(choice);
-  if (doubt === undefined) return undefined;
-  const { about, judgement, instead } = doubt;
-  const params = {
-    constant: constantText(judgement, language),
-    design: nameOf(about.topology.id),
-    reason: reasonText(judgement, language),
-    instead: instead === undefined ? "" : nameOf(instead.topology.id),
-  };
-  const then =
-    instead === about ? "choice-depends-better" : instead === undefined ? "choice-depends-none" : "choice-depends";
-  return say(language, then, params);
-}
-
 /** Says that a larger system may let a design fit, and that no run has shown it. */
 export function untestedText({ kind, changes }: Remedy, design: string, language: Language): string {
   if (kind === "looser-needs") return "";
   const copies = changes.find(({ field }) => field.path === "machines.copies")?.value ?? 0;
   return say(language, "remedy-untested", { change: say(language, `remedy-change-${kind}`, { copies }), design });
+}
+
+/** Says that a design fits on a larger standard system. */
+export function standardSystemText(
+  { name, chosen }: FittingSystem,
+  language: Language,
+  nameOf = (id: string): string => id,
+): string {
+  return say(language, doubtsOf(chosen).length === 0 ? "remedy-standard" : "remedy-standard-unsure", {
+    system: say(language, `needs-system-${name}`),
+    design: nameOf(chosen.topology.id),
+  });
 }
 
 export function remedyText(proposed: Remedy, language: Language): string {
@@ -229,65 +142,6 @@ export function remedyText(proposed: Remedy, language: Language): string {
   return timeout === undefined ? remedy : say(language, "remedy-timeout", { remedy, timeout });
 }
 
-/** Lists what the reader must know before following a recommendation. */
-export function caveatsOf(choice: Choice, language: Language): string[] {
-  const {
-    fitting: [first],
-    system,
-    unstated,
-  } = choice;
-  if (first === undefined) return [];
-  const { judgements, guarantees, readsFrom } = first;
-  // These needs get no caveat. `warningsOf` already reports data loss, and of the two limits on outages, at most one is
-  // mentioned.
-  const unsaid = ["lost", "minutesAYear", ...(unstated.includes("minutesAYear") ? [] : ["writesBackWithin"])];
-  const told = doubtOf(choice)?.judgement;
-  const untested = judgements.filter((each) => "figure" in each && each.robustness?.dependsOn === "untested");
-  const [used, count] = [machinesOf(first.topology, system), system.machines.count];
-  const wanted = consistencyOf(system);
-  const mustAsk = guarantees.reads !== "linearizable" && wanted !== "any";
-  // Without a clock, a replica can prove that its data is fresh only by asking the primary. The measured reads do not
-  // include that round trip.
-  const isConfirmed = !guarantees.assumesClocks && !boundsAgeByClock(first.topology, readsFrom);
-  const ask = isConfirmed ? "confirmed" : wanted;
-  return [
-    ...(isOwnDesign(first.topology.id) ? [say(language, "own-promises-trusted", { design: first.topology.id })] : []),
-    ...judgements
-      .filter(({ is, need }) => is === "waived" && !unsaid.includes(need))
-      .map((each) =>
-        say(language, "choice-waived", {
-          need: say(language, `choice-need-${each.need}`),
-          reason: reasonText(each, language),
-        }),
-      ),
-    ...doubtsOf(first)
-      .filter((each) => each !== told)
-      .map((each) => say(language, "choice-unsure", { reason: reasonText(each, language) })),
-    ...(untested.length === 0
-      ? []
-      : [
-          say(language, "choice-untested", {
-            needs: listOf(
-              untested.map(({ need }) => say(language, `choice-need-${need}`)),
-              language,
-            ),
-          }),
-        ]),
-    ...first.untested.map((need) => say(language, "choice-too-few", { need: say(language, `choice-need-${need}`) })),
-    ...(system.needs.failures > 1 ? [say(language, "choice-failures-counted", { count: system.needs.failures })] : []),
-    ...(mustAsk && ask !== "any" && ask !== "linearizable" ? [say(language, `choice-ask-${ask}`)] : []),
-    ...(guarantees.assumesClocks ? [say(language, "choice-lease")] : []),
-    ...(used < count ? [say(language, "choice-some-machines", { used, count })] : []),
-    // If one of two machines fails, the other is not a majority, so an operator must allow it to continue alone.
-    ...(copiesOf(first.topology, system) === 2 && guarantees.failover === "person"
-      ? [say(language, "choice-alone")]
-      : []),
-    ...objectStoreTexts(first, choice, language),
-    ...rebuildText(first, system, language),
-    ...(system.machines.zones === 1 && count > 1 ? [say(language, "choice-one-zone")] : []),
-  ];
-}
-
 /**
  * Returns how many seeds the recommended design was measured with, or the max over all designs if none fits. Designs
  * that cannot change the answer may have fewer seeds.
@@ -296,40 +150,4 @@ export function seedsBehind({ fitting: [first], others }: Choice): number {
   const seedsOf = ({ judgements }: Candidate): number =>
     Math.max(...judgements.map((each) => ("figure" in each ? each.figure.seeds.length : 0)));
   return Math.max(0, ...(first === undefined ? others : [first]).map(seedsOf));
-}
-
-/** Formats a size in decimal units (kB, MB), in which vendors specify disks and links. */
-function decimalBytes(bytes: number): string {
-  const units = ["B", "kB", "MB", "GB", "TB"];
-  const power = units.findLastIndex((_, each) => each === 0 || bytes >= 1_000 ** each);
-  return `${roundValue(bytes / 1_000 ** power, "count")} ${units[power]}`;
-}
-
-/** Says what a design on an object store relies on, and how long it takes to restore the only node of a design. */
-function objectStoreTexts({ topology, guarantees }: Candidate, { system }: Choice, language: Language): string[] {
-  if (!usesObjectStore(topology)) return [];
-  const restore = {
-    bytes: decimalBytes(system.load.keys * system.load.bytes),
-    bandwidth: decimalBytes(restoreBandwidthOf(topology, system)),
-    time: roundValue(restoreTimeOf(topology, system), "ns", language),
-  };
-  return [
-    say(language, "choice-needs-store"),
-    ...(guarantees.durability === "keeps-writes" ? [] : [say(language, "choice-store-reachable")]),
-    ...(machinesOf(topology, system) === 1 ? [say(language, "choice-restore", restore)] : []),
-  ];
-}
-
-function rebuildText({ topology }: Candidate, system: System, language: Language): string[] {
-  const rebuild = rebuildOf(topology, system);
-  // If the user has left the data size at its default, the rebuild time says nothing about the user's system.
-  if (rebuild === undefined || system.load.keys === DEFAULT_SYSTEM.load.keys) return [];
-  const params = {
-    bytes: decimalBytes(rebuild.bytes),
-    bandwidth: decimalBytes(rebuild.bandwidth),
-    time: roundValue(rebuild.time, "ns"),
-    repair: roundValue(system.repair.machine, "ns"),
-    risk: roundFigure(rebuild.secondFailure, "share"),
-  };
-  return [say(language, "choice-rebuild", params)];
 }

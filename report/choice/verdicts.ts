@@ -1,17 +1,16 @@
-/** Describes the recommended design, and how a user's design ranks against it. All text is derived from a `Choice`. */
+/** Says how a user's design, or another that fits, ranks against the chosen one. All text is derived from a `Choice`. */
 
 import { summarizeExhausted } from "../designs/budget-notes.ts";
 import { isClearlyBetter, type Choice } from "../../evaluation/choice/choose.ts";
 import { effortStepOf } from "../../evaluation/choice/guarantees.ts";
 import { doubtsOf, judgementOf, missedBy, type Candidate } from "../../evaluation/choice/judgements.ts";
-import { settingText } from "../designs/figure-text.ts";
 import { roundValue } from "../../messages/format-figure.ts";
-import { designName, fullName } from "../../messages/design-names.ts";
+import { designName } from "../../messages/design-names.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { familyOf, isOwnDesign, type Family } from "../../topologies/family.ts";
 import type { OwnDesign } from "./own-designs.ts";
 import { reasonText } from "./reason.ts";
-import { dependenceOf, gainsOf } from "./recommendation.ts";
+import { gainsOf } from "./recommendation.ts";
 
 /** Says how a user's design stands in a choice. */
 export function ownStandingText(choice: Choice, design: OwnDesign, language: Language): string {
@@ -32,45 +31,6 @@ function standingOf(choice: Choice, { id, is }: OwnDesign, language: Language): 
   if (chosen === undefined || own === chosen)
     return [say(language, "standing-kept"), say(language, "standing-achieves")];
   return [say(language, "standing-kept"), ...differences(own, chosen, choice, language)];
-}
-
-/** Names the recommended design and its mode, and says what a failure costs with it. */
-export function headlineOf(choice: Choice, language: Language): string {
-  const [chosen] = choice.fitting;
-  if (chosen === undefined) return say(language, "choice-none");
-  const design = fullName(chosen.topology.id, language);
-  const constant = dependenceOf(choice, language);
-  const sentence = promiseOf(chosen, design, language);
-  return constant === undefined
-    ? sentence
-    : sentence + (language === "zh-CN" ? "。" : " ") + say(language, "headline-depends", { constant });
-}
-
-function promiseOf(chosen: Candidate, design: string, language: Language): string {
-  const [loss, rto] = [judgementOf(chosen, "lost"), judgementOf(chosen, "writesBackWithin")];
-  if (loss === undefined || rto === undefined) return say(language, "headline-plain", { design });
-  const time = roundValue(rto.figure.value, "ns", language);
-  const [one, other] = [
-    ...(loss.figure.value > 0
-      ? [say(language, "headline-loss")]
-      : loss.is === "met"
-        ? []
-        : [say(language, "headline-loss-open")]),
-    // If recovery has to wait for an operator or a repair, the headline lists the outage as a drawback.
-    ...(rto.figure.assumes === undefined ? [] : [say(language, `headline-outage-${rto.figure.assumes}`, { time })]),
-  ];
-  if (one !== undefined) {
-    return say(language, "headline-price", {
-      design,
-      price: other === undefined ? one : say(language, "headline-both", { one, other }),
-    });
-  }
-  const cause = settingText(rto.figure, language);
-  return say(language, "headline", {
-    design,
-    time,
-    setting: cause === undefined ? "" : say(language, "choice-setting", { setting: cause }),
-  });
 }
 
 /**

@@ -200,22 +200,28 @@ async function decide(context, address) {
   await page.selectOption('select[name="write"]', "");
   await page.waitForSelector(".needs-notices .warn");
   const strict = await answer();
-  const reason = `Choose ${await page.getAttribute(".candidate", "data-topology")}:`;
-  check("the page answers like the terminal", terminal.replaceAll(/\s+/g, " ").includes(reason), reason);
+  const chosen = textOf("headline-plain", { design: (await page.getAttribute(".candidate", "data-topology")) ?? "" });
+  check("the page answers like the terminal", terminal.includes(chosen), chosen);
+  const folded = page.locator(".fold-answer p");
+  check("the answer folds all but one reason and one risk", (await folded.count()) === 0);
+  await page.click(".fold-answer summary");
+  await folded.first().waitFor();
+  const streaming = page.locator('.candidate:first-child[data-topology="wal-stream:async"]:not(:has(.bad))');
   for (const [name, limit] of Object.entries({ rpo: "1min", rto: "30min", downtime: "5300", write: "10ms" })) {
     await page.selectOption(`select[name="${name}"]`, limit);
   }
-  await page.getByRole("heading", { name: "Choose WAL streaming" }).waitFor();
+  await streaming.waitFor();
   const relaxed = await answer();
   check("other needs lead to another design", strict !== relaxed, strict);
   await page.reload();
   check("a reload keeps the system and the needs", (await answer()) === relaxed, await answer());
   await page.selectOption('select[name="reads"]', "linearizable");
   await page.getByRole("heading", { name: textOf("choice-none") }).waitFor();
-  const remedy = await page.locator(".decision-answer p").first().textContent();
-  check("if nothing fits, a looser need is named", remedy?.includes("would fit") === true, remedy);
+  const remedy = (await page.locator(".answer-remedy").first().textContent()) ?? "";
+  const [opening = ""] = textOf("remedy-looser-needs").split("{");
+  check("if nothing fits, a looser need is named", remedy.startsWith(opening), remedy);
   await page.selectOption('select[name="reads"]', "");
-  await page.getByRole("heading", { name: "Choose WAL streaming" }).waitFor();
+  await streaming.waitFor();
   await page.getByLabel(textOf("needs-budget")).fill("1");
   await page.keyboard.press("Enter");
   await page.getByRole("heading", { name: textOf("choice-none") }).waitFor();
@@ -227,6 +233,11 @@ async function decide(context, address) {
   await page.keyboard.press("Enter");
   await page.waitForSelector(".decision-estimate");
   check("the address holds the share of reads", page.url().includes("share=90%25"), page.url());
+  await page.goto(`${address}#needs?load=200000`);
+  await page.click(".answer-remedy a");
+  await page.waitForSelector(".answer-risk");
+  const larger = [await page.inputValue('select[name="system"]'), await page.inputValue('input[name="load"]')].join();
+  check("a load that is too high links to a system that carries it", larger === "twelve-machines,200000", larger);
   await page.goto(`${address}#comparison?writes=tail&fast=reads`);
   await page.reload();
   check("an older address keeps its needs", (await page.inputValue('select[name="rpo"]')) === "1s");

@@ -134,7 +134,7 @@ function inSentences(design: string, text: string): Found[] {
 }
 
 function recommendationIn(text: string): Found {
-  return ["all", "recommendation", /Choose (\S+?):? /.exec(text)?.[1] ?? "none"];
+  return ["all", "recommendation", /Choose (\S+)\.$/m.exec(text)?.[1] ?? "none"];
 }
 
 function inTerminalChoice(text: string): Found[] {
@@ -203,7 +203,7 @@ function readings(place: string, system: string, found: readonly Found[]): Readi
 async function readTerminal(): Promise<Reading[]> {
   const read = readings("compare", "one-rack", inTerminalTables((await answer("compare")).out));
   for (const system of STANDARD_NAMES) {
-    const { out } = await answer(`compare --system ${system}`);
+    const { out } = await answer(`compare --system ${system} --verbose`);
     const table = await answer(/npx faultline (compare --measurements \S+)/.exec(out)?.[1] ?? "");
     read.push(...readings("compare --system", system, inTerminalChoice(out)));
     read.push(...readings("compare --measurements", system, inTerminalTables(table.out)));

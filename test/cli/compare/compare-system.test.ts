@@ -11,8 +11,9 @@ import { textTerminal } from "../../../terminal/terminal.ts";
 import { SYSTEM_FIELDS, valueOfField, withValue } from "../../../evaluation/choice/system-fields.ts";
 import { DEFAULT_SYSTEM, isSameTrial } from "../../../evaluation/system.ts";
 import { MILLISECOND, MINUTE } from "../../../host/time.ts";
-import type { Language } from "../../../messages/render.ts";
+import { say, type Language } from "../../../messages/render.ts";
 import { measured, named } from "../../evaluation/support/measured.ts";
+import { saying } from "../../support/saying.ts";
 import { answer } from "../support/faultline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-system-"));
@@ -55,7 +56,15 @@ async function compare(
   /** The number of designs that are measured before an interruption. */
   until?: number,
 ): Promise<string> {
-  const request = { ...readSystemFile(file), designs, size: "quick", seeds: 6, workers: 1, sweep } as const;
+  const request = {
+    ...readSystemFile(file),
+    designs,
+    size: "quick",
+    seeds: 6,
+    workers: 1,
+    sweep,
+    verbose: true,
+  } as const;
   const out = textTerminal(language);
   const user = new AbortController();
   const context = { out, err: textTerminal(), interrupted: user.signal, commands: new Map() };
@@ -66,7 +75,7 @@ async function compare(
   return out.text;
 }
 
-const flowing = (text: string): string => text.replaceAll(/\s+/g, " ");
+const choosing = (design: string): RegExp => saying("headline-plain", { design });
 
 describe("faultline compare --system", () => {
   test("names the design to choose, what the others miss, and the defaults", async () => {
@@ -75,43 +84,49 @@ describe("faultline compare --system", () => {
       `{ roundTrip: { "node-node": "20ms" }, needs: { lost: 0, writeP99: "60ms" }, } // far`,
     );
     const text = await compare(file);
-    expect(text).toContain("Choose raft:read-index: it is the simplest design that meets the needs.");
-    expect(flowing(text)).toContain(
-      "single: 5 acknowledged writes are lost when the machine loses power (lag up to 100 ms); allowed: 0 proof:",
-    );
-    expect(text).toMatch(/wal-stream:semi:supervised: 1 of 100 writes takes longer than 82 ms; allowed: 60 ms/);
+    expect(text).toMatch(choosing("raft:read-index"));
+    expect(text).toMatch(saying("choice-because"));
+    const lost = saying("choice-miss-lost", { value: "5", failure: say("en", "when-machine"), limit: "0" });
+    expect(text).toMatch(new RegExp(`single: ${lost.source}\\n +${saying("choice-proof").source}`));
+    const slow = saying("choice-miss-writeP99", { value: "82 ms", limit: "60 ms" });
+    expect(text).toMatch(new RegExp(`wal-stream:semi:supervised: ${slow.source}`));
     expect(text).toContain("roundTrip: client-primary 120us, within-zone 120us\n");
     const [, plan = ""] = /npx faultline replay (\S+single\S+)/.exec(text) ?? [];
     expect(JSON.parse(readFileSync(plan, "utf8"))).toMatchObject({ topology: "single", seed: 1 });
-    expect(await compare(file, undefined, "zh-CN")).toContain("选择 raft:read-index：");
+    expect(await compare(file, undefined, "zh-CN")).toContain(
+      say("zh-CN", "headline-plain", { design: "raft:read-index" }),
+    );
   });
 
   test("says what to choose if only a need that the file leaves open rules it out", async () => {
     const open = await compare(systemFile("open.json5", `{ roundTrip: { "node-node": "20ms" }, needs: { lost: 0 } }`));
-    expect(open).toContain("Choose raft:read-index");
-    expect(flowing(open)).toContain("sets no limit for write latency, so its default rules nothing out");
+    expect(open).toMatch(choosing("raft:read-index"));
+    expect(open).toMatch(saying("choice-waived", { need: say("en", "choice-need-writeP99") }));
     const file = systemFile(
       "strict.json5",
       `{ roundTrip: { "node-node": "20ms" }, needs: { lost: 0, writeP99: "10ms" } }`,
     );
-    expect(await compare(file)).toContain(
-      "No design meets all needs.\nWith a looser need (needs.writeP99 42ms), raft:read-index would fit.",
+    const strict = await compare(file);
+    expect(strict).toMatch(saying("choice-none"));
+    expect(strict).toMatch(
+      saying("remedy-looser-needs", { changes: "needs.writeP99 42ms", design: "raft:read-index" }),
     );
   });
 
   test("names a third site only if the runs with one show that it helps", async () => {
     const within = (time: string): Promise<string> =>
       compare(systemFile("two.json5", `{ machines: { zones: 2 }, needs: { lost: 0, writesBackWithin: "${time}" } }`));
-    expect(await within("30min")).toContain("No design meets all needs.\nA third site would do (machines.zones 3");
-    expect(await within("1ms")).not.toContain("third site");
+    expect(await within("30min")).toMatch(saying("remedy-third-site", { changes: "machines.zones 3" }));
+    expect(await within("1ms")).not.toContain("machines.zones 3");
   });
 
   test("recommends nothing for good before everything is measured", async () => {
     const file = systemFile("cut.json5", `{ roundTrip: { "node-node": "20ms" }, needs: { lost: 0 } }`);
     const early = await compare(file, undefined, "en", 1);
-    expect(early).toContain("Too little has been measured for an answer");
-    expect(early).toContain("not measured: wal-stream:semi:supervised, raft:read-index");
-    expect(await compare(file, undefined, "en", 3)).toContain("Not everything has been measured. So far: Choose");
+    expect(early).toMatch(saying("choice-nothing"));
+    expect(early).toMatch(saying("choice-unmeasured", { designs: "wal-stream:semi:supervised, raft:read-index" }));
+    const headline = say("en", "headline-plain", { design: "raft:read-index" });
+    expect(await compare(file, undefined, "en", 3)).toMatch(saying("choice-so-far", { headline }));
   });
 
   test("needs no new runs if only needs, prices or frequencies of failures change", () => {
@@ -129,25 +144,26 @@ describe("faultline compare --system", () => {
       "node-node=0.1ms..100ms",
     );
     // With 4 ms, Raft needs 10 ms for 99 of 100 writes, which is the limit.
-    const [, from, to] = /Between ([\d.]+)ms and ([\d.]+)ms, the choice changes from raft:read-index to no design/.exec(
-      text,
-    ) as RegExpExecArray;
+    const change = { from: "FROM", to: "UNTIL", before: "raft:read-index", after: say("en", "sweep-none") };
+    const pattern = saying("sweep-changes", change).source.replaceAll(/FROM|UNTIL/g, "([\\d.]+)ms");
+    const [, from, to] = new RegExp(pattern).exec(text) as RegExpExecArray;
     expect(Number(from)).toBeLessThanOrEqual(4);
     expect(Number(to)).toBeGreaterThan(4);
-    expect(text).toContain(`At ${to}ms, raft:read-index misses a need: 1 of 100 writes takes longer than`);
+    expect(text).toMatch(saying("sweep-why", { to: `${to}ms`, design: "raft:read-index" }));
+    expect(text).toMatch(saying("choice-miss-writeP99"));
   });
 
   test("says that downtime rests on fewer seeds than the other figures", async () => {
-    const { out } = await answer(`compare --quick --system ${systemFile("plain.json5", "{}")}`);
-    expect(flowing(out)).toContain("from 6 seeds, and downtime from at least 2");
+    const { out } = await answer(`compare --quick --verbose --system ${systemFile("plain.json5", "{}")}`);
+    expect(out).toMatch(saying("choice-sure-estimates", { seeds: 6, failureSeeds: 2 }));
   });
 
   test("does not call the choice the same in a sweep in which nothing fits, or only one value is valid", async () => {
     const poor = await compare(systemFile("poor.json5", "{ needs: { budget: 1 } }"), "machineMonth=50..500");
-    expect(poor).toContain("No design meets all needs at the 5 values compared");
+    expect(poor).toMatch(saying("sweep-never", { count: 5 }));
     const few = await compare(systemFile("few.json5", "{ machines: { copies: 3 } }"), "machines.count=2..3");
-    expect(few).toContain("could not be measured");
-    expect(poor + few).not.toContain("The choice is the same");
+    expect(few).toMatch(saying("sweep-unmeasured"));
+    expect(poor + few).not.toMatch(saying("sweep-same"));
   });
 
   test("agrees with the plain answer in a sweep, also where a default is ignored", async () => {
@@ -155,21 +171,23 @@ describe("faultline compare --system", () => {
       systemFile("far.json5", `{ roundTrip: { "node-node": "20ms" } }`),
       "machineMonth=50..500",
     );
-    expect(text).toContain("The choice is the same at the 5 values compared");
-    expect(text).not.toContain("no design");
+    expect(text).toMatch(saying("sweep-same", { count: 5 }));
+    expect(text).not.toMatch(saying("sweep-none"));
   });
 
   test("takes the load from a trace or from YCSB, apart from what the file says itself", async () => {
     systemFile("trace.csv", "time,op,key,size\n0,get,a,\n1,set,b,300\n2,get,a,\n4,get,c,\n");
     const traced = await compare(systemFile("traced.json5", `{ load: { trace: "trace.csv", rate: 70 } }`));
-    expect(traced).toContain("70 operations per second, 75 % of them reads");
-    expect(await compare(systemFile("ycsb.json5", `{ load: { ycsb: "b" } }`))).toContain("95 % of them reads");
+    expect(traced).toMatch(saying("system-one-zone", { rate: 70, reads: 0.75 }));
+    expect(await compare(systemFile("ycsb.json5", `{ load: { ycsb: "b" } }`))).toMatch(
+      saying("system-one-zone", { reads: 0.95 }),
+    );
     const { err } = await answer(
       `compare --system ${systemFile("no.json5", `{ load: { trace: "no.csv", ycsb: "Z" } }`)}`,
     );
-    expect(err).toContain("2 mistakes");
-    expect(err).toContain('load.ycsb: "Z" is not a workload of YCSB; write one of A, B, C, D, E, F');
-    expect(err).toContain("there is no such file");
+    expect(err).toMatch(saying("system-file-mistakes", { count: 2 }));
+    expect(err).toContain(`load.ycsb: ${say("en", "ycsb-unknown", { text: '"Z"', names: "A, B, C, D, E, F" })}`);
+    expect(err).toMatch(saying("file-missing"));
   });
 
   test("takes disks from fio and round trips from ping", () => {
@@ -186,22 +204,23 @@ describe("faultline compare --system", () => {
     expect(system.disk).toEqual({ sync: { p50: 277_696, p99: 2_036_352 }, read: { p50: 90_000, p99: 300_000 } });
     expect(system.roundTrip).toEqual({ "client-primary": 5_000_000, "node-node": 37_000, "within-zone": 37_000 });
     const wrong = systemFile("wrong.json5", `{ disk: { fio: "ping.txt" }, roundTrip: { ping: "fio.json" } }`);
-    expect(() => readSystemFile(wrong)).toThrow("2 mistakes");
+    expect(() => readSystemFile(wrong)).toThrow(saying("system-file-mistakes", { count: 2 }));
   });
 
   test("refuses a file with all its mistakes at once, and a sweep of an unknown field", async () => {
     const file = systemFile("bad.json5", `{ disk: { sink: {} }, rate: 5, needs: { lost: "none" } }`);
     const { code, err } = await answer(`compare --system ${file}`);
     expect(code).toBe(254);
-    expect(err).toContain("bad.json5: 3 mistakes");
-    for (const part of ["disk.sink", "'sync'", "'load.rate'", 'needs.lost is "none"; write a number of writes']) {
-      expect(err).toContain(part);
-    }
-    expect((await answer(`compare --system ${systemFile("cut.json5", "{\n load: {")}`)).err).toContain("line 2");
+    expect(err).toContain(`bad.json5: ${say("en", "system-file-mistakes", { count: 3 })}`);
+    for (const part of ["disk.sink", "'sync'", "'load.rate'"]) expect(err).toContain(part);
+    expect(err).toMatch(saying("system-file-lost", { place: "needs.lost", text: '"none"' }));
+    expect((await answer(`compare --system ${systemFile("cut.json5", "{\n load: {")}`)).err).toMatch(
+      saying("system-file-syntax", { line: 2 }),
+    );
     const swept = await answer(`compare --system ${systemFile("near.json5", "{}")} --sweep raft.electionTick=5..50`);
     expect(swept.err).toContain("'raft.electionTicks'");
     const short = await answer(`compare --system ${systemFile("near.json5", "{}")} --sweep nod-node=0.1ms..100ms`);
-    expect(short.err).toContain("did you mean 'node-node'?");
+    expect(short.err).toMatch(saying("error-did-you-mean", { names: "'node-node'" }));
   });
 });
 
@@ -209,28 +228,56 @@ test("faultline compare --template writes a file that describes the default syst
   process.chdir(folder);
   expect((await answer("compare --template new.json5")).code).toBe(0);
   expect(readFileSync("new.json5", "utf8")).toContain('sync: { p50: "30us", p99: "200us" },');
-  expect(await compare("new.json5")).not.toContain("Defaults used");
-  expect((await answer("compare --template new.json5")).err).toContain("exists already");
+  expect(await compare("new.json5")).not.toMatch(saying("choice-defaults"));
+  expect((await answer("compare --template new.json5")).err).toMatch(saying("template-exists"));
 });
 
 describe("the command", () => {
+  test("answers with the choice, one reason and one risk, and shows the rest with --verbose", async () => {
+    process.chdir(folder);
+    const [short, long] = [
+      await answer("compare --system one-rack"),
+      await answer("compare --system one-rack --verbose"),
+    ];
+    const [, paragraph] = short.out.split("\n\n");
+    expect(paragraph.split(/\n(?! )/)).toEqual(
+      [choosing("raft:read-index"), saying("choice-because"), saying("choice-one-zone")].map((pattern): unknown =>
+        expect.stringMatching(pattern),
+      ),
+    );
+    expect([short, long].map(({ out }) => saying("choice-others").test(out))).toEqual([false, true]);
+    expect(long.out).toContain(paragraph);
+    expect((await answer("compare --verbose")).err).toMatch(saying("error-needs-system", { option: "verbose" }));
+  });
+
+  test("gives the option of a larger standard system that meets the needs, instead of an untested one", async () => {
+    const file = systemFile(
+      "alone.json5",
+      '{ machines: { count: 1 }, needs: { lost: 0, writeP99: "10ms", writesBackWithin: "1min" } }',
+    );
+    const { out } = await answer(`compare --quick --system ${file}`);
+    expect(out).toContain("npx faultline compare --system one-rack\n");
+    expect(out).not.toMatch(saying("remedy-untested"));
+  });
+
   test("names the need that a standard system changes, and the price of its answer in latency", async () => {
     process.chdir(folder);
-    const out = flowing((await answer("compare --system two-sites")).out);
-    expect(out).toContain("The system two-sites sets needs.writeP99 to 500ms instead of the default 10ms.");
-    expect(out).toMatch(/Writes take \d{3} ms \(p99\) instead of \d\.\d ms with wal-stream/);
+    const { out } = await answer("compare --system two-sites --verbose");
+    const need = { system: "two-sites", place: "needs.writeP99", value: "500ms", usual: "10ms" };
+    expect(out).toMatch(saying("system-own-need", need));
+    expect(out).toMatch(saying("latency-instead-of-unfit", { design: "wal-stream:semi" }));
   });
 
   test("chooses a backup for one machine, and says which designs need more", async () => {
     const file = systemFile("one.json5", '{ machines: { count: 1 }, needs: { lost: "1min" } }');
-    const out = flowing((await answer(`compare --system ${file}`)).out);
-    expect(out).toContain("Choose object-store:backup");
-    expect(out).toMatch(/These designs need more than one machine: .*raft:read-index/);
+    const { out } = await answer(`compare --system ${file} --verbose`);
+    expect(out).toMatch(choosing("object-store:backup"));
+    expect(out.slice(out.search(saying("choice-too-large"))).split("\n\n")[0]).toContain("raft:read-index");
   });
 
   test("refuses to measure only a cluster on one machine", async () => {
     process.chdir(folder);
     const { err } = await answer("compare --measure --system one-machine raft:lease");
-    expect(flowing(err)).toContain("the system has one machine, which is not enough for raft:lease");
+    expect(err).toMatch(saying("error-too-large", { designs: "raft:lease" }));
   });
 });

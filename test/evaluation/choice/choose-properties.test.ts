@@ -11,9 +11,10 @@ import type { Measurements } from "../../../evaluation/saved/measurements.ts";
 import { MAIN_DESIGNS } from "../../../evaluation/standard-systems.ts";
 import { CONSISTENCIES, DEFAULT_SYSTEM, type System } from "../../../evaluation/system.ts";
 import { MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
-import { becauseText } from "../../../report/choice/recommendation.ts";
+import { answerText } from "../../../report/choice/answer.ts";
 import type { ModePromise } from "../../../topologies/promises.ts";
 import type { Topology } from "../../../topologies/topology.ts";
+import { saying } from "../../support/saying.ts";
 import { measured, named, type Changes } from "../support/measured.ts";
 
 const SLOW = { tags: ["slow"] };
@@ -187,12 +188,12 @@ test("no simpler design meets all needs, and the printed reason is the flaw of o
       if (chosen === undefined) return;
       const simpler = [...choice.fitting, ...choice.others].filter((each) => phaseOf(each) < phaseOf(chosen));
       expect(idsOf(simpler.filter(({ judgements }) => judgements.every(({ is }) => is === "met")))).toEqual([]);
-      const text = becauseText(choice, "en");
-      expect(text + becauseText(choice, "zh-CN")).not.toMatch(/[{}]|obstacle-|choice-/);
+      const { reason } = answerText(choice, "en");
+      expect([reason, answerText(choice, "zh-CN").reason].join()).not.toMatch(/[{}]|shortcoming-|choice-/);
       if (simpler.length === 0) return;
       explained++;
       const rival = rivalOf(choice);
-      expect(text).toContain(`With ${rival.topology.id}, `);
+      expect(reason).toMatch(saying("answer-simpler", { design: rival.topology.id }));
       expect(phaseOf(rival)).toBeGreaterThanOrEqual(Math.max(...simpler.map(phaseOf)));
       expect(phaseOf(rival)).toBeLessThanOrEqual(phaseOf(chosen));
     }),

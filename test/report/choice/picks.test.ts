@@ -4,7 +4,8 @@ import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { MAIN_DESIGNS } from "../../../evaluation/standard-systems.ts";
 import { DEFAULT_SYSTEM } from "../../../evaluation/system.ts";
 import { SECOND } from "../../../host/time.ts";
-import { languages } from "../../../messages/render.ts";
+import { languages, say } from "../../../messages/render.ts";
+import { fullName } from "../../../messages/design-names.ts";
 import { growthLines, growthTitle } from "../../../report/charts/growth.ts";
 import { conditionalPicks, findDefaultPick, lossText, pickText } from "../../../report/choice/picks.ts";
 import { documentAnswers } from "../../../report/document/answers.ts";
@@ -32,17 +33,17 @@ test("a pick says that no write is lost only if the runs confirm it", () => {
     const measurements = measured({ "raft:read-index": { link: { lost } } });
     return lossText(chooseDesign(MAIN_DESIGNS, measurements).fitting[0], "en");
   };
-  expect([textWith(0), textWith(null)]).toEqual(["no write lost", "may lose writes"]);
+  expect([textWith(0), textWith(null)]).toEqual([say("en", "pick-no-loss"), say("en", "pick-open-loss")]);
 });
 
 test("the backup's pick says that its loss is bounded only while it can upload", () => {
-  expect(pickText(picks[0], "en").loss).toBe("loses up to 3 s while uploads work");
+  expect(pickText(picks[0], "en").loss).toBe(say("en", "pick-bounded-loss-unless-delayed", { time: "3 s" }));
 });
 
 test("a pick says that losing the standby stops writes only if its runs had to wait for a person", () => {
   expect(picks.map((pick) => pickText(pick, "en").replicaOutage)).toEqual([
     undefined,
-    "losing the standby stops writes too",
+    say("en", "pick-needs-standby"),
     undefined,
     undefined,
   ]);
@@ -69,7 +70,6 @@ test.each(languages)("picks and answers have all their figures in %s", (language
 
 test("the answer to the document names the picks, and the loss of the step that the document advises", () => {
   const [{ answer }] = documentAnswers(RACK, "en");
-  expect(answer).toMatch(
-    /^WAL streaming \(synchronous, one standby\) if a person .* otherwise Raft .* can lose writes/,
-  );
+  const [manual, automatic] = ["wal-stream:standby", "raft:read-index"].map((id) => fullName(id, "en"));
+  expect(answer).toBe(`${say("en", "answer-either", { manual, automatic })} ${say("en", "answer-loses-tail")}`);
 });

@@ -6,9 +6,11 @@ import type { Measurements } from "../../../evaluation/saved/measurements.ts";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { MAIN_DESIGNS } from "../../../evaluation/standard-systems.ts";
 import { MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
-import { headlineOf, ownStandingText } from "../../../report/choice/verdicts.ts";
+import { answerText } from "../../../report/choice/answer.ts";
+import { ownStandingText } from "../../../report/choice/verdicts.ts";
 import { familyOf } from "../../../topologies/family.ts";
-import { languages } from "../../../messages/render.ts";
+import { languages, say } from "../../../messages/render.ts";
+import { saying } from "../../support/saying.ts";
 import { changed, needing, withValues } from "../support/changed-measurements.ts";
 
 const choose = (measurements: Measurements) => chooseDesign(MAIN_DESIGNS, measurements);
@@ -33,11 +35,11 @@ describe("the verdicts on designs", () => {
       const choice = chooseDesign(MAIN_DESIGNS, needing(needs, measured), { known });
       const fitting = choice.fitting.map(({ topology }) => topology.id);
       for (const language of languages) {
-        expect(headlineOf(choice, language)).not.toMatch(/[{}=]|NaN|Infinity|∞/);
+        expect(Object.values(answerText(choice, language)).join()).not.toMatch(/[{}=]|NaN|Infinity|∞/);
         for (const { id } of MAIN_DESIGNS) {
           const sentence = ownStandingText(choice, considered(id), language);
           if (language === "en")
-            expect([sentence.includes("meets your needs"), sentence.includes("misses a need")]).toEqual([
+            expect([saying("standing-achieves").test(sentence), saying("standing-misses").test(sentence)]).toEqual([
               id === fitting[0] && choice.fitting[0].judgements.every(({ is }) => is === "met"),
               !fitting.includes(id),
             ]);
@@ -47,27 +49,16 @@ describe("the verdicts on designs", () => {
     }
   });
 
-  test("admit the losses and the person that a recommended design needs", () => {
-    const needs = { lostTime: MINUTE, writesBackWithin: 60 * MINUTE, minutesAYear: 530 };
-    const headline = headlineOf(
-      choose(needing({ ...needs, writeP99: 10 * MILLISECOND }, SHIPPED["three-regions"])),
-      "en",
-    );
-    expect(headline).toBe(
-      "Choose WAL streaming (asynchronous, manual failover), if you accept lost writes and outages of 15 min until a person acts. This depends on how far replicas lag (replication.lag).",
-    );
-  });
-
   test("do not promise that nothing is lost if a run could not tell", () => {
     const unread = changed((batch) => (batch.experiment === "link" ? withValues(batch, { lost: null }) : batch));
-    expect(headlineOf(choose(unread), "en")).toContain("if you accept a risk of lost writes");
-    expect(standing("sharded:read-index", unread)).toContain("may miss");
+    expect(answerText(choose(unread), "en").risk).toBe(say("en", "risk-price", { price: say("en", "risk-loss-open") }));
+    expect(standing("sharded:read-index", unread)).toMatch(saying("standing-may-miss"));
   });
 
   test("go to a simpler design when looser needs admit one, and say what Raft would buy", () => {
     const patient = needing({ lostTime: MINUTE, writesBackWithin: 60 * MINUTE, minutesAYear: 530 });
-    expect(headlineOf(choose(patient), "en")).toContain("Choose WAL streaming");
-    expect(standing("raft:read-index", patient)).toContain("It buys automatic failover");
+    expect(familyOf(choose(patient).fitting[0].topology.id)).toBe("wal-stream");
+    expect(standing("raft:read-index", patient)).toMatch(saying("has-failover-automatic"));
   });
 
   test("say what sets back another design that fits, and what it gains", () => {
@@ -76,11 +67,13 @@ describe("the verdicts on designs", () => {
         ? withValues(batch, { rate: familyOf(batch.design) === "sharded" ? 80_000 : 40_000 })
         : batch,
     );
-    expect(standing("sharded:read-index", fast)).toContain("more work than Raft. It buys 2.0× the throughput");
+    const gains = say("en", "has-throughput", { times: "2.0" });
+    expect(standing("sharded:read-index", fast)).toMatch(saying("standing-behind-step", { than: "Raft" }));
+    expect(standing("sharded:read-index", fast)).toMatch(saying("standing-gains", { gains }));
   });
 
   test("judge no design that has not been measured", () => {
     const partial = changed((batch) => (familyOf(batch.design) === "raft" ? undefined : batch));
-    expect(standing("raft:lease", partial)).toContain("do not cover it");
+    expect(standing("raft:lease", partial)).toMatch(saying("standing-no-figures"));
   });
 });

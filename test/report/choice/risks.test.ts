@@ -1,0 +1,49 @@
+import { expect, test } from "vitest";
+import { chooseDesign } from "../../../evaluation/choice/choose.ts";
+import { withLoad } from "../../../evaluation/choice/other-load.ts";
+import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
+import { DEFAULT_SYSTEM, type System } from "../../../evaluation/system.ts";
+import { MINUTE } from "../../../host/time.ts";
+import { risksOf } from "../../../report/choice/risks.ts";
+import { measured, named, type Changes } from "../../evaluation/support/measured.ts";
+import { saying } from "../../support/saying.ts";
+
+function risks(design: string, changes: Changes, system: System = DEFAULT_SYSTEM): string {
+  const measurements = measured({ [design]: changes }, system);
+  const choice = chooseDesign([named(design)], measurements, { unstated: ["writesBackWithin", "minutesAYear"] });
+  return risksOf(choice, "en").join("\n");
+}
+
+test("the risks say what a recent read of a replica rests on: a question to the leader, or a clock", () => {
+  const busy = { rate: { rate: 3_000 } };
+  expect(risks("raft:stale-reads", busy)).toMatch(saying("choice-ask-confirmed"));
+  expect(risks("raft:stale-reads", busy)).not.toMatch(saying("choice-ask-bounded"));
+  expect(risks("raft:stale-reads", busy)).not.toMatch(saying("choice-lease"));
+  expect(risks("wal-stream:semi", busy)).toMatch(saying("choice-ask-bounded"));
+});
+
+test("rebuilding a replica is a risk only if the reader has said how much data there is", () => {
+  const large = { ...DEFAULT_SYSTEM, load: { ...DEFAULT_SYSTEM.load, keys: 1e9 } };
+  expect(risks("raft:read-index", {}, large)).toMatch(saying("choice-rebuild"));
+  expect(risks("raft:read-index", {})).not.toMatch(saying("choice-rebuild"));
+});
+
+test("a machine that runs alone is a risk only if one can", () => {
+  const pair = { ...DEFAULT_SYSTEM, machines: { ...DEFAULT_SYSTEM.machines, count: 2, copies: 2, shards: 2 } };
+  const raft = risks("raft:read-index", { machine: { down: 240 * MINUTE, assumed: 1 } }, pair);
+  expect(raft).not.toMatch(saying("choice-alone"));
+  expect(risks("wal-stream:standby", {}, pair)).toMatch(saying("choice-alone"));
+});
+
+test("a heavier load puts the risk of too little throughput before that of a latency which was not measured", () => {
+  const zones = SHIPPED["three-zones"];
+  const risksAt = (rate: number): string[] =>
+    risksOf(chooseDesign([named("raft:read-index")], withLoad(zones, { ...zones.system.load, rate })), "en");
+  const failover: unknown = expect.stringMatching(saying("risk-failover"));
+  expect(risksAt(zones.system.load.rate)).toEqual([failover]);
+  expect(risksAt(15_000)).toEqual([
+    expect.stringMatching(saying("choice-real-costs")),
+    expect.stringMatching(saying("risk-heavier-load", { limit: "10 ms" })),
+    failover,
+  ]);
+});
