@@ -11,7 +11,7 @@ import { familyOf, isOwnDesign } from "../../topologies/family.ts";
 /** Rows of the table that differ little from a neighbour. The page shows them only on request. */
 const FOLDED_MODES = new Set(["wal-stream:semi:as-written", "wal-stream:semi", "raft:lease"]);
 
-/** Rows that only show a flaw of the evaluated document's code. Nobody should choose them, so they have no figures. */
+/** Rows that only show a flaw of the evaluated document's code. Nobody should choose them, so charts omit them. */
 const FLAWED_MODES = new Set(["raft:local-reads", "sharded:as-written"]);
 
 export function isFolded(design: string): boolean {

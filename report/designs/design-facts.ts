@@ -7,7 +7,8 @@ import type { System } from "../../evaluation/system.ts";
 import { failoverTimeoutOf } from "../../evaluation/timeouts.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { roundFigure, roundValue } from "../../messages/format-figure.ts";
-import { render, type Language } from "../../messages/render.ts";
+import { say, type Language } from "../../messages/render.ts";
+import { breaksLinearizability } from "./design-rows.ts";
 import type { FigureText } from "./figure-text.ts";
 
 /** The columns that precede the measured figures of each group. Their titles are the messages `measured-ID`. */
@@ -39,7 +40,8 @@ export function factText(id: FactId, topology: Topology | undefined, system: Sys
 }
 
 export function promiseText(topology: Topology, reader: Reader, language: Language): FigureText {
-  const text = render({ id: `promised-${readPromiseOf(topology, reader)}`, params: {} }, language);
+  const promise = breaksLinearizability(topology.id) ? "broken" : readPromiseOf(topology, reader);
+  const text = say(language, `promised-${promise}`);
   const [value = "", below = ""] = text.split("|");
   return { value, below };
 }

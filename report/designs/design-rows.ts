@@ -15,6 +15,7 @@ import { outlinedDesign } from "../../evaluation/saved/outline.ts";
 import { FAILURE_KINDS, type FailureKind } from "../../evaluation/system.ts";
 import { lacksThroughput } from "../../evaluation/wanted-runs.ts";
 import { topologies, topologyNamed } from "../../scenarios/catalogue.ts";
+import { primaryCrash } from "../../scenarios/hazards/primary-reads.ts";
 import type { Topology } from "../../topologies/topology.ts";
 
 const LATENCIES = {
@@ -133,6 +134,12 @@ export function tablesOf(rows: readonly DesignRow[]): { readonly group: FigureGr
   });
 }
 
+/** Whether a built-in mode promises linearizable reads, and is known to break that promise. */
+export function breaksLinearizability(design: string): boolean {
+  const expected = primaryCrash.expectations.get(design);
+  return expected?.kind === "violates" && expected.finding === "nonlinearizable";
+}
+
 /**
  * A figure within this share of the best one is marked too. A test of significance would not do: if the best design's
  * seeds scatter widely, it cannot be told apart from designs that are far behind.
@@ -145,8 +152,11 @@ export function bestIn(id: FigureId, rows: readonly DesignRow[]): ReadonlySet<st
     const figure = figureIn(row, id);
     return figure === undefined ? [] : [{ row, figure }];
   });
-  // In a column of losses, only a design that promises to lose nothing can be marked as the best.
-  const candidates = all.filter(({ row, figure }) => figure.runs === undefined || !row.mayLose);
+  // In a column of losses, only a design that promises to lose nothing can be marked as the best. A mode that breaks
+  // its promise is never marked, because it saves the work of keeping it.
+  const candidates = all.filter(
+    ({ row, figure }) => (figure.runs === undefined || !row.mayLose) && !breaksLinearizability(row.design),
+  );
   const [first, ...others] = candidates;
   if (first === undefined || all.length === 1) return new Set();
   const sign = first.figure.better === "lower" ? 1 : -1;

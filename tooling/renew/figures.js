@@ -8,6 +8,8 @@ import { faultline, loadProduct, readText, RenewError, replaceFile, WORK } from 
 
 /** Modes that nobody should choose, but about which the evaluated proposal makes claims. */
 const FOR_CLAIMS = ["shared-disk:as-written", "wal-stream:full"];
+/** The document's sketches that only the table of hazards shows. No claim or choice needs them with other costs. */
+const FOR_TABLE = ["raft:local-reads", "sharded:as-written"];
 /** The main designs whose number of machines follows the system's. The others are taken from "three-zones". */
 const ON_ALL_MACHINES = [
   "shared-disk:careful",
@@ -39,7 +41,7 @@ const FOR_MANY_READS = ["wal-stream:async", "raft:read-index", "raft:stale-reads
 /** @type {readonly Shipped[]} */
 const SHIPPED = [
   // Claims compare designs with each other, so they need each constant alone.
-  { name: "one-rack", lists: [[], FOR_CLAIMS], vary: ["--vary", "each"], sample: [] },
+  { name: "one-rack", lists: [[], FOR_CLAIMS, FOR_TABLE], vary: ["--vary", "each"], sample: [] },
   { name: "three-zones", lists: [[]], vary: ["--vary", "all"], sample: ["--vary", "all", "shared-disk:careful"] },
   {
     name: "three-regions",
@@ -127,7 +129,8 @@ export const figures = {
       const outdated = outdatedExperiments(shipped, readMeasurements(file), FAILURE_KINDS);
       for (const { design, experiments, hasFailures } of outdated) {
         measure({ ...each, only: experiments.join() }, file, [...(each.seeds ?? []), design]);
-        if (!hasFailures && each.vary !== undefined) measure(each, file, [...each.vary, design]);
+        if (hasFailures || FOR_TABLE.includes(design)) continue;
+        if (each.vary !== undefined) measure(each, file, [...each.vary, design]);
       }
       const fresh = readMeasurements(file);
       // The figures of a run that has used up its budget would silently vanish from the product.

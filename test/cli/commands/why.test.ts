@@ -90,7 +90,7 @@ test.each([
   ["D4 rto", "rto"],
   ["99 rto", "unknown row '99'"],
   ["raft:leas rto", "unknown design 'raft:leas'"],
-  ["raft:local-reads rto", "no figures of raft:local-reads"],
+  ["raft:leader rto", "no figures of raft:leader"],
   ["single rot", "unknown metric 'rot'"],
   ["9 rto --scenario primary-crash", "--scenario does not apply to rto"],
   ["rto --scenario primary-crash", "--scenario does not apply to rto"],

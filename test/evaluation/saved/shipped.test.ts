@@ -34,6 +34,19 @@ test.each(STANDARD_NAMES)("%s has been measured as it is defined, with every des
   expect(lacking).toEqual([]);
 });
 
+test.each(["raft:local-reads", "sharded:as-written"])("the sketch %s has the usual seeds in one rack", (design) => {
+  const [topology, rack] = [named(design), SHIPPED["one-rack"]];
+  const wanted = seriesOf(topology, rack.system);
+  expect(wanted.map((series) => seedsOf(rack, series).length)).toEqual(
+    wanted.map((series) => seedCountOf(series, topology, rack.system)),
+  );
+});
+
+test("a sketch without failover is down for the assumed time of a repair", () => {
+  const outage = figureOf("writes-back", named("sharded:as-written"), SHIPPED["one-rack"]);
+  expect(outage).toMatchObject({ value: DEFAULT_SYSTEM.repair.machine, assumes: "repair" });
+});
+
 test("packed measurements come back as they were, and a series of two builds is refused", () => {
   const series = { design: "single", experiment: "rate", variation: "engine-halved" } as const;
   const seed = { seed: 1, build: "1234567", date: "2026-12-23", values: { rate: 9 } };

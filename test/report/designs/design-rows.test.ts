@@ -3,11 +3,12 @@ import { expect, test } from "vitest";
 import { parseMeasurements } from "../../../evaluation/saved/measurements.ts";
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
 import { say } from "../../../messages/render.ts";
+import { promiseText } from "../../../report/designs/design-facts.ts";
 import { bestIn, designRows, type DesignRow } from "../../../report/designs/design-rows.ts";
 import { cellText } from "../../../report/designs/figure-text.ts";
 import { roundValue } from "../../../messages/format-figure.ts";
 import { notesOf } from "../../../report/designs/notes.ts";
-import { measured } from "../../evaluation/support/measured.ts";
+import { measured, named } from "../../evaluation/support/measured.ts";
 import { changed } from "../support/changed-measurements.ts";
 
 test("having lost nothing earns no star without the promise to lose nothing", () => {
@@ -77,5 +78,15 @@ test(
       say("en", "designs-untested", { design: "shared-disk:careful", failures }),
     );
     expect(parseMeasurements(JSON.parse(JSON.stringify(old)))).toEqual(old);
+  },
+);
+
+test.each(["raft:local-reads", "sharded:as-written"])(
+  "%s shows that it breaks its promise, and is never the best",
+  (sketch) => {
+    const all = measured({ [sketch]: { rate: { rate: 90_000 } }, "raft:read-index": { rate: { rate: 50_000 } } });
+    expect([...bestIn("highest-rate", designRows(all, ["highest-rate"]))]).toEqual(["raft:read-index"]);
+    const { value, below } = promiseText(named(sketch), "primary", "en");
+    expect(`${value}|${below}`).toBe(say("en", "promised-broken"));
   },
 );
