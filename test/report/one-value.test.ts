@@ -342,7 +342,7 @@ test.each([
   ["compare", 150],
   ["compare --measurements", 600],
   ["compare --system", 40],
-  ["start", 19],
+  ["start", 17],
   ["first screen", 30],
   ["page", 600],
   ["page's choice", 80],
