@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { commands } from "../../cli/commands/all.ts";
+import { saying } from "../support/saying.ts";
 import { answer } from "./support/faultline.ts";
 
 async function candidates(words: string): Promise<string[]> {
@@ -46,7 +47,9 @@ describe("pressing Tab offers", () => {
 
 test("Tab does not offer options for maintainers, although they work", async () => {
   expect(await candidates("crash --b")).toEqual(["--bound"]);
-  expect((await answer("crash --bug no-such-bug")).err).toContain("unknown bug 'no-such-bug'");
+  expect((await answer("crash --bug no-such-bug")).err).toMatch(
+    saying("error-unknown-name", { what: "bug", name: "no-such-bug" }),
+  );
 });
 
 test.each([...commands.keys()])("the help of %s shows exactly the options that Tab offers", async (name) => {

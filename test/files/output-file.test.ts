@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { openCommand } from "../../cli/shell/open-command.ts";
 import { OutputError, writeOutput } from "../../files/output-file.ts";
+import { pattern, saying } from "../support/saying.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-output-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -23,7 +24,7 @@ describe("an output file", () => {
 
   test("is refused if part of its path is a file", () => {
     writeFileSync(join(folder, "file"), "");
-    expect(() => writeOutput(join(folder, "file", "x", "y.json"), "")).toThrow(/a part of the path is not a folder$/);
+    expect(() => writeOutput(join(folder, "file", "x", "y.json"), "")).toThrow(pattern`${saying("output-ENOTDIR")}$`);
   });
 
   test.runIf(existsSync("/proc/self"))("is refused if its folder cannot be made", () => {

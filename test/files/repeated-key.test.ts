@@ -1,12 +1,13 @@
 import { expect, test } from "vitest";
 import { refuseRepeatedKey } from "../../files/repeated-key.ts";
+import { saying } from "../support/saying.ts";
 
 test.each([
   ["JSON", `{ "seeds": 1,\n "seeds": 2 }`],
   ["JSON5, with and without quotes", `{ a: [{ 'seeds': { b: 1 }, // one\n seeds: 2 }] }`],
   ["a module", 'const r = /[{\'"]/, t = `{${r}"`; export default { seeds: r ? 1 / 2 : 3,\n seeds: 2 };'],
 ])("a repeated key in %s is refused with both lines", (_, source) => {
-  expect(() => refuseRepeatedKey(source)).toThrow("line 2: 'seeds' is given already in line 1");
+  expect(() => refuseRepeatedKey(source)).toThrow(saying("file-repeated-key", { line: 2, key: "seeds", firstLine: 1 }));
 });
 
 test.each([

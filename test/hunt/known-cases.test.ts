@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { readKnownCases } from "../../hunt/known-cases.ts";
 import type { Case } from "../../runs/plans/case.ts";
+import { saying } from "../support/saying.ts";
 
 const SAVED = JSON.parse(readFileSync("test/hunt/fixtures/kafka-1.0.0.json", "utf8")) as Case;
 const home = mkdtempSync(join(tmpdir(), "faultline-known-"));
@@ -39,5 +40,5 @@ test.each([
 });
 
 test("a misspelt path is refused", () => {
-  expect(() => readKnownCases(["open-bgus"], "single")).toThrow("no file or folder open-bgus");
+  expect(() => readKnownCases(["open-bgus"], "single")).toThrow(saying("hunt-known-missing", { path: "open-bgus" }));
 });

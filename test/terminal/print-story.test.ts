@@ -1,8 +1,10 @@
 import { expect, test } from "vitest";
 import { storyMessage } from "../../explain/story/clues.ts";
 import type { Story, StoryStep } from "../../explain/story/story.ts";
+import { say } from "../../messages/render.ts";
 import { printStory } from "../../terminal/print-story.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
+import { saying } from "../support/saying.ts";
 
 const said = (text: string) => storyMessage("host", { host: text });
 
@@ -29,8 +31,8 @@ test("a story that is too long keeps its most important steps under their own nu
   const steps = [1, 4, 3, 2, 0].map((rank) => createStep(rank));
   const text = print(steps, { maxLines: 13 });
   expect([...text.matchAll(/^ +(\d) .* rank/gm)].map(([, number]) => number)).toEqual(["1", "4", "5"]);
-  expect(text).toContain("This story is shortened");
-  expect(text).toContain("Why: the cause");
+  expect(text).toMatch(saying("story-note-shortened"));
+  expect(text).toContain(`${say("en", "story-why")}: the cause`);
 });
 
 test("a very long sentence is cut before any step is left out", () => {

@@ -3,6 +3,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer } from "../support/faultline.ts";
 
 let home: string;
@@ -24,36 +25,38 @@ async function refusalOf(words: string): Promise<string> {
 }
 
 test("without Go, it says which versions to install", async () => {
-  expect(await refusalOf(".")).toMatch(/^error: the command 'go' was not found\n {2}install a Go from 1\.24/);
+  expect(await refusalOf(".")).toMatch(
+    pattern`^error: ${saying("go-missing")}\n {2}${saying("go-install", { oldest: "1.24" })}`,
+  );
 });
 
 test.each([
-  ["go1.19.8", "Go 1.19.8 is too old"],
-  ["devel go1.99-abc", "Go 1.99 is not supported"],
+  ["go1.19.8", saying("go-too-old", { version: "1.19.8" })],
+  ["devel go1.99-abc", saying("go-unsupported", { version: "1.99" })],
 ])("%s, whose standard library does not fit, is refused", async (GOVERSION, reason) => {
   const settings = JSON.stringify({ GOVERSION, GOROOT: home, GOMODCACHE: "", GOFLAGS: "" });
   writeFileSync(join(home, "go"), `#!/bin/sh\necho '${settings}'\n`, { mode: 0o755 });
   const refusal = await refusalOf(".");
-  expect(refusal).toContain(reason);
-  expect(refusal).toContain("install a Go from");
+  expect(refusal).toMatch(reason);
+  expect(refusal).toMatch(saying("go-install"));
 });
 
 test.each([
-  ["is ignored if the go on the PATH finds its own files", "go1.19.8", "Go 1.19.8 is too old"],
-  ["counts if the go on the PATH cannot do without it", "", "Go 1.20.1 is too old"],
-])("GOROOT %s", async (_, ownVersion, reason) => {
+  ["is ignored if the go on the PATH finds its own files", "go1.19.8", "1.19.8"],
+  ["counts if the go on the PATH cannot do without it", "", "1.20.1"],
+])("GOROOT %s", async (_, ownVersion, version) => {
   vi.stubEnv("GOROOT", "go1.20.1");
   // This go reports its root as its version, so that the refusal shows which root it had.
   const script = `root=\${GOROOT:-${ownVersion}}\n[ -n "$root" ] && printf '{"GOVERSION": "%s"}' "$root"`;
   writeFileSync(join(home, "go"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-  expect(await refusalOf(".")).toContain(reason);
+  expect(await refusalOf(".")).toMatch(saying("go-too-old", { version }));
 });
 
 test("a misspelt folder is named", async () => {
-  expect(await refusalOf("./cmd/sever")).toContain("./cmd/sever does not exist");
-  expect(await refusalOf("--platform _platfrom")).toContain("_platfrom is not a folder with Go files");
+  expect(await refusalOf("./cmd/sever")).toMatch(saying("go-no-such-path", { path: "./cmd/sever" }));
+  expect(await refusalOf("--platform _platfrom")).toMatch(saying("go-platform-empty", { folder: "_platfrom" }));
 });
 
 test("the output cannot overwrite a source file", async () => {
-  expect((await answer(`build --out ${home}/main.go`)).err).toContain("a name that ends in .wasm");
+  expect((await answer(`build --out ${home}/main.go`)).err).toMatch(saying("go-output-name"));
 });

@@ -10,7 +10,8 @@ import { displayWidth } from "../../../terminal/terminal.ts";
 import { wordsOf } from "../../../terminal/usage-error.ts";
 import { chinese } from "../../../messages/chinese.ts";
 import { english } from "../../../messages/english.ts";
-import { render } from "../../../messages/render.ts";
+import { render, say } from "../../../messages/render.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer, bundled, faultline } from "../support/faultline.ts";
 
 /** The path of the fixtures, as a user would type it. */
@@ -28,24 +29,44 @@ afterAll(() => {
 });
 
 /** Replaces times, which differ from run to run. */
-const steady = (text: string): string => text.replaceAll(/\d+(\.\d)? (ms|s)$/gm, "TIME");
+const steady = (text: string): string => text.replaceAll(/(?<=, )\d+(\.\d)? (ms|s)$/gm, "TIME");
 
 describe("invalid arguments are answered in one line, with valid ones, and exit code 254", () => {
-  test.each([
-    ["check", "which file?", "--model MODEL"],
-    [`check ${AT}/register.jsonl`, "which model?", "cas-register"],
-    [`check ${AT}/register.jsonl --model cas-registre`, "unknown model 'cas-registre'", "did you mean 'cas-register'?"],
-    [`check - - --model register`, "can be read only once", ""],
-    [`check ${AT}/register.jsonl --model register --steps none`, "'none' is not a whole number", ""],
-    [`check ${AT}/register.jsonl --model register --memory 1`, "--memory: '1' is not a whole number from 64", ""],
-    [`check ${AT}/register.jsonl --model register --init [1`, "--init: '[1' is not a value in JSON or EDN", "nil"],
-    [`check ${AT}/register.jsonl --model register --lang fr`, "no language 'fr'", "en, zh-CN"],
-    [`check ${AT}/write-skew.edn --model list-append --steps 9`, "does not apply to model 'list-append'", "register"],
+  test.each<[string, string | RegExp, string | RegExp]>([
+    ["check", saying("error-which-file"), saying("error-check-usage")],
+    [`check ${AT}/register.jsonl`, saying("error-which-model"), "cas-register"],
+    [
+      `check ${AT}/register.jsonl --model cas-registre`,
+      saying("error-unknown-name", { what: "model", name: "cas-registre" }),
+      saying("error-did-you-mean", { names: "'cas-register'" }),
+    ],
+    [`check - - --model register`, saying("error-input-once"), ""],
+    [
+      `check ${AT}/register.jsonl --model register --steps none`,
+      saying("error-whole-number-from", { text: "none" }),
+      "",
+    ],
+    [
+      `check ${AT}/register.jsonl --model register --memory 1`,
+      saying("error-whole-number-between", { option: "memory", text: "1", min: 64 }),
+      "",
+    ],
+    [
+      `check ${AT}/register.jsonl --model register --init [1`,
+      saying("error-init", { text: "[1" }),
+      saying("error-init-example"),
+    ],
+    [`check ${AT}/register.jsonl --model register --lang fr`, saying("error-language", { text: "fr" }), "en, zh-CN"],
+    [
+      `check ${AT}/write-skew.edn --model list-append --steps 9`,
+      saying("error-model-option", { model: "list-append" }),
+      "register",
+    ],
     [`check ${AT}/write-skew.edn --model list-append --consistency acid`, "'acid'", "strict-serializable"],
   ])("faultline %s", async (words, complaint, hint) => {
     const { code, out, err } = await answer(words);
-    expect(err.split("\n")[0]).toContain(complaint);
-    expect(err).toContain(hint);
+    expect(err.split("\n")[0]).toMatch(complaint);
+    expect(err).toMatch(hint);
     expect(out).toBe("");
     expect(code).toBe(254);
   });
@@ -66,8 +87,18 @@ describe("a history", () => {
     expect(steady(out)).toContain(`${AT}/stale-read.log   invalid    6 operations, 5 clients, TIME\n`);
     const text = out.replaceAll(/\s+/g, " ");
     expect(text).toContain(render({ id: "check-ignored", params: { count: 2 } }));
-    expect(text).toContain("op 4 (process 3, read → 2, lines 12–15)");
-    expect(text).toContain("op 1 (process 0, cas [2, 4])");
+    expect(text).toMatch(
+      saying("linearizability-overwritten", {
+        op: 4,
+        process: 3,
+        what: "read → 2",
+        invoked: /lines 12/,
+        completed: /15/,
+        other: 1,
+        otherProcess: 0,
+        otherWhat: "cas [2, 4]",
+      }),
+    );
     expect(code).toBe(1);
   });
 
@@ -85,9 +116,17 @@ describe("a history", () => {
     ];
     writeFileSync(path, entries.flat().join("\n"));
     const { code, out } = await answer(`check ${path} --model kv`);
-    expect(out.replaceAll(/\s+/g, " ")).toMatch(
-      /loses .*: at least one acknowledged write was lost; see op 0 \(process 0, write x 1, line 1\) reads fail: .* see op 2 .* stale reads: .* see op 1 .* cannot be right/,
-    );
+    const lost = saying("check-harm", {
+      harm: saying("harm-lost-writes"),
+      what: saying("harm-lost-writes-one"),
+      op: 0,
+      process: 0,
+      operation: "write x 1",
+      line: 1,
+    });
+    const failed = saying("check-harm", { harm: saying("harm-failed-reads"), op: 2 });
+    const stale = saying("check-harm", { harm: saying("harm-stale-reads"), op: 1 });
+    expect(out).toMatch(pattern`${lost}\s+${failed}\s+${stale}[^]*${saying("linearizability-found-nothing")}`);
     expect(code).toBe(1);
     expect(JSON.parse((await answer(`check ${path} --model kv --json`)).out)).toMatchObject({
       failedReads: 1,
@@ -104,7 +143,7 @@ describe("a history", () => {
     writeFileSync(path, hard(12));
     const { code, out } = await answer(`check ${path} --model queue --steps 5`);
     expect(out).toContain("unknown");
-    expect(out).toContain("limit of 5 configurations");
+    expect(out).toMatch(saying("linearizability-out-of-steps", { limit: 5 }));
     expect(code).toBe(2);
   });
 
@@ -145,35 +184,53 @@ describe("a history", () => {
   test("must satisfy every consistency model given, and the result names those that it violates", async () => {
     const checked = `check ${AT}/write-skew.edn --model list-append --consistency-models`;
     const both = await answer(`${checked} serializable,snapshot-isolation`);
-    expect(both.out).toContain("violated consistency models: serializable\n");
+    expect(both.out).toMatch(pattern`${saying("check-broken-models", { names: "serializable" })}\n`);
     expect(both.code).toBe(1);
     expect((await answer(`${checked} snapshot-isolation,read-committed`)).code).toBe(0);
     expect((await answer(`${checked} snapshot-isolation,acid`)).err).toContain("'acid'");
   });
 
-  test.each([
-    ["bank.json --model bank", "balances that add up to 6, not 10", 1],
-    ["bank.json --model bank --total 6", "balances that add up to 10, not 6", 1],
-    ["lost-element.edn --model set-full", "did not read 1", 1],
-    ["lost-element.edn --model set", "1 is missing", 1],
+  test.each<[string, string | RegExp, number]>([
+    ["bank.json --model bank", saying("anomaly-wrong-total", { found: 6, expected: 10 }), 1],
+    ["bank.json --model bank --total 6", saying("anomaly-wrong-total", { found: 10, expected: 6 }), 1],
+    ["lost-element.edn --model set", saying("linearizability-lost", { value: 1 }), 1],
     ["long-fork.log --model long-fork", "T2 → rw T1 → wr T3 → rw T0 → wr T2", 1],
-    ["causal.jsonl --model causal", "process 0 is ann, process 2 is cat", 1],
-    ["causal.jsonl --model causal-memory", "causality violated", 1],
-    ["causal.jsonl --model causal-convergence", "causality violated", 1],
-    ["causal.jsonl --model session-guarantees", "writes-follow-reads violated", 1],
+    [
+      "causal.jsonl --model causal",
+      pattern`${saying("check-process", { process: 0, name: "ann" })}, ${saying("check-process", { process: 2, name: "cat" })}`,
+      1,
+    ],
+    ["causal.jsonl --model causal-memory", saying("anomaly-WriteCOInitRead"), 1],
+    ["causal.jsonl --model causal-convergence", saying("anomaly-WriteCOInitRead"), 1],
+    ["causal.jsonl --model session-guarantees", saying("anomaly-writes-follow-reads"), 1],
     ["causal.jsonl --model monotonic-writes", "valid", 0],
-    ["session.jsonl --model read-your-writes", "older than 2, which it had written itself", 1],
     ["session.jsonl --model monotonic-reads", "valid", 0],
     ["session.jsonl --model causal --init 1", english["check-unusable"], 254],
   ])("%s", async (words, sentence, code) => {
     const outcome = await answer(`check ${AT}/${words}`);
-    expect(outcome.out.replaceAll(/\s+/g, " ")).toContain(sentence);
+    expect(outcome.out.replaceAll(/\s+/g, " ")).toMatch(sentence);
     expect(outcome.code).toBe(code);
+  });
+
+  test("without keys is explained in sentences that name none", async () => {
+    const set = await answer(`check ${AT}/lost-element.edn --model set-full`);
+    const session = await answer(`check ${AT}/session.jsonl --model read-your-writes`);
+    expect([set.code, session.code]).toEqual([1, 1]);
+    expect(steady(set.out + session.out)).toMatchInlineSnapshot(`
+      "test/cli/fixtures/lost-element.edn   invalid    4 operations, 2 clients, TIME
+        lost element: process 1 at line 7 did not read 1 in the set, although process 0 had confirmed it
+        by line 2; process 1 last read it at line 5, and no later read returned it
+      test/cli/fixtures/session.jsonl   invalid    3 operations, 1 client, TIME
+        read-your-writes violated: process 0 at 5.000 ms read 1, an answer older than 2, which it had
+        written itself at 3.000 ms
+      "
+    `);
   });
 
   test("a cycle is explained step by step", async () => {
     const { out } = await answer(`check ${AT}/write-skew.edn --model list-append`);
-    expect(out).toContain("\n    T1 read 1 without 2, which T2 wrote\n    T2 read 2 without 1, which T1 wrote\n");
+    const step = (from: number, to: number) => say("en", "step-rw", { from, key: from, value: to, to });
+    expect(out).toContain(`\n    ${step(1, 2)}\n    ${step(2, 1)}\n`);
   });
 
   test("several histories are judged one by one, and the worst result gives the exit code", async () => {
@@ -244,7 +301,7 @@ describe("a history", () => {
     async () => {
       const rows = ["0,invoke,write,5", "0,ok,write,5", "1,invoke,read,", "1,ok,read,5"].join("\n");
       const { out, code } = await faultline("check - --model register", undefined, rows);
-      expect(out).toContain("no line names the columns, which were taken for: process, type, f, value\n");
+      expect(out).toMatch(pattern`${saying("check-assumed-columns", { names: "process, type, f, value" })}\n`);
       expect(code).toBe(0);
     },
   );
@@ -256,9 +313,9 @@ describe("a history", () => {
       writeFileSync(path, entries.join("\n"));
       return path;
     });
-    const hint = "Each file has one client and was checked alone";
-    expect((await answer(`check ${files.join(" ")} --model register`)).out).toContain(hint);
-    expect((await answer(`check ${files.join(" ")} ${AT}/register.jsonl --model register`)).out).not.toContain(hint);
+    const hint = saying("check-each-alone");
+    expect((await answer(`check ${files.join(" ")} --model register`)).out).toMatch(hint);
+    expect((await answer(`check ${files.join(" ")} ${AT}/register.jsonl --model register`)).out).not.toMatch(hint);
   });
 
   test("no line is wider than 100 columns, in either language", async () => {
@@ -314,7 +371,9 @@ describe("with --json, each file gives one line of JSON", () => {
             ],
             message: {
               id: "linearizability-overwritten",
-              text: expect.stringContaining("acknowledged at line 8") as unknown,
+              text: expect.stringMatching(
+                saying("linearizability-overwritten", { otherCompleted: saying("check-line", { line: 8 }) }),
+              ) as unknown,
             },
           },
         ],
@@ -327,7 +386,7 @@ describe("with --json, each file gives one line of JSON", () => {
     const { lines, code } = await report(`${AT}/no-answer.jsonl ${AT}/nothing.jsonl --model register`);
     expect(lines).toMatchObject([
       { verdict: "unusable", error: { line: 3, reason: expect.stringContaining("okay") as unknown } },
-      { verdict: "unusable", error: { reason: "there is no such file" } },
+      { verdict: "unusable", error: { reason: say("en", "file-missing") } },
     ]);
     expect(code).toBe(254);
   });
@@ -341,7 +400,7 @@ describe("an unusable file is reported with the place of the error", () => {
       `{"process":0,"type":"invoke","f":"add","value":1}`,
       ":1: model register does not support 'add'",
     ],
-    ["a damaged archive", gzipSync("x".repeat(1000)).subarray(0, 20), ": the compressed file is damaged or cut off"],
+    ["a damaged archive", gzipSync("x".repeat(1000)).subarray(0, 20), `: ${say("en", "file-damaged")}`],
     ["bytes that are no text", Uint8Array.of(123, 10, 0xff, 0xfe), ":2: this line is not valid UTF-8"],
   ])("%s", async (_what, input, complaint) => {
     const path = join(folder, "unusable");
@@ -362,8 +421,8 @@ describe("an unusable file is reported with the place of the error", () => {
 
   test("a folder, a missing file, and a name with a control character", async () => {
     const { code, err } = await answer(`check ${folder} ${AT}/no\u001b[31mne --model register`);
-    expect(err).toContain(`error: ${folder}: this is a directory`);
-    expect(err).toContain("\ufffd[31mne: there is no such file");
+    expect(err).toContain(`error: ${folder}: ${say("en", "file-directory")}`);
+    expect(err).toContain(`\ufffd[31mne: ${say("en", "file-missing")}`);
     expect(code).toBe(254);
   });
 
@@ -403,7 +462,7 @@ test("a history that needs too much memory stays unknown, and the next one is ju
   }
   writeFileSync(path, lines.join("\n"));
   const { code, out, err } = await faultline(`check ${path} ${AT}/register.jsonl --model register --memory 64`);
-  expect(out).toMatch(/large\.jsonl {3}unknown\n {2}[^]*more than 64 MiB/);
+  expect(out).toMatch(pattern`large\.jsonl {3}unknown\n {2}[^]*${saying("check-too-large", { memory: 64 })}`);
   expect(out).toMatch(/register\.jsonl +valid/);
   expect(err).toBe("");
   expect(code).toBe(2);
@@ -414,7 +473,7 @@ test("Ctrl-C stops a check with exit code 130 and says what was done", { tags: [
   writeFileSync(path, hard(400));
   const words = `check ${AT}/queue.json ${path} --model queue --steps 1000000000000`;
   const { code, out } = await faultline(words, "valid");
-  expect(out).toContain("interrupted after 1 of 2 files");
+  expect(out).toMatch(saying("console-interrupted-files", { done: 1, all: 2 }));
   expect(code).toBe(130);
 });
 

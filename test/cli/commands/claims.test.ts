@@ -2,8 +2,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
+import { say } from "../../../messages/render.ts";
 import { displayWidth } from "../../../terminal/terminal.ts";
 import { ledger } from "../../../scenarios/claims/ledger.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer, bundled } from "../support/faultline.ts";
 
 beforeAll(bundled);
@@ -27,7 +29,8 @@ test(
       for (const line of out.split("\n")) expect(displayWidth(line)).toBeLessThanOrEqual(100);
     }
     const { out } = await answer("claims SD-2 --method");
-    expect(out.replaceAll(/\s+/g, " ")).toContain("in 50 runs of compaction-race on shared-disk:as-written;");
+    const rests = saying("claim-rests", { seeds: 50, scenario: "compaction-race", topology: "shared-disk:as-written" });
+    expect(out).toMatch(pattern`${rests};`);
     expect(out).not.toContain("SD-3");
   },
 );
@@ -47,8 +50,9 @@ test("--json prints the recorded verdicts", async () => {
 test("a claim that is not entirely right comes with a suggested wording", async () => {
   const { out } = await answer("claims SD-2 SD-28");
   const [right, wrong] = out.split("\n  SD-28");
-  expect(right).not.toContain("suggested wording");
-  expect(wrong).toMatch(/refuted · literature: refuted\n[^]*suggested wording: Read-only replicas take no lock/);
+  expect(right).not.toMatch(saying("claim-correction"));
+  const correction = saying("claim-correction", { text: saying("correction-SD-28") });
+  expect(wrong).toMatch(pattern`refuted · ${saying("claim-literature", { verdict: "refuted" })}\n[^]*${correction}`);
 });
 
 test("--run judges a claim, and leaves it undecided after too few seeds", { tags: ["slow"] }, async () => {
@@ -57,9 +61,9 @@ test("--run judges a claim, and leaves it undecided after too few seeds", { tags
   const few = await answer(
     `claims SD-2 --run --seeds 2 --workers 1 --reporter list --reporter json=${folder}/few.json`,
   );
-  expect(few.out).toMatch(/SD-2 +undecided · expected: confirmed\n/);
-  expect(few.out).toMatch(/too few\s+runs: 50 are needed/);
-  expect(few.out).not.toMatch(/never:|marks/i);
+  expect(few.out).toMatch(pattern`SD-2 +undecided · ${saying("claim-expected", { verdict: "confirmed" })}\n`);
+  expect(few.out).toMatch(saying("open-too-few-seeds", { seeds: 50 }));
+  expect(few.out).not.toMatch(new RegExp(pattern`${saying("run-marks-never")}|${saying("run-marks")}|marks`, "i"));
   // The scenarios' own expectations need more seeds too.
   expect(few.code).toBe(2);
   const { out } = await answer(`claims --report ${folder}/few.json --json`);
@@ -71,8 +75,8 @@ test("invalid arguments are refused in one line", async () => {
     const { code, err } = await answer(words);
     expect([code, err.split("\n")[0]]).toEqual([254, `error: ${complaint}`]);
   };
-  await refused("claims SD-99", "unknown claim 'SD-99'");
-  await refused("claims SD-2 --seeds 5", "faultline claims: --seeds needs --run");
-  await refused("claims --renew --seeds 5", "faultline claims: --seeds needs --run");
-  await refused("claims --lang fr", "--lang: no language 'fr'");
+  await refused("claims SD-99", say("en", "error-unknown-name", { what: "claim", name: "SD-99" }));
+  await refused("claims SD-2 --seeds 5", say("en", "error-needs-run", { option: "seeds" }));
+  await refused("claims --renew --seeds 5", say("en", "error-needs-run", { option: "seeds" }));
+  await refused("claims --lang fr", say("en", "error-language", { text: "fr" }));
 });

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { parse } from "yaml";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer, bundled } from "../support/faultline.ts";
 import { scratchRepository } from "../support/scratch-repository.ts";
 
@@ -13,6 +14,10 @@ const home = mkdtempSync(join(tmpdir(), "faultline-init-"));
 afterAll(() => rmSync(home, { recursive: true }));
 
 const newFolder = (): string => mkdtempSync(join(home, "project-"));
+
+/** Matches the line of the next steps that names the file to break. */
+const breaking = (design: string): RegExp => pattern`${saying("init-next-break", { design })}\n`;
+
 const read = (...parts: string[]): string => readFileSync(join(...parts), "utf8");
 
 test("writes five files into a new folder, and says what to do next", async () => {
@@ -37,7 +42,7 @@ test("a Go project is built in its own folder before the workflow runs it, and G
   mkdirSync(join(top, "store"));
   writeFileSync(join(top, "store/.gitignore"), "out");
   const { out } = await answer(`init ${join(top, "store")} --template go`);
-  expect(out).toMatch(/BREAK ME in main.go.*\n.*go build.*\n.*faultline hunt/);
+  expect(out).toMatch(pattern`${breaking("main.go")}.*go build.*\n.*faultline hunt`);
   expect(read(top, "store/main.go")).toContain("BREAK ME");
   expect(read(top, "store/.gitignore")).toBe("out\n*.wasm\n");
   expect(read(top, WORKFLOW)).toMatch(/setup-go[^]*go build.*\n +working-directory: "store"[^]*faultline run/);
@@ -46,7 +51,7 @@ test("a Go project is built in its own folder before the workflow runs it, and G
 test("a server in Go is built by Faultline, and needs no package for Maelstrom", async () => {
   const folder = newFolder();
   const { out } = await answer(`init ${folder} --template go-server`);
-  expect(out).toMatch(/BREAK ME in main.go.*\n +npx faultline build\n.*faultline hunt/);
+  expect(out).toMatch(pattern`${breaking("main.go")} +npx faultline build\n.*faultline hunt`);
   expect(out).not.toMatch(/maelstrom/i);
   expect(read(folder, "main.go").match(/BREAK ME/g)).toHaveLength(1);
   expect(read(folder, "scenario.mjs")).toContain("delete: 1");
@@ -56,7 +61,7 @@ test("a server in Go is built by Faultline, and needs no package for Maelstrom",
 test("a server for Node needs no build", async () => {
   const folder = newFolder();
   const { out } = await answer(`init ${folder} --template node-server`);
-  expect(out).toMatch(/BREAK ME in store.mjs.*\n +npx faultline hunt/);
+  expect(out).toMatch(pattern`${breaking("store.mjs")} +npx faultline hunt`);
   expect(read(folder, "store.mjs").match(/BREAK ME/g)).toHaveLength(1);
   expect(out + read(folder, WORKFLOW)).not.toContain("faultline build");
 });
@@ -64,31 +69,33 @@ test("a server for Node needs no build", async () => {
 test("a Go module gets an adapter for its own server, and no Go file", async () => {
   const folder = newFolder();
   for (const file of ["go.mod", "main.go"]) writeFileSync(join(folder, file), "mine");
-  expect((await answer(`init ${folder} --template go`)).err).toContain("nothing was written");
+  expect((await answer(`init ${folder} --template go`)).err).toMatch(saying("init-exists"));
   const { code, out } = await answer(`init ${folder} --template go-server`);
   expect([code, read(folder, "go.mod"), read(folder, "main.go")]).toEqual([0, "mine", "mine"]);
   expect(readdirSync(folder)).not.toContain("wal");
   expect(read(folder, "design.mjs")).toContain("serverDesign");
-  expect(out).toMatch(/into\sdesign.mjs[^]*faultline build\n.*faultline hunt[^]*vitest run/);
+  expect(out).toMatch(
+    pattern`${saying("init-next-adapt", { design: "design.mjs" })}[^]*faultline build\n.*faultline hunt[^]*vitest run`,
+  );
   expect(out).not.toContain("BREAK ME");
 });
 
 test("a server in Rust is built by Cargo, and Git ignores what Cargo writes", async () => {
   const folder = newFolder();
   const { out } = await answer(`init ${folder} --template rust-server`);
-  expect(out).toMatch(/BREAK ME in src\/main.rs.*\n +cargo build --release\n.*faultline hunt/);
+  expect(out).toMatch(pattern`${breaking("src/main.rs")} +cargo build --release\n.*faultline hunt`);
   expect(read(folder, "src/main.rs").match(/BREAK ME/g)).toHaveLength(1);
   expect(read(folder, ".gitignore")).toContain("/target\n");
   expect(read(folder, WORKFLOW)).toMatch(/npm ci\n +- run: cargo build --release\n[^]*faultline run/);
 });
 
 test.each([
-  ["python-server", "store.py", /BREAK ME in store.py.*\n.*faultline hunt/],
-  ["java-server", "Store.java", /BREAK ME in Store.java.*\n +javac .* store.jar .*\n.*faultline hunt/],
+  ["python-server", "store.py", /.*faultline hunt/],
+  ["java-server", "Store.java", / +javac .* store.jar .*\n.*faultline hunt/],
 ])("the template %s has one line to break in %s, and the steps of its language", async (template, file, steps) => {
   const folder = newFolder();
   const { out } = await answer(`init ${folder} --template ${template}`);
-  expect(out).toMatch(steps);
+  expect(out).toMatch(pattern`${breaking(file)}${steps}`);
   expect(read(folder, file).match(/BREAK ME/g)).toHaveLength(1);
 });
 
@@ -98,7 +105,9 @@ test("a Rust package gets an adapter for its own server, and no Rust file", asyn
   const { code, out } = await answer(`init ${folder} --template rust-server`);
   expect([code, read(folder, "Cargo.toml")]).toEqual([0, "mine"]);
   expect(readdirSync(folder)).not.toContain("src");
-  expect(out).toMatch(/Rust package[^]*into\sdesign.mjs[^]*cargo build --release\n.*faultline hunt/);
+  expect(out).toMatch(
+    pattern`${saying("init-next-adapt-rust", { design: "design.mjs" })}[^]*cargo build --release\n.*faultline hunt`,
+  );
 });
 
 test.each([
@@ -144,7 +153,9 @@ test("with --typescript, the design keeps its types, and every file and step nam
 
 test("a mistyped template is answered with the right name", async () => {
   const { err } = await answer(`init ${newFolder()} --template chian`);
-  expect(err).toMatch(/unknown template 'chian'\s+did you mean 'chain'/);
+  expect(err).toMatch(
+    pattern`${saying("error-unknown-name", { what: "template", name: "chian" })}\s+${saying("error-did-you-mean", { names: "'chain'" })}`,
+  );
 });
 
 test.each([
@@ -156,7 +167,7 @@ test.each([
   create(join(folder, "design.test.mjs"));
   const { code, err } = await answer(`init ${folder}`);
   expect(code).toBe(254);
-  expect(err).toMatch(/nothing was written.*design\.test\.mjs/);
+  expect(err).toMatch(saying("init-exists", { paths: /.*design\.test\.mjs/ }));
   expect(readdirSync(folder)).toEqual(["design.test.mjs"]);
 });
 

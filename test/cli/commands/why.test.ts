@@ -8,6 +8,7 @@ import { buildHazardTable, type HazardFigure, type HazardRow } from "../../../re
 import { rowFigure } from "../../../report/hazard-text.ts";
 import { Distribution } from "../../../runs/metrics/distribution.ts";
 import { holding, reportOf, single } from "../../report/support/suite-reports.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer } from "../support/faultline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-why-"));
@@ -23,15 +24,23 @@ async function aboutSeeds(count: number): Promise<string | undefined> {
   const path = join(folder, `${count}.json`);
   writeFileSync(path, JSON.stringify(reportOf([[{ ...single, listed: true }, runs]])));
   const { out } = await answer(`why recovery --design single --report ${path}`);
-  return out.split("\n").find((line) => line.includes("each seed alone"));
+  return out.split("\n").find((line) => saying("why-each-seed").test(line));
 }
 
 test("faultline why names the median of the seeds only if there are enough of them", async () => {
   expect(await aboutSeeds(1)).toBeUndefined();
-  expect(await aboutSeeds(2)).toMatch(/alone +smallest 1\.0 s, largest 2\.0 s$/);
-  expect(await aboutSeeds(9)).toMatch(
-    /alone +median 5\.0 s \(95 %: 2\.0 s to 8\.0 s\), smallest 1\.0 s, largest 9\.0 s$/,
+  const label = saying("why-each-seed");
+  expect(await aboutSeeds(2)).toMatch(
+    pattern`${label} +${saying("why-range", { least: "1.0 s", greatest: "2.0 s" })}$`,
   );
+  const spread = saying("why-spread", {
+    median: "5.0 s",
+    from: "2.0 s",
+    to: "8.0 s",
+    least: "1.0 s",
+    greatest: "9.0 s",
+  });
+  expect(await aboutSeeds(9)).toMatch(pattern`${label} +${spread}$`);
 });
 
 const start = join(folder, "start.json");
@@ -49,14 +58,17 @@ test.each([
   ["raft:read-index throughput", "highest-rate"],
 ] as const)("faultline why %s explains the figure of the table, with each of its runs", async (words, id) => {
   const { code, out } = await answer(`why ${words} --report ${start}`);
-  expect([code, /value +([^;\n]+)/.exec(out)?.[1]]).toEqual([0, inTable("raft:read-index", id)]);
-  expect(out).toContain("(seeds 1 to 6)");
+  expect([code, pattern`${saying("why-value")} +([^;\n]+)`.exec(out)?.[1]]).toEqual([
+    0,
+    inTable("raft:read-index", id),
+  ]);
+  expect(out).toMatch(saying("why-by-seed", { first: 1, last: 6 }));
 });
 
 test("the run that faultline why offers for a loss does lose writes", { tags: ["slow"] }, async () => {
   const { out } = await answer(`why wal-stream:async rpo --system three-zones --report ${start}`);
   const { out: replayed } = await answer(/npx faultline (replay .*)/.exec(out)?.[1] ?? "");
-  expect(replayed).toMatch(/acknowledged writes were lost/);
+  expect(replayed).toMatch(saying("harm-lost-writes-many"));
 });
 
 test.each([
@@ -66,7 +78,10 @@ test.each([
   const explain = async (name: string) => {
     const { out } = await answer(`why ${design} throughput --system ${name} --report ${start}`);
     const plan = readFileSync(/npx faultline replay (\S+)/.exec(out)?.[1] ?? "", "utf8");
-    return { plan, namesSource: /measured on +.* 3 zones/.test(out) };
+    return {
+      plan,
+      namesSource: pattern`${saying("why-measured-on")} +.*${saying("system-zones", { zones: 3 })}`.test(out),
+    };
   };
   const original = await explain("three-zones");
   expect(original.namesSource).toBe(false);
@@ -75,31 +90,35 @@ test.each([
 
 test("without a design, faultline why lists the figure of each, with its cause", async () => {
   const { out } = await answer(`why rto --report ${start}`);
-  expect(out).toMatch(/wal-stream:standby +15 min; by a person; assumed in repair.person\n/);
-  expect(out).toMatch(/raft:read-index +.* timeout 1 s\n/);
+  const assumed = saying("why-assumed-in", { field: "repair.person" });
+  expect(out).toMatch(pattern`wal-stream:standby +15 min; ${saying("measured-assumes-person")}; ${assumed}\n`);
+  expect(out).toMatch(pattern`raft:read-index +.* ${saying("setting-timeout", { value: "1 s" })}\n`);
 });
 
 test("a cell is explained by its hazard, its runs and the story of the worst", { tags: ["slow"] }, async () => {
   const { code, out } = await answer(`why D5 --report ${start}`);
   expect(code).toBe(0);
-  expect(out).toMatch(/^D5 .* crash\n[^]*loses some, in \d of 5 runs[^]*An acknowledged write was lost/);
+  const result = pattern`${saying("hazard-cell-lost-writes")}, ${saying("hazard-in-runs", { showing: /\d/, runs: 5 })}`;
+  expect(out).toMatch(pattern`^D5 .* crash\n[^]*${result}[^]*${saying("story-title-lost-write")}`);
 });
 
+const unfit = (option: string, subject: string): RegExp => saying("error-why-option", { option, subject });
+
 test.each([
-  ["", "which cell or figure?"],
-  ["D4 rto", "rto"],
-  ["99 rto", "unknown row '99'"],
-  ["raft:leas rto", "unknown design 'raft:leas'"],
-  ["raft:leader rto", "no figures of raft:leader"],
-  ["single rot", "unknown metric 'rot'"],
-  ["9 rto --scenario primary-crash", "--scenario does not apply to rto"],
-  ["rto --scenario primary-crash", "--scenario does not apply to rto"],
-  ["write-p50 --scenario primary-crash", "--scenario needs a design"],
-  ["single recovery --system three-zones", "--system does not apply to recovery"],
-  ["D4 --system three-zones", "--system does not apply to D4"],
-  ["D4 --scenario primary-crash", "--scenario does not apply to D4"],
-  ["single rto --system four-racks", "four-racks"],
+  ["", saying("error-why-what")],
+  ["D4 rto", /rto/],
+  ["99 rto", saying("error-unknown-name", { what: "row", name: "99" })],
+  ["raft:leas rto", saying("error-unknown-name", { what: "topology", name: "raft:leas" })],
+  ["raft:leader rto", saying("error-unmeasured", { design: "raft:leader" })],
+  ["single rot", saying("error-unknown-name", { what: "metric", name: "rot" })],
+  ["9 rto --scenario primary-crash", unfit("--scenario", "rto")],
+  ["rto --scenario primary-crash", unfit("--scenario", "rto")],
+  ["write-p50 --scenario primary-crash", saying("error-why-design")],
+  ["single recovery --system three-zones", unfit("--system", "recovery")],
+  ["D4 --system three-zones", unfit("--system", "D4")],
+  ["D4 --scenario primary-crash", unfit("--scenario", "D4")],
+  ["single rto --system four-racks", /four-racks/],
 ])("faultline why %s is refused with its reason", async (words, reason) => {
   const { code, err } = await answer(`why --report ${start} ${words}`.trim());
-  expect([code, err]).toEqual([254, expect.stringContaining(reason)]);
+  expect([code, err]).toEqual([254, expect.stringMatching(reason)]);
 });

@@ -3,14 +3,15 @@ import { printPairs } from "../../../cli/compare/print-designs.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
 import { designRows } from "../../../report/designs/design-rows.ts";
 import { measured } from "../../evaluation/support/measured.ts";
+import { saying } from "../../support/saying.ts";
 
 test.each([
-  [1, 5000, "both lost data"],
-  [0, 5000, "better"],
-  [0, 0, "cannot be told apart"],
-])("designs that lose %i and %i writes are compared as: %s", (one, other, words) => {
+  [1, 5000, "versus-both-lose"],
+  [0, 5000, "versus-better"],
+  [0, 0, "versus-same"],
+] as const)("designs that lose %i and %i writes are compared as: %s", (one, other, id) => {
   const out = textTerminal();
   const all = measured({ single: { machine: { lost: one } }, "wal-stream:async": { machine: { lost: other } } });
   printPairs(out, designRows(all, ["lost-writes"]));
-  expect(out.text).toContain(words);
+  expect(out.text).toMatch(saying(id));
 });

@@ -3,7 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { withSources } from "../../../cli/compare/system-sources.ts";
+import { say } from "../../../messages/render.ts";
 import { wordsOf } from "../../../terminal/usage-error.ts";
+import { pattern, saying } from "../../support/saying.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-sources-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -19,15 +21,21 @@ const fio = (results: object): string => JSON.stringify({ jobs: [{ jobname: "hdd
 
 test("writes that were not synced are refused with a command, unless the system file gives the sync", () => {
   const output = fio({ read: did, write: did });
-  expect(read({ disk: { fio: "out" } }, output).lines).toEqual([expect.stringMatching(/no fsync.*--fdatasync=1/)]);
+  expect(read({ disk: { fio: "out" } }, output).lines).toEqual([
+    expect.stringMatching(pattern`${saying("fio-not-synced")}.*--fdatasync=1`),
+  ]);
   const { content, lines } = read({ disk: { fio: "out", sync: { p50: "9ms" } } }, output);
   expect(content).toEqual({ disk: { sync: { p50: "9ms" }, read: { p50: "4000000ns", p99: "9000000ns" } } });
-  expect(lines).toEqual(['disk.read: p50 4ms, p99 9ms (job "hdd" in out)']);
+  expect(lines).toEqual([
+    say("en", "taken-fio", { place: "disk.read", p50: "4ms", p99: "9ms", job: '"hdd"', source: "out" }),
+  ]);
 });
 
 test("a latency that fio has not measured is named as a default", () => {
   const { lines } = read({ sharedDisk: { fio: "out" } }, fio({ read: did }));
-  expect(lines[0]).toContain("sharedDisk.sync is the default, NOT from out: no job writes");
+  expect(lines[0]).toMatch(
+    saying("taken-nothing", { place: "sharedDisk.sync", source: "out", reason: saying("fio-without-sync") }),
+  );
 });
 
 test.each([

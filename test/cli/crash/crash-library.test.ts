@@ -3,6 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "junit2json";
 import { afterAll, expect, test } from "vitest";
+import { say } from "../../../messages/render.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer, faultline } from "../support/faultline.ts";
 
 const results = mkdtempSync(join(tmpdir(), "faultline-crash-"));
@@ -16,7 +18,8 @@ const careless = "test/cli/fixtures/crash/careless.mjs";
 test("a library that keeps its data passes", async () => {
   const { code, out, err } = await answer(`crash ${careful}`);
   expect(err).toBe("");
-  expect(out).toMatch(/careful\.mjs\n {2}saved data survived: 10 calls, \d+ disk states, \d+ faults ✔\n$/);
+  const survived = saying("console-crash-survived", { calls: 10, states: /\d+/, faults: /\d+/ });
+  expect(out).toMatch(pattern`careful\.mjs\n {2}${survived} ✔\n$`);
   expect(code).toBe(0);
   expect((await answer(`crash ${careful} --lang zh-CN`)).out).toContain("已保存的数据均未丢失：10 次调用");
 });
@@ -38,7 +41,7 @@ test("a workload may import the package although none is installed near it", { t
   writeFileSync(path, `import "faultline/engine";\n${readFileSync(careful, "utf8")}`);
   const { code, out, err } = await faultline(`crash ${path}`);
   expect(err).not.toContain("error");
-  expect(out).toContain("saved data survived");
+  expect(out).toMatch(saying("console-crash-survived"));
   expect(code).toBe(0);
 });
 
@@ -80,23 +83,25 @@ test("a page shows which files were on the disk when the power failed", async ()
   const file = join(results, "crash.html");
   await answer(`crash ${careful} ${careless} --reporter html=${file}`);
   const page = readFileSync(file, "utf8");
-  expect(page).toContain("saved data survived");
+  expect(page).toMatch(saying("console-crash-survived"));
   expect(page).toContain('<td>rename a.tmp to a</td><td>–</td><td class="risk">○ 10 bytes</td>');
-  expect(page).toContain("<td>the library found</td><td>–</td><td>0 bytes</td>");
+  expect(page).toContain(
+    `<td>${say("en", "crash-page-found")}</td><td>–</td><td>${say("en", "crash-page-size", { size: 0 })}</td>`,
+  );
   expect(page).toContain("[31m&lt;one&gt;");
   expect(page).not.toContain("<one>");
 });
 
-test.each([
-  ["crash ./nothing.mjs", "./nothing.mjs: it cannot be loaded"],
-  ["crash test/cli/support/faultline.ts", "must export the functions 'workload' and 'check'"],
-  [`crash ${careful} --reporter junt`, "unknown reporter 'junt'"],
-  [`crash ${careful} --reporter html`, "--reporter html: which file?"],
+test.each<[string, string | RegExp]>([
+  ["crash ./nothing.mjs", pattern`\./nothing\.mjs: ${saying("scenario-unloadable")}`],
+  ["crash test/cli/support/faultline.ts", saying("crash-file-exports")],
+  [`crash ${careful} --reporter junt`, saying("error-unknown-name", { what: "reporter", name: "junt" })],
+  [`crash ${careful} --reporter html`, saying("error-reporter-file", { word: "html" })],
   [`crash ${careful} --states none`, "--states"],
   [`crash ${careful} --bound 3`, "--bound"],
 ])("bad input is answered in one clear line: faultline %s", async (words, complaint) => {
   const { code, err } = await answer(words);
-  expect(err).toContain(complaint);
+  expect(err).toMatch(complaint);
   expect(code).toBe(254);
 });
 

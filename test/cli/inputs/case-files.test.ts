@@ -2,6 +2,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { say } from "../../../messages/render.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer, bundled } from "../support/faultline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-cases-"));
@@ -44,20 +46,20 @@ test("a saved case still shows its finding, and its history can be checked", { t
 test("a case has its own seed, so replaying or shrinking it with another one is refused", async () => {
   for (const command of ["replay", "shrink"]) {
     const { code, err } = await answer(`${command} scenarios/cases/stale-manifest.json --seed 3`);
-    expect([code, err.split("\n")[0]]).toEqual([254, "error: --seed: a case has its own"]);
+    expect([code, err.split("\n")[0]]).toEqual([254, `error: ${say("en", "error-case-option", { option: "seed" })}`]);
   }
 });
 
 test.each([
-  ["nowhere.json", undefined, "there is no such file"],
-  ["text.json", "once upon a time", "is not JSON"],
-  ["other.json", '{"a":1}', "not a case"],
-  ["report.json", '{\n  "format": "faultline-report"}', "report.json: this is a report: faultline report"],
+  ["nowhere.json", undefined, saying("file-missing")],
+  ["text.json", "once upon a time", saying("file-not-json")],
+  ["other.json", '{"a":1}', saying("case-invalid")],
+  ["report.json", '{\n  "format": "faultline-report"}', pattern`report\.json: ${saying("file-is-report")}`],
 ])("%s is refused in one line with exit code 254", async (name, content, complaint) => {
   if (content !== undefined) writeFileSync(at(name), content);
   const { code, out, err } = await answer(`replay ${at(name)}`);
   expect([code, out]).toEqual([254, ""]);
-  expect(err.split("\n")[0]).toContain(complaint);
+  expect(err.split("\n")[0]).toMatch(complaint);
 });
 
 test("a plan is refused before it runs if a client has the name of a node", async () => {
@@ -78,15 +80,15 @@ test(
     const { code, out } = await answer(words);
     expect(code).toBe(1);
     // The moment of the finding is the marked step of the story.
-    const [, seconds] = /Times count from step \d+, which is ([\d.]+) s into the run/.exec(out) ?? [];
-    const [, moment] = /files at ([\d.]+) ms/.exec(out) ?? [];
+    const [, seconds] = saying("story-times-from", { step: /\d+/, time: /([\d.]+) s/ }).exec(out) ?? [];
+    const [, moment] = saying("files-written", { time: /([\d.]+) ms/ }).exec(out) ?? [];
     expect((Number(moment) / 1000).toPrecision(3)).toBe(seconds);
-    expect(out).toContain(`files at ${moment} ms written to ${files}: disk`);
+    expect(out).toMatch(saying("files-written", { time: `${moment} ms`, folder: files, machines: "disk" }));
     expect(readdirSync(files)).toEqual(["durable", "live"]);
     expect(readFileSync(join(files, "live/disk/db/CURRENT"), "utf8")).toContain("MANIFEST-000002");
     const again = await answer(words);
     expect([again.code, again.out]).toEqual([254, ""]);
-    expect(again.err).toContain(`--files: ${files} has files in it`);
+    expect(again.err).toMatch(saying("folder-not-empty", { option: "files", path: files }));
 
     // Before the disk server's first answer there is no database.
     const early = await answer(`replay scenarios/cases/stale-manifest.json --to 1us --files ${at("early")}`);
@@ -113,7 +115,9 @@ test("cause says whether chance had a part in a failure", { tags: ["slow"] }, as
   const { code, out } = await answer(words);
   expect(code).toBe(0);
   expect(out).toContain("SD-2");
-  expect(out).toMatch(/100 %[\s\S]*(whatever chance decides|little by little|of all futures fail)/);
+  const causes = (["plan", "gradual", "turn", "likely", "rise"] as const).map((id) => saying(`cause-${id}`).source);
+  expect(out).toMatch(new RegExp(`100 %[^]*(${causes.join("|")})`));
   const absent = await answer(`${words} --finding lost-write`);
-  expect([absent.code, absent.err]).toEqual([254, expect.stringMatching(/no 'lost-write'\s+it has: table-vanished/)]);
+  const refusal = pattern`${saying("error-no-finding", { kind: "lost-write" })}\s+${saying("error-findings", { kinds: "table-vanished" })}`;
+  expect([absent.code, absent.err]).toEqual([254, expect.stringMatching(refusal)]);
 });

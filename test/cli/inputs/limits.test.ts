@@ -7,6 +7,7 @@ import { readHistoryFile } from "../../../cli/check/read-history-file.ts";
 import { readSystemFile } from "../../../cli/compare/system-file.ts";
 import { readTextFile, type FileKind } from "../../../files/read-text-file.ts";
 import { parseOperationTrace } from "../../../scenarios/traces/operation-trace.ts";
+import { saying } from "../../support/saying.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-limits-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -26,7 +27,7 @@ test.each<FileKind>(["trace", "case", "report", "blob", "run", "measurements", "
   (kind) => {
     const text = (depth: number): string => `\n{"a": "[[\\"[",\n"b": ${nested(depth - 1)}}`;
     expect(readTextFile(kind, save(text(100)))).toBe(text(100));
-    expect(() => readTextFile(kind, save(text(101)))).toThrow(`line 3: ${DEEP}`);
+    expect(() => readTextFile(kind, save(text(101)))).toThrow(saying("file-too-deep", { line: 3, reason: DEEP }));
   },
 );
 
@@ -34,7 +35,9 @@ test("brackets in comments, texts and CSV are no nesting, and hide none", () => 
   const open = "{".repeat(200);
   const system = `// it's ${open}\n/* " ${open} */ { a: '${open}"' }`;
   expect(readTextFile("system", save(system))).toBe(system);
-  expect(() => readTextFile("system", save(`${system} ${nested(101)}`))).toThrow(`line 2: ${DEEP}`);
+  expect(() => readTextFile("system", save(`${system} ${nested(101)}`))).toThrow(
+    saying("file-too-deep", { line: 2, reason: DEEP }),
+  );
   expect(parseOperationTrace(readTextFile("trace", save(`time,op,key\n0,get,${open}\n`)))).toHaveLength(1);
   expect(() => parseOperationTrace(`{"time":0,"op":"get","key":${nested(20_000)}}`)).toThrow(DEEP);
 });
@@ -57,15 +60,15 @@ test.each([
 test("a file that is too large is refused without reading it", async () => {
   const path = save("");
   truncateSync(path, 5 * 1_024 ** 3);
-  expect(() => readTextFile("system", path)).toThrow("more than 256 MiB");
-  await expect(history(path)).rejects.toThrow("more than 4,096 MiB");
+  expect(() => readTextFile("system", path)).toThrow(saying("file-too-large", { most: 256 }));
+  await expect(history(path)).rejects.toThrow(saying("file-too-large", { most: 4_096 }));
 });
 
 test("a system file with countless mistakes lists the first ones", () => {
   const path = save(JSON.stringify(Object.fromEntries(Array.from({ length: 60 }, (_, at) => [`x${at}`, 1]))));
   expect(() => readSystemFile(path)).toThrow(
     expect.objectContaining({
-      message: expect.stringContaining("60 mistakes") as string,
+      message: expect.stringMatching(saying("system-file-mistakes", { count: 60 })) as string,
       hints: expect.toSatisfy((hints: unknown[]) => hints.length <= 51) as unknown,
     }),
   );
@@ -74,6 +77,6 @@ test("a system file with countless mistakes lists the first ones", () => {
 test("a file may be compressed twice, but not again and again", async () => {
   const packed = (times: number): Uint8Array => (times === 0 ? Buffer.from("[]") : gzipSync(packed(times - 1)));
   expect(readTextFile("case", save(packed(2)))).toBe("[]");
-  expect(() => readTextFile("case", save(packed(9)))).toThrow("damaged");
-  await expect(history(save(packed(9)))).rejects.toThrow("damaged");
+  expect(() => readTextFile("case", save(packed(9)))).toThrow(saying("file-damaged"));
+  await expect(history(save(packed(9)))).rejects.toThrow(saying("file-damaged"));
 });

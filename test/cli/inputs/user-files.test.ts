@@ -10,6 +10,7 @@ import { loadScenario } from "../../../loading/load-scenario.ts";
 import { isScenarioModule } from "../../../loading/scenario-word.ts";
 import { readTextFile } from "../../../files/read-text-file.ts";
 import { UsageError, wordsOf } from "../../../terminal/usage-error.ts";
+import { saying } from "../../support/saying.ts";
 import { faultline } from "../support/faultline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-user-files-"));
@@ -70,9 +71,13 @@ describe("invalid UTF-8", () => {
   test("is reported with its line", async () => {
     const path = save("latin-1.jsonl", latin1(HISTORY));
     expect(await problemOf(path)).toMatch(/^1: this line is not valid UTF-8/);
-    expect(() => readTextFile("trace", path)).toThrow(`trace ${path}: line 1 is not valid UTF-8`);
+    expect(() => readTextFile("trace", path)).toThrow(
+      saying("file-error", { what: "trace", path, reason: saying("file-invalid-text", { line: 1 }) }),
+    );
     const far = `${"a\n".repeat(5000)}\ngröße`;
-    expect(() => readTextFile("trace", save("far.csv", latin1(far)))).toThrow("line 5002 is not valid UTF-8");
+    expect(() => readTextFile("trace", save("far.csv", latin1(far)))).toThrow(
+      saying("file-invalid-text", { line: 5002 }),
+    );
   });
 
   test("does not matter in a line that is skipped", async () => {
@@ -84,15 +89,15 @@ describe("invalid UTF-8", () => {
 });
 
 test.each([
-  ["zip", "PK\x03\x04rest", "this is a zip archive: unpack it"],
-  ["xz", "\xfd7zXZ\x00rest", "compressed by xz: give it as text or gzip, for example: xz -dc FILE"],
-  ["zstd", "\x28\xb5\x2f\xfdrest", "compressed by zstd"],
-  ["Jepsen's test file", "JEPSEN\0\0\0\x01", "give the history.edn or history.txt from the same folder"],
-  ["tar", `${"h".repeat(257)}ustar\x0000`, "this is a tar archive"],
-  ["a damaged gzip file", "\x1f\x8b\x08rest", "damaged or cut off"],
+  ["zip", "PK\x03\x04rest", saying("file-archive", { format: "zip" })],
+  ["xz", "\xfd7zXZ\x00rest", saying("file-compressed", { format: "xz", command: "xz -dc" })],
+  ["zstd", "\x28\xb5\x2f\xfdrest", saying("file-compressed", { format: "zstd" })],
+  ["Jepsen's test file", "JEPSEN\0\0\0\x01", saying("file-jepsen")],
+  ["tar", `${"h".repeat(257)}ustar\x0000`, saying("file-archive", { format: "tar" })],
+  ["a damaged gzip file", "\x1f\x8b\x08rest", saying("file-damaged")],
 ])("%s is refused with advice on what to provide instead", async (name, content, remedy) => {
   const path = save(name, Buffer.from(content, "latin1"));
-  expect(await problemOf(path)).toContain(remedy);
+  expect(await problemOf(path)).toMatch(remedy);
   expect(() => readTextFile("report", path)).toThrow(remedy);
 });
 

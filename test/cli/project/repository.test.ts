@@ -4,6 +4,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { CommitFiles } from "../../../cli/project/commit-files.ts";
 import { environmentWithoutRepository } from "../../../cli/project/git.ts";
 import { Repository } from "../../../cli/project/repository.ts";
+import { saying } from "../../support/saying.ts";
 import { contentOf, scratchFolder, scratchRepository } from "../support/scratch-repository.ts";
 
 const SLOW = { tags: ["slow"] };
@@ -34,7 +35,7 @@ test("in a hook, a subfolder is not taken for the top of the work tree", () => {
 test("a work tree without .git is found by the variables that name it", () => {
   const [{ top }, gitDir] = [scratchRepository(), join(scratchFolder(), "bare")];
   renameSync(join(top, ".git"), gitDir);
-  expect(() => Repository.around(top)).toThrow(/Git says: /);
+  expect(() => Repository.around(top)).toThrow(saying("error-git"));
   vi.stubEnv("GIT_DIR", gitDir).stubEnv("GIT_WORK_TREE", top);
   expect(Repository.around(top)).toEqual({ top, gitDir });
 });

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { mainFinding } from "../../../cli/replay/main-finding.ts";
 import type { FoundHarm } from "../../../runs/judge/data-outcome.ts";
 import type { Finding, FindingKind } from "../../../runs/scenario.ts";
+import { saying } from "../../support/saying.ts";
 
 const found = (kind: FindingKind, claim?: string): Finding => ({
   kind,
@@ -33,5 +34,7 @@ test("a harm can be asked for like a finding, and one that the run lacks is refu
   const run = runWith([found("no-recovery")], [{ harm: "stale-reads", allowed: true, count: 1, since: 0, evidence }]);
   expect(mainFinding(run, { expectation }, "stale-reads")).toBe(finding);
   expect(mainFinding(run, { expectation, named: "stale-reads" }, undefined)).toBe(finding);
-  expect(() => mainFinding(run, { expectation }, "lost-writes")).toThrow("this run has no 'lost-writes'");
+  expect(() => mainFinding(run, { expectation }, "lost-writes")).toThrow(
+    saying("error-no-finding", { kind: "lost-writes" }),
+  );
 });

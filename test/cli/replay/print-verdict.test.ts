@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { printVerdict, type VerdictView } from "../../../cli/replay/print-verdict.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
-import { languages, type Language } from "../../../messages/render.ts";
+import { languages, say, type Language } from "../../../messages/render.ts";
 import { HARMS } from "../../../runs/judge/data-outcome.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
@@ -16,6 +16,7 @@ import {
   write,
   type Script,
 } from "../../runs/support/scripted.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer } from "../support/faultline.ts";
 
 const plan = planOf([clientDoing("client", [write("k", "a"), read("k")])]);
@@ -28,14 +29,28 @@ function linesOf(report: RunReport, view: Partial<VerdictView> = {}, language: L
 
 test("a safe run says how much it tested and what it did not, and lists its promises only on request", async () => {
   const report = await runOn(scripted(registers), plan);
+  const tested = {
+    succeeded: 2,
+    attempted: 2,
+    faults: say("en", "count-fault", { count: 0 }),
+    promises: say("en", "count-promise", { count: 3 }),
+  };
+  const untested = [
+    say("en", "untested-promise-one", { name: "progress" }),
+    say("en", "untested-power-loss"),
+    say("en", "untested-partition"),
+    say("en", "untested-lost-disk"),
+  ];
   expect(linesOf(report)).toEqual([
-    "✔ safe: no acknowledged write was lost, and every answer was current and right",
-    "Tested: 2 of 2 operations succeeded; 0 faults injected; 3 promises checked (see --verbose)",
-    "Not tested: the promise progress, a power loss, a partition, a lost disk",
-    `verdict holds · fingerprint ${report.fingerprint}`,
+    `✔ ${say("en", "data-is-safe")}`,
+    say("en", "summary-tested", tested),
+    say("en", "summary-untested", { names: untested.join(", ") }),
+    say("en", "replay-verdict", { verdict: "holds", fingerprint: report.fingerprint }),
   ]);
-  expect(linesOf(report, { verbose: true }).join()).toContain("checked: linearizable, reads-answered, values-written");
-  expect(linesOf(report, { isCase: true }).join()).toContain("One passing run does not prove a repair");
+  expect(linesOf(report, { verbose: true }).join()).toMatch(
+    saying("tested-judged", { names: "linearizable, reads-answered, values-written" }),
+  );
+  expect(linesOf(report, { isCase: true }).join(" ")).toMatch(saying("summary-one-run"));
 });
 
 test.each(languages)("in %s, any harms and many kinds of findings fit into five lines", async (language) => {
@@ -57,18 +72,23 @@ test("an allowed loss is a lower bound, and is not followed by 'durable' or 'hol
   const { code, out } = await answer("replay D4");
   const verdict = out.split("\n\n").at(-1);
   expect(code).toBe(0);
-  expect(verdict).toMatch(/at least \d+ acknowledged writes were lost, which breaks no promise/);
+  expect(verdict).toMatch(saying("data-harm-allowed", { harm: saying("harm-lost-writes-many", { count: /\d+/ }) }));
   expect(verdict).not.toMatch(/durable|holds/);
   // A step may go on in the next line, beside the lifelines.
-  expect(out.replaceAll(/\n\W+/g, " ")).toContain("(it carries x = 1)");
+  expect(out.replaceAll(/\n\W+/g, " ")).toMatch(saying("story-message-carries", { key: "x", value: 1 }));
 });
 
 test("a hunt without a finding has five lines at most, and its lists on request", { tags: ["slow"] }, async () => {
   const hunt = "hunt shared-disk --seed 1 --runs 2 --workers 1";
   const [, verdict] = (await answer(hunt)).out.split("\n\n");
-  expect(verdict).toMatch(/Tested: .*\n.*Not tested: .*a lost disk.*\n.*Never reached, .*\n.*Nothing found in 2 runs/);
+  const untested = saying("summary-untested", { names: pattern`.*${saying("untested-lost-disk")}.*` });
+  const unreached = saying("hunt-unreached-points", { names: /.*/ });
+  const nothing = saying("hunt-nothing-found", { runs: saying("count-run", { count: 2 }) });
+  expect(verdict).toMatch(pattern`${saying("summary-tested")}\n.*${untested}\n.*${unreached}\n.*${nothing}`);
   expect(verdict.split("\n").slice(5)).toEqual([]);
-  expect((await answer(`${hunt} --verbose`)).out).toMatch(/checked: durable[^]*Not tried/);
+  expect((await answer(`${hunt} --verbose`)).out).toMatch(
+    pattern`${saying("tested-judged", { names: "durable" })}[^]*${saying("hunt-untried-beyond-model")}`,
+  );
 });
 
 test("one read that breaks two promises is not listed as a further finding, but another read is", async () => {
@@ -76,8 +96,11 @@ test("one read that breaks two promises is not listed as a further finding, but 
   const healing = { after: 100 * MILLISECOND, core: 0 };
   const report = await runOn(forgetful, planOf([clientDoing("client", [write("k", "a")])], { healing }));
   expect(report.findings).toHaveLength(2);
-  for (const finding of report.findings) expect(linesOf(report, { finding }).join()).not.toContain("Also found");
-  expect(linesOf(await runOn(forgetful, { ...plan, healing })).join()).toMatch(/Also found.*lost-write/);
+  for (const finding of report.findings)
+    expect(linesOf(report, { finding }).join()).not.toMatch(saying("summary-other-findings"));
+  expect(linesOf(await runOn(forgetful, { ...plan, healing })).join()).toMatch(
+    saying("summary-other-findings", { names: /.*lost-write/ }),
+  );
 });
 
 test("a crash is said to leave the data unchecked only if the final reads did not succeed", async () => {
@@ -89,7 +112,7 @@ test("a crash is said to leave the data unchecked only if the final reads did no
   };
   const writing = planOf([clientDoing("client", [write("k", "a")])], { healing });
   const report = await runOn(scripted(crashing, { promises }), writing);
-  expect(linesOf(report)[0]).toContain("a node crashed, and the data could not be checked");
+  expect(linesOf(report)[0]).toMatch(saying("data-is-unchecked-after-crash"));
   const { tested } = await runOn(scripted(registers, { promises }), writing);
-  expect(linesOf({ ...report, tested })[0]).toContain("a check failed; no forbidden loss or wrong answer was seen");
+  expect(linesOf({ ...report, tested })[0]).toMatch(saying("data-is-broken"));
 });

@@ -1,7 +1,9 @@
 import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { runCommand } from "../../../cli/run-command.ts";
 import { showProgress } from "../../../cli/replay/run-progress.ts";
+import { say } from "../../../messages/render.ts";
 import { CLEAR_LINE, textTerminal } from "../../../terminal/terminal.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { bundled } from "../support/faultline.ts";
 
 beforeAll(bundled);
@@ -19,7 +21,8 @@ test("progress is one line that is redrawn while a run lasts, and disappears at 
   const shown = showProgress(terminal, "replay-progress", run, () => (events += 600));
   await vi.advanceTimersByTimeAsync(1000);
   expect(await shown).toBe("the result");
-  expect(terminal.text.split(CLEAR_LINE)).toEqual(["", "  600 events", "  1,200 events", ""]);
+  const shownAfter = (count: number): string => `  ${say("en", "replay-progress", { events: count })}`;
+  expect(terminal.text.split(CLEAR_LINE)).toEqual(["", shownAfter(600), shownAfter(1_200), ""]);
 });
 
 describe("the progress of a replay", () => {
@@ -40,8 +43,9 @@ describe("the progress of a replay", () => {
 
   test("is shown in a terminal for both of its runs", { tags: ["slow"] }, async () => {
     const lines = await progressOf(true);
-    expect(lines).toContainEqual(expect.stringMatching(/^ {2}[\d,]+ events$/));
-    expect(lines).toContainEqual(expect.stringMatching(/^ {2}[\d,]+ events of a second run/));
+    const events = /[\d,]+/;
+    expect(lines).toContainEqual(expect.stringMatching(pattern`^ {2}${saying("replay-progress", { events })}$`));
+    expect(lines).toContainEqual(expect.stringMatching(pattern`^ {2}${saying("replay-progress-shown", { events })}`));
     expect(lines.at(-1)).toBe("");
   });
 

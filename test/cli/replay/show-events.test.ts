@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { printSequence } from "../../../cli/reporters/print-sequence.ts";
 import { displayWidth, textTerminal } from "../../../terminal/terminal.ts";
 import { ScriptedRun } from "../../explain/timeline/scripted-run.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer, bundled } from "../support/faultline.ts";
 
 const REPLAY = "replay scenarios/cases/lost-acknowledged-write.json";
@@ -17,13 +18,15 @@ test("the two rows of a late message name each other, and its content is printed
   const sent = script.send("a", "b", "Ack", { body: { index: 7 }, calledAt: [{ file: "store.ts", line: 12 }] });
   script.trace("b", { kind: "host-paused" });
   script.deliver(sent);
-  expect(print(script)).toEqual([
-    "              ┌ a",
-    "              │ ┌ b",
-    " #0 1.000 ms  ●─>   a sends Ack to b {index:7} (arrives at #2) @store.ts:12",
-    " #1 2.000 ms  │ ● ! b is paused",
-    " #2 3.000 ms  ●─>   b receives Ack from a (sent at #0)",
-  ]);
+  expect(print(script)).toMatchInlineSnapshot(`
+    [
+      "              ┌ a",
+      "              │ ┌ b",
+      " #0 1.000 ms  ●─>   a sends Ack to b {index:7} (arrives at #2) @store.ts:12",
+      " #1 2.000 ms  │ ● ! b is paused",
+      " #2 3.000 ms  ●─>   b receives Ack from a (sent at #0)",
+    ]
+  `);
 });
 
 test("a gap shows an outage that ends in it, and a message that the run's end overtakes is not called lost", () => {
@@ -35,7 +38,8 @@ test("a gap shows an outage that ends in it, and a message that the run's end ov
   const run = script.finish();
   const out = textTerminal();
   printSequence(out, run, run.select({ level: "all", scope: ({ index }) => index !== resumed }));
-  expect(out.text).toMatch(/· │ +… .*\n.*b sends Ack to a \(still under way when the run ends\)/);
+  const sent = saying("trace-message-sent", { message: /Ack/, to: "a" });
+  expect(out.text).toMatch(pattern`· │ +… .*\n.*b ${sent} \(${saying("replay-row-under-way")}\)`);
 });
 
 test.each(["en", "zh-CN"] as const)("a user's text stays text, and fits a narrow terminal, in %s", (language) => {
@@ -75,21 +79,21 @@ describe("replay", { tags: ["slow"] }, () => {
   test("--messages prints the story's rows and names them, while its JSON keeps the released level", async () => {
     const { out } = await answer(`${REPLAY} --messages`);
     const rows = [...out.matchAll(/^ +#(\d+) +[\d.]+ ms/gm)].map(([, event]) => event);
-    expect(out).toContain(`The story's steps and their causes: ${rows.length} of`);
+    expect(out).toMatch(saying("replay-level-story", { count: rows.length }));
     expect(rows).toEqual(expect.arrayContaining([...out.matchAll(/\(#(\d+)\)/g)].map(([, event]) => event)));
     expect(out).toContain(`(#${rows.at(-1)})`);
     expect(JSON.parse((await answer(`${REPLAY} --messages --json`)).out)).toHaveProperty("sequence.level", "related");
   });
 
   test.each([
-    ["--level some", "related, distinct, all"],
-    ["--all --level related", "--all contradicts"],
-    ["--follow t>soon", "write a time as"],
-    ["--follow Zoe", "try one of these: write:"],
+    ["--level some", /related, distinct, all/],
+    ["--all --level related", saying("error-two-levels")],
+    ["--follow t>soon", saying("search-no-time")],
+    ["--follow Zoe", saying("error-follow-examples", { queries: "write:" })],
   ])("%s is refused with a remedy", async (options, remedy) => {
     expect(await answer(`${REPLAY} ${options}`)).toMatchObject({
       code: 254,
-      err: expect.stringContaining(remedy) as unknown,
+      err: expect.stringMatching(remedy) as unknown,
     });
   });
 });

@@ -7,13 +7,14 @@ import { JUnitReporter } from "../../../cli/reporters/junit.ts";
 import { ListReporter } from "../../../cli/reporters/list.ts";
 import { displayWidth, textTerminal } from "../../../terminal/terminal.ts";
 import { english } from "../../../messages/english.ts";
-import { render, type Language } from "../../../messages/render.ts";
+import { render, say, type Language } from "../../../messages/render.ts";
 import { readSuiteReport, type SuiteReport } from "../../../report/suite-report.ts";
 import { condition, type Claim, type ClaimVerdict } from "../../../scenarios/claims/claim.ts";
 import { ledger } from "../../../scenarios/claims/ledger.ts";
 import type { Measure } from "../../../runs/metrics/measure.ts";
 import { metricsOf } from "../../runs/support/runs-of-mode.ts";
 import { holding, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
+import { pattern, saying } from "../../support/saying.ts";
 
 const vanished = { kind: "table-vanished", claim: "SD-2" } as const;
 const metrics = metricsOf({
@@ -129,7 +130,7 @@ test("a report with claims and tables does not change when it is written and rea
   const [metric] = entry?.metrics ?? [];
   const entries = [{ ...entry, metrics: [{ ...metric, buckets: "7" }] }, ...rest];
   expect(() => readSuiteReport({ ...report, entries })).toThrow(
-    /^entries\.0\.metrics\.0: sum and buckets belong to no distribution/,
+    pattern`^${saying("report-distribution", { place: "entries.0.metrics.0" })}`,
   );
 });
 
@@ -163,13 +164,12 @@ test("GitHub shows an annotation for each claim that is undecided or not as expe
   };
   const file = join(folder, "summary.md");
   expect(annotations(reported(pinned("qualified")), file)).toBe("");
-  expect(readFileSync(file, "utf8")).toMatch(
-    /\| SD-2 \| compaction deletes [^|]* \| qualified \(expected: qualified\) \|/,
-  );
+  const verdict = `qualified (${say("en", "claim-expected", { verdict: "qualified" })})`;
+  expect(readFileSync(file, "utf8")).toContain(`| SD-2 | ${say("en", "claim-SD-2")} | ${verdict} |`);
   expect(annotations(reported(pinned("confirmed")))).toMatch(
     /^::error title=claim SD-2::qualified \(expected%3A confirmed\)|^::error title=claim SD-2::qualified \(expected: confirmed\)/,
   );
   expect(annotations(reported(claimOf({}, 19)))).toMatch(
-    /^::warning title=claim SD-2::undecided: too few runs: 19 are needed/,
+    pattern`^::warning title=claim SD-2::undecided: ${saying("open-too-few-seeds", { seeds: 19 })}`,
   );
 });

@@ -4,9 +4,12 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { OutputError } from "../../../files/output-file.ts";
 import { GitHubReporter } from "../../../cli/reporters/github.ts";
+import { render, say } from "../../../messages/render.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
 import { failing, holding, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
+import { pattern, saying } from "../../support/saying.ts";
 
+const onSingle = say("en", "github-entry", { scenario: "compaction-race", topology: "single" });
 const broken = reportOf([
   [single, Array.from({ length: 15 }, (_, index) => failing(index + 1, `100% wrong,\nseed: ${index + 1}`))],
   [shared, Array.from({ length: 30 }, (_, index) => holding(index + 1))],
@@ -27,17 +30,17 @@ test("ten errors become annotations, and the job's summary lists the others", ()
   new GitHubReporter(buffer, file).end(broken);
   const lines = buffer.text.trimEnd().split("\n");
   expect(lines).toHaveLength(11);
-  expect(lines.at(-1)).toMatch(/^::notice::and 6 more: GitHub shows only ten/);
+  expect(lines.at(-1)).toMatch(pattern`^::notice::${saying("github-more", { count: 6 })}`);
   expect(lines[0]).toMatch(
-    /^::error title=compaction-race on single%3A seed 1::100%25 wrong,%0Aseed: 1%0Anpx faultline replay compaction-race/,
+    pattern`^::error title=${onSingle}%3A seed 1::100%25 wrong,%0Aseed: 1%0Anpx faultline replay compaction-race`,
   );
   const summary = readFileSync(file, "utf8");
-  expect(summary).toMatch(/^# another step's\n### Faultline: ci some runs could not be judged\n/);
+  expect(summary).toMatch(pattern`^# another step's\n### Faultline: ci ${saying("run-some-not-judged")}\n`);
   expect(summary).toMatch(
-    /\| ✘ \| compaction-race · shared-disk:as-written \| safe: .* \| not as expected · .*SD-2.* \| 30 \|/,
+    pattern`\| ✘ \| compaction-race · shared-disk:as-written \| ${saying("data-is-safe")}.* \| ${saying("run-unexpected")} · .*SD-2.* \| 30 \|`,
   );
-  expect(summary).toContain("6 more than the annotations show:");
-  expect(summary).toContain("- compaction-race on single: seed 15: 100% wrong, · seed: 15");
+  expect(summary).toMatch(saying("github-more-than-shown", { count: 6 }));
+  expect(summary).toContain(`- ${onSingle}: seed 15: 100% wrong, · seed: 15`);
 });
 
 test("the job's summary explains a violation and links its run", () => {
@@ -56,7 +59,9 @@ test("the job's summary explains a violation and links its run", () => {
   // Nothing in the text can end its block.
   expect(summary).toMatch(/\n````text\nreplica ```js``` <b>reads\n(.* --against \S+\n)?````\n/);
   for (const page of [undefined, "", "javascript:alert(1)", "https://a> <b"]) {
-    expect(summaryWith(page)).toContain("report page: `m1/abc1234/compaction-race/single/7/story`");
+    expect(summaryWith(page)).toContain(
+      `${say("en", "github-enter-code")} \`m1/abc1234/compaction-race/single/7/story\``,
+    );
   }
 });
 
@@ -73,15 +78,14 @@ test("the annotation of an explained seed tells its story", () => {
   const buffer = textTerminal();
   const explained = [{ entry: report.entries[0], seed: 7, text: "", story }];
   new GitHubReporter(buffer, undefined).end(report, { explained });
-  expect(buffer.text).toContain(
-    "::A read returned a value that was too old%0A1. 0 ms primary is down ✘%0AWhy: primary is the only node",
-  );
+  const [title, step, why] = [story.title, steps[0].message, story.why].map((message) => render(message));
+  expect(buffer.text).toContain(`::${title}%0A1. 0 ms ${step} ✘%0A${say("en", "story-why")}: ${why}`);
 });
 
 test("without a summary file, the other errors are only counted, and nothing is printed if all is as expected", () => {
   const buffer = textTerminal();
   new GitHubReporter(buffer, undefined).end(broken);
-  expect(buffer.text).toMatch(/\n::notice::and 6 more: .*\n$/);
+  expect(buffer.text).toMatch(pattern`\n::notice::${saying("github-more", { count: 6 })}\n$`);
   const silent = textTerminal();
   new GitHubReporter(silent, "").end(reportOf([[single, [holding(1)]]]));
   expect(silent.text).toBe("");
@@ -90,8 +94,9 @@ test("without a summary file, the other errors are only counted, and nothing is 
 test("an undecided expectation is a warning", () => {
   const buffer = textTerminal();
   new GitHubReporter(buffer, undefined).end(reportOf([[shared, [holding(1)]]]));
+  const title = saying("github-entry", { scenario: "compaction-race", topology: "shared-disk%3Aas-written" });
   expect(buffer.text).toMatch(
-    /^::warning title=compaction-race on shared-disk%3Aas-written::too few seeds to decide: 1 of 30/,
+    pattern`^::warning title=${title}::${saying("problem-too-few-seeds", { seeds: 1, needed: 30 })}`,
   );
 });
 

@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { ownPlans } from "../../../cli/reporters/own-plans.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
 import { holding, reportOf, single, violating } from "../../report/support/suite-reports.ts";
+import { pattern, saying } from "../../support/saying.ts";
 
 const report = reportOf([[single, [holding(1), holding(2), violating(3, { kind: "stale-read", claim: undefined })]]]);
 
@@ -23,7 +24,7 @@ test("the report page gets the plans of a user's own scenario, those of violatio
   ]);
   expect(err.text).toBe("");
   expect(await ownPlans({ ...own, options: { ...own.options, scenario: join(folder, "gone.mjs") } }, err)).toEqual([]);
-  expect(err.text).toMatch(/^note: the page shows the results of this scenario but cannot run it: .*gone\.mjs/);
+  expect(err.text).toMatch(pattern`^note: ${saying("report-no-plans", { reason: /.*gone\.mjs/ })}`);
 });
 
 test("a scenario of this build needs no plans", async () => {

@@ -3,11 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { changesOf, recordOutcomes, withRecorded } from "../../../cli/run/review-outcomes.ts";
+import { say } from "../../../messages/render.ts";
 import { savedJudgement } from "../../../report/judge-claims.ts";
 import type { Claim, ObservationOutcome } from "../../../scenarios/claims/claim.ts";
 import type { RecordedClaims } from "../../../scenarios/claims/expected-outcomes.ts";
 import type { JudgedClaim, OpenReason } from "../../../scenarios/claims/judge-claim.ts";
 import { ledger } from "../../../scenarios/claims/ledger.ts";
+import { saying } from "../../support/saying.ts";
 
 const claim = ledger.get("SD-2") as Claim;
 
@@ -45,6 +47,13 @@ function fileWith(content: unknown): string {
 
 const read = (path: string): unknown => JSON.parse(readFileSync(path, "utf8"));
 
+const change = (name: string, outcome: "supports" | "contradicts" | "open", was: "supports" | "not-recorded"): string =>
+  say("en", "claims-difference", {
+    observation: `SD-2 ${name}`,
+    outcome: say("en", `outcome-${outcome}`),
+    expected: say("en", `outcome-${was}`),
+  });
+
 test("an observation that differs from the recorded outcome is listed with both", () => {
   const recorded = new Map([
     [
@@ -54,14 +63,14 @@ test("an observation that differs from the recorded outcome is listed with both"
   ]);
   const [now] = withRecorded([judged("supports", "contradicts")], recorded);
   expect(changesOf(now === undefined ? [] : [now])).toEqual([
-    "SD-2 mounts-stale-for-seconds: contradicts, was supports",
+    change("mounts-stale-for-seconds", "contradicts", "supports"),
   ]);
   const bare = new Map([
     ["SD-2", { ...claim, observations: claim.observations.map(({ expected: _, ...each }) => each) }],
   ]);
   expect(changesOf(withRecorded([judged("supports", "open")], bare))).toEqual([
-    "SD-2 mounts-seldom-stale: supports, was not recorded",
-    "SD-2 mounts-stale-for-seconds: open, was not recorded",
+    change("mounts-seldom-stale", "supports", "not-recorded"),
+    change("mounts-stale-for-seconds", "open", "not-recorded"),
   ]);
 });
 
@@ -100,8 +109,15 @@ test("an open observation is recorded only with a reason, and only after all its
   const record = (found: JudgedClaim, because?: string) => () => {
     recordOutcomes([found], ledger, { ...RUN, path, because });
   };
-  expect(record(judged("supports", "open"))).toThrow(/SD-2 mounts-stale-for-seconds is open: the interval includes/);
-  expect(record(judged("supports", "open", "too-few-seeds"), "why not")).toThrow(/is open: too few runs/);
+  expect(record(judged("supports", "open"))).toThrow(
+    saying("error-record-open", {
+      observation: "SD-2 mounts-stale-for-seconds",
+      reason: saying("open-near-threshold"),
+    }),
+  );
+  expect(record(judged("supports", "open", "too-few-seeds"), "why not")).toThrow(
+    saying("error-record-open", { reason: saying("open-too-few-seeds") }),
+  );
   expect(read(path)).toEqual({});
   record(judged("supports", "open"), "it rarely happens")();
   // The reason stays until it is replaced.
@@ -115,6 +131,8 @@ test("results of tests that have changed since are not recorded", () => {
   const path = fileWith({});
   const found = judged("supports", "supports");
   const older = { ...found, observations: found.observations.map((each) => ({ ...each, seeds: 5 })) };
-  expect(() => recordOutcomes([older], ledger, { ...RUN, path })).toThrow(/SD-2 is tested differently now/);
+  expect(() => recordOutcomes([older], ledger, { ...RUN, path })).toThrow(
+    saying("error-record-other-tests", { id: "SD-2" }),
+  );
   expect(read(path)).toEqual({});
 });

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { parseShard } from "../../../cli/run/shard.ts";
+import { saying } from "../../support/saying.ts";
 
 test("a shard is given by number, or found in the variables of Kubernetes, GitLab, CircleCI and Buildkite", () => {
   expect(parseShard("2/4", {})).toEqual({ index: 2, of: 4 });
@@ -13,12 +14,12 @@ test("a shard is given by number, or found in the variables of Kubernetes, GitLa
 });
 
 test.each([
-  ["5/4", {}, "names no part of a run"],
-  ["0/4", {}, "names no part of a run"],
-  ["two", {}, "names no part of a run"],
-  ["auto/4", {}, "JOB_COMPLETION_INDEX"],
-  ["auto", { JOB_COMPLETION_INDEX: "1" }, "write auto/4"],
-  ["auto/4", { JOB_COMPLETION_INDEX: "4" }, "only 4 parts"],
+  ["5/4", {}, saying("error-shard")],
+  ["0/4", {}, saying("error-shard")],
+  ["two", {}, saying("error-shard")],
+  ["auto/4", {}, saying("error-shard-auto", { names: /.*JOB_COMPLETION_INDEX.*/ })],
+  ["auto", { JOB_COMPLETION_INDEX: "1" }, saying("error-shard-total")],
+  ["auto/4", { JOB_COMPLETION_INDEX: "4" }, saying("error-shard-beyond", { of: 4 })],
 ])("--shard %s is refused", (given, environment, complaint) => {
   expect(() => parseShard(given, environment)).toThrow(complaint);
 });
