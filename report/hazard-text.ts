@@ -12,6 +12,7 @@ import {
 } from "./hazard-table.ts";
 import type { MessageId } from "../messages/english.ts";
 import { say, type Language } from "../messages/render.ts";
+import type { Hazard } from "../scenarios/hazards/all.ts";
 
 /** A mark says how bad the harm is. */
 export const SEVERITY_MARKS: Readonly<Record<Severity, string>> = {
@@ -47,11 +48,15 @@ export function groupRemark({ group }: HazardRow, language: Language): string | 
 }
 
 /** Returns the titles above the columns, each with the number of neighbouring columns that it spans. */
-export function columnGroups({ hazards, rows }: HazardTable, language: Language): { title: string; span: number }[] {
+export function columnGroups(
+  { hazards, rows }: HazardTable,
+  language: Language,
+): { reads: Hazard["reads"]; title: string; span: number }[] {
   const starts = [...hazards.entries()].filter(([at, { reads }]) => reads !== hazards[at - 1]?.reads);
   // A user's design may have no leader, and a report does not always say whether it has.
   const hasOwn = rows.some(({ group }) => group === "own");
   return starts.map(([at, { reads }], group) => ({
+    reads,
     title: say(language, hasOwn && reads === "primary" ? "hazard-loses-node" : `hazard-reads-${reads}`),
     span: (starts[group + 1]?.[0] ?? hazards.length) - at,
   }));

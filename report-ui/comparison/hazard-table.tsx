@@ -6,6 +6,7 @@ import { figureIn } from "../../report/designs/design-rows.ts";
 import { cellText, settingText } from "../../report/designs/figure-text.ts";
 import {
   HAZARD_FIGURES,
+  type CellResult,
   type HazardCell,
   type HazardFigure,
   type HazardRow,
@@ -19,8 +20,6 @@ import {
   elsewhereText,
   hazardName,
   hazardSummary,
-  legendOf,
-  recordedNote,
 } from "../../report/hazard-text.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import { keptCases } from "../../scenarios/kept-cases.ts";
@@ -32,26 +31,28 @@ import "./hazard-table.css";
 /** The lengths of the shortest and the longest bar of a column, in percent. */
 const BAR_LENGTHS = [4, 100];
 
+/** These results are drawn without words, so that the harms stand out. */
+const SIGNS: Readonly<Partial<Record<CellResult, string>>> = { safe: "✓", "no-replica": "–" };
+
 interface Props {
+  /** Its rows are drawn in their order. */
   readonly table: Table;
+  /** The system that the figures were measured on. */
+  readonly system: SystemName;
   readonly picked: readonly string[];
-  /**
-   * Whether rows have their numbers, and columns their letters. The rows are grouped by design, so their numbers are out
-   * of order. The tooltip of a cell always has its address.
-   */
-  readonly showsAddresses: boolean;
+  /** The pick for a reader who is unsure. */
+  readonly defaultPick: string | undefined;
 }
 
 /** Shows what happened to the data of each design under each hazard, and its main figures. */
-export function HazardTable({ table, picked, showsAddresses }: Props) {
+export function HazardTable({ table, system, picked, defaultPick }: Props) {
   const page = usePage();
   const language = page.language.value;
-  const ownFirst = [...table.rows].sort((one, other) => Number(other.group === "own") - Number(one.group === "own"));
   const columns = HAZARD_FIGURES.map((id) => ({ id, lengthOf: scaleOfBars(table.rows, id) }));
   return (
     <table class="hazards" style={{ "--hazards": table.hazards.length }} aria-label={page.say("data-title")}>
-      <TableHead table={table} showsLetters={showsAddresses} />
-      {groups(ownFirst, (row) => rowLabel(row.topology, language).name).map(([name, rows]) => (
+      <TableHead table={table} system={system} />
+      {groups(table.rows, (row) => rowLabel(row.topology, language).name).map(([name, rows]) => (
         <tbody key={name}>
           {rows.map((row, place) => (
             <tr key={row.topology} data-topology={row.topology}>
@@ -60,7 +61,7 @@ export function HazardTable({ table, picked, showsAddresses }: Props) {
                   {name} <small>{remarkOn(`overview-plan-${row.family}`, page)}</small>
                 </th>
               )}
-              <RowHead row={row} isPicked={picked.includes(row.topology)} showsNumber={showsAddresses} />
+              <RowHead row={row} isPicked={picked.includes(row.topology)} isDefault={row.topology === defaultPick} />
               {row.cells.map((cell) => (
                 <Cell key={cell.hazard} row={row} cell={cell} />
               ))}
@@ -79,26 +80,26 @@ export function HazardTable({ table, picked, showsAddresses }: Props) {
   );
 }
 
-function TableHead({ table, showsLetters }: { readonly table: Table; readonly showsLetters: boolean }) {
+function TableHead({ table, system }: Pick<Props, "table" | "system">) {
   const page = usePage();
   const language = page.language.value;
   return (
     <thead>
       <tr class="hazards-groups">
         <td rowSpan={2} colSpan={2} />
-        {columnGroups(table, language).map(({ title, span }, at) => (
-          <th key={at} scope="colgroup" colSpan={span} style={{ gridColumn: `span ${span}` }}>
-            {title}
+        {columnGroups(table, language).map(({ title, span, reads }) => (
+          <th key={reads} scope="colgroup" colSpan={span} style={{ gridColumn: `span ${span}` }}>
+            {title} {reads === "primary" && <small>{page.say("overview-replicas-first")}</small>}
           </th>
         ))}
         <th scope="colgroup" colSpan={HAZARD_FIGURES.length} class="hazards-figure">
-          {page.say("overview-figures")}
+          {page.say("overview-figures")} <small>{page.say(`needs-system-${system}`)}</small>
         </th>
       </tr>
       <tr>
         {table.hazards.map(({ id, letter }) => (
           <th key={id} scope="col" title={hazardSummary(id, language)}>
-            {showsLetters && <span class="hazards-address">{letter}</span>} {hazardName(id, language)}
+            <span class="hazards-address">{letter}</span> {page.say(`hazard-column-${id}`)}
             <small>{page.say(`hazard-brief-${id}`)}</small>
           </th>
         ))}
@@ -113,27 +114,6 @@ function TableHead({ table, showsLetters }: { readonly table: Table; readonly sh
   );
 }
 
-/** Says what the cells and the figures mean, and what they rest on. */
-export function HazardNotes({ table, system }: { readonly table: Table; readonly system: SystemName }) {
-  const page = usePage();
-  const language = page.language.value;
-  const safe = legendOf(table, language).find(({ severity }) => severity === "none");
-  return (
-    <>
-      <p class="hint hazards-notes">
-        {safe && page.say("overview-safe", { meaning: safe.text })}{" "}
-        {page.say("overview-method", { system: page.say(`needs-system-${system}`) })}{" "}
-        {table.recorded && <span class="hazards-recorded">{recordedNote(table, language)}</span>}
-      </p>
-      {table.hazards.map(({ id }) => (
-        <p key={id} class="hint hazards-key">
-          {page.say("overview-labelled", { label: hazardName(id, language), text: hazardSummary(id, language) })}
-        </p>
-      ))}
-    </>
-  );
-}
-
 /** Returns undefined without such a text, because the evaluated document does not discuss every design and mode. */
 function remarkOn(id: string, page: Page): string | undefined {
   return isMessageId(id) ? page.say(id) : undefined;
@@ -143,22 +123,28 @@ function remarkOn(id: string, page: Page): string | undefined {
 function RowHead({
   row,
   isPicked,
-  showsNumber,
+  isDefault,
 }: {
   readonly row: HazardRow;
   readonly isPicked: boolean;
-  readonly showsNumber: boolean;
+  readonly isDefault: boolean;
 }) {
   const page = usePage();
   const language = page.language.value;
-  const { number, topology, elsewhere } = row;
+  const { number, topology, version, elsewhere } = row;
   const summary = topologies.get(topology)?.summary;
+  const { mode } = rowLabel(topology, language);
   const tag = remarkOn(`overview-tag-${topology}`, page);
   return (
     <th scope="row" title={summary && topologySummary(topology, summary, language)}>
-      {showsNumber && <span class="hazards-address">{number}</span>} {rowLabel(topology, language).mode}{" "}
-      {tag !== undefined && <span class="hazards-tag">{tag}</span>}{" "}
-      {isPicked && <span class="hazards-pick">{page.say("overview-pick")}</span>}
+      <span class="hazards-address">{number}</span>{" "}
+      {version === undefined ? mode : <b>{page.say(`hazard-version-${version}`)}</b>}{" "}
+      {isPicked && (
+        <span class="hazards-pick" data-default={isDefault}>
+          {page.say(isDefault ? "pick-default" : "overview-pick")}
+        </span>
+      )}{" "}
+      <small>{version === undefined ? tag : mode}</small>
       <small class="bad">{brokenText(row, language)}</small>
       {elsewhere !== undefined && (
         <small>
@@ -175,16 +161,23 @@ function Cell({ row, cell }: { readonly row: HazardRow; readonly cell: HazardCel
   const page = usePage();
   const language = page.language.value;
   const { severity, harm, hazard, result } = cell;
+  const sign = SIGNS[result];
   const runs = cellRuns(cell, language);
   const { name, mode } = rowLabel(row.topology, language);
   const place = { design: name, mode, hazard: hazardName(hazard, language) };
   const title = page.say("overview-labelled", { label: cell.address, text: runs });
   return (
     <td>
-      <a class="hazard-cell" data-severity={severity} data-harm={harm} title={title} {...linkTo(addressOf(cell, page))}>
-        {result === "safe" && <span aria-hidden="true">✓ </span>}
-        {result === "no-replica" && <span aria-hidden="true">–</span>}
-        <span class={result === "no-replica" ? "hidden-text" : ""}>{cellWords(cell, language)}</span>
+      <a
+        class="hazard-cell"
+        data-severity={severity}
+        data-harm={harm}
+        data-address={cell.address}
+        title={title}
+        {...linkTo(addressOf(cell, page))}
+      >
+        {sign !== undefined && <span aria-hidden="true">{sign}</span>}
+        <span class={sign === undefined ? "" : "hidden-text"}>{cellWords(cell, language)}</span>
         <span class="hidden-text">{page.say("table-cell", { ...place, runs })}</span>
       </a>
     </td>

@@ -56,7 +56,7 @@ function PickCard({ pick, isDefault }: { readonly pick: ConditionalPick; readonl
     >
       <p class="pick-condition">{condition}</p>
       {isDefault && <p class="pick-default">{capitalise(page.say("pick-default"))}</p>}
-      <h2>{capitalise(isModeFirst ? mode : design)}</h2>
+      <h3>{capitalise(isModeFirst ? mode : design)}</h3>
       <p>{capitalise(detail === undefined ? machines : `${detail} · ${machines}`)}</p>
       {throughputRatio === undefined ? (
         <p class="pick-gain">
@@ -64,7 +64,7 @@ function PickCard({ pick, isDefault }: { readonly pick: ConditionalPick; readonl
           {outage}
         </p>
       ) : (
-        <p class="pick-gain">{page.say("pick-throughput", { ratio: throughputRatio })}</p>
+        <p class="pick-gain">{page.say("pick-throughput", { ratio: throughputRatio, machines })}</p>
       )}
       <p class="pick-price">{page.say(`overview-price-${step}`)}</p>
       {replicaOutage !== undefined && <p class="pick-price">{capitalise(replicaOutage)}</p>}

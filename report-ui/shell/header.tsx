@@ -8,6 +8,8 @@ import { THEMES, type Theme } from "./preferences.ts";
 
 const TABS = ["verdicts", "comparison", "figures", "needs", "document", "lesson", "playground"] as const;
 
+type Tab = (typeof TABS)[number];
+
 /** The name of each language in that language. */
 const LANGUAGE_NAMES: Readonly<Record<Language, string>> = { en: "EN", "zh-CN": "中文" };
 
@@ -26,10 +28,16 @@ export function isAboutRuns(report: SuiteReport | undefined): boolean {
   return report !== undefined && report.suite !== comparison.name && (report.entries.length > 0 || isHunt(report));
 }
 
-/** All tabs but the first are about the built-in designs, which do not concern someone who has hunted their own. */
-function listTabs(report: SuiteReport | undefined): (typeof TABS)[number][] {
-  if (isHunt(report) && isOwnDesign(report?.options.topology ?? "")) return ["verdicts"];
-  return TABS.filter((tab) => tab !== "verdicts" || isAboutRuns(report));
+/**
+ * Someone who reads their own runs gets a tab that compares the built-in designs only if the report has results for it.
+ * The other tabs are about those designs too, which do not concern someone who has hunted their own.
+ */
+function listTabs(report: SuiteReport | undefined): Tab[] {
+  if (report === undefined || !isAboutRuns(report)) return TABS.filter((tab) => tab !== "verdicts");
+  if (isHunt(report) && isOwnDesign(report.options.topology ?? "")) return ["verdicts"];
+  const measured: Tab[] = report.measurements === undefined ? [] : ["figures", "needs"];
+  const judged: Tab[] = report.claims.length === 0 ? [] : ["document"];
+  return ["verdicts", ...measured, ...judged, "lesson", "playground"];
 }
 
 /** The page's title, its tabs, and the reader's preferences. */
@@ -39,7 +47,7 @@ export function Header() {
   const { at } = page.route.value;
   return (
     <header class="page-head">
-      <a class="page-name" href={isHunt(page.report) ? "#verdicts" : "#comparison"}>
+      <a class="page-name" href={isAboutRuns(page.report) ? "#verdicts" : "#comparison"}>
         <Icon path="M1 5h6l-2 6h10" />
         Faultline
       </a>

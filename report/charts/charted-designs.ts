@@ -8,20 +8,16 @@ import { say, type Language } from "../../messages/render.ts";
 import { COMPARED_MODES } from "../../scenarios/comparison-suite.ts";
 import { familyOf, isOwnDesign } from "../../topologies/family.ts";
 
-/** Rows of the table that differ little from a neighbour. The page shows them only on request. */
+/** Rows of the table that differ little from a neighbour. The charts show them only on request. */
 const FOLDED_MODES = new Set(["wal-stream:semi:as-written", "wal-stream:semi", "raft:lease"]);
 
 /** Rows that only show a flaw of the evaluated document's code. Nobody should choose them, so charts omit them. */
 const FLAWED_MODES = new Set(["raft:local-reads", "sharded:as-written"]);
 
-export function isFolded(design: string): boolean {
-  return FOLDED_MODES.has(design);
-}
-
 /** The modes that show the main differences between the designs. */
 export const MAIN_MODES: readonly string[] = Object.values(COMPARED_MODES)
   .flat()
-  .filter((design) => !isFolded(design) && !FLAWED_MODES.has(design));
+  .filter((design) => !FOLDED_MODES.has(design) && !FLAWED_MODES.has(design));
 
 /** The built-in modes to show. A user's designs are always shown. */
 export type ShownModes = readonly string[] | "all";

@@ -1,5 +1,5 @@
 /**
- * Opens the table of all modes, and returns each cell's name, such as "C raft:lease", and the address of its story.
+ * Opens the table of all modes, and returns each cell's name, such as "C10 raft:lease", and the address of its story.
  *
  * @param {import("playwright-core").Page} page
  * @param {string} address of the page
@@ -9,10 +9,9 @@ export async function listCells(page, address) {
   const cells = page.locator("td > .hazard-cell[href]");
   await cells.first().waitFor();
   return cells.evaluateAll((all) =>
-    all.map((cell) => {
-      const row = cell.closest("tr");
-      const column = [...row.querySelectorAll("td")].indexOf(cell.parentElement);
-      return { name: `${"ABFCDE"[column]} ${row.dataset.topology}`, link: String(cell.getAttribute("href")) };
-    }),
+    all.map((cell) => ({
+      name: `${cell.dataset.address} ${cell.closest("tr").dataset.topology}`,
+      link: String(cell.getAttribute("href")),
+    })),
   );
 }

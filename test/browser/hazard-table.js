@@ -43,9 +43,9 @@ export async function readHazardTable({ check, checkAccess, open, address }) {
   await page.setViewportSize(WINDOW);
   await page.goto(address);
   await inEachLanguage(page, async (language) => {
-    const table = await page.locator(".hazards").boundingBox();
-    const fits = table !== null && table.y + table.height <= WINDOW.height;
-    check(`${language}: the table is visible without scrolling`, fits, table);
+    const cards = await page.locator(".picks").boundingBox();
+    const fits = cards !== null && cards.y + cards.height <= WINDOW.height;
+    check(`${language}: the table and the cards below it are visible without scrolling`, fits, cards);
   });
   const words = Number(await page.evaluate(COUNT_WORDS));
   check(`the first screen has ${words} words, fewer than in version 1.1.0`, words < WORDS_OF_1_1_0);
@@ -53,12 +53,15 @@ export async function readHazardTable({ check, checkAccess, open, address }) {
   const rows = page.locator(".hazards tbody tr");
   const shown = await rows.count();
   check("one card is marked as the default", await page.locator(".pick-default").isVisible());
-  check("the main rows have no numbers", (await page.locator(".hazards-address").count()) === 0);
+  check("four designs have two rows each", shown === 8 && (await page.locator(".hazards tbody").count()) === 4, shown);
+  const letters = (await page.locator(".hazards thead .hazards-address").allTextContents()).join("");
+  check("lag stands beside the two other columns of reads", letters === "ABFCDE", letters);
+  await readFinalStory({ check, page });
   await page.locator(".hazards-more button").press("Enter");
   await page.waitForSelector('.hazards-more [aria-expanded="true"]:focus');
   check("the keyboard unfolds the other rows", (await rows.count()) > shown, shown);
   const numbers = await page.locator(".hazards tbody .hazards-address").count();
-  check("every row then has its number", numbers === (await rows.count()), numbers);
+  check("every row has its number", numbers === (await rows.count()), numbers);
 
   const cells = await page.locator("td > .hazard-cell").evaluateAll((all) =>
     all.map((cell) => ({
@@ -70,15 +73,19 @@ export async function readHazardTable({ check, checkAccess, open, address }) {
   const unlinked = cells.filter(({ link }) => link === null);
   check("every cell is a link", unlinked.length === 0, unlinked);
   const severities = new Set(cells.map(({ severity }) => severity));
-  const hasAll = ["none", "mild", "serious", "severe"].every((severity) => severities.has(severity));
+  const hasAll = ["none", "unchanged", "mild", "serious", "severe"].every((severity) => severities.has(severity));
   check("the table has safe cells, and harms of every severity", hasAll, [...severities]);
 
   // One cell for each pair of a severity and a harm.
   const kinds = new Map(cells.map((cell) => [`${cell.severity} ${cell.harm ?? ""}`.trim(), cell]));
   const seen = new Set();
-  for (const [kind, { severity, harm, link }] of kinds) {
+  for (const [kind, cell] of kinds) {
+    const { link } = cell;
     await page.locator(`a.hazard-cell[href="${link}"]`).first().press("Enter");
     const story = page.locator(".story");
+    // The run of a cell without added harm is not safe: its replicas lag.
+    const harm = cell.severity === "unchanged" ? "stale-reads" : cell.harm;
+    const severity = cell.severity === "unchanged" ? "mild" : cell.severity;
     await story
       .locator(harm === undefined ? ".mark.good" : ".mark.wrong")
       .first()
@@ -100,4 +107,26 @@ export async function readHazardTable({ check, checkAccess, open, address }) {
   check("the rows are still unfolded after a story", (await rows.count()) > shown);
   check("the table caused no errors or requests", problems.length === 0, problems);
   await page.close();
+}
+
+/**
+ * Opens cell D4, whose story needs several faults, and returns to the table.
+ *
+ * @param {Pick<Tools, "check"> & { readonly page: Page }} tools
+ */
+async function readFinalStory({ check, page }) {
+  // A draft could be replaced before the test looks, so the page itself notes each list of steps that it shows.
+  await page.evaluate(`{
+    window.shownSteps = new Set();
+    new MutationObserver(() => {
+      const steps = document.querySelector(".story-steps");
+      if (steps !== null) shownSteps.add(steps.textContent);
+    }).observe(document.body, { childList: true, characterData: true, subtree: true });
+  }`);
+  await page.click('[data-address="D4"]');
+  await page.waitForSelector(".story-actions .primary");
+  const lists = await page.evaluate("[...shownSteps]");
+  check("the steps of a story do not change until its remedy shows", Array.isArray(lists) && lists.length === 1, lists);
+  await page.click('.page-nav a[href^="#comparison"]');
+  await page.waitForSelector(".hazards");
 }

@@ -48,7 +48,7 @@ export async function readHuntPage(tools, folder) {
   await page.waitForSelector(".story-steps .is-wrong");
 
   await visit("built-in.html");
-  check("a built-in design keeps the other tabs", (await page.locator(".page-nav a").count()) > 1);
+  check("a built-in design keeps the lessons and the playground", (await page.locator(".page-nav a").count()) > 1);
   await openTimeline();
 
   await page.setViewportSize({ width: 390, height: 844 });

@@ -58,10 +58,11 @@ export async function readOwnDesign({ check, checkAccess, open }, folder) {
   const links = await row
     .locator("a.hazard-cell[href]")
     .evaluateAll((all) => all.map((cell) => cell.getAttribute("href")));
-  check("the five cells and the failure in another scenario are links", links.length === 6, links);
+  check("the six cells and the failure in another scenario are links", links.length === 7, links);
   for (const link of links) {
     const cell = page.locator(`a.hazard-cell[href="${link}"]`);
-    const harm = await cell.getAttribute("data-harm");
+    const isLagging = (await cell.getAttribute("data-severity")) === "unchanged";
+    const harm = isLagging ? "stale-reads" : await cell.getAttribute("data-harm");
     await cell.click();
     await page.waitForSelector(".story");
     const shown = await page.locator(".story").getAttribute("data-harm");

@@ -47,7 +47,7 @@ export async function doReaderTasks({ check, say, open, address }) {
   // Which design, and why?
   let reader = await start();
   const pick = page.locator('.pick[data-picked="wal-stream:standby"]');
-  check("a pick names its condition", /^If a person may fail over/.test((await pick.textContent()) ?? ""));
+  check("a pick names its condition", (await pick.textContent())?.startsWith(say("pick-if-manual")) === true);
   await reader.click(pick);
   await page.getByRole("heading", { name: /^Choose WAL streaming/ }).waitFor();
   within("learns which design to choose, and for which needs", reader, 1);

@@ -458,9 +458,13 @@ async function openOtherReport(context, folder, report) {
   await page.click(".fold-met > summary");
   await page.waitForSelector('.result-data[data-severity="serious"]');
   check("no run of an older report is called safe", (await page.locator('main [data-severity="none"]').count()) === 0);
-  await page.click('.page-nav a[href="#comparison"]');
+  check("a page of one's own runs has no link to the comparison", !(await page.isVisible('a[href^="#comparison"]')));
+  await page.goto(`${pathToFileURL(html)}#comparison`);
   await page.waitForSelector(".hazards");
-  check("its table says that it shows recorded runs", await page.isVisible(".hazards-recorded"));
+  check(
+    "its address still opens, and the table says that it shows recorded runs",
+    await page.isVisible(".hazards-recorded"),
+  );
   check("text in a report is not treated as HTML", (await page.evaluate("window.scriptRan === undefined")) === true);
   check("none of this caused errors or requests", problems.length === 0, problems);
   await page.close();

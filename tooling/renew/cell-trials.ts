@@ -8,10 +8,12 @@ import { buildHazardTable, type CellRun, type HazardCell } from "../../report/ha
 
 type HarmedCell = HazardCell & { readonly run: CellRun };
 
-/** Returns the cells of the recorded table whose stories need trials, which are those with a harm. */
+/** Returns the cells of the recorded table whose stories need trials: those whose run shows a harm, even if only by lag. */
 export function listHarmedCells(): HarmedCell[] {
   const cells = buildHazardTable(undefined, SHIPPED["one-rack"]).rows.flatMap((row) => row.cells);
-  return cells.filter((cell): cell is HarmedCell => cell.harm !== undefined && cell.run !== undefined);
+  return cells.filter(
+    (cell): cell is HarmedCell => cell.run !== undefined && (cell.harm !== undefined || cell.severity === "unchanged"),
+  );
 }
 
 /** Tells the story of a cell as the page does, and returns what its trials have found. */

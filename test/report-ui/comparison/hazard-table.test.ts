@@ -5,17 +5,24 @@ import { ComparisonScreen } from "../../../report-ui/comparison/comparison-scree
 import { HazardTable } from "../../../report-ui/comparison/hazard-table.tsx";
 import { NeedsScreen } from "../../../report-ui/decision/needs-screen.tsx";
 import { parseRoute } from "../../../report-ui/shell/route.ts";
+import { conditionalPicks, outageTime, pickText } from "../../../report/choice/picks.ts";
 import { buildHazardTable } from "../../../report/hazard-table.ts";
-import { english } from "../../../messages/english.ts";
-import { languages, type Language } from "../../../messages/render.ts";
+import { designName, modeName } from "../../../messages/design-names.ts";
+import type { MessageId } from "../../../messages/english.ts";
+import { languages, say, type Language } from "../../../messages/render.ts";
+import { showRows } from "../../../report/shown-rows.ts";
 import type { SuiteReport } from "../../../report/suite-report.ts";
 import { HAZARDS } from "../../../scenarios/hazards/all.ts";
 import { holding, reportOf, single, violating } from "../../report/support/suite-reports.ts";
+import { saying } from "../../support/saying.ts";
 import { draw, type Drawn } from "../support/drawn.ts";
 
 const measurements = SHIPPED["one-rack"];
-const tableOf = (report?: SuiteReport): Drawn =>
-  draw(h(HazardTable, { table: buildHazardTable(report, measurements), picked: [], showsAddresses: false }));
+const ALL_ROWS = "#comparison?modes=all";
+const tableOf = (report?: SuiteReport): Drawn => {
+  const table = buildHazardTable(report, measurements);
+  return draw(h(HazardTable, { table, system: "one-rack", picked: [], defaultPick: undefined }));
+};
 const firstScreen = (report?: SuiteReport, hash = "", language: Language = "en"): Drawn =>
   draw(h(ComparisonScreen, { report }), hash, language);
 const rowOf = (part: Drawn, topology: string): Drawn | undefined =>
@@ -23,6 +30,9 @@ const rowOf = (part: Drawn, topology: string): Drawn | undefined =>
 const numbersIn = (part: Drawn): number[] =>
   part.all("tbody").flatMap((body) => body.all(".hazards-address").map(({ text }) => Number(text)));
 const cellsOf = (part: Drawn | undefined): Drawn[] => part?.all("td").flatMap((td) => td.all(".hazard-cell")) ?? [];
+
+const cellAt = (part: Drawn, address: string): Drawn | undefined =>
+  cellsOf(part).find(({ attributes }) => attributes.get("data-address") === address);
 
 test("every cell shows its severity, and leads to the story of its run and its harm", () => {
   const { rows } = buildHazardTable(undefined, measurements);
@@ -39,15 +49,23 @@ test("every cell shows its severity, and leads to the story of its run and its h
   );
 });
 
-test("a page without runs of its own says where its cells come from", () => {
-  expect(firstScreen().text).toContain(english["hazard-recorded"]);
+test("a page without runs of its own says where its cells come from", { tags: ["slow"] }, () => {
+  expect(firstScreen().text).toMatch(saying("hazard-recorded"));
 });
 
 test("a run of the report that lost a write replaces the recorded ones, and its cell says so without colour", () => {
   const data = { state: "allowed", harms: [{ harm: "lost-writes", allowed: true }] } as const;
   const subject = { ...single, scenario: "primary-crash", topology: "raft:lease", planned: 2 };
-  const row = rowOf(tableOf(reportOf([[subject, [holding(1), { ...holding(2), data }]]])), "raft:lease");
-  expect(cellsOf(row).at(4)?.text).toBe("loses some. Raft, lease reads; crash; in 1 of 2 runs.");
+  const cell = cellAt(tableOf(reportOf([[subject, [holding(1), { ...holding(2), data }]]])), "D10");
+  expect(cell?.text).toMatch(saying("hazard-cell-lost-writes"));
+  expect(cell?.text).toMatch(saying("hazard-in-runs", { showing: 1, runs: 2 }));
+});
+
+test("a cell whose only harm is lag has neither the word nor the tick of a safe one", () => {
+  const table = tableOf();
+  expect(cellAt(table, "A4")?.text.startsWith(say("en", "hazard-cell-no-added-harm"))).toBe(true);
+  expect(cellAt(table, "F4")?.attributes.get("data-harm")).toBe("stale-reads");
+  expect(cellAt(table, "A9")?.text.startsWith(`✓${say("en", "hazard-cell-safe")}`)).toBe(true);
 });
 
 const SAFE = { state: "safe", harms: [] } as const;
@@ -70,18 +88,25 @@ const screenAfter = (
     ),
   );
 
-test("rows have numbers only if all are shown, and a cell always tells its address", { tags: ["slow"] }, () => {
-  const all = buildHazardTable(undefined, measurements).rows.map(({ number }) => number);
-  const screen = firstScreen();
-  expect(screen.all(".hazards-address")).toEqual([]);
-  expect(cellsOf(rowOf(screen, "wal-stream:async"))[4]?.attributes.get("title")).toMatch(/^D4: /);
-  expect(screen.all("button")[0]?.text).toBe("Show all rows, numbered");
-  expect(parseRoute("#comparison?modes=all").at).toBe("comparison");
-  expect(numbersIn(firstScreen(undefined, "#comparison?modes=all")).sort((a, b) => a - b)).toEqual(all);
+test("the table opens with the rows of the terminal, and shows the others on request", { tags: ["slow"] }, () => {
+  const table = buildHazardTable(undefined, measurements);
+  const numbersOf = (shown: "main" | "all") => showRows(table, shown).rows.map(({ number }) => number);
+  expect(numbersIn(firstScreen())).toEqual(numbersOf("main"));
+  expect(firstScreen().all("button")[0]?.text).toBe(say("en", "overview-show-rows", { count: 7 }));
+  expect(parseRoute(ALL_ROWS).at).toBe("comparison");
+  expect(numbersIn(firstScreen(undefined, ALL_ROWS))).toEqual(numbersOf("all"));
+});
+
+test("the letter above a cell and the number before it make its address", () => {
+  const table = tableOf();
+  const letters = table.all("thead").flatMap((head) => head.all(".hazards-address").map(({ text }) => text));
+  expect(cellsOf(table).map(({ attributes }) => attributes.get("data-address"))).toEqual(
+    numbersIn(table).flatMap((number) => letters.map((letter) => `${letter}${number}`)),
+  );
 });
 
 test("each pick marks its row, and leads to needs for which it is chosen", { tags: ["slow"] }, () => {
-  const screen = firstScreen();
+  const screen = firstScreen(undefined, ALL_ROWS);
   const picks = screen.all(".pick");
   expect(picks.length).toBeGreaterThanOrEqual(3);
   expect(screen.all(".hazards-pick")).toHaveLength(picks.length);
@@ -90,7 +115,7 @@ test("each pick marks its row, and leads to needs for which it is chosen", { tag
     expect(rowOf(screen, design)?.all(".hazards-pick")).toHaveLength(1);
     const needs = draw(h(NeedsScreen, { report: undefined }), attributes.get("href"));
     expect(needs.all(".candidate")[0]?.attributes.get("data-topology")).toBe(design);
-    expect(needs.all("h2")[0]?.text).toMatch(/^Choose /);
+    expect(needs.all("h2")[0]?.text).toContain(designName(design, "en"));
   }
 });
 
@@ -103,34 +128,48 @@ test("one card is the default, unless its design broke a promise in the report",
   expect(defaultsIn()).toEqual(["raft:read-index"]);
   const broken = [{ ...single, topology: "raft:read-index" }, [violating(7, { kind: "lost-write" })]] as const;
   expect(defaultsIn(reportOf([broken]))).toEqual([]);
+  expect(firstScreen().all("h1")[0]?.text).toMatch(
+    saying("pick-if-unsure", { design: designName("raft:read-index", "en") }),
+  );
+  expect(firstScreen(reportOf([broken])).all("h1")[0]?.text).toBe(say("en", "overview-title"));
 });
 
 test("each figure of a card is also in its row or behind its link", { tags: ["slow"] }, () => {
+  const screen = firstScreen(undefined, ALL_ROWS);
+  const picks = conditionalPicks(measurements);
+  const cards = screen.all(".pick");
+  expect(cards).toHaveLength(4);
+  for (const [place, pick] of picks.slice(0, 3).entries()) {
+    const time = outageTime(pick.chosen, pick.measurements, "en");
+    expect(cards[place]?.text).toMatch(saying("pick-outage-after-crash", { time }));
+    expect(rowOf(screen, pick.chosen.topology.id)?.all(".hazards-figure")[0]?.all("a")[0]?.childNodes[0]?.text).toBe(
+      time,
+    );
+  }
+  const [backup] = draw(h(NeedsScreen, { report: undefined }), cards[0]?.attributes.get("href")).all(".candidate");
+  const loss = backup?.all("td")[0]?.text.replace("✔ ", "");
+  expect(cards[0]?.text).toMatch(saying("pick-measured-loss", { time: loss }));
+});
+
+test("the ratio on a card names its machines, because the table has another system", { tags: ["slow"] }, () => {
   const screen = firstScreen();
-  const found = screen.all(".pick").flatMap((card) => {
-    const row = rowOf(screen, card.attributes.get("data-picked") ?? "");
-    const linked = draw(h(NeedsScreen, { report: undefined }), card.attributes.get("href")).all(".candidate")[0];
-    const [, outage] = /back (.+?) after a machine dies/.exec(card.text) ?? [];
-    const [, loss] = /measured: (.+?)\)/.exec(card.text) ?? [];
-    const inRow = row?.all(".hazards-figure")[0]?.all("a")[0]?.childNodes[0]?.text;
-    return [...(outage ? [[outage, inRow]] : []), ...(loss ? [[`✔ ${loss}`, linked?.all("td")[0]?.text]] : [])];
-  });
-  expect(found).toHaveLength(4);
-  expect(found.map(([onCard]) => onCard)).toEqual(found.map(([, elsewhere]) => elsewhere));
+  const { throughputRatio: ratio } = pickText(conditionalPicks(measurements).at(-1), "en");
+  const machines = say("en", "pick-machines", { count: 12 });
+  expect(screen.all(".pick").at(-1)?.text).toMatch(saying("pick-throughput", { ratio, machines }));
+  expect(screen.all("thead")[0]?.text).toMatch(saying("needs-system-one-rack"));
 });
 
 test("the first screen warns of a pick that broke a promise in the report", { tags: ["slow"] }, () => {
   const broken = [{ ...single, topology: "wal-stream:standby" }, [violating(7, { kind: "lost-write" })]] as const;
   const warnings = firstScreen(reportOf([broken])).all(".decision-warning");
-  expect(warnings.map(({ text }) => text)).toEqual([expect.stringContaining("standby) broke a promise")]);
+  expect(warnings.map(({ text }) => text)).toEqual([expect.stringContaining(modeName("wal-stream:standby", "en"))]);
 });
 
-test("only a mode that runs the document's code is tagged as in the document", () => {
-  const tagged = tableOf()
-    .all("tr")
-    .filter((row) => row.all(".hazards-tag")[0]?.text === "as in the document")
-    .map(({ attributes }) => attributes.get("data-topology"));
-  expect(tagged).toEqual(["shared-disk:as-written", "sharded:as-written"]);
+test("each design of the document has a row as sketched, and then a repaired one", { tags: ["slow"] }, () => {
+  const versions = firstScreen()
+    .all("tbody")
+    .map((body) => body.all("b").map(({ text }) => text));
+  expect(versions).toEqual(Array(4).fill([say("en", "hazard-version-sketched"), say("en", "hazard-version-repaired")]));
 });
 
 test("only an assumed time has a dashed bar", () => {
@@ -143,23 +182,30 @@ test("only an assumed time has a dashed bar", () => {
   expect(assumptionsOf("raft:read-index")).toEqual([undefined, undefined, undefined]);
 });
 
-test("the heading does not say that a user's design has a primary", () => {
-  expect(screenAfter("./mine.ts", [SAFE]).text).toContain("Losing a node (the primary, if any)");
+test("the heading does not say that a user's design has a primary", { tags: ["slow"] }, () => {
+  expect(screenAfter("./mine.ts", [SAFE]).text).toMatch(saying("hazard-loses-node"));
 });
 
-test.each([
-  ["passed all 6 tests", [SAFE, SAFE, SAFE, SAFE, SAFE, SAFE]],
-  ["has not been fully tested", [SAFE]],
-  ["broke a promise", [SAFE, BROKEN]],
-  ["returned old values. In another test, it broke a promise", [STALE, BROKEN]],
-  ["returned old values", [SAFE, STALE]],
-  ["lost acknowledged writes, and broke a promise", [STALE, LOST]],
-  ["lost acknowledged writes, and broke a promise", [SAFE, SAFE, SAFE, SAFE, SAFE, LOST]],
-])("a user's design has the headline and the first row: it %s", { tags: ["slow"] }, (words, outcomes) => {
+const headlineOf = (id: MessageId, harm?: "stale-reads" | "lost-writes"): string =>
+  say("en", id, {
+    design: "./mine.ts",
+    count: COLUMNS.length,
+    ...(harm && { harm: say("en", `overview-did-${harm}`) }),
+  });
+const ALL_SAFE = COLUMNS.map(() => SAFE);
+
+test.for([
+  { id: "overview-own-passed", outcomes: ALL_SAFE },
+  { id: "overview-own-untested", outcomes: [SAFE] },
+  { id: "overview-own-broken", outcomes: [SAFE, BROKEN] },
+  { id: "overview-own-harm-apart", harm: "stale-reads", outcomes: [STALE, BROKEN] },
+  { id: "overview-own-harm", harm: "stale-reads", outcomes: [SAFE, STALE] },
+  { id: "overview-own-harm-broken", harm: "lost-writes", outcomes: [STALE, LOST] },
+  { id: "overview-own-harm-broken", harm: "lost-writes", outcomes: [...ALL_SAFE, LOST] },
+] as const)("a user's design has the first row, and the headline $id", { tags: ["slow"] }, ({ id, harm, outcomes }) => {
   const screen = screenAfter("./mine.ts", outcomes);
-  expect(screen.all("h1")[0]?.text).toBe(`Your design ./mine.ts ${words}.`);
+  expect(screen.all("h1")[0]?.text).toBe(headlineOf(id, harm));
   expect(screen.all("tbody")[0]?.all("tr")[0]?.attributes.get("data-topology")).toBe("./mine.ts");
-  expect(screen.text.indexOf(english["pick-title"])).toBeGreaterThan(screen.text.indexOf(english["overview-figures"]));
 });
 
 test(
@@ -178,11 +224,11 @@ test(
       const entries = report.entries.map((entry) => (entry.scenario === "failover" ? { ...entry, ...change } : entry));
       return firstScreen({ ...report, entries } as typeof report).all("h1")[0]?.text;
     });
-    const untested = "Your design ./mine.ts has not been fully tested.";
-    expect(headlines).toEqual(["Your design ./mine.ts passed all 6 tests.", untested, untested]);
+    const untested = headlineOf("overview-own-untested");
+    expect(headlines).toEqual([headlineOf("overview-own-passed"), untested, untested]);
   },
 );
 
 test.each(languages)("in %s, every row has words instead of an id", { tags: ["slow"] }, (language) => {
-  expect(firstScreen(undefined, "#comparison?modes=all", language).text).not.toMatch(/overview-|[a-z]:[a-z]|\{/);
+  expect(firstScreen(undefined, ALL_ROWS, language).text).not.toMatch(/overview-|[a-z]:[a-z]|\{/);
 });

@@ -2,6 +2,7 @@ import { signal } from "@preact/signals";
 import { h, options, render, type ComponentChild } from "preact";
 import { vi } from "vitest";
 import type { Engine } from "../../../report-ui/engine-room/engine.ts";
+import type { SuiteReport } from "../../../report/suite-report.ts";
 import { Fold } from "../../../report-ui/shell/fold.tsx";
 import { Page, PageContext } from "../../../report-ui/shell/page.ts";
 import type { Language } from "../../../messages/render.ts";
@@ -67,7 +68,7 @@ options.vnode = (vnode) => {
 };
 
 /** Draws a part of the page at an address, with everything unfolded. */
-export function draw(part: ComponentChild, hash = "", language: Language = "en"): Drawn {
+export function draw(part: ComponentChild, hash = "", language: Language = "en", report?: SuiteReport): Drawn {
   vi.stubGlobal("addEventListener", () => undefined);
   vi.stubGlobal("location", { hash });
   vi.stubGlobal("document", {
@@ -78,7 +79,7 @@ export function draw(part: ComponentChild, hash = "", language: Language = "en")
     const page = new Page({
       preferences: { language: signal(language), theme: signal("system"), projector: signal(false) },
       makeEngine: () => ({}) as Engine,
-      report: undefined,
+      report,
       plans: [],
       build: "abc",
     });

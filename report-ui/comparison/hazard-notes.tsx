@@ -1,0 +1,35 @@
+import { worstCell, type HazardTable } from "../../report/hazard-table.ts";
+import { hazardName, hazardSummary, legendOf, recordedNote } from "../../report/hazard-text.ts";
+import { usePage } from "../shell/page.ts";
+
+/** Says what the cells and the figures of the table mean, and how to replay a cell. */
+export function HazardNotes({ table }: { readonly table: HazardTable }) {
+  const page = usePage();
+  const language = page.language.value;
+  const legend = legendOf(table, language);
+  const safe = legend.find(({ severity }) => severity === "none");
+  const example = worstCell(table.rows);
+  return (
+    <>
+      <p class="hint hazards-notes">
+        {safe && page.say("overview-safe", { meaning: safe.text })}{" "}
+        {legend.some(({ severity }) => severity === "unchanged") && page.say("overview-unchanged")}{" "}
+        {page.say("overview-method")}
+      </p>
+      <p class="hint hazards-notes">
+        {table.recorded && <span class="hazards-recorded">{recordedNote(table, language)}</span>}{" "}
+        {example && (
+          <>
+            {page.say("overview-replay")} <code>npx faultline replay {example.address}</code>
+          </>
+        )}
+      </p>
+      {table.hazards.map(({ id, letter }) => (
+        <p key={id} class="hint hazards-key">
+          <b>{letter}</b>{" "}
+          {page.say("overview-labelled", { label: hazardName(id, language), text: hazardSummary(id, language) })}
+        </p>
+      ))}
+    </>
+  );
+}
