@@ -1,8 +1,9 @@
 /** Classifies the damage that a key-value history shows: lost writes, wrong answers, failed reads and stale reads. */
 
-import { judge, SIMULATED_MODEL, type CheckOptions, type CountedCheckResult, type HistoryModel } from "./catalogue.ts";
+import { SIMULATED_MODEL, type CheckOptions, type CountedCheckResult, type HistoryModel } from "./catalogue.ts";
 import { dirtyReads, lostWrites } from "./final-reads.ts";
 import { byKey, plainOperation, type HistoryValue, type Operation } from "./history.ts";
+import { judge } from "./judge-history.ts";
 import { isList } from "./support/identity.ts";
 import { scansAsReads } from "./linearizability/scans.ts";
 import { OptionError } from "./support/option-error.ts";

@@ -1,8 +1,8 @@
 /** The public module "faultline/checkers": functions that read histories and check them. */
 export { BoundError } from "./support/bound.ts";
+export { judge } from "./judge-history.ts";
 export {
   consistencyModels,
-  judge,
   models,
   type CheckOptions,
   type CountedCheckResult,

@@ -1,11 +1,6 @@
+import { judge } from "../../checkers/judge-history.ts";
 import { BoundError } from "../../checkers/support/bound.ts";
-import {
-  judge,
-  models,
-  type CheckOptions,
-  type CountedCheckResult,
-  type HistoryModel,
-} from "../../checkers/catalogue.ts";
+import { models, type CheckOptions, type CountedCheckResult, type HistoryModel } from "../../checkers/catalogue.ts";
 import { HistoryFormatError } from "../../checkers/formats/format-error.ts";
 import type { ParsedHistory } from "../../checkers/formats/history-reader.ts";
 import { findHarms, isFailedRead, MODELS_WITH_HARMS, type HarmsResult } from "../../checkers/harms.ts";

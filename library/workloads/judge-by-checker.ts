@@ -1,5 +1,6 @@
 /** Judges the history of a key by one of the models of `faultline check`. */
-import { judge, models, SIMULATED_MODEL } from "../../checkers/catalogue.ts";
+import { models, SIMULATED_MODEL } from "../../checkers/catalogue.ts";
+import { judge } from "../../checkers/judge-history.ts";
 import { similarNames } from "../../host/similar-names.ts";
 import type { Workload, WorkloadOperation } from "../../topologies/workload.ts";
 import type { WorkloadDefinition } from "./definition.ts";

@@ -1,6 +1,7 @@
-import { isEvidence, judge, models, type CheckOptions, type HistoryModel } from "../../checkers/catalogue.ts";
+import { models, type CheckOptions, type HistoryModel } from "../../checkers/catalogue.ts";
 import { usualFunction } from "../../checkers/formats/usual-names.ts";
 import { HistoryError, operationsOf, type HistoryEntry, type Operation } from "../../checkers/history.ts";
+import { isEvidence, judge } from "../../checkers/judge-history.ts";
 import { sentencesOf } from "../../terminal/judgement-sentences.ts";
 import type { Duration } from "../../host/time.ts";
 import { describeError } from "../../sim/failure.ts";

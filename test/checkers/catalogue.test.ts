@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { judge, models } from "../../checkers/catalogue.ts";
+import { models } from "../../checkers/catalogue.ts";
 import { operationsOf, type HistoryValue } from "../../checkers/history.ts";
+import { judge } from "../../checkers/judge-history.ts";
 
 /** Creates a history of one operation without an answer. */
 const asked = (f: string, value: HistoryValue) =>

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { judge, models } from "../../checkers/catalogue.ts";
+import { models } from "../../checkers/catalogue.ts";
 import { parseHistory } from "../../checkers/formats/history-reader.ts";
+import { judge } from "../../checkers/judge-history.ts";
 import type { CheckResult } from "../../checkers/verdict.ts";
 import { drawing } from "./random-history.ts";
 import { sentencesOf } from "./sentences.ts";

@@ -1,5 +1,6 @@
-import { judge, models, type CheckOptions, type HistoryModel } from "../../checkers/catalogue.ts";
+import { models, type CheckOptions, type HistoryModel } from "../../checkers/catalogue.ts";
 import { parseHistory } from "../../checkers/formats/history-reader.ts";
+import { judge } from "../../checkers/judge-history.ts";
 
 /** Reads and judges the text of a history. */
 export function judged(model: string, text: string, options: CheckOptions = {}): ReturnType<typeof judge> {

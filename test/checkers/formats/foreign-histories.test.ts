@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { judge, models, type CheckOptions } from "../../../checkers/catalogue.ts";
+import { models, type CheckOptions } from "../../../checkers/catalogue.ts";
 import { INVALID_BYTE } from "../../../checkers/formats/syntax/invalid-byte.ts";
 import { parseHistory, type ParsedHistory, type ReadOptions } from "../../../checkers/formats/history-reader.ts";
+import { judge } from "../../../checkers/judge-history.ts";
 
 const verdictOf = (model: string, text: string, read: ReadOptions = {}, options: CheckOptions = {}): string => {
   const found = models.get(model);

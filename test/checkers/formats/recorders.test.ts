@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { judge, models } from "../../../checkers/catalogue.ts";
+import { models } from "../../../checkers/catalogue.ts";
 import { parseHistory, type ParsedHistory, type ReadOptions } from "../../../checkers/formats/history-reader.ts";
 import type { HistoryValue } from "../../../checkers/history.ts";
+import { judge } from "../../../checkers/judge-history.ts";
 
 const verdictOf = (model: string, text: string, read: ReadOptions = {}): string =>
   judge(models.get(model) as never, parseHistory(text, read).operations).verdict;

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { judge, models } from "../../../checkers/catalogue.ts";
+import { models } from "../../../checkers/catalogue.ts";
+import { judge } from "../../../checkers/judge-history.ts";
 import { csvRecords } from "../../../checkers/text/csv-records.ts";
 import { parseHistory } from "../../../checkers/formats/history-reader.ts";
 
