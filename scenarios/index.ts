@@ -16,7 +16,8 @@ export type { NetworkProfileName } from "../sim/network/profile.ts";
 export type { ProcessorOptions } from "../sim/processor.ts";
 export type { RetainedTrace } from "../sim/trace.ts";
 export type { ClientOperation, TransactionStep } from "../topologies/operation.ts";
-export type { ClusterConfig, ClusterSettings, OnCall, ReadTarget, Role, SyncMode } from "../topologies/topology.ts";
+export type { ReadTarget, SyncMode } from "../topologies/client-interface.ts";
+export type { ClusterConfig, ClusterSettings, OnCall, Role } from "../topologies/topology.ts";
 export type { ClusterMachines, MountPlan } from "../runs/cluster.ts";
 export { drawFaults, type SwarmOptions } from "../runs/faults/draw-faults.ts";
 export {

@@ -3,7 +3,8 @@ import type { TraceEvent } from "../host/trace.ts";
 import { oneEntryPerIndex } from "../topologies/checks/one-entry-per-index.ts";
 import { oneLeaderPerEpoch } from "../topologies/checks/one-leader-per-epoch.ts";
 import { realProgramOf } from "../topologies/real-program.ts";
-import type { StepInvariant, StepWatch, Topology } from "../topologies/topology.ts";
+import type { StepInvariant, StepWatch } from "../topologies/step-invariant.ts";
+import type { Topology } from "../topologies/topology.ts";
 
 /** By the names under which "faultline/topologies" exports them. */
 const READY_MADE = { oneLeaderPerEpoch, oneEntryPerIndex };

@@ -8,7 +8,8 @@ export { ALL_NODES, FOR_GOOD, type Fault, type FaultSubject, type PlannedFault }
 export type { ClientPlan, ClientStep, Plan, PlannedOperation, WorkloadKind } from "../runs/plans/plan.ts";
 export type { DrawnPlan, Expectation, FindingKind, Needs, Scenario, Shown } from "../runs/scenario.ts";
 export { COMMON_FAULTS, DISK_FAULTS, type DrawnKind } from "../topologies/fault-model.ts";
-export type { ClusterConfig, ClusterSettings, ReadTarget, SyncMode } from "../topologies/topology.ts";
+export type { ReadTarget, SyncMode } from "../topologies/client-interface.ts";
+export type { ClusterConfig, ClusterSettings } from "../topologies/topology.ts";
 export { defineScenario, type TimedFault } from "./define-scenario.ts";
 export { drawCluster } from "./drawn-cluster.ts";
 export { hold, violates } from "./expectations.ts";

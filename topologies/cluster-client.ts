@@ -1,10 +1,10 @@
 import type { Host } from "../host/host.ts";
 import { SECOND, type Duration } from "../host/time.ts";
 import { withoutStack } from "../host/without-stack.ts";
+import { OperationError, type Answer } from "./client-interface.ts";
 import type { ClientOperation } from "./operation.ts";
 import { CLIENT_PORT, ClientProtocol, type ClientReply, type RequestTerms } from "./protocol.ts";
 import { type NoReply, sendRequest } from "./send-request.ts";
-import { OperationError, type Answer } from "./topology.ts";
 
 /** How long a client waits for an answer before it reports the result as unknown, unless its timeout is given. */
 export const REQUEST_TIMEOUT: Duration = 5 * SECOND;

@@ -6,6 +6,7 @@ import { SECOND, type Duration } from "../host/time.ts";
 import type { TraceValue } from "../host/trace.ts";
 import { misuseError } from "./blocks/misuse.ts";
 import { completeReply } from "./check-reply.ts";
+import type { ClusterClient, ReadTarget } from "./client-interface.ts";
 import { NodeCaller } from "./cluster-client.ts";
 import { trace, type BlockEvent, type ReportStatement } from "./events.ts";
 import { COMMON_FAULTS, tolerates } from "./fault-model.ts";
@@ -20,7 +21,7 @@ import { nodeNames, onLocalDisks } from "./replication/local-disks.ts";
 import { holding } from "./roles.ts";
 import { RoutedClient } from "./routed-client.ts";
 import { serveClients } from "./serve.ts";
-import type { ClusterClient, ClusterConfig, ReadTarget, Role, RoleRule, Topology, TopologyNode } from "./topology.ts";
+import type { ClusterConfig, Role, RoleRule, Topology, TopologyNode } from "./topology.ts";
 import { createOperationWatch } from "./watch-operation.ts";
 import type { WorkloadOf } from "./workload.ts";
 

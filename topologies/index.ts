@@ -117,6 +117,8 @@ export { serveClients } from "./serve.ts";
 export { resolveSettings, SettingError } from "./settings.ts";
 export type { DeclaredSettings, Setting, SettingValue, SettingValues } from "./settings.ts";
 export { StoredValueError, type StoredKind } from "./stored-values.ts";
+export * from "./client-interface.ts";
+export * from "./step-invariant.ts";
 export * from "./topology.ts";
 export type * from "./compiled-program.ts";
 export type { CommonFields, Reported } from "./fields.ts";

@@ -2,10 +2,10 @@ import { crc32c } from "../engine/base/crc32c.ts";
 import type { Host } from "../host/host.ts";
 import { SECOND, type Duration } from "../host/time.ts";
 import { encodeUtf8 } from "../host/utf8.ts";
+import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "./client-interface.ts";
 import { NodeCaller, REQUEST_TIMEOUT } from "./cluster-client.ts";
 import { isReadOnly, keysOf, type ClientOperation } from "./operation.ts";
 import { NOT_PRIMARY } from "./routed-client.ts";
-import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "./topology.ts";
 
 /** The refusals that concern only the node that was asked, so that another node may succeed. */
 const RETRIED: ReadonlySet<string> = new Set(["unreachable", "unavailable", "not-ready", NOT_PRIMARY]);

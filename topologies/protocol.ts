@@ -1,7 +1,7 @@
 import { Codec, CodecError } from "../host/codec.ts";
 import type { Duration } from "../host/time.ts";
+import type { SyncMode } from "./client-interface.ts";
 import type { ClientOperation, DataValue } from "./operation.ts";
-import type { SyncMode } from "./topology.ts";
 import { decodeOperation } from "./operation.ts";
 import { customOperationOf, decodeCustomOperation, flattenOperation } from "./custom-operation.ts";
 

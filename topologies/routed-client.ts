@@ -1,10 +1,10 @@
 import type { Host } from "../host/host.ts";
 import { MILLISECOND, type Duration } from "../host/time.ts";
+import { OperationError, type Answer, type ClusterClient, type ReadTarget, type SyncMode } from "./client-interface.ts";
 import { NodeCaller, REQUEST_TIMEOUT } from "./cluster-client.ts";
 import { isReadOnly, type ClientOperation } from "./operation.ts";
 import { epochOf } from "./position.ts";
 import type { ClientReply, RequestTerms } from "./protocol.ts";
-import { OperationError, type Answer, type ClusterClient, type ReadTarget, type SyncMode } from "./topology.ts";
 
 /** The code with which a node refuses changes if it is not the primary. The refusal may name the primary. */
 export const NOT_PRIMARY = "not-primary";

@@ -3,7 +3,7 @@
  * a node that hangs in its recovery.
  */
 import type { Host } from "../../host/host.ts";
-import { OperationError, type ClusterClient } from "../../topologies/topology.ts";
+import { OperationError, type ClusterClient } from "../../topologies/client-interface.ts";
 import type { HarnessEvent } from "../events.ts";
 import { toClientOperation } from "../plans/operation-table.ts";
 import { isNoAnswer } from "./no-answer.ts";

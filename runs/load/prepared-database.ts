@@ -5,9 +5,10 @@ import { restoreFiles, saveFiles, type SavedFiles } from "../../sim/fs/saved-fil
 import { SimulatedNetwork } from "../../sim/network/network.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import { ObservedTrace } from "../../sim/trace.ts";
+import { OperationError } from "../../topologies/client-interface.ts";
 import type { ClientOperation } from "../../topologies/operation.ts";
 import { realProgramOf } from "../../topologies/real-program.ts";
-import { OperationError, type Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/topology.ts";
 import { Cluster } from "../cluster.ts";
 import { PlanError } from "../plans/plan-error.ts";
 import { paddedValue, type Plan } from "../plans/plan.ts";

@@ -1,7 +1,8 @@
 import type { Duration } from "../../host/time.ts";
 import type { NetworkProfileName } from "../../sim/network/profile.ts";
+import type { ReadTarget, SyncMode } from "../../topologies/client-interface.ts";
 import type { ClientOperation } from "../../topologies/operation.ts";
-import type { ClusterConfig, OnCall, ReadTarget, SyncMode } from "../../topologies/topology.ts";
+import type { ClusterConfig, OnCall } from "../../topologies/topology.ts";
 import type { ClusterMachines } from "../cluster.ts";
 import type { NetworkNumbers } from "./hardware.ts";
 import type { PlannedFault } from "../faults/fault.ts";

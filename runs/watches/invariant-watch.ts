@@ -5,11 +5,11 @@ import type { TraceSink } from "../../sim/trace.ts";
 import type {
   ClockReadings,
   DurableDirectory,
-  NodeState,
   Speaker,
   StepInvariant,
   StepWatch,
-} from "../../topologies/topology.ts";
+} from "../../topologies/step-invariant.ts";
+import type { NodeState } from "../../topologies/topology.ts";
 import type { InvariantCount } from "../results/tested.ts";
 import { TraceWatch } from "./trace-watch.ts";
 

@@ -3,11 +3,11 @@ import { describe, expect, test } from "vitest";
 import type { Database } from "../../engine/index.ts";
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND } from "../../host/time.ts";
+import { OperationError } from "../../topologies/client-interface.ts";
 import { OperationExecutor } from "../../topologies/operation-executor.ts";
 import { isReadOnly, type ClientOperation, type DataValue } from "../../topologies/operation.ts";
 import { sharedDiskAsWritten } from "../../topologies/shared-disk/as-written.ts";
 import { single } from "../../topologies/single/single.ts";
-import { OperationError } from "../../topologies/topology.ts";
 import { TestCluster, type RegisterClient } from "./support/cluster.ts";
 
 const ACCOUNTS = ["a", "b", "c"];

@@ -1,10 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { MILLISECOND } from "../../host/time.ts";
+import type { ReadTarget } from "../../topologies/client-interface.ts";
 import type { ClientOperation } from "../../topologies/operation.ts";
 import type { ClientReply, RequestTerms } from "../../topologies/protocol.ts";
 import { NOT_PRIMARY, RoutedClient } from "../../topologies/routed-client.ts";
 import { serveClients } from "../../topologies/serve.ts";
-import type { ReadTarget, Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/topology.ts";
 import { clientDoing, planOf, read, runOn, scripted, write } from "../runs/support/scripted.ts";
 
 const NODES = ["node-1", "node-2", "node-3"];

@@ -5,7 +5,7 @@ import { decodeKeyEntry } from "../blocks/log.ts";
 import { misuseError } from "../blocks/misuse.ts";
 import type { LogStatement } from "../events.ts";
 import { previewValue } from "../preview-value.ts";
-import type { Speaker, StepInvariant } from "../topology.ts";
+import type { Speaker, StepInvariant } from "../step-invariant.ts";
 import { ReportWatch, type NodeReport, type ReportCheck } from "./report-invariant.ts";
 
 const USAGE = "oneEntryPerIndex";

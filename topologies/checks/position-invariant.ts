@@ -1,5 +1,5 @@
 import type { CommonFields } from "../fields.ts";
-import type { StepInvariant } from "../topology.ts";
+import type { StepInvariant } from "../step-invariant.ts";
 
 /**
  * The position of a node that accepts writes never decreases. Visible writes are durable, so not even a crash can undo

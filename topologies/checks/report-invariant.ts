@@ -2,7 +2,8 @@
 import type { Statement } from "../../host/host.ts";
 import type { TraceEvent, TraceValue } from "../../host/trace.ts";
 import type { BlockStatement, LogStatement } from "../events.ts";
-import type { NodeState, Speaker, StepInvariant, StepWatch } from "../topology.ts";
+import type { Speaker, StepInvariant, StepWatch } from "../step-invariant.ts";
+import type { NodeState } from "../topology.ts";
 
 /** One call of `report`. Each start of a node also counts as a report, with no fields. */
 export interface NodeReport {

@@ -1,9 +1,10 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
+import { OperationError } from "../client-interface.ts";
 import { RaftCaller } from "../raft/group/control-protocol.ts";
 import { handOverShows } from "../raft/checks/step-effects.ts";
 import { nodeNames } from "../replication/local-disks.ts";
-import { OperationError, type ClusterConfig, type OperatorAction } from "../topology.ts";
+import type { ClusterConfig, OperatorAction } from "../topology.ts";
 import { trace } from "./events.ts";
 import { COORDINATOR, groupsOf } from "./layout.ts";
 import { ShardMapStore } from "./coordinator/shard-map-store.ts";

@@ -1,9 +1,10 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
+import { OperationError } from "../client-interface.ts";
 import { NodeCaller } from "../cluster-client.ts";
 import type { CommonEvent } from "../events.ts";
 import { timeoutFor } from "../settings.ts";
-import { OperationError, type ClusterConfig, type OnCall, type OperatorAction } from "../topology.ts";
+import type { ClusterConfig, OnCall, OperatorAction } from "../topology.ts";
 import { trace } from "./events.ts";
 import { askPeer } from "./node-context.ts";
 import { PeerProtocol, type NodeStatus } from "./peer-protocol.ts";

@@ -9,6 +9,7 @@
 import type { Host } from "../../host/host.ts";
 import { fieldsOf, typedName, type MessageName, type SentMessage } from "../../host/message-name.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
+import type { ClusterClient } from "../client-interface.ts";
 import { isIdempotentOnSharedDisk } from "../idempotent-requests.ts";
 import { NodeCaller } from "../cluster-client.ts";
 import { acknowledgedIsKept, onePrimaryAnEpoch } from "../checks/epoch-invariants.ts";
@@ -18,7 +19,7 @@ import { positionsNeverRegress } from "../checks/position-invariant.ts";
 import { holding } from "../roles.ts";
 import { RoutedClient } from "../routed-client.ts";
 import type { ModePromise } from "../promises.ts";
-import type { ClusterClient, ClusterConfig, Topology } from "../topology.ts";
+import type { ClusterConfig, Topology } from "../topology.ts";
 import {
   positionsRiseWithinEpoch,
   readsReleaseTables,

@@ -1,5 +1,6 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
+import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../client-interface.ts";
 import { isIdempotentInUpgrade } from "../idempotent-requests.ts";
 import { COMMON_AND_FOREIGN, tolerates } from "../fault-model.ts";
 import type { ClientOperation } from "../operation.ts";
@@ -11,18 +12,7 @@ import { shardedLeftovers } from "../sharded/checks/leftovers.ts";
 import { nameShardedMessage } from "../sharded/message-names.ts";
 import { shardedSettingsOf } from "../sharded/settings.ts";
 import { shardedReadIndex } from "../sharded/sharded.ts";
-import {
-  OperationError,
-  type Answer,
-  type ClusterClient,
-  type ClusterConfig,
-  type NodeState,
-  type OnCall,
-  type OperatorAction,
-  type ReadTarget,
-  type ReplicaReport,
-  type Topology,
-} from "../topology.ts";
+import type { ClusterConfig, NodeState, OnCall, OperatorAction, ReplicaReport, Topology } from "../topology.ts";
 import { alsoRefused } from "./also-refused.ts";
 import { shardingInvariants } from "./checks/sharding-invariants.ts";
 import { MOVED } from "./closing-group.ts";

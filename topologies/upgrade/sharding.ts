@@ -1,6 +1,7 @@
 import { Codec, CodecError } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
+import { OperationError } from "../client-interface.ts";
 import { askNode } from "../replication/control-messages.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { ScopedHost } from "../scoped-host.ts";
@@ -12,7 +13,7 @@ import { encodeRoutes, type Route } from "../sharded/route-table.ts";
 import { shardedSettingsOf, type ShardedSettings } from "../sharded/settings.ts";
 import type { ShardRequest } from "../sharded/shard-protocol.ts";
 import { nameOfStored } from "../stored-values.ts";
-import { OperationError, type ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../topology.ts";
 import type { ClosingStage } from "./closing-group.ts";
 import { trace } from "./events.ts";
 import { SHARDED_MODE, SHARDS, STAGE_PORT, type StageReply, type StageRequest } from "./sharding-node.ts";

@@ -1,6 +1,7 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
+import { OperationError, type SyncMode } from "../client-interface.ts";
 import { isIdempotentInUpgrade } from "../idempotent-requests.ts";
 import { limitedRight } from "../checks/limited-right.ts";
 import { withLeases } from "../fault-model.ts";
@@ -12,16 +13,14 @@ import { nameRaftMessage } from "../raft/message-names.ts";
 import { raftReadIndex } from "../raft/raft.ts";
 import { toleratesLostDisks, nodeNames, type SurveyAnswer, surveyed } from "../replication/local-disks.ts";
 import { holding } from "../roles.ts";
-import {
-  OperationError,
-  type ClusterConfig,
-  type NamesIn,
-  type NodeState,
-  type OnCall,
-  type OperatorAction,
-  type ReplicaReport,
-  type SyncMode,
-  type Topology,
+import type {
+  ClusterConfig,
+  NamesIn,
+  NodeState,
+  OnCall,
+  OperatorAction,
+  ReplicaReport,
+  Topology,
 } from "../topology.ts";
 import { StreamCaller } from "../wal-stream/control-protocol.ts";
 import { streamLeftovers } from "../wal-stream/checks/leftovers.ts";

@@ -1,6 +1,6 @@
 import type { MonotonicTime } from "../../host/time.ts";
+import type { SyncMode } from "../client-interface.ts";
 import type { ReplicatedLog } from "../replication/replicated-log.ts";
-import type { SyncMode } from "../topology.ts";
 import type { NodeStatus } from "./control-protocol.ts";
 import type { EpochHistory } from "./epoch-history.ts";
 import type { Primary } from "./primary.ts";

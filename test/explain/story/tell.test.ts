@@ -5,7 +5,8 @@ import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { movingAccounts } from "../../../scenarios/sharded/moving-accounts.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
-import type { StepWatch, Topology } from "../../../topologies/topology.ts";
+import type { StepWatch } from "../../../topologies/step-invariant.ts";
+import type { Topology } from "../../../topologies/topology.ts";
 import { firstTold, plainPlansOf, planOf, plansOf, told, withOwnTimeout, type Run } from "./told.ts";
 import { untruths } from "./untruths.ts";
 

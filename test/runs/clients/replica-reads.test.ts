@@ -5,12 +5,13 @@ import { render } from "../../../messages/render.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import type { ClientPlan, Plan } from "../../../runs/plans/plan.ts";
 import type { RunReport } from "../../../runs/run.ts";
+import { OperationError } from "../../../topologies/client-interface.ts";
 import { NodeCaller } from "../../../topologies/cluster-client.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
 import { OperationExecutor } from "../../../topologies/operation-executor.ts";
 import { isReadOnly } from "../../../topologies/operation.ts";
 import { nodeNames } from "../../../topologies/replication/local-disks.ts";
-import { OperationError, type Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/topology.ts";
 import { told } from "../../explain/story/told.ts";
 import { clientDoing, planOf, runOn, write } from "../support/scripted.ts";
 

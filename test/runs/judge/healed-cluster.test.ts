@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import type { Evidence } from "../../../runs/judge/evidence.ts";
 import { undoneReads } from "../../../runs/judge/healed-cluster.ts";
+import type { SyncMode } from "../../../topologies/client-interface.ts";
 import { walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
-import type { SyncMode } from "../../../topologies/topology.ts";
 import { recorded } from "../support/recorded.ts";
 
 /** A writer that never gets an answer, a client that reads its value, and a final read after the healing. */

@@ -5,8 +5,9 @@ import { Cluster, type ClusterMachines } from "../../../runs/cluster.ts";
 import { SimulatedNetwork } from "../../../sim/network/network.ts";
 import { Simulation } from "../../../sim/simulation.ts";
 import { RetainedTrace, type TraceRecord } from "../../../sim/trace.ts";
+import type { Answer, ClusterClient, ReadTarget } from "../../../topologies/client-interface.ts";
 import type { ClientOperation } from "../../../topologies/operation.ts";
-import type { Answer, ClusterClient, ClusterConfig, ReadTarget, Topology } from "../../../topologies/topology.ts";
+import type { ClusterConfig, Topology } from "../../../topologies/topology.ts";
 
 const LIKENESS: ClusterMachines = {
   disks: { local: "ssd", shared: "network" },

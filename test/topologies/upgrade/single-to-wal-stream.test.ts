@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import type { ReadTarget } from "../../../topologies/client-interface.ts";
 import { singleToWalStream } from "../../../topologies/upgrade/single-to-wal-stream.ts";
-import type { ReadTarget } from "../../../topologies/topology.ts";
 import { Story } from "../wal-stream/support/story.ts";
 
 const REPLICA: ReadTarget = { role: "replica", choice: 0, fresh: "session" };

@@ -1,4 +1,5 @@
-import type { NodeState, StepInvariant, StepWatch } from "../../topology.ts";
+import type { StepInvariant, StepWatch } from "../../step-invariant.ts";
+import type { NodeState } from "../../topology.ts";
 import type { GroupedNodeState, ReplicaState } from "../inspection.ts";
 
 /** The replicas of a group that are up. */

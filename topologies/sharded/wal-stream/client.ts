@@ -1,10 +1,11 @@
 import type { Host } from "../../../host/host.ts";
 import type { Duration } from "../../../host/time.ts";
+import type { Answer, ClusterClient, ReadTarget, SyncMode } from "../../client-interface.ts";
 import { compareKeys } from "../../key-order.ts";
 import { keysOf, type ClientOperation } from "../../operation.ts";
 import { RoutedClient } from "../../routed-client.ts";
 import { ScopedHost } from "../../scoped-host.ts";
-import type { Answer, ClusterClient, ClusterConfig, ReadTarget, SyncMode } from "../../topology.ts";
+import type { ClusterConfig } from "../../topology.ts";
 import { Shards } from "./shards.ts";
 
 type Of<Op extends ClientOperation["op"]> = Extract<ClientOperation, { readonly op: Op }>;

@@ -1,4 +1,5 @@
 import type { Host } from "../../../host/host.ts";
+import type { SyncMode } from "../../client-interface.ts";
 import type { KeyedOperation } from "../../effect.ts";
 import { makeDirectories } from "../../make-directories.ts";
 import type { ClientOperation } from "../../operation.ts";
@@ -11,7 +12,7 @@ import { startLeaseStore } from "../../wal-stream/supervised/lease-store.ts";
 import { Lease } from "../../wal-stream/supervised/lease.ts";
 import { supervisorSettingsOf } from "../../wal-stream/supervised/settings.ts";
 import { Supervisor } from "../../wal-stream/supervised/supervisor.ts";
-import type { ClusterConfig, SyncMode, TopologyNode } from "../../topology.ts";
+import type { ClusterConfig, TopologyNode } from "../../topology.ts";
 import { ChangeExecutor } from "../../wal-stream/change-executor.ts";
 import { WalStreamNode } from "../../wal-stream/node.ts";
 import { defaultWalStreamParts, type WalStreamParts } from "../../wal-stream/parts.ts";

@@ -1,6 +1,7 @@
+import { OperationError } from "../../client-interface.ts";
 import { ScopedHost } from "../../scoped-host.ts";
 import type { ShardStep } from "../operator.ts";
-import { OperationError, type OperatorAction } from "../../topology.ts";
+import type { OperatorAction } from "../../topology.ts";
 import { Failover } from "../../wal-stream/failover.ts";
 import { SYNC } from "./node.ts";
 import { Shards } from "./shards.ts";

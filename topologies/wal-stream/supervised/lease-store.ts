@@ -1,8 +1,9 @@
 import type { Host } from "../../../host/host.ts";
+import type { ClusterClient } from "../../client-interface.ts";
 import { RaftClient } from "../../raft/raft-client.ts";
 import { RaftNode } from "../../raft/node.ts";
 import { ScopedHost, type Scope } from "../../scoped-host.ts";
-import type { ClusterClient, ClusterConfig } from "../../topology.ts";
+import type { ClusterConfig } from "../../topology.ts";
 import { storeModeOf, supervisorSettingsOf } from "./settings.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import type { ReadTarget } from "../../../../topologies/client-interface.ts";
 import { walStreamAsWritten } from "../../../../topologies/wal-stream/as-written/as-written.ts";
-import type { ReadTarget } from "../../../../topologies/topology.ts";
 import { Story } from "../support/story.ts";
 
 const NODE_2: ReadTarget = { role: "replica", choice: 0 };

@@ -10,18 +10,20 @@ import { partition } from "../../../../sim/network/partition.ts";
 import type { Guard } from "../../../../sim/network/rule.ts";
 import { Simulation } from "../../../../sim/simulation.ts";
 import { RetainedTrace, type TraceRecord } from "../../../../sim/trace.ts";
-import type { ClientOperation } from "../../../../topologies/operation.ts";
-import { epochOf, placeOf } from "../../../../topologies/position.ts";
 import {
   OperationError,
   type ClusterClient,
-  type ClusterConfig,
-  type ClusterSettings,
-  type NodeState,
   type ReadTarget,
-  type ReplicaReport,
   type SyncMode,
-  type Topology,
+} from "../../../../topologies/client-interface.ts";
+import type { ClientOperation } from "../../../../topologies/operation.ts";
+import { epochOf, placeOf } from "../../../../topologies/position.ts";
+import type {
+  ClusterConfig,
+  ClusterSettings,
+  NodeState,
+  ReplicaReport,
+  Topology,
 } from "../../../../topologies/topology.ts";
 import { NODE_SENTENCES, type Sentences } from "./sentences.ts";
 
