@@ -53,7 +53,7 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
         </button>
         {report !== undefined && <a href="#verdicts">{page.say("overview-runs")}</a>}
       </p>
-      <HazardNotes table={table} />
+      <HazardNotes table={table} system={system} />
       <h2>{page.say("pick-title")}</h2>
       <Picks picks={picks} report={report} />
     </article>

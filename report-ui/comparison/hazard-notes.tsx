@@ -1,9 +1,10 @@
 import { worstCell, type HazardTable } from "../../report/hazard-table.ts";
 import { hazardName, hazardSummary, legendOf, recordedNote } from "../../report/hazard-text.ts";
+import type { SystemName } from "../decision/question.ts";
 import { usePage } from "../shell/page.ts";
 
 /** Says what the cells and the figures of the table mean, and how to replay a cell. */
-export function HazardNotes({ table }: { readonly table: HazardTable }) {
+export function HazardNotes({ table, system }: { readonly table: HazardTable; readonly system: SystemName }) {
   const page = usePage();
   const language = page.language.value;
   const legend = legendOf(table, language);
@@ -30,6 +31,12 @@ export function HazardNotes({ table }: { readonly table: HazardTable }) {
           {page.say("overview-labelled", { label: hazardName(id, language), text: hazardSummary(id, language) })}
         </p>
       ))}
+      <p class="hint hazards-key">
+        {page.say("overview-labelled", {
+          label: page.say("overview-figures"),
+          text: page.say(`needs-system-${system}`),
+        })}
+      </p>
     </>
   );
 }
