@@ -3,9 +3,10 @@ import { existsSync, readdirSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
 import { describe, expect, test } from "vitest";
 import { LAYERS } from "../.dependency-cruiser.js";
+import { findMissingLine } from "../tooling/manual/excerpts.js";
 import { withoutVariableParts } from "../tooling/manual/follow.js";
+import { HAND_WRITTEN, projectsOf, readPage as read } from "../tooling/manual/pages.js";
 import { stepsOf } from "../tooling/manual/steps.js";
-import { findMissingLine, HAND_WRITTEN, projectsOf, readPage as read } from "./support/manual.js";
 
 const ROOT = join(import.meta.dirname, "..");
 const READMES = ["README.md", "README.zh-CN.md"];
@@ -116,13 +117,6 @@ test.each(HAND_WRITTEN.filter((page) => page !== inEnglish(page)))("%s has the c
       .flatMap((step) => (step.kind === "run" ? step.commands : []))
       .map(({ command }) => command.replace(/ +#.*/, ""));
   expect(commandsOf(page)).toEqual(commandsOf(inEnglish(page)));
-});
-
-test("an excerpt may be wrapped and shortened, but not changed or reordered", () => {
-  const whole = "seed 5 fails:\n  a write was\n  lost on node-2\ndone";
-  expect(findMissingLine("seed … fails\na write was lost\n…\ndone\n", whole)).toBeUndefined();
-  expect(findMissingLine("seed 5\na read was lost", whole)).toBe("a read was lost");
-  expect(findMissingLine("done\nseed 5", whole)).toBe("seed 5");
 });
 
 test("a whole output may differ in its workers, build and real durations, but not in simulated times or counts", () => {

@@ -2,9 +2,9 @@ import { h } from "preact";
 import { expect, test } from "vitest";
 import { say } from "../messages/render.ts";
 import { Footer } from "../report-ui/shell/app.tsx";
+import { readPage } from "../tooling/manual/pages.js";
 import { answer } from "./cli/support/faultline.ts";
 import { draw } from "./report-ui/support/drawn.ts";
-import { readPage } from "./support/manual.js";
 
 /** Line breaks depend on the width, and in Chinese they stand for no space. */
 const withoutSpaces = (text: string): string => text.replaceAll(/\s/g, "");

@@ -2,9 +2,9 @@
 import { execSync } from "node:child_process";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { provideCompilers } from "../../test/wasi/compilers.js";
 import { addDebianModules } from "../../test/wasi/go-modules.js";
 import { stepsOf } from "../../tooling/manual/steps.js";
+import { provideCompilers } from "../../tooling/programs/compilers.js";
 import { preparePostgres } from "../native/postgresql.ts";
 
 /** Builds a design in an empty folder, and returns its path for a command that runs there. */

@@ -6,8 +6,10 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
+import { listGuides } from "../../tooling/manual/pages.js";
+import { copyProject } from "../../tooling/manual/project.js";
 import { otherNodes } from "../../tooling/programs/other-nodes.js";
-import { copyProject, followGuide, followSteps, listGuides } from "../package/manual.js";
+import { followGuide, followSteps } from "../package/manual.js";
 import { pack } from "../package/tools.js";
 import { runParts } from "../support/run-parts.js";
 import { compareCalls } from "./calls/compare.js";

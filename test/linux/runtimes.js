@@ -2,8 +2,8 @@
 import { execSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { provideCompilers } from "../../tooling/programs/compilers.js";
 import { check } from "../package/tools.js";
-import { provideCompilers } from "../wasi/compilers.js";
 
 /** @typedef {import("./project.js").Project} Project */
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { copyProject } from "../../tooling/manual/project.js";
 import { run } from "../support/run.js";
-import { copyProject } from "./manual.js";
 import { check } from "./tools.js";
 
 const root = join(import.meta.dirname, "../..");

@@ -11,13 +11,14 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
+import { listGuides } from "../../tooling/manual/pages.js";
 import { otherNodes } from "../../tooling/programs/other-nodes.js";
 import { run } from "../support/run.js";
 import { checkCrashTest } from "./crash-test.js";
 import { checkFastCheck, checkWeight } from "./light-package.js";
 import { checkTestRunners } from "./test-runners.js";
 import { checkFirstSteps } from "./first-steps.js";
-import { followGuide, listGuides } from "./manual.js";
+import { followGuide } from "./manual.js";
 import { checkNodePrograms } from "./node-programs.js";
 import { checkNodeVersion } from "./node-version.js";
 import { checkGitInstall, checkGlobalInstall, checkOtherManagers } from "./other-installs.js";

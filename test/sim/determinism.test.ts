@@ -56,13 +56,8 @@ describe("the same seed", () => {
   test("gives the known fingerprints on every JavaScript engine", async () => {
     const seen = [];
     for (const seed of ["1", "2", "3"]) seen.push((await bustling(seed)).fingerprint);
-    expect(seen).toMatchInlineSnapshot(`
-      [
-        "f0fd 3cf6 3eae fc31",
-        "f427 98e4 e24b aa79",
-        "6c02 b7f5 20b5 62a3",
-      ]
-    `);
+    // This is no snapshot, because `npm run renew` must not accept other fingerprints by itself.
+    expect(seen).toEqual(["f0fd 3cf6 3eae fc31", "f427 98e4 e24b aa79", "6c02 b7f5 20b5 62a3"]);
   });
 });
 

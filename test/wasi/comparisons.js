@@ -1,6 +1,6 @@
 /** Compares the runs of the compiled examples with the table of hazards, and with each other. */
+import { readPage } from "../../tooling/manual/pages.js";
 import { check } from "../package/tools.js";
-import { readPage } from "../support/manual.js";
 import { run } from "../support/run.js";
 
 /** @typedef {import("../../report/suite-report.ts").SuiteReport["entries"][number]} Entry */

@@ -24,48 +24,82 @@ const ENVIRONMENT = {
 const PROGRESS_LINE = /^ {2}\d.*(?:Ctrl-C stops and reports|smallest so far: .*|seeds\/s, .* left)\n/gm;
 
 /**
+ * @typedef {object} Reader
+ * @property {string} home the reader's folder
+ * @property {Readonly<Record<string, string>>} [variables] the environment that provides the reader's compilers
+ */
+
+/** Says that a page does not work as it is written. */
+export class PageError extends Error {
+  /** @override */
+  name = "PageError";
+}
+
+/**
  * Saves and edits the files of a page, and runs its commands. Yields each step after taking it, together with what the
  * last block of commands printed.
  *
  * @param {string} page its path, for error messages
  * @param {readonly import("./steps.js").Step[]} steps
  * @param {string} home the reader's folder
- * @throws Error if a file lacks the text to replace, or if a command has another exit code than the page says
+ * @throws PageError if a file lacks the text to replace, or if a command has another exit code than the page says
  */
 export async function* takeSteps(page, steps, home) {
   let printed = "";
-  for (const step of steps) {
-    if (step.kind === "save") {
-      mkdirSync(dirname(join(home, step.file)), { recursive: true });
-      writeFileSync(join(home, step.file), step.text);
-    } else if (step.kind === "edit") {
-      const text = readFileSync(join(home, step.file), "utf8");
-      if (!text.includes(step.old)) throw new Error(`${page}: ${step.file} does not contain ${step.old}`);
-      const edited = text.replace(step.old, () => step.replacement);
-      writeFileSync(join(home, step.file), edited);
-    } else if (step.kind === "run") {
-      printed = "";
-      for (const { command, status } of step.commands) {
-        const { output, exitCode } = await runInShell(command, home);
-        if (exitCode !== status) throw new Error(`${page}: ${command}\n${output}exit code ${exitCode}, not ${status}`);
-        printed += output.replaceAll(PROGRESS_LINE, "");
-      }
+  try {
+    for (const step of steps) {
+      if (step.kind === "run") {
+        printed = "";
+        for (const line of step.commands) printed += await runCommand(line, { home });
+      } else changeFile(step, home);
+      yield { step, printed };
     }
-    yield { step, printed };
+  } catch (error) {
+    throw error instanceof PageError ? new PageError(`${page}: ${error.message}`) : error;
   }
+}
+
+/**
+ * Saves or edits a file, if the step says so.
+ *
+ * @param {import("./steps.js").Step} step
+ * @param {string} home
+ */
+export function changeFile(step, home) {
+  if (step.kind === "save") {
+    mkdirSync(dirname(join(home, step.file)), { recursive: true });
+    writeFileSync(join(home, step.file), step.text);
+  } else if (step.kind === "edit") {
+    const text = readFileSync(join(home, step.file), "utf8");
+    if (!text.includes(step.old)) throw new PageError(`${step.file} does not contain ${step.old}`);
+    const edited = text.replace(step.old, () => step.replacement);
+    writeFileSync(join(home, step.file), edited);
+  }
+}
+
+/**
+ * Runs a command that must end with a certain exit code, and returns its output.
+ *
+ * @param {{ command: string, status: number }} line
+ * @param {Reader} reader
+ */
+export async function runCommand({ command, status }, reader) {
+  const { output, exitCode } = await runInShell(command, reader);
+  if (exitCode !== status) throw new PageError(`${command}\n${output}exit code ${exitCode}, not ${status}`);
+  return output;
 }
 
 /**
  * Runs a command, and returns its standard output and standard error interleaved, as a terminal shows them.
  *
  * @param {string} command
- * @param {string} cwd
+ * @param {Reader} reader
  */
-async function runInShell(command, cwd) {
-  const env = { ...process.env, ...ENVIRONMENT };
+export async function runInShell(command, { home: cwd, variables }) {
+  const env = { ...process.env, ...ENVIRONMENT, ...variables };
   const child = spawn("bash", ["-c", `exec 2>&1\n${command}`], { cwd, env, stdio: ["ignore", "pipe", "inherit"] });
   const [output] = await Promise.all([readAll(child.stdout), once(child, "close")]);
-  return { output, exitCode: child.exitCode };
+  return { output: output.replaceAll(PROGRESS_LINE, ""), exitCode: child.exitCode };
 }
 
 /**

@@ -6,6 +6,7 @@ import { pathToFileURL } from "node:url";
 import { apiReference } from "../api-reference.js";
 import { bundleForNode } from "../programs/bundle-for-node.js";
 import { BUNDLED_FOLDERS } from "../source-folders.js";
+import { withDescription, withIntroduction } from "./introduction.js";
 import { generating, loadProduct, readText, ROOT, withPart } from "./step.js";
 
 const METRICS = "docs/metrics.md";
@@ -31,6 +32,8 @@ export const docs = {
     "tooling/api-pages.js",
     COMMAND_REFERENCE,
     "package.json",
+    "README.md",
+    "README.zh-CN.md",
     "docs",
   ],
   ignored: ["docs/pictures"],
@@ -50,7 +53,10 @@ export const docs = {
       if (name.endsWith(".md")) pages.set(path, await renewSeeds(pages.get(path) ?? readText(path)));
     }
     const { commandReference } = await loadCommandReference();
-    // This page comes last, because it quotes commands of the other pages with their renewed seeds.
-    return pages.set("docs/commands.md", await commandReference(pages));
+    // This page comes after the others of docs/, because it quotes their commands with the renewed seeds.
+    pages.set("docs/commands.md", await commandReference(pages));
+    pages.set("README.md", withIntroduction(readText("README.md"), "en"));
+    pages.set("README.zh-CN.md", withIntroduction(readText("README.zh-CN.md"), "zh-CN"));
+    return pages.set("package.json", withDescription(readText("package.json")));
   }),
 };

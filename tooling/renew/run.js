@@ -7,14 +7,29 @@ import { parseArgs } from "node:util";
 import { claims } from "./claims.js";
 import { docs } from "./docs.js";
 import { figures } from "./figures.js";
+import { compiledGuides, guides } from "./guides.js";
 import { pictures } from "./pictures.js";
+import { snapshots } from "./snapshots.js";
 import { start } from "./start.js";
 import { digestOfFiles, readState, RenewError, updateState } from "./step.js";
 import { trials } from "./trials.js";
 import { tutorial } from "./tutorial.js";
 
 /** Later steps show what earlier ones have measured. */
-const STEPS = new Map(Object.entries({ figures, claims, tutorial, docs, start, trials, pictures }));
+const STEPS = new Map(
+  Object.entries({
+    figures,
+    claims,
+    guides,
+    tutorial,
+    docs,
+    start,
+    trials,
+    pictures,
+    snapshots,
+    "compiled-guides": compiledGuides,
+  }),
+);
 
 /**
  * @param {string} name

@@ -1,5 +1,5 @@
 /** What the steps of `npm run renew` share. */
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
   existsSync,
@@ -145,6 +145,20 @@ export function faultline(words, { prints = false, cwd = ROOT } = {}) {
     stdio: ["ignore", prints ? "inherit" : "pipe", "inherit"],
   });
   return { status, stdout };
+}
+
+let isBuilt = false;
+
+/** Builds dist/, once for all steps that follow pages of the manual with the packed package. */
+export function buildPackage() {
+  if (!isBuilt) execFileSync("npm", ["run", "--silent", "build"], { cwd: ROOT, stdio: "inherit" });
+  isBuilt = true;
+}
+
+/** Packs what is built in dist/, and returns the archive's path. @param {string} folder */
+export function packInto(folder) {
+  const words = ["pack", "--ignore-scripts", "--silent", "--pack-destination", folder];
+  return join(folder, execFileSync("npm", words, { cwd: ROOT, encoding: "utf8" }).trim());
 }
 
 /**

@@ -1,16 +1,16 @@
 /** The outputs and pictures of the tutorial, and the picture of the guide to debugging. All come from following the pages. */
-import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { takeSteps, withoutVariableParts } from "../manual/follow.js";
-import { stepsOf, withOutputs } from "../manual/steps.js";
+import { takeSteps } from "../manual/follow.js";
+import { renewProject } from "../manual/renew-project.js";
+import { stepsOf } from "../manual/steps.js";
 import { BUNDLED_FOLDERS } from "../source-folders.js";
 import { encodePng, launchForScreenshots } from "./pictures.js";
-import { readText, RenewError, replaceFile, ROOT } from "./step.js";
+import { buildPackage, packInto, readText, RenewError, replaceFile } from "./step.js";
 
-const PAGE = "docs/tutorial.md";
+export const TUTORIAL = "docs/tutorial.md";
 
 /** The report pages that the tutorial's hunts write, each with the harm that the tutorial's prose explains. */
 const PICTURES = [
@@ -25,21 +25,12 @@ const TIMELINE = { report: "out/hunt.html", step: 3, path: "docs/pictures/debugg
 
 const PICTURE_PATHS = [...PICTURES, TIMELINE].map(({ path }) => path);
 
-/** Follows the tutorial with what is built in dist/. Returns the reader's folder, and the page with today's outputs. */
+/** Follows the tutorial with what is built in dist/. Returns the reader's folder, and the page with today's seeds and outputs. */
 async function followTutorial() {
   const home = mkdtempSync(join(tmpdir(), "faultline-tutorial-"));
   process.once("exit", () => rmSync(home, { recursive: true }));
-  execFileSync("npm", ["pack", "--ignore-scripts", "--silent", "--pack-destination", home], { cwd: ROOT });
-  const page = readText(PAGE);
-  const outputs = [];
-  let hasChanged = false;
-  for await (const { step, printed } of takeSteps(PAGE, stepsOf(page), home)) {
-    if (step.kind !== "output") continue;
-    outputs.push(printed);
-    hasChanged ||= withoutVariableParts(step.text) !== withoutVariableParts(printed);
-  }
-  // Durations alone must not change the page. Otherwise all outputs are replaced, so that they name the same build.
-  return { home, text: hasChanged ? withOutputs(page, outputs) : page };
+  packInto(home);
+  return { home, ...(await renewProject(readText(TUTORIAL), { home })) };
 }
 
 /**
@@ -88,7 +79,7 @@ async function shootStories(home) {
       const story = page.locator(".story");
       const shown = await story.getAttribute("data-harm");
       if (shown !== harm)
-        throw new RenewError(`${PAGE} explains ${harm}, but ${report} shows ${shown}; give that hunt another seed`);
+        throw new RenewError(`${TUTORIAL} explains ${harm}, but ${report} shows ${shown}; give that hunt another seed`);
       await page.waitForSelector(".story .mark.wrong");
       replaceFile(path, encodePng(await story.screenshot({ animations: "disabled" })));
     }
@@ -99,17 +90,22 @@ async function shootStories(home) {
 
 /** @type {import("./step.js").Step} */
 export const tutorial = {
-  files: [...BUNDLED_FOLDERS, "report-ui", "package-lock.json", PAGE, GUIDE, ...PICTURE_PATHS],
+  files: [...BUNDLED_FOLDERS, "report-ui", "package-lock.json", TUTORIAL, GUIDE, ...PICTURE_PATHS],
 
   async renew() {
-    execFileSync("npm", ["run", "--silent", "build"], { cwd: ROOT, stdio: "inherit" });
-    const { home, text } = await followTutorial();
+    buildPackage();
+    const { home, text, problem } = await followTutorial();
+    const hasChanged = text !== readText(TUTORIAL);
+    if (hasChanged) replaceFile(TUTORIAL, text);
+    if (problem !== undefined) throw new RenewError(`${TUTORIAL}: ${problem}`);
     await shootStories(home);
     await shootTimeline(await followGuide(home));
-    if (text === readText(PAGE)) return PICTURE_PATHS;
-    replaceFile(PAGE, text);
-    return [...PICTURE_PATHS, `${PAGE} (check that its prose still fits the outputs)`];
+    return hasChanged ? [...PICTURE_PATHS, `${TUTORIAL} (check that its prose still fits the outputs)`] : PICTURE_PATHS;
   },
 
-  check: async () => ((await followTutorial()).text === readText(PAGE) ? [] : [`${PAGE} is out of date`]),
+  async check() {
+    const { text, problem } = await followTutorial();
+    if (problem !== undefined) return [`${TUTORIAL}: ${problem}`];
+    return text === readText(TUTORIAL) ? [] : [`${TUTORIAL} is out of date`];
+  },
 };

@@ -38,8 +38,8 @@ describe("compression of blocks", () => {
 
   it("gives the same bytes on every machine", () => {
     const block = bytes("the same bytes, the same bytes, the same bytes on every machine. ".repeat(3));
-    expect(Buffer.from(deflateBlock(block) as Uint8Array).toString("base64")).toMatchInlineSnapshot(
-      `"wwAAACvJSFUoTsxNVUiqLEkt1lHAz1fIz1NILUstqlTITUzOyMxL1SOgAZ1PCwMA"`,
+    expect(Buffer.from(deflateBlock(block) as Uint8Array).toString("base64")).toBe(
+      "wwAAACvJSFUoTsxNVUiqLEkt1lHAz1fIz1NILUstqlTITUzOyMxL1SOgAZ1PCwMA",
     );
   });
 

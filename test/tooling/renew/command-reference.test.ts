@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import { commands } from "../../../cli/commands/all.ts";
 import { allOptions } from "../../../terminal/syntax.ts";
+import { readPage } from "../../../tooling/manual/pages.js";
 import { commandReference } from "../../../tooling/renew/command-reference.ts";
-import { readPage } from "../../support/manual.js";
 
 const sectionOf = (page: string, name: string): string =>
   page.split(/^## /m).find((section) => section.startsWith(`${name}\n`)) ?? "";

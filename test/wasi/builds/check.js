@@ -3,9 +3,9 @@ import { createHash } from "node:crypto";
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { GO_VERSIONS, pathWithGo } from "../../../tooling/programs/compilers.js";
 import { check } from "../../package/tools.js";
 import { run } from "../../support/run.js";
-import { GO_VERSIONS, pathWithGo } from "../compilers.js";
 import { publishModule, unpackModules } from "../go-modules.js";
 
 const MODULES = {

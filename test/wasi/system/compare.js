@@ -2,10 +2,10 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { GO_VERSIONS, pathWithGo } from "../../../tooling/programs/compilers.js";
 import { otherNodes } from "../../../tooling/programs/other-nodes.js";
 import { check } from "../../package/tools.js";
 import { run } from "../../support/run.js";
-import { GO_VERSIONS, pathWithGo } from "../compilers.js";
 
 const FAULTLINE = "../node_modules/faultline/cli/faultline.js";
 

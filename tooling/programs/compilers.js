@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
-import { fromCondaForge } from "../../tooling/programs/conda-forge.js";
+import { fromCondaForge } from "./conda-forge.js";
 
 /** The oldest and the newest Go that `faultline build` supports. */
 export const GO_VERSIONS = { oldest: "1.24.13", newest: "1.26.3" };

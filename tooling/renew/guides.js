@@ -1,0 +1,86 @@
+/** The outputs that the guides quote, and the seeds of their hunts that must fail. Both come from following the pages. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { listGuides } from "../manual/pages.js";
+import { copyProject } from "../manual/project.js";
+import { isRenewable, renewProject } from "../manual/renew-project.js";
+import { provideCompilers } from "../programs/compilers.js";
+import { BUNDLED_FOLDERS } from "../source-folders.js";
+import { buildPackage, packInto, readText, RenewError, replaceFile } from "./step.js";
+import { TUTORIAL } from "./tutorial.js";
+
+/** @type {string | undefined} */
+let archive;
+
+function createFolder() {
+  const folder = mkdtempSync(join(tmpdir(), "faultline-guides-"));
+  process.once("exit", () => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+/** Lists the projects of these jobs of the gate that have something to renew. @param {readonly string[]} jobs */
+function listProjects(jobs) {
+  return jobs
+    .flatMap(listGuides)
+    .flatMap(({ page, projects }) => projects.map((project) => ({ page, ...project })))
+    .filter(({ page, steps }) => page !== TUTORIAL && steps.some(isRenewable));
+}
+
+/**
+ * Follows the projects with what is built in dist/. Yields each with its renewed text.
+ *
+ * @param {readonly string[]} jobs
+ */
+async function* followProjects(jobs) {
+  archive ??= packInto(createFolder());
+  for (const { page, job, text: written } of listProjects(jobs)) {
+    console.log(`  ${page}`);
+    const folder = createFolder();
+    const home = join(folder, "project");
+    await copyProject(home, archive);
+    const variables = job === "wasi" ? provideCompilers(join(folder, "bin")) : {};
+    yield { page, written, ...(await renewProject(written, { home, variables })) };
+  }
+}
+
+/**
+ * @param {readonly string[]} jobs
+ * @returns {import("./step.js").Step}
+ */
+function createStep(jobs) {
+  return {
+    files: [...BUNDLED_FOLDERS, "package-lock.json", ...new Set(listProjects(jobs).map(({ page }) => page))],
+
+    async renew() {
+      buildPackage();
+      const renewed = new Set();
+      const problems = [];
+      for await (const { page, written, text, problem } of followProjects(jobs)) {
+        if (problem !== undefined) problems.push(`${page}: ${problem}`);
+        if (text === written) continue;
+        replaceFile(
+          page,
+          readText(page).replace(written, () => text),
+        );
+        renewed.add(`${page} (check that its prose still fits)`);
+      }
+      if (problems.length > 0) throw new RenewError(problems.join("\n"));
+      return [...renewed];
+    },
+
+    async check() {
+      const problems = [];
+      for await (const { page, written, text, problem } of followProjects(jobs)) {
+        if (problem !== undefined) problems.push(`${page}: ${problem}`);
+        else if (text !== written) problems.push(`${page} is out of date`);
+      }
+      return problems;
+    },
+  };
+}
+
+export const guides = createStep(["package"]);
+
+/** A step of its own, so that the others can be renewed on a machine without these compilers. */
+export const compiledGuides = createStep(["wasi", "linux", "linux-full"]);
