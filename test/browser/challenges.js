@@ -1,4 +1,5 @@
 /** Wins each challenge of the playground by clicking, and reads what Raft makes of the same acts. */
+import { saying } from "../support/bundled-saying.js";
 
 /** @typedef {Pick<import("./playground.js").Tools, "check" | "checkAccess" | "say" | "open" | "address">} Tools */
 
@@ -59,7 +60,7 @@ export async function winChallenges({ check, checkAccess, say, open, address }) 
   await page.getByText(say("challenge-kept", { node: "node-1", key: "x", value: 1 })).waitFor();
   await act("off", { host: "node-1" });
   await act("promote", { host: "node-2" }, 4);
-  await expectWin("lose a write", /node-1 acknowledged x = 1, but/);
+  await expectWin("lose a write", saying("challenge-lost", { node: "node-1", key: "x", value: 1 }));
   await expectRaft("challenge-repeat", "challenge-guard-majority");
   await checkAccess(page, "a challenge that is won");
   await page.getByRole("link", { name: say("challenge-watch-raft") }).click();
@@ -73,13 +74,13 @@ export async function winChallenges({ check, checkAccess, say, open, address }) 
   await act("isolate", { host: "node-3" });
   await write();
   await act("read-from", { key: "x", from: "node-3" });
-  await expectWin("read a stale value", /acknowledged x = 2, and a later read got 1 from node-3/);
+  await expectWin("read a stale value", saying("challenge-stale", { key: "x", value: 2, got: 1, reader: "node-3" }));
   await expectRaft("challenge-repeat-careful", "challenge-guard-confirmed");
 
   await begin("two-leaders");
   await act("isolate", { host: "node-1" });
   await act("promote", { host: "node-2" }, 4);
-  await expectWin("have two leaders", /node-1 and node-2/);
+  await expectWin("have two leaders", saying("challenge-both-primary", { older: "node-1", newer: "node-2" }));
 
   await begin("failed-read");
   for (let table = 0; table < 2; table++) {
@@ -89,7 +90,7 @@ export async function winChallenges({ check, checkAccess, say, open, address }) 
   await act("read-from", { key: "x", from: "replica-1" });
   await act("compact", { host: "primary" });
   await act("read-from", { key: "x", from: "replica-1" });
-  await expectWin("make a read fail", /replica-1 could not read x/);
+  await expectWin("make a read fail", saying("challenge-failed", { node: "replica-1", key: "x" }));
   // The last mark is set by an effect, after the win has been drawn.
   const marks = page.getByRole("img", { name: say("challenge-won") });
   await marks.nth(3).waitFor();

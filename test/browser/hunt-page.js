@@ -3,6 +3,7 @@ import { execFile } from "node:child_process";
 import { appendFileSync, cpSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { saying } from "../support/bundled-saying.js";
 
 /** @typedef {Pick<import("./hazard-table.js").Tools, "check" | "checkAccess" | "open">} Tools */
 
@@ -92,7 +93,7 @@ async function writePages({ check }, folder) {
   const moved = await hunt("single --runs 1 --reporter html=../built-in.html");
   check("--reporter moves the page", moved.stdout.endsWith(" ../built-in.html\n"), moved.stdout);
   const { status, stdout, stderr } = await hunt("single --runs 1");
-  const hasWarned = stderr.includes("this hunt has no page") && !stdout.includes("hunt.html");
+  const hasWarned = saying("hunt-page-unwritten").test(stderr) && !stdout.includes("hunt.html");
   check("a page that cannot be written costs only a warning", hasWarned && status === moved.status, stderr);
   rmSync(project, { recursive: true });
 }

@@ -1,5 +1,6 @@
 /** Uses the playground like a reader: by pointer and keyboard, through a shared link, and on in a terminal. */
 import { join } from "node:path";
+import { pattern, saying } from "../support/bundled-saying.js";
 
 /** @typedef {import("playwright-core").Page} Page */
 
@@ -113,11 +114,13 @@ export async function usePlayground({ check, checkAccess, faultline, say, open, 
   await page.waitForSelector('.playground .picture[data-design="wal-stream"]');
   await press("playground-pause");
   await press("playground-write", { key: "x", value: 1 });
-  const message = page.getByRole("button", { name: /^Message from node-1 to node-2/ }).first();
+  const name = saying("playground-message", { from: "node-1", to: "node-2", name: /.*/ });
+  const message = page.getByRole("button", { name: pattern`^${name}` }).first();
   for (let step = 0; step < 30 && !(await message.isVisible()); step++) await press("playground-step");
   await message.click();
   await page.waitForSelector(".live-last:focus");
-  check("a click on a message describes it", /node-1 to node-2.*bytes, on its way/.test(await last()), await last());
+  const description = pattern`${name}.*${saying("playground-message-travels")}`;
+  check("a click on a message describes it", description.test(await last()), await last());
   await checkAccess(page, "a message in the playground");
   await message.press("Enter");
   await page.waitForSelector(".live-last:focus");

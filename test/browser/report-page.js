@@ -12,6 +12,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { buildPage } from "../../tooling/build-page.js";
 import { bundleForNode } from "../../tooling/programs/bundle-for-node.js";
+import { saying } from "../support/bundled-saying.js";
 import { run } from "../support/run.js";
 import { findSeriousProblems, noticesUnnamedButton } from "./accessibility.js";
 import { winChallenges } from "./challenges.js";
@@ -415,7 +416,11 @@ async function openFiles(context, address, build) {
   await upload("edited.json", { ...saved, build, plan: { ...saved.plan, faults } });
   await waitForRun(page);
   const edited = await page.locator(".run-warning").textContent();
-  check("an edited plan is a new run, not a defect", edited?.includes("was changed") === true, edited);
+  check(
+    "an edited plan is a new run, not a defect",
+    saying("fingerprint-differs-changed-plan").test(edited ?? ""),
+    edited,
+  );
   await page.getByText(textOf("told-details")).click();
   await page.locator(".planned-faults summary").click();
   check("a fault that the design does not tolerate is listed as withheld", await page.isVisible(".fate-withheld"));

@@ -1,4 +1,5 @@
 /** Debugs a lost write in the timeline, with the mouse and the keyboard. */
+import { saying } from "../support/bundled-saying.js";
 
 /** @typedef {import("playwright-core").Page} Page */
 /** @typedef {import("./hazard-table.js").Tools} Tools */
@@ -43,10 +44,8 @@ async function switchScreens(page, { check }) {
  * @param {Tools} tools
  */
 async function inspect(page, { check, checkAccess }) {
-  await page
-    .locator(".row-event", { hasText: /WAL \d+ .*is lost/ })
-    .first()
-    .click();
+  const lost = saying("row-message-dropped", { message: /WAL \d+.*/, from: /\S+/, to: /\S+/, cause: /.*/ });
+  await page.locator(".row-event", { hasText: lost }).first().click();
   check("the lost message shows the followed value", await page.isVisible(".inspector-content mark"));
   check("only one log has the write", (await page.locator(".state-log .is-followed").count()) === 1);
   const index = await page.getAttribute(".state-log > :has(.is-followed)", "data-index");

@@ -3,8 +3,17 @@ import { appendFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFile
 import { join } from "node:path";
 import { followSteps } from "../package/manual.js";
 import { check } from "../package/tools.js";
+import { saying } from "../support/bundled-saying.js";
 import { compareWithTable } from "../wasi/comparisons.js";
 import { Project } from "./project.js";
+
+/** The warnings that a case was saved with other programs or files. */
+const OTHER_INPUTS = /** @type {const} */ ([
+  "folder-other-content",
+  "linux-other-libraries",
+  "wasi-other-program",
+  "wasi-other-program-of",
+]);
 
 const POSTGRES_ROWS = [
   { row: 4, mode: "wal-stream:async" },
@@ -57,11 +66,13 @@ function checkCopiedCase(project) {
     cpSync(join(project.folder, part), join(copy.folder, part), { recursive: true });
   symlinkSync(join(project.folder, "node_modules"), join(copy.folder, "node_modules"));
   const same = copy.faultline(["replay", file, "--json"]);
-  const repeats = JSON.parse(same.stdout).fingerprint === fingerprint && !same.text.includes("may differ");
+  const hasWarned = OTHER_INPUTS.some((id) => saying(id).test(same.text));
+  const repeats = JSON.parse(same.stdout).fingerprint === fingerprint && !hasWarned;
   check("a case repeats its run in a copy of the project", repeats, same.text.slice(-2000));
   appendFileSync(join(copy.folder, "postgresql/images/primary/postgresql.conf"), "# changed\n");
   const { text } = copy.faultline(["replay", file]);
-  check("its replay names an image that has changed", text.includes("other content in diskImage, so"), text);
+  const warning = saying("folder-other-content", { names: "diskImage" });
+  check("its replay names an image that has changed", warning.test(text), text);
 }
 
 /** @param {Project} project */
@@ -74,6 +85,6 @@ function checkShortWrites(project) {
     export default serverDesign(POSTGRES, { ...options, nodes: 1, faultModel: undefined });`,
   );
   const { status, text } = project.faultline(["hunt", design, "--seed", "1", "--runs", "100", "--tries", "0"]);
-  const namesOption = text.includes('leave "short-transfer" out of the option faultModel');
+  const namesOption = saying("story-note-excludable", { name: "short-transfer" }).test(text);
   check("the story of a short write names the option that excludes it", status === 1 && namesOption, text);
 }

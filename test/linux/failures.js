@@ -1,6 +1,7 @@
 /** Checks what a user is told about a program that fails, or that needs what is not simulated. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { check } from "../package/tools.js";
+import { pattern, saying } from "../support/bundled-saying.js";
 import { UNDECIDED } from "./project.js";
 
 const STACK = /apply_entry \(failures\.c:\d+\) ← replay_log \(failures\.c:\d+\) ← main/;
@@ -82,8 +83,10 @@ export function checkPanics(project) {
 export function checkAssertions(project, compiler = "cc") {
   const program = project.compile("assertions", `${compiler} -pthread programs/store.c programs/assertions.c`);
   const { status, text } = project.replay(project.design(program), ["--all"]);
-  const isReported = (/** @type {string} */ whose) =>
-    text.includes(`Always “of the ${whose}” in report (assertions.c:`);
+  const isReported = (/** @type {string} */ whose) => {
+    const assertion = { type: "Always", statement: `of the ${whose}`, place: /report \(assertions\.c:\d+\)/ };
+    return saying("event-assertion-broken", assertion).test(text);
+  };
   check(
     `assertions that ${compiler}'s library would buffer are findings, also in a forked process`,
     status === 1 && isReported("parent") && isReported("child"),
@@ -95,43 +98,61 @@ export function checkAssertions(project, compiler = "cc") {
 export function checkSurvivedFailures(project) {
   const worker = project.compile("worker", "cc -g -pthread programs/store.c programs/worker-crash.c");
   const crashed = project.replay(project.design(worker));
+  const crash = { error: /SIGSEGV in a forked process/, frames: /compact \(worker-crash\.c:\d+\).*?/ };
   check(
     "the crash of a forked process is a finding with its stack",
-    crashed.status === 1 && /SIGSEGV in a forked process” in compact \(worker-crash\.c:\d+\)/.test(crashed.text),
+    crashed.status === 1 &&
+      pattern`${saying("event-handler-panicked", crash)}|${saying("finding-handler-panicked", crash)}`.test(
+        crashed.text,
+      ),
     crashed.text,
   );
   const program = project.compile("thread-panic", "rustc -g programs/thread-panic.rs");
   const { text } = project.replay(project.design(program), ["--all"]);
+  const panic = { error: /\S+ index out of bounds[^”]*/, frames: /\S*apply_entry \(thread-panic\.rs:2\).*?/ };
   check(
     "a panic that ends only a thread is reported with its stack",
-    /a handler panics with “\S+ index out of bounds[^”]*” in \S*apply_entry \(thread-panic\.rs:2\)/.test(text),
+    saying("event-handler-panicked", panic).test(text),
     text,
   );
   check("it does not explain a later exit", text.includes("ended with status 3: giving up"), text);
-  check("a line that only looks like a panic is none", !/a handler panics with “a_client/.test(text), text);
+  check(
+    "a line that only looks like a panic is none",
+    !saying("event-handler-panicked", { error: /a_client.*?/ }).test(text),
+    text,
+  );
   const silent = project.replay(project.design(program, { args: ["silent"] }), ["--all"]).text;
   check(
     "a panic is seen without its message",
-    /a handler panics with “a panic of Rust” in .*apply_entry/.test(silent),
+    saying("event-handler-panicked", { error: "a panic of Rust", frames: /.*apply_entry.*?/ }).test(silent),
     silent,
   );
 }
 
 /** @param {import("./project.js").Project} project */
 export function checkRefusals(project) {
-  const refuses = (/** @type {string} */ program, /** @type {string} */ words, env = {}) => {
+  const refuses = (
+    /** @type {string} */ program,
+    /** @type {string} */ why,
+    /** @type {RegExp} */ message,
+    env = {},
+  ) => {
     const { status, text } = project.replay(project.design(program), [], { env });
-    check(`a program is refused with '${words}'`, status === USAGE_ERROR && text.includes(words), text);
+    check(`a program is refused ${why}`, status === USAGE_ERROR && message.test(text), text);
   };
   const program = project.compile("failures", "cc programs/failures.c");
-  refuses(program, "needs the C compiler", { PATH: "", XDG_CACHE_HOME: `${project.cache}-empty` });
+  refuses(program, "without a C compiler", saying("linux-no-compiler"), {
+    PATH: "",
+    XDG_CACHE_HOME: `${project.cache}-empty`,
+  });
   const forArm = readFileSync(program);
   forArm.writeUInt16LE(183, 18);
   writeFileSync(program, forArm);
-  refuses(program, "for another processor");
+  refuses(program, "if it is for another processor", saying("linux-no-executable"));
   project.compile("libextra.so", "cc -shared -xc /dev/null");
   refuses(
     project.compile("linked", `cc programs/failures.c -Wl,--no-as-needed -L${project.folder} -lextra`),
-    "needs the library libextra.so",
+    "without its library",
+    saying("linux-no-library", { name: "libextra.so" }),
   );
 }

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { check } from "../package/tools.js";
+import { saying } from "../support/bundled-saying.js";
 
 /** @typedef {import("./project.js").Project} Project */
 /** @typedef {{ kind: string, stack?: string[], runs: number }} Finding */
@@ -113,8 +114,13 @@ export async function checkThreeBugs(project) {
   const hunt = "hunt three-bugs/design.mjs --seed 1 --runs 40 --tries 40 --keep-going";
   const { stdout } = project.faultline(`${hunt} --cases three --reporter json=three.json`.split(" "));
   const lines = stdout.trimEnd().split("\n").slice(-3);
-  const titles = ["node crashed in recover", "acknowledged write lost", "not linearizable"];
-  const isListed = stdout.includes("3 new findings") && titles.every((title, at) => lines[at]?.includes(title));
+  const titles = [
+    saying("hunt-finding-in", { title: saying("title-node-crashed"), stack: /recover.*?/ }),
+    saying("title-lost-write"),
+    saying("title-nonlinearizable"),
+  ];
+  const isListed =
+    saying("count-new-finding", { count: 3 }).test(stdout) && titles.every((title, at) => title.test(lines[at] ?? ""));
   check("three bugs end as three lines", isListed, stdout);
 
   const { entries } = /** @type {import("../../report/suite-report.ts").SuiteReport} */ (
@@ -146,7 +152,7 @@ async function checkStop(project, hunt, signal) {
     stdio: ["ignore", "ignore", "pipe"],
   });
   child.stderr.on("data", (chunk) => {
-    if (!child.killed && String(chunk).includes("Found in run")) child.kill(signal);
+    if (!child.killed && saying("hunt-attempt").test(String(chunk))) child.kill(signal);
   });
   await once(child, "close");
   const files = readdirSync(join(project.folder, signal));

@@ -2,6 +2,7 @@
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { check } from "../package/tools.js";
+import { saying } from "../support/bundled-saying.js";
 
 /** @param {import("./project.js").Project} project */
 export function checkMappedLog(project) {
@@ -16,10 +17,6 @@ export function checkMappedLog(project) {
   check("a mapped log that syncs each record raises no alarm", correct.status === 0, correct.text);
   for (const sync of ["ASYNC", "FIRST_PAGE"]) {
     const { status, text } = hunt(sync, 100);
-    check(
-      `with SYNC=${sync}, a hunt finds a lost write`,
-      status === 1 && text.includes("acknowledged write lost"),
-      text,
-    );
+    check(`with SYNC=${sync}, a hunt finds a lost write`, status === 1 && saying("title-lost-write").test(text), text);
   }
 }

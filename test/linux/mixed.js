@@ -2,6 +2,7 @@
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { check } from "../package/tools.js";
+import { pattern, saying } from "../support/bundled-saying.js";
 
 /** @param {string} appendfsync */
 function createAdapter(appendfsync) {
@@ -35,7 +36,7 @@ export function checkProxy(project) {
   const synced = hunt("always", 4);
   check("a Node proxy before a Redis that syncs keeps its promises", synced.status === 0, synced.text);
   const unsynced = hunt("no", 40);
-  check("a hunt finds what a Redis behind it loses", unsynced.text.includes("acknowledged write lost"), unsynced.text);
+  check("a hunt finds what a Redis behind it loses", saying("title-lost-write").test(unsynced.text), unsynced.text);
 }
 
 /** @param {import("./project.js").Project} project */
@@ -44,7 +45,10 @@ export function checkNativeUpgrade(project) {
   const upgradeFrom = compileOld("");
   const same = project.design(project.compile("new", "cc -pthread -O1 programs/store.c"), { upgradeFrom });
   const replayed = project.faultline(["replay", "rolling-upgrade", "--design", same, "--seed", "1", "--all"]);
-  const hasUpgraded = /runs the old build \(old\).*runs the new build \(new\)/.test(replayed.text);
+  const oldBuild = saying("event-old-build-started", { program: "old" });
+  const hasUpgraded = pattern`${oldBuild}.*${saying("event-new-build-started", { program: "new" })}`.test(
+    replayed.text,
+  );
   check("a native program is upgraded", replayed.status === 0 && hasUpgraded, replayed.text.slice(-2000));
 
   const refusing = project.compile("refusing", "cc -pthread programs/store.c programs/restart-crash.c");
@@ -69,5 +73,6 @@ export function checkNativeUpgrade(project) {
   );
   compileOld("-O2");
   const { text } = project.faultline(["replay", file]);
-  check("its replay warns that the old build has changed", text.includes("another program for 'upgradeFrom'"), text);
+  const warning = saying("wasi-other-program-of", { option: "upgradeFrom" });
+  check("its replay warns that the old build has changed", warning.test(text), text);
 }

@@ -2,6 +2,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { check } from "../package/tools.js";
+import { saying } from "../support/bundled-saying.js";
 
 const NOBODY = 65_534;
 
@@ -70,7 +71,7 @@ export function checkCase(project) {
   const { status, text } = project.faultline(["replay", file]);
   check(
     "its replay warns of the one that has changed",
-    status === 1 && text.includes("libraries libversion.so, so the run"),
+    status === 1 && saying("linux-other-libraries", { names: "libversion.so" }).test(text),
     text,
   );
 }

@@ -4,8 +4,11 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { provideCompilers } from "../../tooling/programs/compilers.js";
 import { check } from "../package/tools.js";
+import { pattern, saying } from "../support/bundled-saying.js";
 
 /** @typedef {import("./project.js").Project} Project */
+
+const HANDLER_PANIC = pattern`${saying("story-title-handler-panicked")}|${saying("title-handler-panicked")}|${saying("event-handler-panicked")}`;
 
 /** The copy of a template, in a folder of the project. */
 class Server {
@@ -113,7 +116,7 @@ export function checkPython(project) {
   threaded.startWith("python3", ["-m", "store"]);
   threaded.edit("design.mjs", "port:", `env: { PYTHONPATH: "python-module" }, port:`);
   threaded.edit("store.py", "self.appended += 1", "self.appended += 1; assert self.appended != 9");
-  threaded.checkFinding("so is one that ends a thread", /handler panic/, /commit \(store.py:\d+\) ← answer/);
+  threaded.checkFinding("so is one that ends a thread", HANDLER_PANIC, /commit \(store.py:\d+\) ← answer/);
 }
 
 /** @param {Project} project */
@@ -183,7 +186,7 @@ export function checkJava(project) {
   threaded.startWith("java", ["-Xmixed", "-XX:+UseG1GC", "-cp", "java-classes", "Store"]);
   threaded.edit("Store.java", "appended++;", "if (++appended == 9) throw new IllegalStateException();");
   threaded.build("javac Store.java");
-  threaded.checkFinding("so is one that ends a thread", /handler panic/, /Store.commit \(Store.java:\d+\)/);
+  threaded.checkFinding("so is one that ends a thread", HANDLER_PANIC, /Store.commit \(Store.java:\d+\)/);
 }
 
 /** @param {Project} project */

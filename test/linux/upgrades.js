@@ -3,6 +3,7 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { fromCondaForge } from "../../tooling/programs/conda-forge.js";
 import { check } from "../package/tools.js";
+import { saying } from "../support/bundled-saying.js";
 
 const OLD = "/usr/bin/redis-server";
 const DESIGN = "./redis-builds/design.mjs";
@@ -27,7 +28,9 @@ function checkRollback(project) {
   const { status, text } = run("5");
   check("Redis cannot start after a rollback from Valkey", status === 1 && text.includes("Bad file format"), text);
   const same = run("2", OLD);
-  const isCounted = /2 upgrades and 1 rollback took place; .* and before 1 rollback/.test(same.text);
+  const rollbacks = saying("count-rollback-one");
+  const upgrades = saying("count-upgrade", { count: 2 });
+  const isCounted = saying("upgrades-with-rollbacks", { upgrades, rollbacks, before: rollbacks }).test(same.text);
   check("a rollback between equal builds passes, and is counted", same.status === 0 && isCounted, same.text);
 }
 

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { otherNodes } from "../../tooling/programs/other-nodes.js";
+import { saying } from "../support/bundled-saying.js";
 import { run } from "../support/run.js";
 import { exampleIn } from "./node-version.js";
 import { QUIET, check } from "./tools.js";
@@ -25,7 +26,7 @@ async function checkScenario(faultline, home, what) {
   writeFileSync(join(home, "partition.mjs"), exampleIn("docs/writing-scenarios.md", "partition.mjs"));
   const words = ["run", "./partition.mjs", "--design", "single", "--design", "raft:read-index", "--seeds", "3"];
   const { status, stdout } = await run([faultline, ...words], home);
-  check(what, status === 0 && stdout.includes("the data was safe in 2 of 2 results"), stdout);
+  check(what, status === 0 && saying("data-entries-safe", { count: 2, all: 2 }).test(stdout), stdout);
 }
 
 /**

@@ -3,6 +3,7 @@
  * the content of the files instead, and shares no code with this.
  */
 import assert from "node:assert/strict";
+import { saying } from "../../support/bundled-saying.js";
 
 /**
  * @typedef {object} Row an event, as `replay --level all --json` prints it
@@ -42,22 +43,31 @@ export function confirmLoss({ story, sequence }) {
   const copies = rows.flatMap((write) => {
     if (write.kind !== "file-written") return [];
     const { position, bytes } = write.fields;
-    const [, length, offset] = /\((\d+) bytes at offset (\d+)\)/.exec(toldAt(write).replaceAll(",", "")) ?? [];
-    if (offset === undefined)
+    const told = readRange(toldAt(write));
+    if (told === undefined)
       return op === "write" && mentions(write) ? [{ write, from: position, to: position + bytes }] : [];
     // Only the story says where the value lies within the write.
-    const copy = { write, from: Number(offset), to: Number(offset) + Number(length) };
+    const copy = { write, ...told };
     assert(overlaps(copy, position, position + bytes) && mayCarry(write), `#${write.event} does not write the change`);
     return [copy];
   });
   const ends = copies.map((copy) => findEnd(rows, copy, mayCarry) ?? assert.fail(`#${copy.write.event} has survived`));
   const last = ends.reduce((one, other) => (other.event > one.event ? other : one));
-  assert.match(toldAt(last), /this destroys/, `the story omits #${last.event}: ${last.text}`);
+  assert.match(toldAt(last), saying("story-bytes-destroyed"), `the story omits #${last.event}: ${last.text}`);
   for (const row of rows.filter(({ steps, fields }) => steps.length > 0 && "inode" in fields)) {
     const isOwn = copies.some(({ write }) => write.fields.inode === row.fields.inode);
     assert(isOwn, `the story names another file: ${row.text}`);
   }
   return last;
+}
+
+/** Returns the range of bytes that a step of the story says were written. @param {string} text */
+function readRange(text) {
+  const params = { bytes: /(?<bytes>[\d,]+)/, position: /(?<position>[\d,]+)/ };
+  const match = saying("bytes-written", params).exec(text) ?? saying("bytes-written-unsynced", params).exec(text);
+  if (match === null) return undefined;
+  const read = (/** @type {string} */ name) => Number(match.groups?.[name]?.replaceAll(",", ""));
+  return { from: read("position"), to: read("position") + read("bytes") };
 }
 
 /**

@@ -2,6 +2,7 @@
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { check } from "../../package/tools.js";
+import { saying } from "../../support/bundled-saying.js";
 import { run } from "../../support/run.js";
 
 const ADAPTER = `
@@ -115,7 +116,10 @@ export async function checkAdapters(project) {
     );
   }
   const panicked = await replay('args: ["-panics"]');
-  const stack = /panics with “assignment to entry in nil map” in main.countRead \(main.go:\d+\) ← main.serveHTTP/;
+  const stack = saying("event-handler-panicked", {
+    error: "assignment to entry in nil map",
+    frames: /main.countRead \(main.go:\d+\) ← main.serveHTTP.*?/,
+  });
   check(
     "a panic that net/http recovers from is a finding",
     panicked.status === 1 && stack.test(panicked.stdout.replaceAll(/[\s│]+/g, " ")),

@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { GO_VERSIONS, pathWithGo } from "../../../tooling/programs/compilers.js";
 import { check } from "../../package/tools.js";
+import { pattern, saying } from "../../support/bundled-saying.js";
 import { run } from "../../support/run.js";
 import { publishModule, unpackModules } from "../go-modules.js";
 
@@ -78,10 +79,10 @@ class GoHome {
     return stdout.replaceAll(/\s+/g, " ").trim();
   }
 
-  /** @param {string} command @param {number} status @param {string[]} parts */
+  /** @param {string} command @param {number} status @param {(string | RegExp)[]} parts */
   async requireOutput(command, status, ...parts) {
     const printed = await this.shell(command, status);
-    for (const part of parts) check(`it says: ${part}`, printed.includes(part), printed);
+    for (const part of parts) check(`it says: ${part}`, pattern`${part}`.test(printed), printed);
   }
 
   /** Builds, requires all sources to stay as they are, and returns the program's hash. */
@@ -114,7 +115,11 @@ export async function checkModuleBuild(project, version) {
   );
   check("the program is the same from another folder and another cache", moved === first);
   await home.shell(RUN);
-  await home.requireOutput(`echo >> cmd/server/main.go && ${RUN}`, REFUSED, "cmd/server/main.go has changed");
+  await home.requireOutput(
+    `echo >> cmd/server/main.go && ${RUN}`,
+    REFUSED,
+    saying("wasi-outdated", { source: /\S*cmd\/server\/main\.go/ }),
+  );
 }
 
 /** @param {string} project */
@@ -174,12 +179,17 @@ export async function checkBuildMistakes(project) {
     "faultline build ./locker --platform _platform",
     0,
     "x/sys/unix",
-    "not import example.com/typo",
+    saying("go-platform-unused", { name: "example.com/typo" }),
   );
 
   home.write("sync/main.go", 'package main\nimport "golang.org/x/sys/unix"\nfunc main() { unix.Sync() }\n');
   const declaration = "_platform/golang.org/x/sys/unix/own_wasip1.go";
-  await home.requireOutput("faultline build sync/main.go", REFUSED, "has no unix.Sync", declaration);
+  await home.requireOutput(
+    "faultline build sync/main.go",
+    REFUSED,
+    saying("go-add-system-name", { name: "unix.Sync" }),
+    declaration,
+  );
   home.write(declaration, "package unix\nfunc Sync() { typo() }\n");
   await home.requireOutput("faultline build ./sync --platform _platform", REFUSED, ` ${declaration}:2:15`);
   home.write(declaration, "package unix\nfunc Sync() {}\n");
@@ -188,9 +198,9 @@ export async function checkBuildMistakes(project) {
   home.write("c/main.go", 'package main\nimport "C"\nfunc main() {}\n');
   home.write("c/pure.go", "//go:build pure\n\npackage main\nvar version string\nfunc main() { println(version) }\n");
   await home.shell("faultline build ./c --tags pure --ldflags='-X main.version=linked-in' && rm c/pure.go");
-  await home.requireOutput("faultline build ./c", REFUSED, "main.go needs cgo");
-  await home.requireOutput("faultline build ./lock", REFUSED, "is a library");
-  await home.requireOutput("faultline build ./...", REFUSED, "but a build takes one");
-  await home.requireOutput("faultline build", REFUSED, "name the folder of a package main");
+  await home.requireOutput("faultline build ./c", REFUSED, saying("go-needs-cgo", { file: /\S*main\.go/ }));
+  await home.requireOutput("faultline build ./lock", REFUSED, saying("go-not-main"));
+  await home.requireOutput("faultline build ./...", REFUSED, saying("go-not-one-package"));
+  await home.requireOutput("faultline build", REFUSED, saying("go-name-program"));
   check("failed builds keep the last program", readFileSync(join(home.module, "store.wasm")).includes("linked-in"));
 }

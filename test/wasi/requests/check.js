@@ -3,17 +3,18 @@ import { execFileSync } from "node:child_process";
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { check } from "../../package/tools.js";
+import { pattern, saying } from "../../support/bundled-saying.js";
 import { run } from "../../support/run.js";
 
 /** What the replay must print for each mistake of main.go. */
 const MISTAKES = {
-  "forgets-deletes": /An acknowledged write was lost.*delete b/,
-  "scan-misses": /it found no value/,
-  "scan-invents": /a value that nobody wrote/,
+  "forgets-deletes": pattern`${saying("story-title-lost-write")}.*delete b`,
+  "scan-misses": saying("linearizability-found-nothing", { processName: "registers", otherProcessName: "registers" }),
+  "scan-invents": saying("story-title-foreign-value"),
   "logs-first-step": /x=\[1 2\], y=\[\]/,
   "splits-batches": /x=\[1 2\], y=\[1\]/,
-  "scan-fails": /with the error “the index is closed”/,
-  "scan-panics": /its stack: main\.scan \(main\.go:\d+\) ← main\.apply/,
+  "scan-fails": saying("event-program-erred", { text: "the index is closed" }),
+  "scan-panics": saying("event-program-stack", { frames: /main\.scan \(main\.go:\d+\) ← main\.apply.*?/ }),
 };
 
 const DESIGN = `
