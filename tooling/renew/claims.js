@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import { isDeepStrictEqual } from "node:util";
 import { SIMULATED_FOLDERS } from "../source-folders.js";
 import { movedFigures, outdatedClaims } from "./claim-differences.js";
-import { faultline, loadProduct, readState, readText, RenewError, ROOT, updateState } from "./step.js";
+import { faultline, loadProduct, readState, readText, RenewError, ROOT, SOURCE_READMES, updateState } from "./step.js";
 
 /** The claims that the full gate runs with all their seeds: some of each design, among those that take only seconds. */
 const SAMPLE = ["SD-6", "SD-10", "SD-11", "SD-26", "RA-7", "RA-10", "WS-9", "WS-10", "SH-7", "SH-10"];
@@ -24,6 +24,7 @@ async function runFirstSeeds() {
 /** @type {import("./step.js").Step} */
 export const claims = {
   files: [...SIMULATED_FOLDERS, "package-lock.json"],
+  ignored: SOURCE_READMES,
 
   async renew() {
     const { build, digests } = await runFirstSeeds();

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { SIMULATED_FOLDERS } from "../source-folders.js";
 import { differences, mergeBatches, outdatedExperiments } from "./figure-differences.js";
-import { faultline, loadProduct, readText, RenewError, replaceFile, WORK } from "./step.js";
+import { faultline, loadProduct, readText, RenewError, replaceFile, SOURCE_READMES, WORK } from "./step.js";
 
 /** Modes that nobody should choose, but about which the evaluated proposal makes claims. */
 const FOR_CLAIMS = ["shared-disk:as-written", "wal-stream:full"];
@@ -117,7 +117,7 @@ function measure({ name, system: content, only }, file, words) {
 /** @type {import("./step.js").Step} */
 export const figures = {
   files: [...SIMULATED_FOLDERS, "package-lock.json"],
-  ignored: ["scenarios/claims"],
+  ignored: ["scenarios/claims", ...SOURCE_READMES],
 
   async renew() {
     const { build, FAILURE_KINDS, packedText, readMeasurements, unpack } = await loadProduct();

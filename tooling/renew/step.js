@@ -16,11 +16,12 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { bundleForNode } from "../programs/bundle-for-node.js";
+import { SIMULATED_FOLDERS } from "../source-folders.js";
 
 /**
  * @typedef {object} Step
  * @property {readonly string[]} files the files and folders that it reads or writes; while none changes, it is skipped
- * @property {readonly string[]} [ignored] folders among them that it does not depend on
+ * @property {readonly string[]} [ignored] files and folders among them that it does not depend on
  * @property {() => Promise<readonly string[]>} renew renews what is out of date, and returns its names
  * @property {(options?: { readonly quick?: boolean }) => Promise<readonly string[]>} check returns a line for each thing
  *   that no longer holds; with `quick`, it may check a smaller sample
@@ -36,6 +37,9 @@ import { bundleForNode } from "../programs/bundle-for-node.js";
  */
 
 export const ROOT = join(import.meta.dirname, "../..");
+
+/** The prose among the simulated sources. A change to it must not cause any measuring. */
+export const SOURCE_READMES = SIMULATED_FOLDERS.map((folder) => `${folder}/README.md`);
 
 /** Holds the runs of an unfinished renewal. */
 export const WORK = join(ROOT, "out/renew");
