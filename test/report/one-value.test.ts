@@ -247,7 +247,7 @@ const CONCLUSIONS_ROWS: readonly (readonly [name: RegExp, design: string])[] = [
   [/ReadIndex/, "raft:read-index"],
 ];
 const CONCLUSIONS_COLUMNS: readonly (readonly [head: RegExp, system: string, figure: string])[] = [
-  [/reads of the primary|主节点读一致性/, "three-zones", "primary-reads"],
+  [/^ reads |主节点读一致性/, "three-zones", "primary-reads"],
   [/one rack|单机架/, "one-rack", "write-under-load"],
   [/three zones|三可用区/, "three-zones", "write-under-load"],
   [/three regions|三地域/, "three-regions", "write-under-load"],
