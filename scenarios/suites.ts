@@ -38,7 +38,7 @@ const cases = suiteCases();
 /** Runs for every change, and is fast enough to wait for. */
 const ci: Suite = {
   name: "ci",
-  summary: "for every change: what concerns all designs, and what tells most about each, mostly with up to ten seeds",
+  summary: "for every change: what concerns all designs, and what tells most about each",
   entries: withEnoughSeeds([
     { scenario: "compaction-race", seeds: 4 },
     { scenario: "stale-manifest", seeds: 4 },

@@ -6,6 +6,7 @@ import type { Expectation } from "../../runs/scenario.ts";
 import { modesOf, type Suite } from "../../runs/suite.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { fittedScenarios } from "../../scenarios/fitted.ts";
+import { HAZARD_HUNTS, HAZARDS } from "../../scenarios/hazards/all.ts";
 import { suites } from "../../scenarios/suites.ts";
 import { didYouMean } from "../../terminal/arguments.ts";
 import { ExitCode } from "../shell/exit-code.ts";
@@ -114,22 +115,27 @@ function containing(all: Listed, part: string): Listed {
 function printOverview(out: Terminal, all: Listed): void {
   // Users reach the scenarios that need a survey through `hunt`, and seldom name one.
   const everyChange = modesOf(suites.get("ci") as Suite, scenarios).filter(
-    ({ scenario }) => !fittedScenarios.includes(scenario),
+    ({ scenario }) => !fittedScenarios.includes(scenario) && !HAZARD_HUNTS.includes(scenario),
   );
   const general = all.scenarios.filter(({ name }) => {
     const modes = everyChange.filter(({ scenario }) => scenario.name === name);
     return new Set(modes.map(({ topology }) => topology.split(":")[0])).size >= MIN_DESIGNS;
   });
+  // Suite "ci" runs variants of the hazards, but a reader looks for the scenarios behind the table of `start`.
+  const columns = HAZARDS.map(({ letter, column: { name, summary } }): Row => [
+    name,
+    out.say("list-column", { letter, summary: scenarioSummary(name, summary, out.language) }),
+  ]);
   const special = all.topologies.filter(({ name }) => /^upgrade:|:as-written$/.test(name));
   printSections(out, [
     ["list-suites", all.suites.map(brief)],
-    ["list-general-scenarios", general.map(brief)],
+    ["list-general-scenarios", [...general.map(brief), ...columns]],
     ["list-topologies", all.topologies.filter((each) => !special.includes(each)).map(brief)],
   ]);
   const others = out.say("list-other-topologies", { names: out.list(special.map(({ name }) => name)) });
   printWrapped(out, `  ${others}`, "    ");
   out.write("\n");
-  printWrapped(out, out.say("list-more", { count: all.scenarios.length - general.length }));
+  printWrapped(out, out.say("list-more", { count: all.scenarios.length - general.length - columns.length }));
 }
 
 function printFound(out: Terminal, found: Listed, detailed: boolean): void {

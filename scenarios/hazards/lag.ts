@@ -12,7 +12,7 @@ const NO_FLUSHES = { writeBufferBytes: 65_536, manifestBytes: 65_536 };
  */
 export const lagHazard = defineScenario({
   name: "hazard-lag",
-  summary: "clients read from slow replicas, and no table or manifest is replaced",
+  summary: "clients read from slow replicas, and no file is replaced",
   expectations: expectationsWith(),
   plan: (random) => planSlowReads(random, [...delayReplicas(random("faults")), slowPrimary(SPAN)], NO_FLUSHES),
 });

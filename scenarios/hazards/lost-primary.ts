@@ -26,7 +26,7 @@ const RETURNS: Duration = REPLACED + 500 * MILLISECOND;
 
 export const partitionHazard = defineScenario({
   name: "hazard-partition",
-  summary: "the primary is cut off and replaced, and then clients reach it again",
+  summary: "primary-partition for 4 s, with random faults and reads from replicas",
   // Replicas that cannot catch up diverge in only about a quarter of these seeds.
   expectations: expectationsWith(...PRIMARY_AWAY, [
     "wal-stream:async:as-written",
@@ -38,14 +38,14 @@ export const partitionHazard = defineScenario({
 
 export const crashHazard = defineScenario({
   name: "hazard-crash",
-  summary: "the replicas crash, then the primary loses power; the replicas return first",
+  summary: "primary-crash for 4 s, with random faults and reads from replicas",
   expectations: expectationsWith(...PRIMARY_AWAY),
   plan: (random) => losePrimary(random, crashPrimary, ["power-loss", "kill", "disk-server-crash"]),
 });
 
 export const diskLostHazard = defineScenario({
   name: "hazard-disk-lost",
-  summary: "the replicas are cut off, then the primary's disk is destroyed",
+  summary: "primary-disk-lost, with random faults and reads from replicas",
   expectations: expectationsWith(...DISK_LOST),
   plan: (random) => losePrimary(random, destroyDisk, ["kill", "partition", "connection-reset"]),
 });

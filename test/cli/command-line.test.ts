@@ -87,7 +87,7 @@ describe("a command", () => {
   test("prints the list of scenarios, help or the version", async () => {
     const listed = await answer("list");
     expect(listed.code).toBe(0);
-    for (const name of ["hazard-compaction", "hazard-crash", "single", "shared-disk:as-written"]) {
+    for (const name of ["hazard-compaction", "primary-crash", "single", "shared-disk:as-written"]) {
       expect(listed.out).toContain(name);
     }
     expect((await answer("help")).out).toContain("replay");

@@ -5,6 +5,7 @@ import { run } from "../support/run.js";
 
 /** @typedef {import("../../report/suite-report.ts").SuiteReport["entries"][number]} Entry */
 
+/** Lag is not among them. Its stale reads are compared in A and B, whose recorded runs still have them. */
 export const COLUMNS = {
   A: "hazard-compaction",
   B: "hazard-manifest",
