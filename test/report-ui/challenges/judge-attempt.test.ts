@@ -95,7 +95,11 @@ test("a replaced primary that acknowledges a write is told from one that does no
   const told = async (mode: string) =>
     (await judged("two-leaders", solved("two-leaders", mode, { kind: "wait", seconds: 4 }, write))).sentences;
   expect(await told("wal-stream:async")).toContainEqual(
-    sentence("challenge-older-acknowledged", { node: "node-1", key: "x", value: expect.stringMatching(/^\d/) }),
+    sentence("challenge-older-acknowledged", {
+      node: "node-1",
+      key: "x",
+      value: expect.stringMatching(/^\d/) as unknown,
+    }),
   );
   expect(await told("wal-stream:semi")).toContainEqual(sentence("challenge-older-silent", { older: "node-1" }));
 });

@@ -20,7 +20,10 @@ async function renew(page: string) {
   const home = mkdtempSync(join(tmpdir(), "faultline-renew-project-"));
   onTestFinished(() => rmSync(home, { recursive: true }));
   writeFileSync(join(home, "npx"), HUNT, { mode: 0o755 });
-  return { home, ...(await renewProject(page, { home, variables: { PATH: home + delimiter + process.env["PATH"] } })) };
+  return {
+    home,
+    ...(await renewProject(page, { home, variables: { PATH: [home, process.env["PATH"]].join(delimiter) } })),
+  };
 }
 
 const block = (language: string, code: string): string => `\`\`\`${language}\n${code}\n\`\`\`\n\n`;
