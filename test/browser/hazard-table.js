@@ -67,6 +67,7 @@ export async function readHazardTable({ check, checkAccess, open, address }) {
     all.map((cell) => ({
       severity: cell.dataset.severity,
       harm: cell.dataset.harm,
+      address: cell.dataset.address,
       link: cell.getAttribute("href"),
     })),
   );
@@ -76,8 +77,9 @@ export async function readHazardTable({ check, checkAccess, open, address }) {
   const hasAll = ["none", "unchanged", "mild", "serious", "severe"].every((severity) => severities.has(severity));
   check("the table has safe cells, and harms of every severity", hasAll, [...severities]);
 
-  // One cell for each pair of a severity and a harm.
-  const kinds = new Map(cells.map((cell) => [`${cell.severity} ${cell.harm ?? ""}`.trim(), cell]));
+  // One cell for each pair of a severity and a harm. Lag endangers no design without replicas, so that run has no story.
+  const eventful = cells.filter(({ severity, address }) => severity !== "inapplicable" || !address?.startsWith("F"));
+  const kinds = new Map(eventful.map((cell) => [`${cell.severity} ${cell.harm ?? ""}`.trim(), cell]));
   const seen = new Set();
   for (const [kind, cell] of kinds) {
     const { link } = cell;

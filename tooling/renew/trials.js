@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { SIMULATED_FOLDERS } from "../source-folders.js";
-import { digestOfFiles, loadProduct, readText, replaceFile, ROOT } from "./step.js";
+import { digestOfFiles, loadProduct, readText, replaceFile, ROOT, SOURCE_READMES } from "./step.js";
 
 /** @typedef {import("../../explain/story/recorded-trials.ts").CellTrials} CellTrials */
 
@@ -12,6 +12,7 @@ const RECORDED = "explain/story/recorded-trials.json";
 const PROGRESS = "out/renew/trials.json";
 
 const FILES = [...SIMULATED_FOLDERS, "explain", "report/hazard-table.ts", "report/recorded-hazards.json"];
+const READMES = [...SOURCE_READMES, "explain/README.md"];
 
 /** The gate repeats the trials of this many cells. Results for a run that has changed are not used, so they mislead nobody. */
 const SAMPLE_SIZE = 3;
@@ -35,10 +36,11 @@ function readDone(sources) {
 /** @type {import("./step.js").Step} */
 export const trials = {
   files: FILES,
+  ignored: READMES,
 
   async renew() {
     const { listHarmedCells, runTrials } = await loadProduct();
-    const sources = digestOfFiles({ files: FILES, ignored: [RECORDED] });
+    const sources = digestOfFiles({ files: FILES, ignored: [...READMES, RECORDED] });
     const cells = listHarmedCells();
     const done = readDone(sources);
     const renewed = [];

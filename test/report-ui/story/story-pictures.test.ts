@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { marksOf, openingStep, wordsOf } from "../../../report-ui/story/story-marks.ts";
-import { buildHazardTable } from "../../../report/hazard-table.ts";
+import { buildHazardTable, type HazardCell } from "../../../report/hazard-table.ts";
 import { StoryFilm } from "../../../explain/picture/story-film.ts";
 import { focusIn, focusOf } from "../../../explain/picture/story-focus.ts";
 import { recordRun } from "../../../explain/recording/record-run.ts";
@@ -32,10 +32,22 @@ const cells = buildHazardTable(undefined, SHIPPED["one-rack"]).rows.flatMap(({ t
   own.map((cell) => [topology, cell.hazard, cell] as const),
 );
 
-test.each(cells)("%s under %s: the cell, its story and its pictures agree", SLOW, async (topology, _, cell) => {
-  const { harm, run: of } = cell;
-  const opened = of.case === null ? planOf(of.scenario, topology, of.seed) : keptCases().get(of.case).plan;
-  const { run, story, plan, healedAt } = await filmed(opened, harm);
+const planOfCell = ({ run }: HazardCell): Plan =>
+  run.case === null ? planOf(run.scenario, run.topology, run.seed) : keptCases().get(run.case).plan;
+
+/** Without a replica that lags and a file that is replaced, nothing endangers the data. */
+const isUneventful = ({ hazard, result }: HazardCell): boolean => hazard === "lag" && result === "no-replica";
+const uneventful = cells.filter(([, , cell]) => isUneventful(cell));
+const eventful = cells.filter(([, , cell]) => !isUneventful(cell));
+
+test.each(uneventful)("%s under %s: no story claims that the data was in danger", SLOW, async (_, __, cell) => {
+  expect((await filmed(planOfCell(cell))).story).toBeUndefined();
+});
+
+test.each(eventful)("%s under %s: the cell, its story and its pictures agree", SLOW, async (topology, _, cell) => {
+  const { run, story, plan, healedAt } = await filmed(planOfCell(cell), cell.harm);
+  // The run of a cell without added harm is not safe, and its story tells of the lag.
+  const harm = cell.result === "no-added-harm" ? "stale-reads" : cell.harm;
   expect([...liesOfStory(run, story, healedAt)]).toEqual([]);
 
   const trace = new RetainedTrace();
