@@ -6,7 +6,7 @@ import type { Message } from "../host/text/message.ts";
  */
 const OPERATIONS: readonly (readonly [RegExp, string])[] = [
   [/op \{op\} \(process \{process\}, \{what\}, /g, "{what} by {processName} ("],
-  [/op \{op\} \(process \{process\}, (\{f\}|scan) at /g, "$1 by {processName} (at "],
+  [/op \{op\} \(process \{process\}, (\{f\}|scan) /g, "$1 by {processName} ("],
   [/op \{other\} \(process \{otherProcess\}, \{otherWhat\}\)/g, "{otherWhat} by {otherProcessName}"],
   [/op \{other\}/g, "{otherWhat}"],
   [/操作 \{op\}（进程 \{process\}，\{what\}，/g, "{processName} 的 {what}（"],
