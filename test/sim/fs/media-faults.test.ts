@@ -2,10 +2,11 @@ import { describe, expect, it } from "vitest";
 import { OpenFlag, type FileHandle, type FileSystem } from "../../../host/file-system.ts";
 import type { Host } from "../../../host/host.ts";
 import { SECOND } from "../../../host/time.ts";
+import { NVME } from "../../../sim/fs/disk-profile.ts";
 import { SharedDisk, type MountOptions } from "../../../sim/fs/shared/shared-disk.ts";
 import type { VirtualDisk, VirtualDiskOptions } from "../../../sim/fs/virtual-disk.ts";
 import { DirectCarrier } from "./support/direct-carrier.ts";
-import { codeOf, contentOf, onDisk, readText, text, World, writeFile } from "./support/world.ts";
+import { codeOf, contentOf, measureFastest, onDisk, readText, text, World, writeFile } from "./support/world.ts";
 
 const CREATE = OpenFlag.READ_WRITE | OpenFlag.CREATE;
 const PAGE = 4096;
@@ -599,22 +600,16 @@ describe("direct and cached transfers", () => {
   });
 
   it("a direct write waits for the device and does not fill the page cache", async () => {
-    await onDisk(
-      async (fs, host) => {
-        const direct = await fs.open("/f", CREATE | OpenFlag.DIRECT);
-        const cached = await fs.open("/f", CREATE);
-        const timed = async (call: () => Promise<unknown>): Promise<number> => {
-          const from = host.clock.monotonic();
-          await call();
-          return host.clock.monotonic() - from;
-        };
-        const buffered = await timed(() => cached.write(page(1), 0, PAGE, 0));
-        expect(await timed(() => direct.write(page(2), 0, PAGE, 0))).toBeGreaterThan(buffered);
-        const cold = await timed(() => cached.read(page(0), 0, PAGE, 0));
-        const warm = await timed(() => cached.read(page(0), 0, PAGE, 0));
-        expect(cold).toBeGreaterThan(warm);
-      },
-      { seed: "lockstep-3" },
-    );
+    await onDisk(async (fs, host) => {
+      const direct = await fs.open("/f", CREATE | OpenFlag.DIRECT);
+      const cached = await fs.open("/f", CREATE);
+      const writeDirectly = () => direct.write(page(2), 0, PAGE, 0);
+      const read = () => cached.read(page(0), 0, PAGE, 0);
+      const buffered = await measureFastest(host, () => cached.write(page(1), 0, PAGE, 0));
+      expect(await measureFastest(host, writeDirectly)).toBeGreaterThan(buffered + NVME.writeLatency[0] / 2);
+      const cold = await measureFastest(host, read, writeDirectly);
+      const warm = await measureFastest(host, read);
+      expect(cold).toBeGreaterThan(warm + NVME.readLatency[0] / 2);
+    });
   });
 });

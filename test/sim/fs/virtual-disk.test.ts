@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { OpenFlag, type FileHandle } from "../../../host/file-system.ts";
 import { BufferInFlightError } from "../../../sim/fs/errno.ts";
 import { NETWORK, NVME } from "../../../sim/fs/disk-profile.ts";
-import { codeOf, contentOf, onDisk, text, World, writeFile } from "./support/world.ts";
+import { codeOf, contentOf, measureFastest, onDisk, text, World, writeFile } from "./support/world.ts";
 
 const CREATE = OpenFlag.READ_WRITE | OpenFlag.CREATE;
 
@@ -241,15 +241,15 @@ describe("the faults of a virtual disk", () => {
       expect(disk.waits()).toEqual([{ host: "node", task: "main", what: "pread /a on stalled disk disk" }]);
       await read;
       expect(host.clock.monotonic() - from).toBeGreaterThan(5_000_000_000);
-      await handle.write(text("y"), 0, 1, 0);
-      const syncFrom = host.clock.monotonic();
-      await handle.sync();
-      const fast = host.clock.monotonic() - syncFrom;
+      const measureSync = () =>
+        measureFastest(
+          host,
+          () => handle.sync(),
+          () => handle.write(text("y"), 0, 1, 0),
+        );
+      const fast = await measureSync();
       disk.slowDown(1_000);
-      await handle.write(text("z"), 0, 1, 0);
-      const slowFrom = host.clock.monotonic();
-      await handle.sync();
-      expect(host.clock.monotonic() - slowFrom).toBeGreaterThan(20 * fast);
+      expect(await measureSync()).toBeGreaterThan(20 * fast);
     });
   });
 
@@ -349,25 +349,22 @@ describe("the time of a virtual disk", () => {
   );
 
   it("is short for cached data and long for other data", async () => {
-    await onDisk(
-      async (fs, host, _world, disk) => {
-        await writeFile(fs, "/a", new Uint8Array(8192), true);
-        const handle = await fs.open("/a", OpenFlag.READ);
-        const timed = async (position: number): Promise<number> => {
-          const from = host.clock.monotonic();
-          await handle.read(new Uint8Array(512), 0, 512, position);
-          return host.clock.monotonic() - from;
-        };
-        const warm = await timed(0);
-        disk.volume.cache.clear();
-        const cold = await timed(0);
-        const warmAgain = await timed(100);
-        const nextPage = await timed(4096);
-        expect(Math.min(cold, nextPage)).toBeGreaterThan(NVME.readLatency[0] as number);
-        expect(Math.max(warm, warmAgain)).toBeLessThan(cold);
-      },
-      { seed: "lockstep-3" },
-    );
+    await onDisk(async (fs, host, _world, disk) => {
+      await writeFile(fs, "/a", new Uint8Array(8192), true);
+      const handle = await fs.open("/a", OpenFlag.READ);
+      const read = (position: number) => handle.read(new Uint8Array(512), 0, 512, position);
+      const clear = () => disk.volume.cache.clear();
+      const readFirstPage = async () => {
+        clear();
+        await read(0);
+      };
+      const warm = await measureFastest(host, () => read(0));
+      const cold = await measureFastest(host, () => read(0), clear);
+      const warmAgain = await measureFastest(host, () => read(100), readFirstPage);
+      const nextPage = await measureFastest(host, () => read(4096), readFirstPage);
+      expect(Math.min(cold, nextPage)).toBeGreaterThan(NVME.readLatency[0] as number);
+      expect(Math.max(warm, warmAgain)).toBeLessThan(NVME.readLatency[0] as number);
+    });
   });
 });
 

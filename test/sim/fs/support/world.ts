@@ -124,3 +124,20 @@ export function treeOf(disk: { readonly volume: Volume }): Record<string, string
   walk(disk.volume.root, "");
   return tree;
 }
+
+/**
+ * Returns the shortest time that a call takes in several attempts. A single time may include any delay that the
+ * simulator has drawn.
+ *
+ * @param prepare runs before each attempt, and is not timed
+ */
+export async function measureFastest(host: Host, call: () => Promise<unknown>, prepare?: () => unknown): Promise<number> {
+  let fastest = Infinity;
+  for (let attempt = 0; attempt < 20; attempt++) {
+    await prepare?.();
+    const from = host.clock.monotonic();
+    await call();
+    fastest = Math.min(fastest, host.clock.monotonic() - from);
+  }
+  return fastest;
+}
