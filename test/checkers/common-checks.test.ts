@@ -8,7 +8,6 @@ import {
   parseHistory,
   type HistoryModel,
 } from "../../checkers/index.ts";
-import { render } from "../../messages/render.ts";
 
 const model = (name: string): HistoryModel => models.get(name) as HistoryModel;
 
@@ -30,14 +29,14 @@ describe.each(["kv", "cas-register", "faultline"])("a scan under the model %s", 
   });
 
   test.each([
-    ["q", 5, "pqr", "the key p, although it was to begin at q"],
-    ["p", 5, "pqqr", "the key q twice"],
-    ["p", 5, "prq", "the key q after r"],
-    ["p", 2, "pqr", "more keys (3) than its limit of 2"],
-  ])("from %s with limit %i must not return %s, although each value is right", (from, limit, keys, reason) => {
+    ["q", 5, "pqr", { id: "anomaly-scan-range", params: { key: "p", from: "q" } }],
+    ["p", 5, "pqqr", { id: "anomaly-scan-duplicate", params: { key: "q" } }],
+    ["p", 5, "prq", { id: "anomaly-scan-order", params: { key: "q", previous: "r" } }],
+    ["p", 2, "pqr", { id: "anomaly-scan-limit", params: { count: 3, limit: 2 } }],
+  ])("from %s with limit %i must not return %s, although each value is right", (from, limit, keys, message) => {
     const { verdict, violations } = judged(from, limit, keys);
     expect(verdict).toBe("invalid");
-    expect(violations.map(({ message }) => render(message))).toEqual([expect.stringContaining(reason)]);
+    expect(violations).toMatchObject([{ message }]);
   });
 });
 

@@ -36,7 +36,9 @@ describe("long-fork checker", () => {
 
   test("needs no writes, because reads alone show their order", () => {
     const result = checkLongFork(history(read({ x: 1, y: null }), read({ x: 1, y: 1 }), read({ x: null, y: 1 })));
-    expect(sentencesOf(result)).toEqual([expect.stringContaining("long fork: T0, T2 (processes 1, 1")]);
+    expect(messagesOf(result)).toMatchObject([
+      { id: "anomaly-long-fork-reads", params: { readers: "T0, T2", processes: "1, 1" } },
+    ]);
     expect(kindsOf(read({ x: 1, y: null }), read({ x: 1, y: 1 }))).toEqual([]);
   });
 

@@ -4,7 +4,7 @@ import { parseHistory } from "../../checkers/formats/history-reader.ts";
 import { judge } from "../../checkers/judge-history.ts";
 import type { CheckResult } from "../../checkers/verdict.ts";
 import { drawing } from "./random-history.ts";
-import { sentencesOf } from "./sentences.ts";
+import { messagesOf, sentencesOf } from "./sentences.ts";
 
 /** Operations that run one after the other, such as "enqueue 3", "dequeue 3 fail" and "drain [4,5]". */
 const history = (...given: string[]): string =>
@@ -33,7 +33,7 @@ describe("total-queue", () => {
   test("requires that every acknowledged element comes out, in any order", () => {
     expect(kindsOf("total-queue", "enqueue 7", "enqueue 8", "dequeue 8", "dequeue 7")).toEqual([]);
     const result = check("total-queue", "enqueue 7", "enqueue 8", "dequeue 8", "dequeue null");
-    expect(sentencesOf(result)).toEqual([expect.stringContaining("lost element: 7, which process 0 had put into")]);
+    expect(messagesOf(result)).toMatchObject([{ id: "anomaly-lost-from-queue", params: { value: "7", process: 0 } }]);
   });
 
   test("counts the elements of a drain", () => {

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { HistoryValue, Operation } from "../../checkers/history.ts";
 import { checkComments, checkSequential } from "../../checkers/visibility.ts";
 import { operation } from "./random-history.ts";
-import { sentencesOf } from "./sentences.ts";
+import { messagesOf, sentencesOf } from "./sentences.ts";
 
 const write = (value: number, from: number, until: number, rest: Partial<Operation> = {}) =>
   operation(0, 0, "write", value, [from, until], rest);
@@ -18,7 +18,9 @@ describe("comments", () => {
     expect(kindsOf(write(7, 1, 2), write(8, 3, 4), read([]))).toBe(0);
     const result = checkComments(history(write(7, 1, 2), write(8, 3, 4), read([8])));
     expect(result.violations[0]?.operations).toEqual([2, 0, 1]);
-    expect(sentencesOf(result)).toEqual([expect.stringContaining("read 8 from — without 7")]);
+    expect(messagesOf(result)).toMatchObject([
+      { id: "anomaly-missing-predecessor", params: { value: "8", key: "—", missing: "7" } },
+    ]);
   });
 
   test("concurrent and unknown comments may be missing", () => {
@@ -30,7 +32,7 @@ describe("comments", () => {
   test("a read must not return a comment that nobody wrote, that failed, or that was written later", () => {
     for (const other of [write(9, 3, 4), write(8, 3, 4, { outcome: "fail" }), write(8, 60, 61)]) {
       const result = checkComments(history(write(7, 1, 2), other, read([7, 8])));
-      expect(sentencesOf(result)).toEqual([expect.stringContaining("read 8 from —, which no write")]);
+      expect(messagesOf(result)).toMatchObject([{ id: "anomaly-unwritten-comment", params: { value: "8", key: "—" } }]);
     }
     expect(kindsOf(write(7, 1, Infinity), read([7]))).toBe(0);
   });

@@ -3,7 +3,6 @@ import { changedSource } from "../../report/changed-source.ts";
 import { testedText } from "../../explain/describe-tested.ts";
 import type { EntryRun } from "../../report/entry-record.ts";
 import { judgedConsistency } from "../../report/judged-consistency.ts";
-import { render } from "../../messages/render.ts";
 import { readSuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { resultOf } from "../../report/entry-result.ts";
 import { NOTHING_TESTED, type PromiseStatus } from "../../runs/results/tested.ts";
@@ -43,11 +42,13 @@ describe("the evidence of an entry", () => {
   ]);
 
   test("names promises, operations and faults, and what was not tested", () => {
-    expect(testedText(entry.counts, "en")).toEqual([
-      "promises 2 checked: durable (1 of 2 runs), linearizable; invariants checked: 2; not checked: converges (nothing happened in the runs that could break it)",
-      "ops 8 succeeded, of 10; errors: 2\u00a0×\u00a0timeout; 6 left out, because they are not declared or their results cannot be read back: scan",
-      "faults 4 injected: operator, pause; never took effect: disk-full (it changed nothing, or it aimed at a role, such as the primary, that no node had)",
-    ]);
+    expect(testedText(entry.counts, "en")).toMatchInlineSnapshot(`
+      [
+        "promises 2 checked: durable (1 of 2 runs), linearizable; invariants checked: 2; not checked: converges (nothing happened in the runs that could break it)",
+        "ops 8 succeeded, of 10; errors: 2 × timeout; 6 left out, because they are not declared or their results cannot be read back: scan",
+        "faults 4 injected: operator, pause; never took effect: disk-full (it changed nothing, or it aimed at a role, such as the primary, that no node had)",
+      ]
+    `);
     expect(testedText(entry.counts, "zh-CN").join()).not.toMatch(/[{}]|tested-/);
   });
 
@@ -62,24 +63,23 @@ describe("the evidence of an entry", () => {
 });
 
 describe("the consistency of a mode", () => {
-  const named = (runs: readonly EntryRun[], topology?: string): string =>
-    render(judgedConsistency(entryOf(runs, topology)));
+  const named = (runs: readonly EntryRun[], topology?: string): string => judgedConsistency(entryOf(runs, topology)).id;
 
   test("comes from the report, so the design need not be at hand", () => {
-    expect(named([judging(1, { linearizable: "judged" })], "./absent.mjs")).toBe("linearizable");
-    expect(named([judging(1, { durable: "judged" })], "./absent.mjs")).toBe("only other promises judged");
+    expect(named([judging(1, { linearizable: "judged" })], "./absent.mjs")).toBe("consistency-linearizable");
+    expect(named([judging(1, { durable: "judged" })], "./absent.mjs")).toBe("consistency-others");
   });
 
   test("is not one that a single run may have broken unnoticed", () => {
     const runs = (["judged", "beyond-model"] as const).map((linearizable, seed) =>
       judging(seed, { linearizable, "values-written": "judged" }),
     );
-    expect(named(runs)).toBe("only foreign values judged");
+    expect(named(runs)).toBe("consistency-values-only");
   });
 
   test("of an older report is what the mode promises, and nothing is made up for an unknown one", () => {
-    expect(named([holding(1)])).toBe("linearizable");
-    expect(named([holding(1)], "./absent.mjs")).toBe("its promises");
+    expect(named([holding(1)])).toBe("consistency-linearizable");
+    expect(named([holding(1)], "./absent.mjs")).toBe("consistency-unnamed");
   });
 });
 

@@ -19,6 +19,7 @@ import * as scenarios from "../../scenarios/index.ts";
 import design from "../cli/fixtures/volatile-design.mjs";
 import { answer, bundled, faultline } from "../cli/support/faultline.ts";
 import { REGISTER, script } from "../programs/node/support/programs.ts";
+import { pattern, saying } from "../support/saying.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-slips-"));
 const at = (name: string): string => join(folder, name);
@@ -39,7 +40,9 @@ const kills = (more: object = {}) => ({
 const moduleOf = (name: string, exported: object): string => file(name, `export default ${JSON.stringify(exported)};`);
 const [broken, killing] = [file("broken.mjs", designWith("")), moduleOf("kills.mjs", kills())];
 const missing = moduleOf("missing.mjs", kills({ on: "coordinator" }));
-const LOSS = /breaks a promise|"violated"/;
+const LOSS = pattern`${saying("data-harm-forbidden")}|"violated"`;
+const NO_KILL = saying("gap-fault-vain", { class: "kill" });
+const suggesting = (name: string): RegExp => saying("error-did-you-mean", { names: `'${name}'` });
 const ONE = "--seeds 1 --workers 1";
 const SMALL = { seeds: 1, tries: 0, cases: at("unread") };
 const planOf = (scenario: object): testing.Plan =>
@@ -146,18 +149,18 @@ const STILL_RUNNING = /still running; put 'await'/;
 const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, said: RegExp])[]>> = {
   run: [
     [AS_INTENDED, command(`${run} ${ONE}`), LOSS],
-    ["a misspelt option", command(`run ${killing} --topolgy ${broken}`), /did you mean '--design'/],
+    ["a misspelt option", command(`run ${killing} --topolgy ${broken}`), suggesting("--design")],
     [
       "a misspelt field of the design",
       command(`run ${killing} --design ${file("typo.mjs", designWith("faultmodel: {}"))}`),
-      /did you mean 'faultModel'/,
+      suggesting("faultModel"),
     ],
     [
       "a repeated key of the suite",
       command(
         `run --suite ${file("twice.json", `{ "scenarios": ["./kills.mjs"], "topologies": ["./broken.mjs"], "topologies": ["single"] }`)}`,
       ),
-      /'topologies' is given already/,
+      saying("file-repeated-key", { key: "topologies" }),
     ],
     [
       "no --design for a scenario that names its design",
@@ -175,9 +178,9 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     [
       "a plan that comes later",
       command(`run ${file("later.mjs", "export default { plan: async () => ({}) };")} --design ${broken}`),
-      /must not be a promise/,
+      saying("scenario-promise"),
     ],
-    ["a fault that cannot strike", command(`run ${missing} --design ${broken} ${ONE}`), /no kill fault took effect/],
+    ["a fault that cannot strike", command(`run ${missing} --design ${broken} ${ONE}`), NO_KILL],
   ],
   start: [
     [
@@ -187,26 +190,26 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
         const { code, out } = await faultline(`start ${broken} ${ONE} --out ${at("started")}`);
         if (code !== 0) throw new Error(`exit code ${code}\n${out}`);
       },
-      /exit code 1[^]*broke\s+a\s+promise/,
+      pattern`exit code 1[^]*${saying("start-own-broken")}`,
     ],
-    ["a path without its ending", command(`start ${broken.replace(".mjs", "")}`), /no such file/],
+    ["a path without its ending", command(`start ${broken.replace(".mjs", "")}`), saying("file-missing")],
     [
       "a misspelt field of the design",
       command(`start ${file("start-typo.mjs", designWith("faultmodel: {}"))}`),
-      /did you mean 'faultModel'/,
+      suggesting("faultModel"),
     ],
   ],
   replay: [
     [AS_INTENDED, command(replay), LOSS],
-    ["a misspelt option", command(replay.replace("--design", "--dsign")), /did you mean '--design'/],
+    ["a misspelt option", command(replay.replace("--design", "--dsign")), suggesting("--design")],
     ["another spelling of the path", command(replay.replace(broken, relative(".", broken))), LOSS],
-    ["a fault that cannot strike", command(replay.replace(killing, missing)), /no kill fault took effect/],
+    ["a fault that cannot strike", command(replay.replace(killing, missing)), NO_KILL],
     [
       "a fault beyond the fault model",
       command(
         `replay ${moduleOf("beyond.mjs", { plan: { ...kills().plan, unbounded: true } })} --design ${file("modest.mjs", designWith("faultModel: { within: new Map() }"))} --seed 1`,
       ),
-      /exit code 2[^]*verdict outside the fault model/,
+      pattern`exit code 2[^]*${saying("run-verdict")} ${saying("run-is-excused")}`,
     ],
   ],
   merge: [
@@ -214,12 +217,12 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     [
       "one shard under two spellings",
       command(shards(run, "b")[0], `merge ${at("b1")} ${relative(".", at("b1"))}`),
-      /part 1\/2 was given twice/,
+      saying("merge-shard-twice", { shard: "1/2" }),
     ],
     [
       "a fault that cannot strike",
       command(...shards(run.replace(killing, missing), "c"), `merge ${at("c1")} ${at("c2")}`),
-      /no kill fault took effect/,
+      NO_KILL,
     ],
   ],
   diff: [
@@ -232,7 +235,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       ),
       /exit code 1/,
     ],
-    ["a misspelt option", command("diff old.json new.json --al"), /did you mean '--all'/],
+    ["a misspelt option", command("diff old.json new.json --al"), suggesting("--all")],
   ],
   compare: [
     [
@@ -240,24 +243,24 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       async () => {
         // It advises, so its exit code is 0 in any case.
         const { out } = await answer(`compare --system ${file("fast.json5", `{ needs: { writeP99: "1us" } }`)}`);
-        if (out.includes("No design meets")) throw new Error(out);
+        if (saying("choice-none").test(out)) throw new Error(out);
       },
-      /No design meets all needs/,
+      saying("choice-none"),
     ],
     [
       "a misspelt key",
       command(`compare --system ${file("typo.json5", `{ needs: { writeP9: "1us" } }`)}`),
-      /did you mean 'writeP99'/,
+      suggesting("writeP99"),
     ],
     [
       "a repeated key",
       command(`compare --system ${file("twice.json5", `{ needs: { writeP99: "1us" }, needs: {} }`)}`),
-      /'needs' is given already/,
+      saying("file-repeated-key", { key: "needs" }),
     ],
   ],
   check: [
     [AS_INTENDED, command(`check ${stale} --model register`), /exit code 1/],
-    ["a misspelt option", command(`check ${stale} --modle register`), /did you mean '--model'/],
+    ["a misspelt option", command(`check ${stale} --modle register`), suggesting("--model")],
     [
       "a misspelt path beside a sound history",
       command(`check ${file("sound.jsonl", linesOf(STALE.slice(0, 4)))} ${stale}l --model register`),
@@ -284,14 +287,14 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     [AS_INTENDED, () => testing.hunt(design, { tries: 0, cases: at("hunted") }), LOSS],
     ["the design as an option", () => testing.hunt("single", slip({ design })), /first argument/],
     ["no runs", () => testing.hunt(design, { runs: 0 }), /at least 1/],
-    ["no promises", () => testing.hunt({ ...design, promises: [] }, { runs: 2 }), /Undecided/],
-    ["two designs", command(`hunt single --design ${broken}`), /exactly one design/],
+    ["no promises", () => testing.hunt({ ...design, promises: [] }, { runs: 2 }), saying("hunt-undecided")],
+    ["two designs", command(`hunt single --design ${broken}`), saying("hunt-which")],
   ],
   assertCases: [
     [AS_INTENDED, () => testing.assertCases(savedPlan(), { design }), LOSS],
     ["a misspelt option", () => testing.assertCases(savedPlan(), slip({ variant: 3 })), /did you mean 'variants'/],
     ["a misspelt folder", () => testing.assertCases(at("csaes")), /csaes/],
-    ["a folder without cases", () => testing.assertCases(at("calm")), /nothing was tested/],
+    ["a folder without cases", () => testing.assertCases(at("calm")), saying("run-cases-none")],
     ["a plan instead of its file", () => testing.assertCases(slip(planOf(kills()))), /takes the path/],
     ["a missing await", unawaited(() => testing.assertCases(savedPlan(), { design })), STILL_RUNNING],
   ],
@@ -305,11 +308,15 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     ],
     ["a design that is undefined", () => testing.assertHolds(kills(), slip({ topology: undefined })), /is undefined/],
     ["the design as the options", () => testing.assertHolds(kills(), slip(design)), /write \{ design \}/],
-    ["the design in the scenario", () => testing.assertHolds(slip({ ...kills(), design })), /no field 'design'/],
+    [
+      "the design in the scenario",
+      () => testing.assertHolds(slip({ ...kills(), design })),
+      saying("scenario-no-field", { field: "design" }),
+    ],
     [
       "the whole module as the scenario",
       () => testing.assertHolds(slip({ default: kills() }), { design }),
-      /whole module/,
+      saying("scenario-whole-module"),
     ],
     [
       "a misspelt option of a workload",
@@ -335,7 +342,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     [
       "a fault that cannot strike",
       () => testing.assertHolds(kills({ on: "coordinator" }), { design, ...SMALL }),
-      /no kill fault took effect/,
+      NO_KILL,
     ],
   ],
   runPlan: [
@@ -362,7 +369,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     [
       "a fault that cannot strike",
       async () => demand(await testing.runPlan({ ...planOf(kills({ on: "coordinator" })) }), "holds"),
-      /no kill fault took effect/,
+      NO_KILL,
     ],
   ],
   planArbitrary: [

@@ -6,6 +6,7 @@ import { loadTopology } from "../../loading/load-topology.ts";
 import { UsageError } from "../../terminal/usage-error.ts";
 import { warnings } from "../../host/warnings.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
+import { pattern, saying } from "../support/saying.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-topology-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -15,6 +16,8 @@ function moduleWith(name: string, source: string): string {
   writeFileSync(path, source);
   return path;
 }
+
+const suggesting = (name: string): RegExp => saying("error-did-you-mean", { names: `'${name}'` });
 
 const VALID = `{
   id: "mine", summary: "does nothing", promises: [], faultModel: { within: new Map() }, roles: [], invariants: [], actions: [],
@@ -60,63 +63,63 @@ test("a frozen design that is an instance of a class keeps its methods", async (
 });
 
 test.each([
-  ["no file", "none.mjs", undefined, /none\.mjs: there is no such file/],
-  ["a folder", ".", undefined, /: this is not a file/],
+  ["no file", "none.mjs", undefined, pattern`none\.mjs: ${saying("file-missing")}`],
+  ["a folder", ".", undefined, pattern`: ${saying("scenario-not-file")}`],
   [
     "a syntax error",
     "broken.mjs",
     "export default {\n  id: );\n",
-    /broken\.mjs: it cannot be loaded: .*, at \S*broken\.mjs:2/,
+    pattern`broken\.mjs: ${saying("scenario-unloadable-at", { place: /\S*broken\.mjs:2/ })}`,
   ],
-  ["an error", "throws.mjs", "\nthrow new Error('no luck')", /throws\.mjs: it cannot be loaded: no luck, at \S*:2:7/],
-  ["no default export", "empty.mjs", "export const a = 1;", /default export: must be an object/],
+  [
+    "an error",
+    "throws.mjs",
+    "\nthrow new Error('no luck')",
+    pattern`throws\.mjs: ${saying("scenario-unloadable-at", { reason: "no luck", place: /\S*:2:7/ })}`,
+  ],
+  ["no default export", "empty.mjs", "export const a = 1;", saying("topology-object", { place: "default export" })],
   [
     "missing parts, all at once",
     "partial.mjs",
     `export default { ...${VALID}, place: 1, connect: null };`,
-    /place: must be a function; connect: must be a function/,
+    pattern`${saying("topology-function", { place: "place" })}; ${saying("topology-function", { place: "connect" })}`,
   ],
   [
     "a mistyped method",
     "mistyped.mjs",
     `const { place, ...rest } = ${VALID}; export default { ...rest, plase: place };`,
-    /'plase'.*did you mean 'place'/,
+    pattern`'plase'.*${suggesting("place")}`,
   ],
-  [
-    "no program for its nodes",
-    "idle.mjs",
-    "export default { promises: [] };",
-    /needs the method 'serve' or 'startNode'/,
-  ],
+  ["no program for its nodes", "idle.mjs", "export default { promises: [] };", saying("topology-no-node")],
   [
     "mistyped promises, which the default would replace",
     "promisses.mjs",
     "export default { serve() {}, promisses: [] };",
-    /did you mean 'promises'/,
+    suggesting("promises"),
   ],
   [
     "the name of a promise that needs a duration",
     "named.mjs",
     `export default { serve() {}, promises: ["progress"] };`,
-    /promises.0.within is missing/,
+    saying("scenario-missing", { place: "promises.0.within" }),
   ],
   [
     "a promise that does not exist",
     "promise.mjs",
     `export default { ...${VALID}, promises: [{ property: "linearisable" }] };`,
-    /promises.0.property: there is no promise 'linearisable'; did you mean 'linearizable'/,
+    pattern`${saying("topology-promise", { place: "promises.0.property", input: "linearisable" })}; ${suggesting("linearizable")}`,
   ],
   [
     "a promise without its duration",
     "duration.mjs",
     `export default { ...${VALID}, promises: [{ property: "progress" }] };`,
-    /promises.0.within is missing/,
+    saying("scenario-missing", { place: "promises.0.within" }),
   ],
   [
     "a fault that would never be injected",
     "fault.mjs",
     `export default { ...${VALID}, faultModel: { within: new Map([["power-los", "any"]]) } };`,
-    /there is no kind of fault 'power-los'; did you mean 'power-loss'/,
+    pattern`${saying("topology-fault", { input: "power-los" })}; ${suggesting("power-loss")}`,
   ],
 ])("%s is explained", async (_, name, source, message) => {
   const path = source === undefined ? join(folder, name) : moduleWith(name, source);

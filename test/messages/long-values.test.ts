@@ -8,5 +8,7 @@ test.each([
   [`v1|1500|${"\0".repeat(1492)}`, String.raw`"v1|1500|…(1492 × \u0000)"`],
   [`v1|1500|${".".repeat(50)}…`, "v1|1500|…"],
 ])("the padding of a damaged value is shortened, and the damage stays visible (%#)", (value, shown) => {
-  expect(say("en", "anomaly-lost-write", { value: describeValue(value) })).toContain(`returned ${shown} from`);
+  expect(say("en", "anomaly-lost-write", { value: describeValue(value) })).toBe(
+    say("en", "anomaly-lost-write").replace("{value}", shown),
+  );
 });

@@ -4,6 +4,7 @@ import { chinese } from "../../messages/chinese.ts";
 import { english } from "../../messages/english.ts";
 import { languages, render, say } from "../../messages/render.ts";
 import { FAULT_KINDS } from "../../topologies/fault-model.ts";
+import { pattern, saying } from "../support/saying.ts";
 
 const FOLDER = new URL("../../messages/", import.meta.url);
 
@@ -59,9 +60,9 @@ describe("message catalogues", () => {
       for (const word of ["replica-1", "0.608 ms", "000005.sst", "0.117 ms"]) expect(sentence).toContain(word);
     }
     expect(render({ id: "event-flush-finished", params: { file: 7 } }, "zh-CN")).toContain("000007.sst");
-    expect(render({ id: "event-more", params: { count: 12_345 } })).toBe("… 12,345 more");
-    expect(render({ id: "event-file-created", params: { path: "/db/000001.log, /db/000002.sst" } })).toBe(
-      "creates 000001.log, 000002.sst",
+    expect(render({ id: "event-more", params: { count: 12_345 } })).toMatch(saying("event-more", { count: /12,345/ }));
+    expect(render({ id: "event-file-created", params: { path: "/db/000001.log, /db/000002.sst" } })).toMatch(
+      pattern`^${saying("event-file-created", { path: /000001\.log, 000002\.sst/ })}$`,
     );
   });
 
@@ -92,8 +93,8 @@ describe("message catalogues", () => {
   test("say that a key does not exist if a read returned no value", () => {
     const seen = (shown: string, language?: "zh-CN") =>
       render({ id: "story-seen-older", params: { host: "n0", key: "x", shown, value: "2" } }, language);
-    expect(seen("nothing")).toContain("n0 answered that x does not exist, although");
-    expect(seen("1")).toContain("n0 answered that x is 1, although");
+    expect(seen("nothing")).toMatchInlineSnapshot(`"n0 answered that x does not exist, although an earlier read had already returned the newer 2."`);
+    expect(seen("1")).toMatchInlineSnapshot(`"n0 answered that x is 1, although an earlier read had already returned the newer 2."`);
     expect(seen("nothing", "zh-CN")).toContain("n0 回答 x 不存在，");
   });
 
@@ -130,6 +131,6 @@ describe("message catalogues", () => {
 
 test("a load with very few writes does not appear as one of reads alone", () => {
   const sayLoad = (reads: number) => say("en", "cell-other-load", { rate: 100, reads });
-  expect(sayLoad(0.999)).toBe("at 100 ops/s, 99.9 % reads");
-  expect(sayLoad(0.57)).toBe("at 100 ops/s, 57 % reads");
+  expect(sayLoad(0.999)).toMatch(saying("cell-other-load", { rate: /100/, reads: /99\.9/ }));
+  expect(sayLoad(0.57)).toMatch(saying("cell-other-load", { rate: /100/, reads: /57/ }));
 });

@@ -17,6 +17,7 @@ import { completeTopology } from "../../topologies/design.ts";
 import { defineDesign, onLocalDisks, openLog, OperationError, Mutex, serveCalls } from "../../topologies/index.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { runOn } from "../runs/support/scripted.ts";
+import { saying } from "../support/saying.ts";
 
 test("Raft's members change and its leader hands over, also while a node is down or cut off", async () => {
   const design = topologies.get("raft:read-index");
@@ -104,5 +105,5 @@ test("a hunt leaves out an action that accepts a loss, and lists it as not teste
   expect(resultOfHunt(outcome).untestedActions).toEqual(["erase"]);
   const out = textTerminal();
   printHunt(out, outcome);
-  expect(out.text).toContain("Not tested: the action erase");
+  expect(out.text).toMatch(saying("summary-untested", { names: saying("untested-action", { name: "erase" }) }));
 });

@@ -5,6 +5,7 @@ import { afterAll, expect, test } from "vitest";
 import { loadSuite } from "../../cli/inputs/load-suite.ts";
 import { designNamed, registered, scenarioAtOnce } from "../../loading/subjects.ts";
 import { answer } from "../cli/support/faultline.ts";
+import { saying } from "../support/saying.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-names-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -22,7 +23,8 @@ test.each([
 ])("%s means %s, which a command says once and outside its JSON", async (word, mode) => {
   const { out, err } = await answer(`replay failover --design ${word} --seed 1 --plan`);
   expect(JSON.parse(out)).toMatchObject({ topology: mode });
-  expect(err.match(/\S+ means [^;]+/g)).toEqual([`${word} means ${mode}`]);
+  const notes = [...err.matchAll(new RegExp(saying("warning-short-name", { where: /(\S+)/, key: /(\S+)/ }), "g"))];
+  expect(notes.map((note) => note.slice(1))).toEqual([[word, mode]]);
 });
 
 test("suites, scenarios, plans and tests get the full name", async () => {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
+import { SECOND } from "../../host/time.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { runPlanOn } from "../../runs/run.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
@@ -40,10 +41,10 @@ describe("a machine whose clock has stopped", { tags: ["slow"] }, () => {
     ["shared-disk:careful", OF_REPLICA],
     ["wal-stream:semi", OF_REPLICA],
   ])("returns old data in %s, and the story says why", async (topology, seed) => {
-    const { report, story, text } = await told(withOwnTimeout(stopped(topology, seed)), "stale-reads");
+    const { report, story } = await told(withOwnTimeout(stopped(topology, seed)), "stale-reads");
     const suspended = report.faults.find(({ planned }) => planned.fault.kind === "suspend")?.strike?.hosts[0];
     expect(report.data.harms).toMatchObject([{ harm: "stale-reads", allowed: true }]);
-    expect(text).toContain(`The monotonic clock of ${suspended} had stopped for 9 s`);
+    expect(story.why).toMatchObject({ id: "story-why-clock-stopped", params: { host: suspended, lasted: 9 * SECOND } });
     expect(story.remedy).toMatchObject({ cures: true });
   });
 

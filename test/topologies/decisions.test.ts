@@ -32,8 +32,9 @@ describe.each([
     const kinds = new Map(decisions.map((each) => [`${each.decision} ${each.outcome}`, each]));
     expect([...kinds.keys()]).toEqual(expect.arrayContaining(expected));
     for (const decision of kinds.values()) {
-      for (const language of languages)
-        expect(render(messageOf(decision), language)).not.toMatch(/^decides \S+:|作出决定|\{\w+|undefined|NaN/);
+      const message = messageOf(decision);
+      expect([message.id, message.params["decided"]]).not.toContain("decided-as-traced");
+      for (const language of languages) expect(render(message, language)).not.toMatch(/\{\w+|undefined|NaN/);
     }
     expect(recorded.awaitable).not.toContain("decided");
     expect(recorded.fingerprint).toBe((await run(scenario, topology)).fingerprint);

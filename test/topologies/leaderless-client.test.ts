@@ -4,6 +4,7 @@ import type { PlannedFault } from "../../runs/faults/fault.ts";
 import { completeTopology, failed, MILLISECOND, SECOND, uncertain } from "../../topologies/index.ts";
 import type { ClientReply, Design } from "../../topologies/index.ts";
 import { answered, clientDoing, planOf, runOn, write } from "../runs/support/scripted.ts";
+import { saying } from "../support/saying.ts";
 
 const NODES = ["node-1", "node-2", "node-3"];
 
@@ -53,7 +54,7 @@ test.each([
   [{ leaderless: true }, false],
 ])("whether the output for %o says that one node got all writes: %s", async (design, says) => {
   const { tested } = await runWrites([], answered(), design);
-  expect(/all writes went to node-1.*leaderless/.test(testedText({ seeds: 1, faults: [], tested }, "en").join())).toBe(
-    says,
-  );
+  expect(
+    saying("tested-one-writer", { node: "node-1" }).test(testedText({ seeds: 1, faults: [], tested }, "en").join()),
+  ).toBe(says);
 });

@@ -19,8 +19,7 @@ describe("explains why an operation cannot be linearized", () => {
   test("names the operations in one sentence", () => {
     const lines = [...done(0, "write", 2), ...done(1, "write", 4), ...done(3, "read", 2)];
     const sentence = render(messageOf("register", lines));
-    expect(sentence).toContain("op 2 (process 3, read → 2, 4.000 ms–5.000 ms)");
-    expect(sentence).toContain("op 1 (process 1, write 4)");
+    expect(sentence).toMatchInlineSnapshot(`"op 2 (process 3, read → 2, 4.000 ms–5.000 ms) cannot be right: op 1 (process 1, write 4), acknowledged at 3.000 ms, had already overwritten 2, and no other write of 2 was in progress."`);
   });
 
   test("the value read had been overwritten", () => {
@@ -105,7 +104,7 @@ describe("explains why an operation cannot be linearized", () => {
       [1, "ok", "read", 9, "x"],
     ];
     const result = checkLinearizable(history(...keyed, ...read), "register");
-    expect(render(result.violations[0]?.message ?? { id: "", params: {} })).toContain("op 1 (process 1, read x → 9,");
+    expect(result.violations[0]?.message.params).toMatchObject({ op: 1, process: 1, what: "read x → 9" });
     expect(result.longest).toEqual([
       { key: "x", verdict: "invalid", operations: 2, order: [0], unplaced: [1], state: 1 },
     ]);

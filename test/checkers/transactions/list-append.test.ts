@@ -6,7 +6,6 @@ import {
   type ConsistencyModel,
 } from "../../../checkers/transactions/consistency-model.ts";
 import { checkListAppend } from "../../../checkers/transactions/list-append.ts";
-import { render } from "../../../messages/render.ts";
 import { operation } from "../random-history.ts";
 import { messagesOf, sentencesOf } from "../sentences.ts";
 
@@ -53,9 +52,9 @@ describe("list-append checker", () => {
       id: "anomaly-G0",
       params: { cycle: "T0 → ww T1 → ww T0", processes: "0, 1", from: 0, to: 101 },
     });
-    expect(first?.cycle?.map(({ message }) => render(message))).toEqual([
-      "T1 appended 2 to x after 1, which T0 appended",
-      "T0 appended 1 to y after 2, which T1 appended",
+    expect(first?.cycle?.map(({ message }) => message)).toMatchObject([
+      { id: "step-ww", params: { to: 1, value: "2", key: "x", previous: "1", from: 0 } },
+      { id: "step-ww", params: { to: 0, value: "1", key: "y", previous: "2", from: 1 } },
     ]);
   });
 
@@ -267,7 +266,9 @@ describe("list-append checker", () => {
     expect(result.counts).toMatchObject({ "lost-update": 1 });
     expect(result.verdict).toBe("invalid");
     expect(result.violations.at(-1)?.cycle).toHaveLength(2);
-    expect(sentencesOf(result)[0]).toContain("T7, … (processes 0, 1,");
+    const { params } = messagesOf(result)[0];
+    expect(params["transactions"]).toMatch(/T7, …$/);
+    expect(params["processes"]).toMatch(/^0, 1,/);
     const valid = updates.map((one) => ({ ...one, value: [["append", "x", one.index]] }));
     expect(checkListAppend(valid).verdict).toBe("valid");
   });

@@ -2,7 +2,6 @@ import { describe, expect, test } from "vitest";
 import type { HistoryValue, Operation } from "../../../checkers/history.ts";
 import type { ConsistencyModel } from "../../../checkers/transactions/consistency-model.ts";
 import { checkRwRegister, type RwRegisterOptions } from "../../../checkers/transactions/rw-register.ts";
-import { render } from "../../../messages/render.ts";
 import { operation } from "../random-history.ts";
 import { sentencesOf } from "../sentences.ts";
 
@@ -72,9 +71,15 @@ describe("rw-register checker", () => {
     expect(kindsOf([...writes, ...reads], "serializable")).toEqual([]);
     expect(kindsOf([...writes, ...reads], "strong-session-serializable")).toEqual(["G0-process"]);
     const result = checkRwRegister([...writes, ...reads]);
-    expect(result.violations[0]?.cycle?.map(({ message }) => render(message))).toEqual([
-      "T1 wrote 2 to x after 1, which T0 wrote: T0 had 1 before T2 had 2",
-      "T0 wrote 2 to y after 1, which T1 wrote: T1 had 1 before T3 had 2",
+    expect(result.violations[0]?.cycle?.map(({ message }) => message)).toMatchObject([
+      {
+        id: "step-register-ww-in-time",
+        params: { to: 1, value: "2", key: "x", previous: "1", from: 0, early: 0, late: 2 },
+      },
+      {
+        id: "step-register-ww-in-time",
+        params: { to: 0, value: "2", key: "y", previous: "1", from: 1, early: 1, late: 3 },
+      },
     ]);
   });
 

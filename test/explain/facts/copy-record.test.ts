@@ -3,15 +3,15 @@ import { expect, test } from "vitest";
 import { kafka } from "../../../examples/kafka/kafka.ts";
 import { quorumStore } from "../../../examples/quorum/quorum.ts";
 import { slateDb } from "../../../examples/slatedb/slatedb.ts";
-import { render } from "../../../messages/render.ts";
 import { listFacts, stateCause } from "../../../explain/story/copies/copy-facts.ts";
 import type { FollowedCopies } from "../../../explain/story/copies/follow-copies.ts";
 import type { StoryRecord } from "../../../explain/facts/events.ts";
 import { resumesEpoch, resumesOldEpoch } from "../../../explain/facts/leaders.ts";
 import type { ToldRun } from "../../../explain/story/told-run.ts";
 import { findSeed } from "../../support/find-seed.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { plansToTry } from "../../support/thorough.ts";
-import { firstTold, planOf, plansOf, told } from "../story/told.ts";
+import { firstTold, listIds, planOf, plansOf, told } from "../story/told.ts";
 import { checkStory, containsValue, expectTrueCopies, register } from "./true-copies.ts";
 
 test.each([
@@ -57,7 +57,8 @@ test("a write that several nodes ignored shows the decision of each", async () =
     // A write that no node ever stored was acknowledged by a quorum of nodes that ignored it.
     (run) => run.story?.copies?.changes.every(({ copy }) => copy === "none") === true,
   );
-  const ignoring = [...text.matchAll(/(node-\d): decides \S+ ignore-older/g)].map(([, host]) => host);
+  const decision = saying("decided-as-traced", { outcome: "ignore-older", decision: /\S+/ });
+  const ignoring = [...text.matchAll(new RegExp(pattern`(node-\d): ${decision}`, "g"))].map(([, host]) => host);
   expect(new Set(ignoring).size).toBeGreaterThanOrEqual(2);
 });
 
@@ -65,7 +66,12 @@ test("no node is said to lack a value that a service stores", async () => {
   const design = register("./slatedb.ts", slateDb("collected"));
   const { story, text } = await firstTold(plansOf("hazard-partition", design), { kind: "lost-write" });
   expect(story.copies).toBeUndefined();
-  expect(text).not.toContain("without");
+  const lacks = listIds(story).filter((id) =>
+    /^story-(without|copies-lost-|why-(led-|read-|lagged|not-there|left-behind|old-owner|log-behind|copy-missing))/.test(
+      id,
+    ),
+  );
+  expect(lacks, text).toEqual([]);
 });
 
 test("the object store of a built-in design has a copy exactly if the write was uploaded", async () => {
@@ -86,9 +92,9 @@ test("a restarted leader resumes an old epoch only if a later one has begun", ()
 });
 
 test.each([
-  [2, "a acknowledged x = 1 after it had lost its copy"],
-  [4, "b took over without x = 1"],
-])("if the only copy is lost in event %i and acknowledged in event 3, %s", (event, cause) => {
+  [2, "story-copies-lost-before-reply", "a"],
+  [4, "story-why-led-without", "b"],
+])("if the only copy is lost in event %i and acknowledged in event 3, the cause is %s on %s", (event, id, host) => {
   const changes = [
     { host: "a", event: 1, copy: "unsynced" },
     { host: "a", event, copy: "none" },
@@ -100,21 +106,27 @@ test.each([
     takeover: { host: "b", event: 5, index: 5 },
     answer: { node: "b", arrival: { event: 6 } },
   };
-  expect(render(stateCause(followed as FollowedCopies))).toContain(cause);
+  expect(stateCause(followed as FollowedCopies)).toMatchObject({
+    id,
+    params: { host, missed: "story-assignment", key: "x", value: "1" },
+  });
 });
 
 test.each([
-  [["1"], "read again and saw x = 1, so it was not lost"],
-  [[], "read x again and got the same answer"],
-])("if a node keeps a copy and the repeated final read has the new values %j, the verifier %s", (laterValues, fact) => {
-  const moment = { event: 3, index: 0 };
-  const followed: unknown = {
-    record: { key: "x", value: "1", nodes: ["a", "b"], changes: [{ host: "a", event: 2, copy: "synced" }] },
-    promise: { node: "a", reply: moment },
-    answer: { node: "b", arrival: moment, reply: moment, end: moment },
-    read: { laterValues },
-    takeovers: [],
-  };
-  const run: unknown = { trace: { records: [] }, machines: { nodes: [], disks: [] } };
-  expect(render(listFacts(run as ToldRun, followed as FollowedCopies).at(-1))).toContain(fact);
-});
+  [["1"], "story-copies-read-again-found", { missed: "story-assignment", key: "x", value: "1" }],
+  [[], "story-copies-read-again-same", { key: "x" }],
+])(
+  "if a node keeps a copy and the repeated final read has the new values %j, the fact is %s",
+  (laterValues, id, params) => {
+    const moment = { event: 3, index: 0 };
+    const followed: unknown = {
+      record: { key: "x", value: "1", nodes: ["a", "b"], changes: [{ host: "a", event: 2, copy: "synced" }] },
+      promise: { node: "a", reply: moment },
+      answer: { node: "b", arrival: moment, reply: moment, end: moment },
+      read: { laterValues },
+      takeovers: [],
+    };
+    const run: unknown = { trace: { records: [] }, machines: { nodes: [], disks: [] } };
+    expect(listFacts(run as ToldRun, followed as FollowedCopies).at(-1)).toMatchObject({ id, params });
+  },
+);

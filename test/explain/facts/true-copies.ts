@@ -1,10 +1,11 @@
 /** Compares stories with the bytes on the simulated disks and with the trace. It shares no code with the recorder. */
 import { expect } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import type { Message } from "../../../host/text/message.ts";
 import { printStory } from "../../../terminal/print-story.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
 import type { CopyRecord } from "../../../explain/facts/copy-record.ts";
-import { render } from "../../../messages/render.ts";
+import { render, say } from "../../../messages/render.ts";
 import { lifelinesAt } from "../../../explain/story/copies/lifelines.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import type { TracedRun } from "../../../explain/story/story-of-run.ts";
@@ -13,7 +14,8 @@ import { buildWorld } from "../../../runs/world.ts";
 import { ownTopologies } from "../../../scenarios/own-topologies.ts";
 import { ObservedTrace } from "../../../sim/trace.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
-import { textOf, type Run } from "../story/told.ts";
+import { pattern, saying } from "../../support/saying.ts";
+import { listIds, listParts, textOf, type Run } from "../story/told.ts";
 
 export function register(id: string, design: Design): string {
   ownTopologies.add(id, completeTopology({ ...design, id }));
@@ -122,23 +124,35 @@ export async function expectTrueProtection(story: Story, run: TracedRun): Promis
   if (story.copies.nodes.includes("object-store")) return expectTrueUpload(story, reply);
   const synced = lifelinesAt(story, reply).flatMap(({ host, copy }) => (copy === "synced" ? host : []));
   const { key, value } = story.copies;
-  const count = synced.length === 0 ? "no node had synced it." : sayCount(story, synced);
-  expect(text).toContain(`When ${reply.host} acknowledged ${key} = ${value}, ${count}`);
+  const written = { host: reply.host, missed: "story-assignment", key, value };
+  const count =
+    synced.length === 0
+      ? say("en", "story-copies-synced-by-none", written)
+      : say("en", "story-copies-synced-by", { ...written, ...countSynced(story, synced) });
+  expect(text).toContain(count);
   const before = story.steps.slice(0, story.steps.indexOf(step)).map(({ message }) => render(message));
-  for (const node of synced) expect(before).toContainEqual(expect.stringMatching(`^${node} has .*, synced`));
-  const [, keeper] = /(\S+) was one of them/.exec(text) ?? [];
-  if (keeper !== undefined) expect(synced).toContain(keeper);
+  for (const host of synced) {
+    const copy = { host, state: "story-copies-state-synced" };
+    expect(before).toContainEqual(
+      expect.stringMatching(pattern`^(${saying("story-copies-has", copy)}|${saying("story-copies-applied", copy)})`),
+    );
+  }
+  if (story.why.id === "story-copies-kept") expect(synced).toContain(story.why.params["successor"]);
 }
 
 function expectTrueUpload(story: Story, reply: { event: number }): void {
   const { copy } = lifelinesAt(story, reply).find(({ host }) => host === "object-store");
-  expect(textOf(story)).toContain(copy === "synced" ? "it had been uploaded" : "it had not been uploaded");
+  const id = copy === "synced" ? "story-copies-after-upload" : "story-copies-before-upload";
+  expect(textOf(story)).toMatch(saying(id));
 }
 
-function sayCount(story: Story, synced: readonly string[]): string {
+/** Returns the parameters with which a sentence names the nodes that have synced a value. */
+function countSynced(story: Story, synced: readonly string[]): Message["params"] {
   const { nodes } = story.copies as CopyRecord;
-  const share = `${synced.length} of ${nodes.length} nodes${synced.length > nodes.length / 2 ? ", a majority" : ""}`;
-  return `it was synced on ${nodes.length === 1 ? "the only node" : share}: ${synced.join(", ")}.`;
+  const holders = synced.join(", ");
+  if (nodes.length === 1) return { holders, share: "story-copies-share-single" };
+  const share = synced.length > nodes.length / 2 ? "story-copies-share-majority" : "story-copies-share";
+  return { holders, share, synced: synced.length, nodes: nodes.length };
 }
 
 async function expectTrueWait(story: Story, run: TracedRun): Promise<void> {
@@ -150,18 +164,19 @@ async function expectTrueWait(story: Story, run: TracedRun): Promise<void> {
   await expectTrueLifelines(story, run, [waits.event, takeover.event]);
   const gains = changes.filter(({ copy, event }) => copy !== "none" && event <= takeover.event);
   const holders = nodes.filter((node) => gains.some(({ host }) => host === node));
-  expect(why).toContain(
-    `only ${holders.length} of ${nodes.length} nodes had ${key} = ${value}: ${holders.join(", ")}.`,
-  );
+  const counts = { copies: holders.length, nodes: nodes.length, holders: holders.join(", ") };
+  expect(why).toMatch(saying("story-copies-unacknowledged", { ...counts, missed: "story-assignment", key, value }));
   expect(holders).not.toContain(takeover.hosts[0]);
-  for (const { host, isDown } of lifelinesAt(story, waits)) expect(why.includes(`${host} (down)`)).toBe(isDown);
+  for (const { host, isDown } of lifelinesAt(story, waits))
+    expect(why.includes(say("en", "story-copies-holder", { host, state: "story-copies-down" }))).toBe(isDown);
   const write = operations.find(({ input }) => input === value);
   expect(write.outcome === "ok" && write.completed <= takeover.time).toBe(false);
   const earlier = story.facts.find(({ id }) => id === "story-copies-earlier-write");
   if (earlier === undefined) return;
   const kept = operations[Number(earlier.params["operation"])].input as string;
   const reply = run.trace.records[Number(earlier.params["replyRecord"])];
-  expect(render(earlier)).toContain(sayCount(story, await findDurable(story, run, kept, reply.event)));
+  const synced = await findDurable(story, run, kept, reply.event);
+  expect(render(earlier)).toMatch(saying("story-copies-earlier-write", countSynced(story, synced)));
 }
 
 /** Checks the lifelines and the sentences at the acknowledgement, and at the takeover or read that the cause names. */
@@ -174,17 +189,22 @@ export async function expectTrueCopies(story: Story, run: Run): Promise<void> {
   const countOf = (state: RegExp): number => ofNodes.filter(({ copy }) => state.test(copy)).length;
   if (count.id.endsWith("-upload")) expectTrueUpload(story, reply);
   else
-    expect(render(count)).toMatch(
-      new RegExp(`^When ${reply.host} .*, ${countOf(/synced/)} of .* and ${countOf(/^synced/)} had`),
-    );
-  const [cause, holders] = render(story.why).split("Stored copies then: ");
-  expect(cause).toContain(turn.host);
-  expect(turn.data.kind).toMatch(cause.includes("took over") ? /^(epoch-began|became-leader)$/ : /^message-delivered$/);
-  for (const { host, copy } of holders === undefined ? [] : lifelinesAt(story, turn))
-    expect([holders.includes(`${host} (`), holders.includes(`${host} (synced`)]).toEqual([
-      copy !== "none",
-      copy === "synced",
-    ]);
+    expect(count).toMatchObject({
+      id: expect.stringMatching(/^story-copies-(acknowledged|returned)$/) as string,
+      params: { host: reply.host, copies: countOf(/synced/), synced: countOf(/^synced/) },
+    });
+  // These two sentences only add a remark to the cause.
+  const cause = listParts(story.why).find(({ id }) => !/^story-why-(shown-early|clock-stopped)$/.test(id));
+  expect(cause.params["host"]).toBe(turn.host);
+  expect(turn.data.kind).toMatch(
+    cause.id.startsWith("story-why-led-") ? /^(epoch-began|became-leader)$/ : /^message-delivered$/,
+  );
+  const parts = listParts(cause).filter(({ id }) => /^story-copies-(holder|nowhere)/.test(id));
+  const holders = parts.filter(({ id }) => id !== "story-copies-nowhere").map(({ params }) => params);
+  for (const { host, copy } of parts.length === 0 ? [] : lifelinesAt(story, turn)) {
+    const state = holders.find((holder) => holder["host"] === host)?.["state"];
+    expect([state !== undefined, state === "story-copies-state-synced"]).toEqual([copy !== "none", copy === "synced"]);
+  }
 }
 
 /** Checks that a step says so whenever the last copy disappears from the lifelines. */
@@ -196,6 +216,10 @@ function expectLastLossTold(story: Story, text: string): void {
   }
 }
 
+/** The ids of the sentences that say how many copies there are, or where. */
+const COUNTS_COPIES =
+  /^story-(copies-(acknowledged|returned|unacknowledged|then|(after|before)-upload|earlier-write|acknowledges|synced-by)|why-led-(without|after-.*)|why-read-(without|after-loss|despite-copy))$/;
+
 /** Checks the length of any story, and what it says about copies. Returns whether it was compared with the disks. */
 export async function checkStory(story: Story, run: Run): Promise<boolean> {
   const out = textTerminal();
@@ -203,9 +227,7 @@ export async function checkStory(story: Story, run: Run): Promise<boolean> {
   expect(story.steps.flatMap(({ causes = [] }) => causes).length).toBeLessThanOrEqual(20);
   const text = `${run.plan.scenario}, seed ${run.plan.seed}:${out.text}`;
   expect.soft(out.text.trim().split("\n").length, text).toBeLessThanOrEqual(34);
-  const claimsCount = /nodes had |Stored copies then|in its log or database|synced on |been uploaded/.test(
-    textOf(story),
-  );
+  const claimsCount = listIds(story).some((id) => COUNTS_COPIES.test(id));
   expect(claimsCount, text).toBe(story.copies !== undefined);
   if (!story.safe) expectLastLossTold(story, text);
   // A deletion leaves no bytes to search for.

@@ -14,6 +14,7 @@ import { plantedDesignBugs } from "../../../scenarios/bugs/catalogue.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
+import { saying } from "../../support/saying.ts";
 import { firstRun, firstTold, planOf, plansOf, textOf, told } from "./told.ts";
 import { untrueOutcome } from "./untrue-outcome.ts";
 
@@ -77,14 +78,14 @@ test("a cause that the trace does not show is left out, and the story says what 
     if (record.data.kind === "file-delete-started") change(record, { data: { kind: "other" } });
   const story = await storyOfRun({ topology, plan, report, trace }, report.findings[0], { drain: new NodeDrain() });
   expect(story).toMatchObject({ explained: false, omitted: ["explain-table-vanished"] });
-  expect(textOf(story)).toMatch(/^A read needed a file that is missing/);
-  expect(textOf(story)).not.toContain("primary deleted");
+  expect(story.title.id).toBe("story-title-table-missing");
+  expect(textOf(story)).not.toMatch(saying("explain-table-vanished"));
 });
 
 describe("no story says", () => {
   test("that a node already had a value, or that it answered, if nobody read", async () => {
     const { story, holds, text } = await checked(saved("missed-entry"));
-    expect(text).not.toMatch(/answered|the read/);
+    expect(text).not.toMatch(/answered|the read/i);
     expect(textOf(story, "zh-CN")).not.toMatch(/读请求|读开始/);
     expect(holds({ host: "node-3" }, "story-why-older-state")).toBe(false);
   });
@@ -104,7 +105,7 @@ describe("no story says", () => {
 
   test("only that a mode with hashed routes needs its base", async () => {
     const { story, text } = await firstTold(plansOf("calm-move-shard", "sharded:read-index+hash-over-ranges"));
-    expect(text).toContain("give routes epochs");
+    expect(text).toMatch(saying("mechanism-route-epochs"));
     expect(textOf(story, "zh-CN")).toContain("路由带版本");
   });
 });

@@ -1,13 +1,12 @@
 import { expect, test } from "vitest";
 import { Weight } from "../../../explain/story/clues.ts";
 import { roleClues } from "../../../explain/story/follow-roles.ts";
-import { render } from "../../../messages/render.ts";
 import { traceOf } from "../support/trace-of.ts";
 
 test.each([
-  ["replica", "app is running again"],
-  ["leader", "app is back as replica"],
-])("beside a %s, the restart of a program is told as: %s", (otherRole, sentence) => {
+  ["replica", "story-role-restarted", { host: "app" }],
+  ["leader", "story-role-back", { host: "app", role: "replica" }],
+])("beside a %s, the restart of a program is told as: %s", (otherRole, id, params) => {
   const records = traceOf([
     ["db", "host-started", {}],
     ["app", "host-started", {}],
@@ -22,5 +21,5 @@ test.each([
     { record: records[4], weight: Weight.ESSENTIAL, wrong: true },
   ];
   const told = roleClues({ trace: { records } }, fields, clues);
-  expect(told.map(({ message }) => render(message, "en"))).toEqual([sentence]);
+  expect(told).toMatchObject([{ message: { id, params } }]);
 });

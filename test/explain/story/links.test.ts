@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { say } from "../../../messages/render.ts";
 import { evidenceCommand, evidenceShows, evidenceTitle } from "../../../report/describe-claim.ts";
 import { documentClaims } from "../../../report/document/document-claims.ts";
 import { findingNamed } from "../../../explain/story/topic.ts";
@@ -18,7 +19,7 @@ describe("the evidence of a claim", () => {
       const observation = claims.find(({ id }) => id === "Q3-2")?.observations[1] as JudgedObservation;
       const { scenario, topology, figure } = observation;
       expect(evidenceCommand(observation)).toMatch(/ --finding stale-reads$/);
-      expect(evidenceTitle(observation, "en")).toContain("a read that misses an acknowledged write");
+      expect(evidenceTitle(observation, "en")).toBe(say("en", "claim-proof-missed-write"));
       const { story, report } = await told(planOf(scenario, topology, figure.seed), evidenceShows(observation));
       expect(story).toMatchObject({
         finding: undefined,

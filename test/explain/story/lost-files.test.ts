@@ -2,7 +2,6 @@ import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import { notesOf } from "../../../explain/story/describe-story.ts";
-import { render } from "../../../messages/render.ts";
 import { storyOfRun } from "../../../explain/story/story-of-run.ts";
 import { describeExt4 } from "../../../explain/story/try-ext4.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
@@ -13,6 +12,7 @@ import { readText, text, writeFile } from "../../sim/fs/support/world.ts";
 import { clientDoing, planOf, write } from "../../runs/support/scripted.ts";
 import { planned } from "../../runs/support/struck-cluster.ts";
 import { findSeed } from "../../support/find-seed.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { told } from "./told.ts";
 
 type FileSystem = "posix" | "ext4";
@@ -48,20 +48,20 @@ async function firstCrash(synced: "data" | "name") {
     ({ hasTopic }) => hasTopic,
   );
   const story = await storyOfRun(run, run.finding, { drain: new NodeDrain() });
-  return { ...run, story, notes: notesOf(story).map((note) => render(note)) };
+  return { ...run, story, notes: notesOf(story).map(({ id }) => id) };
 }
 
 test("a story names the synced file that lost its name, and says that this needs the strict POSIX disk", async () => {
   const run = await firstCrash("data");
-  expect(run.text).toContain("node-1: /id (3 bytes) is gone");
+  expect(run.text).toMatch(pattern`node-1: ${saying("event-disk-lost-name", { path: "/id", size: 3 })}`);
   expect(run.story.ext4).toEqual({ runs: 8, recurs: false, posixOnlyLoss: true });
-  expect(run.notes).toEqual([expect.stringContaining("This run needs the strict POSIX disk")]);
+  expect(run.notes).toEqual(["story-note-posix-only"]);
 });
 
 test("a story says that unsynced bytes are lost on ext4 too", async () => {
   const run = await firstCrash("name");
-  expect(run.text).toContain("node-1: /id loses 3 of its 3 bytes");
-  expect(run.notes).toEqual([expect.stringContaining("this kind of finding on ext4 too")]);
+  expect(run.text).toMatch(pattern`node-1: ${saying("event-disk-lost-bytes", { path: "/id", bytes: 3, size: 3 })}`);
+  expect(run.notes).toEqual(["story-note-ext4-too"]);
 });
 
 test("a design or a plan can choose ext4, and the plan overrides the design", { tags: ["slow"] }, async () => {
@@ -96,15 +96,18 @@ function runWithRename(seed: number) {
 
 test("a file whose name belongs to an older file again is not called gone, and needs no strict disk", async () => {
   const run = await runWithRename(1);
-  expect(run.text).toContain("/id is an older file again");
+  expect(run.text).toMatch(saying("event-disk-lost-to-older", { path: "/id" }));
   const story = await storyOfRun(run, run.finding, { drain: new NodeDrain() });
   expect(story.ext4.posixOnlyLoss).toBe(false);
 });
 
 test("runs on ext4 without the finding do not clear a design, and another finding there counts", () => {
   const trial = { runs: 1, recurs: false, posixOnlyLoss: false };
-  expect(render(describeExt4(trial))).toMatch(/other runs may still fail.*hunt again/);
-  expect(render(describeExt4({ ...trial, failsOtherwise: true }))).toContain("also fails on ext4");
+  expect(describeExt4(trial)).toMatchObject({
+    id: "story-note-posix-open",
+    params: { tried: "story-note-ext4-tried" },
+  });
+  expect(describeExt4({ ...trial, failsOtherwise: true }).id).toBe("story-note-ext4-otherwise");
 });
 
 /** A node acknowledges a write whatever its disk has answered. */
@@ -132,10 +135,12 @@ function runWithIgnoredFault(fault: Parameters<typeof planned>[0], kind: string)
 test("the step of a disk's fault names the call and the file that it struck", async () => {
   const fault = { kind: "disk-error", code: "EIO", when: "before", perMillion: 1_000_000 };
   const run = await runWithIgnoredFault(fault, "lost-write");
-  expect(run.text).toMatch(/disk-error begins .*; open of \/key then fails with EIO/);
+  const struck = saying("event-call-struck", { call: "open", path: "/key", code: "EIO" });
+  expect(run.text).toMatch(pattern`${saying("event-fault-began", { fault: "disk-error" })}.*; ${struck}`);
 });
 
 test("the step of a short transfer names the disk, and how many bytes the call has moved", async () => {
   const run = await runWithIgnoredFault({ kind: "short-transfer", perMillion: 1_000_000 }, "foreign-value");
-  expect(run.text).toMatch(/short-transfer begins on the disk.*write of \/key then moves only [1-7] of 8 bytes/);
+  const struck = saying("event-call-cut-short", { call: "write", path: "/key", moved: /[1-7]/, asked: 8 });
+  expect(run.text).toMatch(pattern`${saying("event-disk-fault-began", { fault: "short-transfer" })}.*${struck}`);
 });

@@ -15,6 +15,7 @@ import { messageOf } from "../../../explain/wording/record-message.ts";
 import { NodeCaller } from "../../../topologies/cluster-client.ts";
 import { completeTopology, type Design, type OperationHandler } from "../../../topologies/design.ts";
 import { OperationExecutor } from "../../../topologies/operation-executor.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { planOf, textOf, told } from "./told.ts";
 
 type Result = Awaited<ReturnType<OperationHandler>>;
@@ -50,7 +51,7 @@ async function toldOf(first: Serve, second: Serve, kind: string, more: Partial<D
 
 test("a cache is not said to read the primary's files because the cluster has a shared disk", async () => {
   const { story, text } = await toldOf(storing, remembering, "nonlinearizable");
-  expect(text).toMatch(/node-2 got the read without .* in its log or database\. Stored copies then: node-1 /);
+  expect(text).toMatch(saying("story-why-read-without", { host: "node-2", holders: /node-1 .*/ }));
   expect(textOf(story, "zh-CN")).not.toMatch(/文件|MANIFEST/);
   expect(story.steps.map(({ time }) => timeInStory(story.steps, time)).join("|")).toMatch(/^(−[\d.]+ ms\|)+0 ms$/);
 });
@@ -66,7 +67,7 @@ test("an outdated read is told in plain words, also if the trace shows no stores
   };
   const { story, text } = await toldOf(inMemory, remembering, "nonlinearizable");
   expect(story.explained).toBe(false);
-  expect(text).toMatch(/node-2 answered that k\d+ is \S+, although a newer change of k\d+ had been acknowledged/);
+  expect(text).toMatch(saying("story-seen-stale", { host: "node-2", key: /k\d+/ }));
 });
 
 test("a refused write that a read returns is named as the cause, also if the trace shows no stores", async () => {
@@ -79,8 +80,8 @@ test("a refused write that a read returns is named as the cause, also if the tra
       return Promise.resolve({ ok: false, outcome: "failed", code: "busy", message: "" });
     };
   };
-  const { text } = await toldOf(refusing, refusing, "foreign-value", { route: () => "node-1" });
-  expect(text).toMatch(/^A change that had failed took effect.*had failed .*, but a read returned that value/s);
+  const { story } = await toldOf(refusing, refusing, "foreign-value", { route: () => "node-1" });
+  expect([story.title.id, story.why.id]).toEqual(["story-title-refused-but-stored", "story-why-refused-but-read"]);
 });
 
 /** Stores a record for each change, but goes on answering with a key's last value after its deletion. */
@@ -103,14 +104,14 @@ test.each([
   ["JSON", encodeUtf8('{"version":2,"value":null}')],
 ])("a record in %s whose value is null is told as a deletion", async (_, mark) => {
   const { text } = await toldOf(ignoringDeletions(mark), storing, "nonlinearizable", { route: () => "node-1" });
-  expect(text).toMatch(/node-1 already had the deletion of k\d+ when the read began/);
+  expect(text).toMatch(saying("story-why-older-state", { host: "node-1", missed: "story-deletion", key: /k\d+/ }));
 });
 
 test("a deletion is not said to be unapplied if the node has stored a record that cannot be read", async () => {
   const serve = ignoringDeletions(encodeUtf8("\0gone"));
   const { text } = await toldOf(serve, storing, "nonlinearizable", { route: () => "node-1" });
   expect(text).toMatch(/delete k\d+/);
-  expect(text).not.toContain("no node ever applied");
+  expect(text).not.toMatch(saying("story-why-never-stored"));
 });
 
 test(
@@ -136,8 +137,9 @@ test(
     for (const seed of [1, 2, 3, 4]) {
       const plan = { ...planOf("hot-key", "raft:read-index", seed), topology: topology.id, faults: [] };
       const { text } = await told(plan, "nonlinearizable", topology);
-      const [, stored] = /has k00 = (\S+)/.exec(text) ?? [];
-      expect(text).toContain(`read k00 → ${stored} `);
+      const [, stored] =
+        saying("story-copies-has", { missed: "story-assignment", key: "k00", value: /(\S+)/ }).exec(text) ?? [];
+      expect(text).toMatch(saying("event-client-found", { op: "read", key: "k00", value: String(stored) }));
     }
   },
 );
@@ -151,15 +153,20 @@ test("late answers are not told as none, and two primaries not as a conflict", {
   };
   const promises = [{ property: "progress", within: 2 * SECOND }] as const;
   const { story, text } = await toldOf(refusing, asking, "no-recovery", { promises, route: () => "node-2" });
-  expect(text).toMatch(/node-2:? sends write .* to node-1/);
-  expect(text).not.toMatch(/no answer|no message|lead at the same time/);
+  expect(text).toMatch(saying("story-asks", { host: "node-2", name: /write .*/, to: "node-1" }));
+  expect(text).not.toMatch(
+    pattern`${saying("picture-code-no-answer")}|${saying("story-asks-in-vain")}|${saying("story-role-shared")}`,
+  );
   expect(textOf(story, "zh-CN")).not.toMatch(/没有响应|没有再收到|同时是主节点/);
 });
 
 test("an exception is a story of its own, with the request that led to it and its line", async () => {
   const throwing: Serve = () => () => Promise.reject(new TypeError("no such row"));
   const { topology, plan, report, trace, story, text } = await toldOf(storing, throwing, "node-crashed");
-  expect(text).toMatch(/^A node's code threw an exception[^]*node-2: receives read[^]*TypeError: no such row/);
+  expect(story.title.id).toBe("story-title-threw");
+  expect(text).toMatch(
+    pattern`node-2: ${saying("trace-message-delivered", { message: /read.*/ })}[^]*TypeError: no such row`,
+  );
   expect(story.explained).toBe(true);
   const crash = report.findings.find(({ kind }) => kind === "node-crashed");
   const traced = { topology, plan, report, trace, thrownAt: "/new (2)/design.mjs:7:1" };
@@ -178,8 +185,8 @@ test("events that differ are not counted as one that repeats", { tags: ["slow"] 
   };
   const promises = [{ property: "progress", within: 2 * SECOND }] as const;
   const { text } = await toldOf(refusing, refusing, "no-recovery", { promises });
-  expect(text).toMatch(/entry.failed.*\(the last of [\d,]+ events of this kind\)/);
-  expect(text).not.toMatch(/entry.failed.* times\)/);
+  expect(text).toMatch(saying("story-times-alike", { event: /entry.failed.*/, count: /[\d,]+/ }));
+  expect(text).not.toMatch(saying("story-times", { event: /entry.failed.*/, count: /[\d,]+/ }));
 });
 
 test("a store is not put down to one of two equal changes that ran at the same time", async () => {
@@ -210,8 +217,10 @@ test("a store is not put down to one of two equal changes that ran at the same t
     key: change.key,
     input: change.input,
   } as const;
-  expect(textWith(report.operations)).not.toContain("equal change");
-  expect(textWith(report.operations.with(other.index, equal))).toContain(`asked for an equal change of ${change.key}`);
+  expect(textWith(report.operations)).not.toMatch(saying("story-beside-equal"));
+  expect(textWith(report.operations.with(other.index, equal))).toMatch(
+    saying("story-beside-equal", { key: change.key }),
+  );
 });
 
 test("a refusal is not told in Chinese as if the sending had been refused", () => {
@@ -224,11 +233,10 @@ test("a refusal is not told in Chinese as if the sending had been refused", () =
 
 test("positions and deletions are said in words", () => {
   const deletion = messageOf({ kind: "key-stored", key: "k00", value: "nothing" });
-  expect([render(deletion), render(deletion, "zh-CN")]).toEqual(["deletes k00", "删除 k00"]);
+  expect(deletion).toMatchObject({ id: "trace-key-deleted", params: { key: "k00" } });
+  expect(render(deletion, "zh-CN")).toBe("删除 k00");
   const held = "node-1: 1.7, node-3: 0.130";
-  expect(render({ id: "finding-no-convergence", params: { within: 1, held } })).toMatch(
-    /node-1 was at entry 7 of epoch 1, node-3 was at entry 130$/,
-  );
+  expect(render({ id: "finding-no-convergence", params: { within: 1, held } })).toMatchInlineSnapshot(`"the nodes did not converge within 1 ns; at the end, node-1 was at entry 7 of epoch 1, node-3 was at entry 130"`);
   const params = { process: 1, time: 2, since: 1, key: "k00", value: "nothing", newer: "nothing" };
-  expect(render({ id: "anomaly-monotonic-reads", params })).toContain("older than a deletion of that key");
+  expect(render({ id: "anomaly-monotonic-reads", params })).toMatchInlineSnapshot(`"monotonic reads violated: process 1 at 2 ns read nothing from k00, an answer older than a deletion of that key, which it had read at 1 ns"`);
 });

@@ -5,7 +5,8 @@ import { eventAt } from "../../../explain/story/clues.ts";
 import { hinderedWriteClues } from "../../../explain/story/program-steps.ts";
 import type { ToldRun } from "../../../explain/story/told-run.ts";
 import { prove } from "../../../explain/story/evidence/prove.ts";
-import { render } from "../../../messages/render.ts";
+import { render, say } from "../../../messages/render.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { traceOf, type Told } from "../support/trace-of.ts";
 import { toldRunOf } from "../../../explain/story/story-of-run.ts";
 import { tellFinding } from "../../../explain/story/tell.ts";
@@ -34,6 +35,11 @@ async function tell(serve: Design["serve"], kind: string, event: string): Promis
   return textOf(story);
 }
 
+/** Returns the lines of a program's log that a story quotes. */
+function listLogged(story: string): string[] {
+  return [...story.matchAll(new RegExp(saying("event-program-logged", { line: /(.*)/ }), "g"))].map(([, line]) => line);
+}
+
 test(
   "a panic is told by its first line and the log before it, as harmless text and without the stack",
   { tags: ["slow"] },
@@ -45,10 +51,12 @@ test(
       throw new Error(log.reportEnd({ status: 2 }));
     };
     const story = await tell(serve, "node-crashed", "program-ended");
-    expect(story).toContain("The program on a machine could not start again");
-    expect(story).toContain(String.raw`logs “opening \u202e{host}”`);
-    expect(story).toContain("its program stops with “panic: no log”");
-    expect(story).not.toMatch(/goroutine|Sent|exception/);
+    expect(story).toMatch(saying("story-title-no-start"));
+    expect(story).toContain(say("en", "event-program-logged", { line: String.raw`opening \u202e{host}` }));
+    expect(story).toMatch(saying("event-program-panicked", { panic: "panic: no log" }));
+    expect(story).not.toMatch(
+      pattern`goroutine|Sent|${saying("story-title-threw")}|${saying("story-why-threw")}|${saying("story-why-threw-at")}`,
+    );
   },
 );
 
@@ -60,7 +68,7 @@ test("of a long log, a story quotes only the warnings that a healthy start lacks
     return () => Promise.resolve({ ok: true });
   };
   const story = await tell(serve, "nonlinearizable", "program-logged");
-  expect(story.match(/logs “.*”/g)).toEqual(["logs “[WARN] dropped record 9”"]);
+  expect(listLogged(story)).toEqual(["[WARN] dropped record 9"]);
 });
 
 test("a failed start is told by its first error, its last error and its last lines", async () => {
@@ -73,13 +81,8 @@ test("a failed start is told by its first error, its last error and its last lin
     throw new Error(log.reportEnd({ status: 1 }));
   };
   const story = await tell(serve, "node-crashed", "program-ended");
-  expect(story.match(/(?<=logs “).*(?=”)/g)).toEqual([
-    "Can't handle format 12",
-    "FATAL: no data",
-    "cleaning",
-    "shut down",
-  ]);
-  expect(story).toMatch(/logged the error “FATAL: no data”\.$/);
+  expect(listLogged(story)).toEqual(["Can't handle format 12", "FATAL: no data", "cleaning", "shut down"]);
+  expect(story).toMatch(pattern`${saying("story-why-last-error", { line: "FATAL: no data" })}$`);
 });
 
 test("a line from long before a silent exit is not given as its cause", async () => {
@@ -91,7 +94,7 @@ test("a line from long before a silent exit is not given as its cause", async ()
     throw new Error(log.reportEnd({ status: 1 }));
   };
   const story = await tell(serve, "node-crashed", "program-ended");
-  expect(story.match(/logs “welcome”/g)).toHaveLength(1);
+  expect(listLogged(story).filter((line) => line === "welcome")).toHaveLength(1);
 });
 
 test("after a redirect, a story names the node that answered, and quotes its log", async () => {
@@ -108,10 +111,11 @@ test("after a redirect, a story names the node that answered, and quotes its log
     };
   };
   const story = await tell(serve, "nonlinearizable", "answer-relayed");
-  const [, answering, asked] = /read k → nothing from (\S+) \(first sent to (\S+)\)/.exec(story);
+  const read = saying("event-client-found", { op: "read", key: "k", value: "nothing", node: /(\S+)/ });
+  const [, answering, asked] = pattern`${read} ${saying("answer-reply-relayed", { asked: /(\S+)/ })}`.exec(story);
   expect(answering).not.toBe(asked);
-  expect(story.match(/logs “.*”/g)).toEqual([`logs “this is ${answering}”`]);
-  expect(story).toContain(`${answering} answered that k does not exist`);
+  expect(listLogged(story)).toEqual([`this is ${answering}`]);
+  expect(story).toMatch(saying("story-seen-stale", { host: answering, key: "k", shown: "nothing" }));
 });
 
 test.each([false, true])("a write that a fault meets is told from its start (sent again: %s)", (isResent) => {
@@ -135,15 +139,20 @@ test.each([false, true])("a write that a fault meets is told from its start (sen
   } as unknown as ToldRun;
   const { records } = run.trace;
   const clues = hinderedWriteClues(run, records.at(-1), run.operations[0], [{ record: records[1], weight: 1 }]);
+  const written = { key: "k", value: "v" };
+  const sent = say("en", "story-event", { host: "c", event: "event-client-writes", op: "write", ...written });
+  const lost = saying("trace-message-dropped", { message: /POST \/copy/, from: "a", to: "b", cause: "rule" });
   expect(clues.map((clue) => render(clue.message))).toEqual([
-    "c: write k = v (sent now, answered 3 ms later)",
-    ...(isResent ? [] : ["a: POST /copy from a to b is lost: the link is cut (it carries k = v)"]),
+    expect.stringMatching(saying("story-answered-later", { event: pattern`^${sent}`, lasted: 3_000_000 })),
+    ...(isResent
+      ? []
+      : [expect.stringMatching(saying("story-message-carries", { event: pattern`^a: ${lost}`, ...written }))]),
   ]);
   expect(prove({ ...run, fields: [], reported: undefined }, clues[0].message, records[0])).toEqual([0, 3]);
 });
 
 test("a power loss of several nodes is told as that of each", () => {
   const [record] = traceOf([["a", "host-lost-power", {}]]) as unknown as ToldRun["trace"]["records"];
-  expect(render(eventAt(record))).toBe("a: loses power");
-  expect(render(eventAt(record, ["a", "b"]))).toBe("a, b: each loses power");
+  expect(eventAt(record).params).toMatchObject({ host: "a", event: "event-host-lost-power" });
+  expect(eventAt(record, ["a", "b"]).params).toMatchObject({ host: "a, b", event: "event-hosts-lost-power" });
 });

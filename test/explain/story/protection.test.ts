@@ -10,8 +10,9 @@ import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { withLeanPlans } from "../../../scenarios/lean-plans.ts";
 import { raftChaos } from "../../../scenarios/raft/raft-chaos.ts";
 import { findSeed } from "../../support/find-seed.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { expectTrueProtection } from "../facts/true-copies.ts";
-import { planOf, told, withOwnTimeout } from "./told.ts";
+import { listIds, planOf, told, withOwnTimeout } from "./told.ts";
 import { untruths } from "./untruths.ts";
 
 /** Returns the first of some seeds whose story has this reason. `told` checks every story on the way against its run. */
@@ -61,7 +62,8 @@ test("a leader that is cut off keeps its client waiting", { tags: ["slow"] }, as
   const plan = planOf("primary-partition", "raft:lease", 1);
   // A read from the replaced leader would be the greater danger, so the only client is one that writes.
   const run = await told({ ...plan, clients: plan.clients.filter(({ name }) => name === "scattered") }, null);
-  expect(run.text).toMatch(/could not reach node-\d \(cut off\)/);
+  const absent = saying("story-copies-holder", { host: /node-\d/, state: "story-copies-cut-off" });
+  expect(run.text).toMatch(saying("story-copies-unacknowledged", { absent: pattern`${absent}.*` }));
   await expectTrueProtection(run.story, run);
   // A compiled program has no record of copies, so the trace alone must tell it.
   const compiled = await tellProtection({ ...toldRunOf(run, { drain: new NodeDrain() }), isCompiled: true });
@@ -76,8 +78,9 @@ test(
     // Only the primary fails, long after its last write.
     const clients = plan.clients.filter(({ name }) => name === "early" || name === "prober");
     const run = await told({ ...plan, clients, faults: plan.faults.slice(-1) }, null);
-    expect(run.text).toMatch(/synced on 1 of 3 nodes: [^]*an earlier fault might have lost the write/);
-    expect(run.text).not.toContain("majority");
+    const count = saying("story-copies-synced-by", { share: "story-copies-share", synced: 1, nodes: 3 });
+    expect(run.text).toMatch(pattern`${count}[^]*${saying("story-copies-synced-late")}`);
+    expect(listIds(run.story)).not.toContain("story-copies-share-majority");
     await expectTrueProtection(run.story, run);
   },
 );

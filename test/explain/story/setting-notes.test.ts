@@ -3,13 +3,14 @@ import { expect, test } from "vitest";
 import { notesOf } from "../../../explain/story/describe-story.ts";
 import { storyJson } from "../../../explain/story/story-json.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { render, type Language } from "../../../messages/render.ts";
+import { type Language, render, say } from "../../../messages/render.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { shrinkViolation } from "../../../runs/shrink/shrink-violation.ts";
 import { completeScenario } from "../../../scenarios/complete-scenario.ts";
 import { createBatchingDesign, SETTINGS } from "../../runs/support/batching-design.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { told } from "./told.ts";
 
 const design = createBatchingDesign();
@@ -41,7 +42,9 @@ test("the story of a shrunk run names only the setting that the finding needs", 
   const shrunk = await shrinkWithin(plan, 2_000);
   expect(shrunk.cluster.settings).toEqual({ batch: 1 });
   expect(shrunk.cluster.engine).not.toHaveProperty("groupCommitBytes");
-  expect(await notesAbout(shrunk)).toMatch(/^These settings matter, .*: batch = 1 \(usually 1000\)\.$/m);
+  expect((await notesAbout(shrunk)).split("\n")).toContain(
+    say("en", "story-note-settings-needed", { list: "story-note-setting", setting: "batch", drawn: 1, usual: 1_000 }),
+  );
   expect(await notesAbout(shrunk, "zh-CN")).toMatch(/与问题有关，因为.*batch = 1（常用值 1000）。/);
   expect(storyJson((await told(shrunk, undefined, design)).story, "en")).toMatchObject({
     settings: [{ name: "batch", value: 1, usual: 1_000, needed: true }],
@@ -52,13 +55,16 @@ test("the story of a run that was not shrunk to the end only lists what was draw
   const marked = { ...plan, drawnSettings: plan.drawnSettings.map((drawn) => ({ ...drawn, isNeeded: true })) };
   for (const subject of [plan, await shrinkWithin(marked, 2)]) {
     const notes = await notesAbout(subject);
-    expect(notes).toMatch(/may not matter: eager = true \(usually false\), batch = 1 .*engine\.groupCommitBytes = 1 /);
-    expect(notes).not.toContain("These settings matter");
+    const eager = saying("story-note-setting", { setting: "eager", drawn: "true", usual: "false" });
+    expect(notes).toMatch(
+      saying("story-note-settings-drawn", { list: pattern`${eager}, batch = 1 .*engine\.groupCommitBytes = 1 .*` }),
+    );
+    expect(notes).not.toMatch(saying("story-note-settings-needed"));
   }
 });
 
 test("a story says which drawn setting the design no longer declares", async () => {
   const notes = await notesAbout(plan, "en", createBatchingDesign({ ...SETTINGS, eager: false }));
-  expect(notes).toMatch(/so the run left them out: eager = true\.$/m);
-  expect(notes).toContain("may not matter: batch = 1");
+  expect(notes).toMatch(saying("story-note-settings-undeclared", { list: /eager = true/ }));
+  expect(notes).toMatch(saying("story-note-settings-drawn", { list: /batch = 1.*/ }));
 });

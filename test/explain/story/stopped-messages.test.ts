@@ -5,7 +5,8 @@ import { isHeard, type StoryRecord } from "../../../explain/facts/events.ts";
 import { stoppedClue } from "../../../explain/story/stopped-messages.ts";
 import type { ToldRun } from "../../../explain/story/told-run.ts";
 import { render } from "../../../messages/render.ts";
-import { firstRun, plainPlansOf, plansOf, toldWithContents } from "./told.ts";
+import { saying } from "../../support/saying.ts";
+import { firstRun, listIds, plainPlansOf, plansOf, toldWithContents } from "./told.ts";
 
 const carrying = (value: string | null) => ({ keys: ["x"], writes: [{ key: "x", value }] });
 
@@ -18,17 +19,17 @@ function stepFor(contents: readonly unknown[], value: string | null | undefined,
 }
 
 test.each([
-  [/m2 .*it carries x = 1/, "1", [carrying("0"), undefined, carrying("1")]],
-  [/it carries a deletion of x/, null, [carrying(null)]],
-  [/m1 .*it is about x/, undefined, [{}, carrying("+5")]],
-  [/it does not carry this write/, "1", [carrying("0")]],
-  [/m1 .*may not concern this write/, "1", [{}, { gaps: ["undecoded"] }]],
-])("the step for a lost message matches %s", (text, value, contents) => {
-  expect(stepFor(contents, value)).toMatch(text);
+  ["story-message-carries", { event: /m2 .*/, key: "x", value: "1" }, "1", [carrying("0"), undefined, carrying("1")]],
+  ["story-message-carries-deletion", { key: "x" }, null, [carrying(null)]],
+  ["story-message-names-key", { event: /m1 .*/, key: "x" }, undefined, [{}, carrying("+5")]],
+  ["story-message-lacks", {}, "1", [carrying("0")]],
+  ["story-maybe-unrelated", { event: /m1 .*/ }, "1", [{}, { gaps: ["undecoded"] }]],
+] as const)("the step for a lost message is %s", (id, params, value, contents) => {
+  expect(stepFor(contents, value)).toMatch(saying(id, params));
 });
 
 test("no message of a compiled program is said to lack a write", () => {
-  expect(stepFor([{}], "1", true)).toContain("may not concern this write");
+  expect(stepFor([{}], "1", true)).toMatch(saying("story-maybe-unrelated"));
 });
 
 test(
@@ -36,9 +37,12 @@ test(
   { tags: ["slow"] },
   async () => {
     const run = await firstRun(plainPlansOf("primary-partition", "raft:as-written"), { kind: "lost-writes" });
-    const { text } = await toldWithContents(run);
-    expect(text).toMatch(/is lost: the link is cut \(it /);
-    expect(text).not.toContain("may not concern");
+    const { story } = await toldWithContents(run);
+    const lost = story.steps.map(({ message }) => message).filter(({ id }) => id.startsWith("story-message-"));
+    expect(lost.map((message) => render(message))).toContainEqual(
+      expect.stringMatching(saying("trace-message-dropped", { cause: "rule" })),
+    );
+    expect(listIds(story)).not.toContain("story-maybe-unrelated");
   },
 );
 
@@ -56,13 +60,13 @@ test("a message that a restarted machine answers with a reset is not heard", { t
 });
 
 test.each([
-  ["data", "heard from b"],
-  ["datagram", "heard from b"],
-  ["rst", "heard from no other server"],
-  ["syn", "heard from no other server"],
-])("a node that gets a packet of the kind %s has %s", (packet, fact) => {
+  ["data", "story-copies-heard", { senders: "b" }],
+  ["datagram", "story-copies-heard", { senders: "b" }],
+  ["rst", "story-copies-heard-nobody", {}],
+  ["syn", "story-copies-heard-nobody", {}],
+])("a node that gets a packet of the kind %s is told with %s", (packet, id, params) => {
   const records = [{ host: "a", data: { kind: "message-delivered", from: "b", packet } }];
   const run: unknown = { trace: { records }, machines: { nodes: ["a", "b"], disks: [] } };
   const read: unknown = { node: "a", arrival: { index: 0 }, reply: { index: 1 } };
-  expect(render(listSenders(run as ToldRun, read as Exchange)[0])).toContain(fact);
+  expect(listSenders(run as ToldRun, read as Exchange)[0]).toMatchObject({ id, params });
 });

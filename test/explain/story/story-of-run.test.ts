@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import { legendOf, notesOf, plainMessage } from "../../../explain/story/describe-story.ts";
-import { render } from "../../../messages/render.ts";
+import { render, say } from "../../../messages/render.ts";
 import { InsidesRecorder } from "../../../explain/facts/insides-recorder.ts";
 import { StoryFilm } from "../../../explain/picture/story-film.ts";
 import { focusOf } from "../../../explain/picture/story-focus.ts";
@@ -16,6 +16,7 @@ import { runPlanOn } from "../../../runs/run.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
 import { completeTopology } from "../../../topologies/design.ts";
 import { openDatabase, OperationExecutor, serveClients } from "../../../topologies/index.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { firstRun, firstTold, plainPlansOf, textOf, told } from "./told.ts";
 
 /** node-1 keeps a log, and deletes its last entry at a restart. A node that has restarted takes itself for the primary. */
@@ -73,20 +74,25 @@ async function storyOf(key: string, searchEvents?: number, secondOp = "write") {
   return { plan, story, steps, notes: notesOf(story).map((note) => render(note)) };
 }
 
+const FOLLOWED = say("en", "story-note-followed", { missed: "story-assignment", key: "x", value: "2" });
+const CUT = saying("trace-message-dropped", { cause: "rule" });
+
 describe("the story of a user's design", () => {
   test("has the fault that matters and the place of the lost value, in plain names", async () => {
     const { story, steps, notes } = await storyOf("k00");
-    expect(steps).toEqual([
-      "Alice: write x = 1 ✔ by node-1",
-      "node-1 has x = 2 in its database as log/2, synced",
-      "Alice: write x = 2 ✔ by node-1",
-      "node-1: killed (down for 50 ms)",
-      "node-1 removes its copy",
-      "Bob: read x → 1 from node-1",
-    ]);
-    expect(notes).toEqual(["This story follows the copies of x = 2."]);
-    expect(render(legendOf(story))).toContain("Bob is “writer-1”, x is “k00”, 1 is “writer-1”, 2 is “writer-2”");
-    expect(render(story.steps.at(-1).message)).toBe("writer-1: read k00 → writer-1 from node-1");
+    expect(steps).toMatchInlineSnapshot(`
+      [
+        "Alice: write x = 1 ✔ by node-1",
+        "node-1 has x = 2 in its database as log/2, synced",
+        "Alice: write x = 2 ✔ by node-1",
+        "node-1: killed (down for 50 ms)",
+        "node-1 removes its copy",
+        "Bob: read x → 1 from node-1",
+      ]
+    `);
+    expect(notes).toEqual([FOLLOWED]);
+    expect(render(legendOf(story))).toMatchInlineSnapshot(`"In the run, Alice is “writer”, Bob is “writer-1”, x is “k00”, 1 is “writer-1”, 2 is “writer-2”."`);
+    expect(render(story.steps.at(-1).message)).toMatchInlineSnapshot(`"writer-1: read k00 → writer-1 from node-1"`);
   });
 
   test(
@@ -109,19 +115,24 @@ describe("the story of a user's design", () => {
 
   test("follows a deletion, which has no value, to the store before its acknowledgement", async () => {
     const { steps } = await storyOf("k00", undefined, "delete");
-    expect(steps.slice(1, 3)).toEqual(["node-1: deletes log/2", "Alice: delete x ✔ by node-1"]);
+    expect(steps.slice(1, 3)).toMatchInlineSnapshot(`
+      [
+        "node-1: deletes log/2",
+        "Alice: delete x ✔ by node-1",
+      ]
+    `);
   });
 
   test("says that it needs no fault if the same read fails without any", async () => {
     const { steps, notes } = await storyOf("elsewhere");
-    expect(notes).toEqual(["Faults were injected in this run, but the same plan without them has this finding too."]);
-    expect(steps.join()).not.toContain("killed");
+    expect(notes).toEqual([say("en", "story-note-needless-faults")]);
+    expect(steps.join()).not.toContain(say("en", "event-host-killed"));
   });
 
   test("keeps the faults that it had no events left to try, and says so", async () => {
     const { story, notes } = await storyOf("k00", 1);
     expect(story.faults).toEqual({ needed: 2, shown: 2, complete: false, alikeWithout: false });
-    expect(notes).toEqual(["This story follows the copies of x = 2.", expect.stringContaining("may not matter")]);
+    expect(notes).toEqual([FOLLOWED, say("en", "story-note-untried")]);
   });
 });
 
@@ -138,7 +149,7 @@ test("a message that a partition has cut off is a step only after that partition
   const design = topologyNamed("wal-stream:semi:as-written");
   const plans = plainPlansOf("primary-partition", design.id);
   const { plan, report, trace, story, text } = await firstTold(plans, { kind: "lost-write" });
-  expect(text).toContain("is lost: the link is cut (may not concern this write)");
+  expect(text).toMatch(saying("story-maybe-unrelated", { event: CUT }));
   const kindsIn = ({ steps }: Story) => steps.map(({ record }) => trace.records[record].data.kind);
   expect(kindsIn(story).join()).toMatch(/fault-began.*message-dropped/);
   const run = toldRunOf({ topology: design, plan, report, trace }, { drain: new NodeDrain() });
@@ -155,15 +166,15 @@ test("a client's lost message is not shown beside a partition that cuts only ser
     const searched = { ...toldRunOf(run, { drain: new NodeDrain() }), recursWith };
     return textOf(await tellFinding(searched, run.finding, undefined, false));
   };
-  expect(await tellWith("isolate")).toMatch(/cut off from all machines.*the link is cut/s);
+  expect(await tellWith("isolate")).toMatch(pattern`${saying("word-isolate")}[^]*${CUT}`);
   const text = await tellWith("from-nodes");
-  expect(text).toContain("cut off from the other servers");
-  expect(text).not.toContain("the link is cut");
+  expect(text).toMatch(saying("word-from-nodes"));
+  expect(text).not.toMatch(saying("word-rule"));
 });
 
 test("the loss of the only disk is named as the cause, even if its files have an unknown format", async () => {
   const run = await firstRun(plainPlansOf("primary-disk-lost", "single"), { kind: "lost-writes" });
   const compiled = { ...toldRunOf(run, { drain: new NodeDrain(), searchEvents: 0 }), isCompiled: true };
   const text = textOf(await tellFinding(compiled, run.finding, run.report.data.harms[0], false));
-  expect(text).toContain("only one durable copy");
+  expect(text).toMatch(saying("story-why-only-disk"));
 });

@@ -7,6 +7,7 @@ import { movingAccounts } from "../../../scenarios/sharded/moving-accounts.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
 import type { StepWatch } from "../../../topologies/step-invariant.ts";
 import type { Topology } from "../../../topologies/topology.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { firstTold, plainPlansOf, planOf, plansOf, told, withOwnTimeout, type Run } from "./told.ts";
 import { untruths } from "./untruths.ts";
 
@@ -33,8 +34,8 @@ describe("a value that is wrong", () => {
       kind: "lost-writes",
       where: (run) => eventsBetween(run, "host-wiped").some(({ host }) => host === run.write.node),
     });
-    expect(text.match(new RegExp(`${write.node}: disk wiped`, "g"))).toHaveLength(1);
-    expect(text).not.toContain("replaces its data with a copy");
+    expect(text.match(new RegExp(pattern`${write.node}: ${saying("event-host-wiped")}`, "g"))).toHaveLength(1);
+    expect(text).not.toMatch(saying("story-copied-over"));
   });
 
   test(
@@ -44,7 +45,7 @@ describe("a value that is wrong", () => {
       const plan = withOwnTimeout(plainPlansOf("failover", "sharded:as-written")(1));
       const { story, text, read, write } = await told(plan);
       expect(story.why.id).toBe("story-why-lagged");
-      expect(text).toMatch(/AppendEntries .* is lost/);
+      expect(text).toMatch(saying("trace-message-dropped", { message: /AppendEntries .*/ }));
       expect(story.machines).toEqual(expect.arrayContaining([read.node, write.node]));
     },
   );
@@ -103,7 +104,9 @@ describe("replicas that differ", () => {
       kind: "divergence",
       where: ({ report }) => report.operations.some(({ error }) => error === "send-failed"),
     });
-    expect(text).toMatch(/at the end, node-1 has (k\d+) = \S+ and node-2 has \S+/);
+    expect(text).toMatch(
+      saying("story-differ", { host: "node-1", key: /k\d+/, value: /\S+/, other: "node-2", otherValue: /\S+/ }),
+    );
     expect(story.why).toMatchObject({ id: "story-why-never-sent", params: { writer: "node-1", host: "node-2" } });
     expect(text).toContain("send-failed");
   });
@@ -150,7 +153,11 @@ test("the check of stories notices a wrong value and a missing column", { tags: 
     params: { ...message.params, ...params },
   });
   const steps = story.steps.map((step) => ({ ...step, message: changed(step.message, { value: "other-1" }) }));
-  expect(await untruths({ ...story, steps }, run)).toContainEqual(expect.stringMatching(/stores \S+ = other-1/));
+  expect(await untruths({ ...story, steps }, run)).toContainEqual(
+    expect.stringMatching(
+      pattern`${saying("story-stored", { value: "other-1" })}|${saying("trace-key-stored", { value: "other-1" })}`,
+    ),
+  );
   expect(await untruths({ ...story, machines: story.machines.slice(1) }, run)).toContainEqual(
     expect.stringContaining("has no column"),
   );

@@ -2,7 +2,8 @@ import { expect } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import type { Message } from "../../../host/text/message.ts";
 import { plainMessage } from "../../../explain/story/describe-story.ts";
-import { languages, render } from "../../../messages/render.ts";
+import { english, isMessageId } from "../../../messages/english.ts";
+import { languages, nestedIn, render } from "../../../messages/render.ts";
 import { MAX_LIFELINE_STEPS, MAX_STEPS, type Story } from "../../../explain/story/story.ts";
 import { storyOfRun, type TracedRun } from "../../../explain/story/story-of-run.ts";
 import { findingNamed, harmShownBy, withEvidence } from "../../../explain/story/topic.ts";
@@ -138,13 +139,31 @@ export async function expectTrueStory(scenario: string, topology: string, seeds:
   expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
 }
 
-export function textOf({ title, steps, why, remedy, facts = [] }: Story, language = "en"): string {
-  const messages = [
+/** Lists a message and all that are nested in it. */
+export function listParts(message: Message): Message[] {
+  const nested = isMessageId(message.id) ? [...english[message.id].matchAll(/\{(\w+):nested\}/g)] : [];
+  return [message, ...nested.flatMap(([, name]) => listParts(nestedIn(message.params, name)))];
+}
+
+/** Lists the ids of all messages of a story, also of the nested ones. */
+export function listIds(story: Story): string[] {
+  return listMessages(story)
+    .flatMap(listParts)
+    .map(({ id }) => id);
+}
+
+function listMessages({ title, steps, why, remedy, facts = [] }: Story): Message[] {
+  return [
     title,
     ...steps.flatMap(({ message, causes = [] }) => [message, ...causes.map((cause) => cause.message)]),
     ...facts,
     why,
     ...(remedy ? [remedy.message, remedy.result] : []),
   ];
-  return messages.map((message) => render(message, language)).join("\n");
+}
+
+export function textOf(story: Story, language = "en"): string {
+  return listMessages(story)
+    .map((message) => render(message, language))
+    .join("\n");
 }

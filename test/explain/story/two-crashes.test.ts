@@ -4,6 +4,7 @@ import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { completeTopology } from "../../../topologies/design.ts";
 import { findSeed } from "../../support/find-seed.ts";
 import { clientDoing, planOf, write } from "../../runs/support/scripted.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { tellInPart, traceRun } from "./told.ts";
 
 test(
@@ -28,8 +29,9 @@ test(
       ({ hasTopic }) => hasTopic,
     );
     const { text } = await tellInPart(run);
-    expect(text.match(/^.*(?=: loses power)/gm).toSorted()).toEqual(["node-1", "node-2"]);
-    expect(text).toContain("truncates its log and loses its copy");
+    const crashes = text.match(new RegExp(pattern`^.*(?=: ${saying("event-host-lost-power")})`, "gm"));
+    expect(crashes.toSorted()).toEqual(["node-1", "node-2"]);
+    expect(text).toMatch(saying("story-copies-lost-truncation"));
     expect(text).not.toContain("KeepAlive");
   },
 );

@@ -1,12 +1,30 @@
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { render } from "../../../messages/render.ts";
+import { nestedIn, render } from "../../../messages/render.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import type { TracedRun } from "../../../explain/story/story-of-run.ts";
 import { clientsOf, lanesOf } from "../../../runs/plans/machine-names.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import type { RaftNodeState } from "../../../topologies/raft/node.ts";
 import type { ShardedNodeState } from "../../../topologies/sharded/inspection.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { untrueOutcome } from "./untrue-outcome.ts";
+
+const VALUE = /\[[^\]]*\]|[\w~/-]+/;
+const ASSIGNMENT = { key: /(?<key>\S+)/, value: pattern`(?<value>${VALUE})` };
+const STORING = { ...ASSIGNMENT, host: /(?<host>[^\s:]+)/ };
+const STORES = [
+  saying("story-stored", { ...STORING, replica: "story-host" }),
+  saying("story-stored", { ...STORING, replica: "story-host-in-group" }),
+  ...(["story-event", "story-event-in-group"] as const).flatMap((id) =>
+    ["trace-key-stored", "trace-key-stored-for"].map((event) => saying(id, { ...STORING, event })),
+  ),
+].map((sentence) => pattern`^${sentence}`);
+const LACKS = pattern`${saying("story-without", { missed: "story-assignment", ...ASSIGNMENT })}$`;
+const DIFFERS = saying("story-differ", {
+  ...STORING,
+  other: /(?<other>\S+)/,
+  otherValue: pattern`(?<otherValue>${VALUE})`,
+});
 
 /**
  * Checks a story against its run, and returns what is wrong with it. It reads the English sentences, as a person would, and
@@ -20,7 +38,7 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
   const why = render(story.why);
   const texts = story.steps.map(({ message }) => render(message));
   // Machines may be called after their roles, and "an operator" or "is now primary" names none of them.
-  const ROLES = /\b(?:an?|the|is|now|as) (?:operator|primary)(?![\w-])/g;
+  const ROLES = /\b(?:an?|the|is|now|as) (?:operator|primary)(?![\w-])/gi;
   for (const word of [...texts, why]
     .join(" ")
     .replaceAll(ROLES, "")
@@ -33,7 +51,7 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
   // A long list is shown by its end.
   const shows = (value: unknown, shown: string): boolean =>
     shown.startsWith("[") ? String(value).endsWith(shown.replaceAll(/^\[(… )?|\]$/g, "")) : value === shown;
-  const VALUE = String.raw`(\[[^\]]*\]|[\w~/-]+)`;
+
   const fields: Field[] = [];
   story.steps.forEach(({ record: index, time, hosts }, at) => {
     const [record, text] = [records[index], texts[at]];
@@ -44,11 +62,10 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
       hosts.every((host) => story.machines.includes(host) || host === "" || host.startsWith("operator")),
       `a host of step ${at + 1} has no column`,
     );
-    const [, host, key, value] =
-      new RegExp(String.raw`^([^\s:]+)(?: \(group \d+\))?:? stores (\S+) = ${VALUE}`).exec(text) ?? [];
+    const { host, key, value } = STORES.map((sentence) => sentence.exec(text)).find(Boolean)?.groups ?? {};
     if (host !== undefined)
       check(record.host === host && record.data["key"] === key && shows(record.data["value"], value), text);
-    const [, lacked, lackedValue] = new RegExp(String.raw`, without (\S+) = ${VALUE}$`).exec(text) ?? [];
+    const { key: lacked, value: lackedValue } = LACKS.exec(text)?.groups ?? {};
     const isWiped = records
       .slice(storesOf(record.host, lacked, time).at(-1)?.index ?? index, index)
       .some((each) => each.host === "disk" && each.data.kind === "fault-began" && each.data["fault"] === "wipe");
@@ -59,8 +76,7 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
           /^\d+$/.test(lackedValue),
         text,
       );
-    const [, one, differing, own, other, others] =
-      new RegExp(String.raw`^at the end, (\S+) has (\S+) = ${VALUE} and (\S+) has ${VALUE}`).exec(text) ?? [];
+    const { host: one, key: differing, value: own, other, otherValue: others } = DIFFERS.exec(text)?.groups ?? {};
     for (const [node, has] of one === undefined
       ? []
       : [
@@ -69,7 +85,8 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
         ])
       check(has === "nothing" || storesOf(node, differing).some(({ data }) => shows(data["value"], has)), text);
     if (story.steps[at].message.id !== "story-changes") return;
-    const [, group] = /^\S+ \(group (\d+)\)/.exec(text) ?? [];
+    const { params } = nestedIn(story.steps[at].message.params, "replica");
+    const group = params["replica"] === "story-host-in-group" ? String(params["group"]) : undefined;
     for (const [, name, after] of text.matchAll(
       /\b(term|commit|applied|epoch|flushed|vote) (?:\S+ →|=) ([\w-]+)(?=,|$)/g,
     ))
@@ -83,9 +100,12 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
           text,
         });
   });
-  const [, late, key, value, holders] =
-    new RegExp(String.raw`^(\S+) answered without (\S+) = ${VALUE}, which only (.+) had applied when`).exec(why) ?? [];
-  if (late !== undefined) {
+  const cause = story.why.id === "story-why-clock-stopped" ? nestedIn(story.why.params, "why") : story.why;
+  const missed = nestedIn(cause.params, "missed");
+  const [key, value] = ["key", "value"].map((name) => String(missed.params[name]));
+  const isPlainValue = missed.id === "story-assignment" && pattern`^${VALUE}$`.test(value);
+  if (/^story-why-(lagged|not-there)$/.test(cause.id) && isPlainValue) {
+    const [late, holders] = ["host", "holders"].map((name) => String(cause.params[name]));
     const until = story.steps.find((step) => step.wrong).time;
     check(!holders.split(", ").includes(late), why);
     for (const holder of holders.split(", "))

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { RunSequence } from "../../../explain/timeline/run-sequence.ts";
+import { say } from "../../../messages/render.ts";
 import { traceOf } from "../support/trace-of.ts";
 import { ScriptedRun, sentencesOf, sourceOf } from "./scripted-run.ts";
 
@@ -31,14 +32,26 @@ describe("repeats", () => {
   test("a repeated answer is shown if the node then does something new", () => {
     for (let round = 0; round < 5; round++) script.poll({}, true);
     script.trace("a", { kind: "decided", decision: "cache", outcome: "used" });
-    expect(sentences().slice(2)).toEqual(["a sends Poll to b", "b answers a's Poll", "a decides cache: used"]);
+    expect(sentences().slice(2)).toMatchInlineSnapshot(`
+      [
+        "a sends Poll to b",
+        "b answers a's Poll",
+        "a decides cache: used",
+      ]
+    `);
   });
 
   test("a restarted node repeats nothing", () => {
     script.poll({}, true);
     script.trace("a", { kind: "host-started", incarnation: 2 });
     script.poll({}, true);
-    expect(sentences().slice(2)).toEqual(["a starts again", "a sends Poll to b", "b answers a's Poll"]);
+    expect(sentences().slice(2)).toMatchInlineSnapshot(`
+      [
+        "a starts again",
+        "a sends Poll to b",
+        "b answers a's Poll",
+      ]
+    `);
   });
 
   test("a program's packets of equal size are no repeats, because their content is unknown", () => {
@@ -53,7 +66,12 @@ describe("a message", () => {
   test("has one row and a level arrow if nothing happens while it travels", () => {
     script.deliver(script.send("a", "b", "Vote"));
     script.drop(script.send("a", "c", "Vote"));
-    expect(sentences()).toEqual(["a sends Vote to b", "Vote from a to c is lost: the machine is down"]);
+    expect(sentences()).toMatchInlineSnapshot(`
+      [
+        "a sends Vote to b",
+        "Vote from a to c is lost: the machine is down",
+      ]
+    `);
     expect(select().arrows).toMatchObject([
       { start: 0, end: 0, fate: "delivered" },
       { start: 1, end: 1, fate: "lost" },
@@ -77,7 +95,13 @@ describe("a message", () => {
     const sent = script.send("a", "b", "Ack");
     script.trace("b", { kind: "decided", decision: "write", outcome: "done" });
     script.deliver(sent);
-    expect(sentences()).toEqual(["a sends Ack to b", "b decides write: done", "b receives Ack from a"]);
+    expect(sentences()).toMatchInlineSnapshot(`
+      [
+        "a sends Ack to b",
+        "b decides write: done",
+        "b receives Ack from a",
+      ]
+    `);
   });
 
   test("has a row for its arrival if it was overtaken, and another for a duplicate", () => {
@@ -85,7 +109,12 @@ describe("a message", () => {
     script.deliver(script.send("a", "b", "Second"));
     script.deliver(first);
     script.deliver(first);
-    expect(sentences().slice(2)).toEqual(["b receives First from a", "b receives First from a"]);
+    expect(sentences().slice(2)).toMatchInlineSnapshot(`
+      [
+        "b receives First from a",
+        "b receives First from a",
+      ]
+    `);
     expect(select().arrows).toHaveLength(3);
   });
 
@@ -94,10 +123,12 @@ describe("a message", () => {
     script.drop(sent);
     script.drop(script.send("a", "b", "Put", { repeats: sent }));
     script.deliver(script.send("a", "b", "Put", { repeats: sent }));
-    expect(sentences()).toEqual([
-      "Put from a to b is lost: the machine is down",
-      "a's connection retransmits Put to b",
-    ]);
+    expect(sentences()).toMatchInlineSnapshot(`
+      [
+        "Put from a to b is lost: the machine is down",
+        "a's connection retransmits Put to b",
+      ]
+    `);
   });
 
   test("names the row of the request that it answers, or of its retransmission", () => {
@@ -107,7 +138,10 @@ describe("a message", () => {
     script.deliver(again);
     const reply = script.send("b", "a", "Put", { answers: lost });
     const references = [lost, reply].map((record) => script.finish().describe(record, "en").reference);
-    expect(references).toEqual([`its retransmission #${again} arrives`, `answers #${lost}`]);
+    expect(references).toEqual([
+      say("en", "row-retransmitted-at", { event: again }),
+      say("en", "row-answers", { event: lost }),
+    ]);
   });
 
   test("to a service shares the row of its answer", () => {
@@ -117,14 +151,19 @@ describe("a message", () => {
 
   test("says what is missing of its content", () => {
     script.send("a", "b", "Put", { body: [1], gaps: ["cut"] });
-    expect(contents()).toEqual(["[1] (cut off)"]);
+    expect(contents()).toEqual([`[1] ${say("en", "row-content-cut")}`]);
   });
 });
 
 test("a machine stays cut off until its last partition ends", () => {
   for (const kind of ["fault-began", "fault-began", "fault-ended", "fault-ended"])
     script.trace("a", { kind, fault: "partition" });
-  expect(sentences().slice(2)).toEqual(["one of several partitions ends at a", "partition ends at a"]);
+  expect(sentences().slice(2)).toMatchInlineSnapshot(`
+    [
+      "one of several partitions ends at a",
+      "partition ends at a",
+    ]
+  `);
   expect(select().bars).toMatchObject([{ kind: "cut", start: 0, end: 3 }]);
 });
 

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import kafka from "../../../examples/kafka/flawed.ts";
 import quorum from "../../../examples/quorum/wall-clock.ts";
 import { RunSequence } from "../../../explain/timeline/run-sequence.ts";
+import { say } from "../../../messages/render.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { plansToTry } from "../../support/thorough.ts";
 import { register } from "../facts/true-copies.ts";
@@ -54,5 +55,7 @@ test("the leaders of different groups do not seem to share a term", { tags: ["sl
   const run = new RunSequence(await recordedPlan(planOf("calm-move-shard", "sharded:read-index", 1)));
   const sequence = run.select({ level: "related" });
   const leaders = sequence.bars.filter(({ kind }) => kind === "primary");
-  expect(new Set(leaders.map((bar) => run.describeBar(bar, sequence, "en")))).toEqual(new Set(["leads a group"]));
+  expect(new Set(leaders.map((bar) => run.describeBar(bar, sequence, "en")))).toEqual(
+    new Set([say("en", "lane-label-group-leader")]),
+  );
 });

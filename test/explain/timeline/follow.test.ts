@@ -2,8 +2,11 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import type { Recording } from "../../../explain/recording/run-outcome.ts";
 import { RunSequence } from "../../../explain/timeline/run-sequence.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { sentencesOf } from "./scripted-run.ts";
 import { findUntruths, recordCell } from "./true-sequence.ts";
+
+const inOrder = (steps: readonly RegExp[]): RegExp => new RegExp(steps.map(({ source }) => source).join("[^]*"));
 
 describe("in the run of a lost write", () => {
   let recording: Recording;
@@ -17,9 +20,15 @@ describe("in the run of a lost write", () => {
   test("a screenful of rows leads from the request over the log to the failing read", () => {
     const sentences = sentencesOf(run, { level: "related" });
     expect(sentences.length).toBeLessThanOrEqual(35);
-    expect(sentences.join("\n")).toMatch(
-      /Alice asks .* to write x = 1[^]*synced x = 1[^]*Alice is told[^]*starts again[^]*reads x/,
-    );
+    const written = { key: "x", value: "1" };
+    const steps = [
+      saying("row-client-invoked-write", { host: "Alice", ...written }),
+      saying("row-write-logged", written),
+      saying("row-client-answered-write", { host: "Alice" }),
+      saying("row-host-restarted"),
+      saying("row-client-answered-read", { key: "x" }),
+    ];
+    expect(sentences.join("\n")).toMatch(inOrder(steps));
     expect(follow().rows.at(-1)).toMatchObject({ tone: "harm" });
   });
 
@@ -71,9 +80,13 @@ test("a vanished table is followed from its creation to the read that needed it"
   const run = new RunSequence(await recordCell("A2"));
   const sentences = sentencesOf(run, { level: "related" });
   expect(sentences.length).toBeLessThanOrEqual(35);
-  expect(sentences.join("\n")).toMatch(
-    /disk creates (\d+\.sst)[^]*GETATTR MANIFEST[^]*disk removes \1[^]*cannot read \1/,
-  );
+  const steps = [
+    pattern`disk ${saying("event-file-created", { path: /(\d+\.sst)/ })}`,
+    /GETATTR MANIFEST/,
+    pattern`disk ${saying("event-file-unlinked", { path: pattern`\1` })}`,
+    saying("event-get-failed", { file: pattern`\1` }),
+  ];
+  expect(sentences.join("\n")).toMatch(inOrder(steps));
   const { arrows, bars } = run.select({ level: "related" });
   expect(arrows.some(({ from, start, end }) => from === "disk" && end > start + 1)).toBe(true);
   expect(bars).toContainEqual(

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { IndexedRun } from "../../../explain/timeline/indexed-run.ts";
 import { parseQuery } from "../../../explain/timeline/query.ts";
 import { RunSearch } from "../../../explain/timeline/search-run.ts";
+import { say } from "../../../messages/render.ts";
 import { traceOf } from "../support/trace-of.ts";
 import { sourceOf } from "./scripted-run.ts";
 
@@ -36,8 +37,8 @@ describe("a search", () => {
     ["key:k2", [2]],
     ["000005", [3]],
     ["启用", [4]],
-    ['"version 12 is durable"', [4]],
-    ['"version 13 is durable"', []],
+    [`"${say("en", "event-version-installed", { version: 12 })}"`, [4]],
+    [`"${say("en", "event-version-installed", { version: 13 })}"`, []],
     ["s:past", [0, 1, 2]],
     ["s:future", [2, 3, 4]],
     ["s:wrong", [2]],

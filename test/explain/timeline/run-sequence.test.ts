@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import type { Story, StoryStep } from "../../../explain/story/story.ts";
 import { RunSequence } from "../../../explain/timeline/run-sequence.ts";
+import { say } from "../../../messages/render.ts";
 import { traceOf } from "../support/trace-of.ts";
 import { ScriptedRun, sentencesOf, sourceOf } from "./scripted-run.ts";
 
@@ -24,7 +25,7 @@ describe("a client", () => {
   test("asks the node to which it sends its request at once", () => {
     script.deliver(script.connect("c", "a"));
     script.deliver(script.send("c", "a", "read"));
-    expect(sentences()).toEqual(["c asks a for x"]);
+    expect(sentences()).toEqual([say("en", "row-client-invoked-read", { host: "c", node: "a", key: "x" })]);
   });
 
   test.each([
@@ -34,7 +35,10 @@ describe("a client", () => {
     hinder();
     script.deliver(script.send("c", "a", "read"));
     const run = script.finish();
-    expect(sentencesOf(run, { level: "related", pinned: [0] })).toEqual(["c begins to read x", "c sends read to a"]);
+    expect(sentencesOf(run, { level: "related", pinned: [0] })).toEqual([
+      say("en", "row-client-invoked-read-bare", { host: "c", key: "x" }),
+      `c ${say("en", "trace-message-sent", { message: "message-name", name: "read", to: "a" })}`,
+    ]);
     expect(run.messageAt(0)).toBeUndefined();
   });
 });
@@ -44,11 +48,13 @@ test("a lost call of a service is retransmitted before it is answered", () => {
   script.drop(sent);
   script.deliver(script.send("a", "coordinator", "Get", { repeats: sent }));
   script.deliver(script.send("coordinator", "a", "Get", { answers: sent }));
-  expect(sentences()).toEqual([
-    "Get from a to coordinator is lost: the machine is down",
-    "a's connection retransmits Get to coordinator",
-    "coordinator answers a's Get",
-  ]);
+  expect(sentences()).toMatchInlineSnapshot(`
+    [
+      "Get from a to coordinator is lost: the machine is down",
+      "a's connection retransmits Get to coordinator",
+      "coordinator answers a's Get",
+    ]
+  `);
 });
 
 test("held attempts to connect are shown once for each time that the link stops", () => {
@@ -56,8 +62,13 @@ test("held attempts to connect are shown once for each time that the link stops"
   script.hold(script.connect("a", "b"));
   script.deliver(script.send("a", "b", "Join"));
   script.hold(script.connect("a", "b"));
-  const attempt = "a sends SYN to b to open a connection";
-  expect(sentences()).toEqual([attempt, "a sends Join to b", attempt]);
+  expect(sentences()).toMatchInlineSnapshot(`
+    [
+      "a sends SYN to b to open a connection",
+      "a sends Join to b",
+      "a sends SYN to b to open a connection",
+    ]
+  `);
 });
 
 test("the reply to a read says that nothing was found", () => {
@@ -67,13 +78,15 @@ test("the reply to a read says that nothing was found", () => {
     ["c", "message-delivered", reply],
     ["c", "client-answered", { process: 0, op: "read", key: "x", node: "a" }],
   ]);
-  expect(run.describe(0, "en").sentence).toBe("a answers c: read x → nothing");
+  expect(run.describe(0, "en").sentence).toBe(
+    say("en", "row-reply-to-read", { host: "a", to: "c", key: "x", value: "nothing" }),
+  );
 });
 
 test("a value that a service traced in part is shown in full", () => {
   const record = script.trace("coordinator", { kind: "key-stored", key: "state", value: '{"isr":["a…', caller: "a" });
   expect(script.finish({ contents: [{ record, body: { isr: ["a", "b"] } }] }).describe(record, "en")).toMatchObject({
-    sentence: "coordinator stores state for a",
+    sentence: say("en", "row-long-value-stored", { host: "coordinator", key: "state", caller: "a" }),
     content: "{isr:[a, b]}",
   });
 });
@@ -87,10 +100,12 @@ test("the end of a truncation is not told as a second truncation", () => {
     ],
     { hosts: ["a"], message: { id: "story-copies-lost-truncation", params: { host: "a" } } },
   );
-  expect(sentencesOf(run, { level: "distinct" })).toEqual([
-    "a truncates its log to length 0, and drops the rest",
-    "a has finished truncating its log",
-  ]);
+  expect(sentencesOf(run, { level: "distinct" })).toMatchInlineSnapshot(`
+    [
+      "a truncates its log to length 0, and drops the rest",
+      "a has finished truncating its log",
+    ]
+  `);
 });
 
 test("if two nodes lose power at once, the loss of a copy stands in a row of its own node", () => {
@@ -102,7 +117,7 @@ test("if two nodes lose power at once, the loss of a copy stands in a row of its
     { hosts: ["a"], message: { id: "story-copies-lost-crash", params: { host: "a" } } },
   );
   expect(run.select({ level: "all" }).rows).toMatchObject([{ steps: [1] }, { steps: [] }]);
-  expect(run.describe(0, "en").notes).toEqual(["a loses its copy as it goes down"]);
+  expect(run.describe(0, "en").notes).toEqual([say("en", "story-copies-lost-crash", { host: "a" })]);
 });
 
 test("a run opens with its story, or else with all events without repeats", () => {

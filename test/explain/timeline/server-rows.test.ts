@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Story } from "../../../explain/story/story.ts";
 import { shortenHttp } from "../../../explain/timeline/server-rows.ts";
+import { say } from "../../../messages/render.ts";
 import { ScriptedRun, sentencesOf } from "./scripted-run.ts";
 
 const REQUEST = { kind: "server-asked", request: "PUT /trial", text: "PUT /trial" };
@@ -9,11 +10,17 @@ test("the trial of an adapter has rows only if nothing follows it, or if they ar
   const script = new ScriptedRun();
   script.trace("a", { kind: "program-logged", line: "listening" });
   script.trace("a", REQUEST);
-  const start = ["a logs “listening”", "a gets the request PUT /trial"];
+  const start = [
+    `a ${say("en", "event-program-logged", { line: "listening" })}`,
+    `a ${say("en", "event-server-asked", { text: "PUT /trial" })}`,
+  ];
   expect(sentencesOf(script.finish(), { level: "distinct" })).toEqual(start);
   const first = script.trace("c", { kind: "client-invoked", op: "read", key: "k" });
   const run = script.finish();
-  expect(sentencesOf(run, { level: "distinct", scope: () => true })).toEqual([start[0], "c begins to read k"]);
+  expect(sentencesOf(run, { level: "distinct", scope: () => true })).toEqual([
+    start[0],
+    say("en", "row-client-invoked-read-bare", { host: "c", key: "k" }),
+  ]);
   expect(sentencesOf(run, { level: "distinct", scope: ({ index }) => index < first })).toEqual(start);
   expect(sentencesOf(run, { level: "all" })).toContain(start[1]);
 });

@@ -6,40 +6,49 @@ import { messageOf } from "../../../explain/wording/record-message.ts";
 import { traceOf } from "../support/trace-of.ts";
 
 describe("the description of an event", () => {
-  test.each([
-    [{ kind: "flush-finished", file: 7 }, "flush → 000007.sst"],
-    [{ kind: "message-sent", packet: "data", to: "n1", bytes: 92 }, "sends data 92 B to n1"],
-    [{ kind: "message-sent", packet: "data", to: "n1", name: "vote", outcome: "refused" }, "sends vote refused to n1"],
-    [
+  test("is a sentence with its details, or else its fields", () => {
+    const events = [
+      { kind: "flush-finished", file: 7 },
+      { kind: "message-sent", packet: "data", to: "n1", bytes: 92 },
+      { kind: "message-sent", packet: "data", to: "n1", name: "vote", outcome: "refused" },
       { kind: "message-delivered", packet: "data", from: "n1", name: "read k", outcome: "ok", detail: "a-4|20|....." },
-      "receives read k → a-4 from n1",
-    ],
-    [{ kind: "client-invoked", op: "write", key: "k03", value: "a-5" }, "write k03 = a-5"],
-    [{ kind: "client-answered", op: "write", key: "k03", value: "a-5", node: "n1" }, "write k03 = a-5 ✔ by n1"],
-    [{ kind: "client-answered", op: "delete", key: "k03", node: "n1" }, "delete k03 ✔ by n1"],
-    [{ kind: "client-answered", op: "read", key: "k00", value: "a-4", node: "n2" }, "read k00 → a-4 from n2"],
-    [{ kind: "client-answered", op: "read", key: "k00", node: "n2" }, "read k00 → nothing from n2"],
-    [
+      { kind: "client-invoked", op: "write", key: "k03", value: "a-5" },
+      { kind: "client-answered", op: "write", key: "k03", value: "a-5", node: "n1" },
+      { kind: "client-answered", op: "delete", key: "k03", node: "n1" },
+      { kind: "client-answered", op: "read", key: "k00", value: "a-4", node: "n2" },
+      { kind: "client-answered", op: "read", key: "k00", node: "n2" },
       { kind: "client-refused", op: "write", key: "k", outcome: "failed", code: "not-primary", node: "n2" },
-      "write k: not-primary from n2",
-    ],
-    [
       { kind: "client-refused", op: "write", key: "k", outcome: "unknown", code: "timeout" },
-      "write k: timeout, outcome unknown",
-    ],
-    [{ kind: "applied", change: 4 }, "applied change=4"],
-    [{ kind: "odd\u001b[2J", text: "two\nlines" }, String.raw`odd\u001b[2J text="two\nlines"`],
-    [
+      { kind: "applied", change: 4 },
+      { kind: "odd\u001b[2J", text: "two\nlines" },
       { kind: "message-dropped", packet: "data", from: "n1", to: "n2", number: 3, cause: "rule" },
-      "data from n1 to n2 is lost: the link is cut",
-    ],
-    [{ kind: "message-dropped", from: "n2", reason: "unexpected" }, "ignores a message from n2: unexpected"],
-    [{ kind: "stat-failed", path: "/db/x", code: "ENOENT", injected: false, applied: false }, "stat x: ENOENT"],
-    [{ kind: "close-failed", path: "/db/x", code: "EBADF", injected: false, applied: false }, "close x: EBADF"],
-    [{ kind: "membership-changed", voters: "a b", learners: "" }, "voters: a, b; learners: –"],
-    [{ kind: "unheard-of", a: 1, b: true }, "unheard-of a=1 b=true"],
-  ])("%o", (event, text) => {
-    expect(render(messageOf(event))).toBe(text);
+      { kind: "message-dropped", from: "n2", reason: "unexpected" },
+      { kind: "stat-failed", path: "/db/x", code: "ENOENT", injected: false, applied: false },
+      { kind: "close-failed", path: "/db/x", code: "EBADF", injected: false, applied: false },
+      { kind: "membership-changed", voters: "a b", learners: "" },
+      { kind: "unheard-of", a: 1, b: true },
+    ];
+    expect(events.map((event) => render(messageOf(event))).join("\n")).toMatchInlineSnapshot(`
+      "flush → 000007.sst
+      sends data 92 B to n1
+      sends vote refused to n1
+      receives read k → a-4 from n1
+      write k03 = a-5
+      write k03 = a-5 ✔ by n1
+      delete k03 ✔ by n1
+      read k00 → a-4 from n2
+      read k00 → nothing from n2
+      write k: not-primary from n2
+      write k: timeout, outcome unknown
+      applied change=4
+      odd\\u001b[2J text="two\\nlines"
+      data from n1 to n2 is lost: the link is cut
+      ignores a message from n2: unexpected
+      stat x: ENOENT
+      close x: EBADF
+      voters: a, b; learners: –
+      unheard-of a=1 b=true"
+    `);
   });
 
   test("is translated", () => {

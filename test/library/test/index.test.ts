@@ -4,13 +4,16 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { assertHolds, planArbitrary, runPlan } from "../../../library/test/index.ts";
+import { say } from "../../../messages/render.ts";
 import { parseCase } from "../../../runs/plans/case.ts";
 import { single } from "../../../topologies/single/single.ts";
 import type { Topology } from "../../../topologies/topology.ts";
 import { answer } from "../../cli/support/faultline.ts";
 import { clientDoing, planOf, read, write } from "../../runs/support/scripted.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import forgetful from "./forgetful.ts";
 
+const WHY = `${say("en", "story-why")}: `;
 const folder = mkdtempSync(join(tmpdir(), "faultline-test-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -32,7 +35,7 @@ describe("assertHolds", () => {
     const message = await messageOf(assertHolds("register", { topology: "raft:as-written", cases, tries: 60 }));
     const [, from, to] = /shrunk from (\d+) operations and faults to (\d+)/.exec(message);
     expect(Number(to)).toBeLessThan(Number(from));
-    const [, why] = /(Why: .*)/.exec(message);
+    const [, why] = pattern`(${WHY}.*)`.exec(message);
     const replayed = await answer(/Replay it: npx faultline (.*)/.exec(message)[1]);
     expect(replayed.code).toBe(1);
     expect(replayed.out).toContain(why);
@@ -44,8 +47,8 @@ describe("assertHolds", () => {
     async () => {
       const cases = join(folder, "own");
       const message = await messageOf(assertHolds({}, { topology: forgetful, cases }));
-      expect(message).toContain("but no node ever applied it");
-      expect(message).toMatch(/[~!✘] .*, which breaks a promise/);
+      expect(message).toMatch(saying("story-why-never-stored"));
+      expect(message).toMatch(pattern`[~!✘] ${saying("data-harm-forbidden", { harm: /.*/ })}`);
       expect(message).not.toContain("--design");
       const saved = parseCase(JSON.parse(readFileSync(join(cases, readdirSync(cases)[0]), "utf8")));
       expect(saved.plan.topology).toBe("./test/library/test/forgetful.ts");
@@ -70,7 +73,7 @@ describe("assertHolds", () => {
     const cases = join(folder, "file");
     writeFileSync(cases, "");
     expect(await messageOf(assertHolds({}, { topology: forgetful, cases, tries: 0 }))).toMatch(
-      /Why: [^]*could not be saved/,
+      pattern`${WHY}[^]*could not be saved`,
     );
   });
 
@@ -80,7 +83,7 @@ describe("assertHolds", () => {
   });
 
   test.each([
-    ["hotkey", { topology: "single" }, /did you mean 'hot-key'/i],
+    ["hotkey", { topology: "single" }, new RegExp(saying("error-did-you-mean", { names: "'hot-key'" }), "i")],
     ["hot-key", { topology: "raft:leese" }, /raft:lease/],
     ["hot-key", { topology: { summary: "no node" } }, /serve|startNode/],
     ["hot-key", { topology: "single", seeds: 0 }, /seeds must be a whole number/],
@@ -100,7 +103,7 @@ describe("runPlan", () => {
     const file = join(folder, "plan.json");
     writeFileSync(file, JSON.stringify(plan));
     const { out } = await answer(`replay ${file}`);
-    expect(out).toContain(`verdict ${verdict} · fingerprint ${fingerprint}`);
+    expect(out).toContain(say("en", "replay-verdict", { verdict, fingerprint }));
   });
 
   test("lets a property pass for a sound design", { tags: ["slow"] }, async () => {
@@ -112,7 +115,7 @@ describe("runPlan", () => {
   test("makes fast-check shrink to a plan that still fails, and print its story", { tags: ["slow"] }, async () => {
     const cases = join(folder, "property");
     const message = await messageOf(fc.assert(fc.asyncProperty(planArbitrary({}, forgetful, { cases }), holds)));
-    expect(message).toMatch(/Why: [^]*Replay it: npx faultline replay /);
+    expect(message).toMatch(pattern`${WHY}[^]*Replay it: npx faultline replay `);
     const [file, ...others] = readdirSync(cases);
     const { plan } = parseCase(JSON.parse(readFileSync(join(cases, file), "utf8")));
     expect(others).toEqual([]);
@@ -149,13 +152,13 @@ describe("runPlan", () => {
       const interrupted = await fc.check(fc.asyncProperty(fc.limitShrink(plans, 8), holds), { seed: 1 });
       expect(interrupted.numShrinks).toBeGreaterThan(0);
       const brief = fc.defaultReportMessage(interrupted);
-      expect(brief).not.toContain("Why: ");
+      expect(brief).not.toContain(WHY);
       const { findings, fingerprint } = await runPlan({ ...interrupted.counterexample[0] });
       expect(brief).toContain(findings[0].text);
       const [, file] = /Replay it: npx faultline replay (\S+)/.exec(brief);
       expect(JSON.parse(readFileSync(String(file), "utf8"))).toMatchObject({ fingerprint });
       const again = { seed: 1, path: interrupted.counterexamplePath, endOnFailure: true };
-      expect(await messageOf(fc.assert(fc.asyncProperty(plans, holds), again))).toContain("Why: ");
+      expect(await messageOf(fc.assert(fc.asyncProperty(plans, holds), again))).toContain(WHY);
     },
   );
 

@@ -8,9 +8,9 @@ import type { Design } from "../../../topologies/design.ts";
 import { defineDesign, failed, onLocalDisks, serveCalls } from "../../../topologies/index.ts";
 import { describeData } from "../../../explain/describe-data.ts";
 import { MILLISECOND } from "../../../host/time.ts";
-import { render } from "../../../messages/render.ts";
 import { DataTally } from "../../../runs/results/data-tally.ts";
 import { told } from "../../explain/story/told.ts";
+import { saying } from "../../support/saying.ts";
 import { storeDesign } from "./stores.ts";
 import { anomaliesOf, FAILED, ignoring, judgeCalls, runSeed, UNKNOWN, type Written } from "./support.ts";
 import { shrink } from "../../../runs/shrink/shrink.ts";
@@ -151,7 +151,7 @@ test("a safe run claims only what the workload's judge has checked", async () =>
   const tally = new DataTally();
   tally.add(1, "", data);
   for (const each of [data, tally.summary])
-    expect(describeData(each, "en")).toContain("the workload's judge found nothing");
+    expect(describeData(each, "en")).toMatch(saying("data-is-safe-for-workload"));
 });
 
 test("a run in which no result was compared is undecided", async () => {
@@ -210,7 +210,7 @@ test.for<[object, string]>([
 
 test("a design cannot have both a workload and built-in operations", () => {
   expect(() => checkedTopology("both", { ...designOf(), operations: ["read", "write"] })).toThrow(
-    "remove 'operations'",
+    saying("topology-two-workloads"),
   );
 });
 
@@ -249,8 +249,8 @@ test("final calls that keep failing are not called reads", async () => {
         op === "take" ? failed("busy", "not now") : { ok: true, value: null },
   });
   const { findings } = (await runSeed(design, "register", 1, { faults: [] })).report;
-  expect(findings.map(({ message }) => render(message))).toEqual([
-    expect.stringMatching(/^the final calls on \S+ kept failing/),
+  expect(findings).toMatchObject([
+    { message: { id: "finding-unfinished", params: { keys: expect.stringMatching(/^\S+$/) as string } } },
   ]);
 });
 
@@ -315,9 +315,9 @@ test("a story shows every change that the expected value has, and says which cal
   ];
   const { design: topology, plan } = await runSeed(design, "register", 1, { faults: [], clients });
   const { text } = await told(plan, "workload-violated", topology);
-  expect(text).toContain("the model expects 9");
+  expect(text).toMatch(saying("workload-no-order-expected", { expected: 9 }));
   expect(text.match(/: add k ✔/g)).toHaveLength(9);
-  expect(text.match(/overlaps the call above/g)).toHaveLength(2);
+  expect(text.match(new RegExp(saying("story-overlaps"), "g"))).toHaveLength(2);
 });
 
 describe("the default final calls", () => {

@@ -3,9 +3,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { MILLISECOND } from "../../../host/time.ts";
 import { printToConsole, warnings } from "../../../host/warnings.ts";
 import { assertHolds } from "../../../library/test/index.ts";
 import { faultline } from "../../cli/support/faultline.ts";
+import { saying } from "../../support/saying.ts";
 import { ONE_NODE } from "./support.ts";
 
 const MISTAKES = "./test/loading/guard/mistakes";
@@ -28,14 +30,14 @@ async function complaintAbout(design: string | typeof ONE_NODE): Promise<string>
 test.each([
   ["late-import", "import at the top of the file"],
   ["lock-takes-promise", "Mutex.run takes a function"],
-  ["loop-in-serve", "has been waiting at"],
+  ["loop-in-serve", saying("event-still-waiting")],
   ["milliseconds", "write 100 * MILLISECOND"],
   ["never-reports", 'takes an object, not "primary"'],
   ["no-promise-all", "await it before you use 'stored'"],
-  ["own-async-helper", "is an await missing?"],
+  ["own-async-helper", saying("event-promise-read")],
   ["push-to-entries", "log.entries is only for reading"],
   ["state-on-this", "'this.values'"],
-  ["wrong-parameters", "reads “type” of an operation"],
+  ["wrong-parameters", saying("event-unknown-field-read", { field: "type" })],
 ])("the mistake in %s is named with its line", async (name, words) => {
   const path = `${MISTAKES}/${name}.mjs`;
   const line =
@@ -43,19 +45,20 @@ test.each([
       .split("\n")
       .findIndex((each) => each.endsWith("// mistake")) + 1;
   const complaint = await complaintAbout(path);
-  expect(complaint).toContain(words);
+  expect(complaint).toMatch(words);
   expect(complaint).toContain(`${name}.mjs:${line}`);
 });
 
 test("a design that polls very often gets one warning from the workers, and passes", async () => {
   const { code, err } = await faultline(`run primary-crash --seeds 1 --design ${MISTAKES}/milliseconds.mjs`);
-  expect(err.match(/milliseconds.mjs:\d+ keeps pausing/g)).toHaveLength(1);
+  const warning = saying("warning-short-sleeps", { where: /.*milliseconds\.mjs:\d+/ });
+  expect(err.match(new RegExp(warning, "g"))).toHaveLength(1);
   expect(code).toBe(0);
 });
 
 test("a design with failover is told that no node has become the primary", async () => {
   const serve = () => Promise.resolve(() => Promise.resolve({ ok: true as const }));
-  expect(await complaintAbout({ ...ONE_NODE, failover: true, serve })).toContain("to call report()");
+  expect(await complaintAbout({ ...ONE_NODE, failover: true, serve })).toMatch(saying("event-no-primary-reported"));
 });
 
 const STORE = `{
@@ -96,6 +99,7 @@ test("what a design prints appears once, and leaves JSON intact", async () => {
     };`,
   );
   const { out, err } = await faultline(`replay primary-crash --seed 1 --design ${path} --json --all`);
-  expect(JSON.stringify(JSON.parse(out)).match(/logs “started node-1 1”/g)).toHaveLength(1);
+  const printed = saying("event-program-logged", { line: "started node-1 1" });
+  expect(JSON.stringify(JSON.parse(out)).match(new RegExp(printed, "g"))).toHaveLength(1);
   expect(err.match(/loading|started/g)).toEqual(["loading"]);
 });

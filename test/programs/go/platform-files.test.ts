@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { choosePlatformFiles, readPlatformFolder } from "../../../programs/go/platform-files.ts";
+import { saying } from "../../support/saying.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-platform-"));
 afterAll(() => rmSync(home, { recursive: true }));
@@ -42,5 +43,7 @@ test("the user's file takes the place of the one that declares the same name", (
 });
 
 test("a file outside the folder of an import path is refused, because it would have no effect", () => {
-  expect(() => readPlatformFolder(writeFolder({ "own.go": LIMIT }))).toThrow("own.go belongs to no package");
+  expect(() => readPlatformFolder(writeFolder({ "own.go": LIMIT }))).toThrow(
+    saying("go-platform-loose", { file: /\S*own\.go/ }),
+  );
 });

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { ServerOptions } from "../../../programs/server/index.ts";
 import { tolerates } from "../../../topologies/fault-model.ts";
+import { saying } from "../../support/saying.ts";
 import { designOf, fault, run, storeSource } from "../node/hosted/support.ts";
 import { folderWith } from "../node/support/programs.ts";
 
@@ -35,14 +36,14 @@ test("a Node program reads a host folder, and cannot change it", SLOW, async () 
   expect(log).toEqual(["loaded", "openSync EROFS", "unlinkSync EROFS", "chmodSync EROFS", "utimesSync EROFS"]);
 });
 
-test.each<[Partial<ServerOptions>, string]>([
+test.each<[Partial<ServerOptions>, string | RegExp]>([
   [{ hostFolders: "/opt" as never }, "'hostFolders' must be a list"],
-  [{ hostFolders: ["/no/such/folder"] }, "'hostFolders': there is no file or folder /no/such/folder"],
-  [{ hostFolders: [{ path: ".", at: "/data/lib" }] }, "overlaps the simulated machine's own /data"],
+  [{ hostFolders: ["/no/such/folder"] }, saying("folder-missing", { option: "hostFolders", path: "/no/such/folder" })],
+  [{ hostFolders: [{ path: ".", at: "/data/lib" }] }, saying("folder-overlaps", { folder: "/data" })],
   [{ diskImage: "" }, "'diskImage' must be the path"],
   [{ diskImage: { n1: "image" } }, `'diskImage' names "n1", but the nodes are n0`],
   [{ diskImage: { n0: "image" }, disk: "shared" }, "must be one folder for a shared disk"],
-  [{ diskImage: import.meta.filename }, "is a file; name a folder"],
+  [{ diskImage: import.meta.filename }, saying("image-no-folder")],
 ])("%j is refused", (options, message) => {
   expect(() => designOf("", options)).toThrow(message);
 });
@@ -50,7 +51,7 @@ test.each<[Partial<ServerOptions>, string]>([
 test("an image is refused if a link leaves it, or if it is too large", () => {
   const diskImage = folderWith({ table: "" });
   symlinkSync(folderWith({ log: "" }), join(diskImage, "wal"));
-  expect(() => designOf("", { diskImage })).toThrow("wal leads to nothing within the image");
+  expect(() => designOf("", { diskImage })).toThrow(saying("image-link", { path: /.*wal/ }));
   truncateSync(join(diskImage, "table"), 513 * 2 ** 20);
-  expect(() => designOf("", { diskImage })).toThrow("has more than 512 MiB");
+  expect(() => designOf("", { diskImage })).toThrow(saying("folder-too-large", { limit: 512 }));
 });

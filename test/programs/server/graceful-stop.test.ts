@@ -11,6 +11,7 @@ import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { tolerates } from "../../../topologies/fault-model.ts";
+import { saying } from "../../support/saying.ts";
 import { designOf, fault, run, storeSource } from "../node/hosted/support.ts";
 import { folderWith } from "../node/support/programs.ts";
 
@@ -125,7 +126,7 @@ test("a hunt finds a shutdown that saves the data in a form which the next start
   const { attempt, plan, story } = findings[0]!;
   expect(plan.faults.length).toBeLessThan(attempt.plan.faults.length);
   expect(plan.faults.map((each) => each.fault)).toContainEqual(STOP.fault);
-  expect(JSON.stringify(storyJson(story, "en"))).toContain("begins a graceful stop");
+  expect(JSON.stringify(storyJson(story, "en"))).toMatch(saying("event-graceful-stop-begins"));
   expect(JSON.stringify(storyJson(story, "zh-CN"))).toContain("开始优雅停机");
   const killed = plan.faults.map((each) => ({ ...each, fault: { kind: "kill" } as const }));
   expect((await runOnThisThread(design)({ ...plan, faults: killed })).verdict).toBe("holds");

@@ -8,6 +8,7 @@ import { serverDesign, type ServerOptions } from "../../../programs/server/index
 import { parseCase } from "../../../runs/plans/case.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { failover } from "../../../scenarios/failover.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { ADAPTER, fault, run, storeSource } from "../node/hosted/support.ts";
 import { folderWith } from "../node/support/programs.ts";
 
@@ -37,9 +38,15 @@ test.each<[object, string | RegExp]>([
   [{ nodes: undefined, clients: "any" }, "'programs' needs 'nodes'"],
   [{ programs: { cache: "x.cjs" } }, `'programs' names "cache", but the nodes are proxy, db`],
   [{ programs: { proxy: "x.cjs", db: "x.cjs" } }, "'programs' names every node"],
-  [{ programs: { db: "/missing/db" } }, /^'programs.db': there is no program at \/missing\/db/],
+  [
+    { programs: { db: "/missing/db" } },
+    pattern`^${saying("wasi-of-option", { option: "programs.db", reason: saying("wasi-missing", { path: "/missing/db" }) })}`,
+  ],
   [{ upgradeFrom: true }, "'upgradeFrom' must be the path or URL of the old build"],
-  [{ upgradeFrom: "README.md" }, /^'upgradeFrom': the program is not WebAssembly/],
+  [
+    { upgradeFrom: "README.md" },
+    pattern`^${saying("wasi-of-option", { option: "upgradeFrom", reason: saying("wasi-not-wasm") })}`,
+  ],
   [{ rollback: true }, "'rollback' needs 'upgradeFrom'"],
 ])("the options %o are refused: %s", (options, words) => {
   expect(() => proxiedStore(options)).toThrow(words);
@@ -49,7 +56,7 @@ test("an outdated program of a node is refused, but not the old build of an upgr
   const current = { path: "/store.wasm", hash: "0", hasSockets: true, interleaves: true } as Program;
   const outdated = { ...current, findChangedSource: () => "main.go" };
   expect(() => designOfServer(current, ADAPTER, { ofNodes: new Map([["n0", outdated]]) })).toThrow(
-    "main.go has changed",
+    saying("wasi-outdated", { source: "main.go" }),
   );
   expect(designOfServer(current, ADAPTER, { upgradeFrom: outdated }).wasiProgram?.upgrade).toEqual({
     canRollBack: false,

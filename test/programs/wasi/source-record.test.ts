@@ -5,6 +5,7 @@ import { afterAll, expect, test } from "vitest";
 import { contentHash } from "../../../files/content-hash.ts";
 import { wasiDesign } from "../../../programs/server/maelstrom/index.ts";
 import { appendSources, recordSources } from "../../../programs/wasi/source-record.ts";
+import { saying } from "../../support/saying.ts";
 import { assemble, storeSource } from "./programs.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-sources-"));
@@ -26,20 +27,20 @@ function buildAndMove(): (path: string) => string {
 test.each(["main.go", "wal/wal.go", "wal/added.go", "go.mod"])("a program is refused after an edit of %s", (name) => {
   const at = buildAndMove();
   writeFileSync(at(name), "edited");
-  expect(() => wasiDesign(at("bin/store.wasm"))).toThrow(`${name} has changed since`);
+  expect(() => wasiDesign(at("bin/store.wasm"))).toThrow(saying("wasi-outdated", { source: name }));
   expect(wasiDesign(at("bin/store.wasm"), { oldBuild: true }).wasiProgram?.hash).toBe(contentHash(code));
 });
 
 test("a program is refused after one file of a package is removed", () => {
   const at = buildAndMove();
   rmSync(at("wal/crc.go"));
-  expect(() => wasiDesign(at("bin/store.wasm"))).toThrow("crc.go has changed since");
+  expect(() => wasiDesign(at("bin/store.wasm"))).toThrow(saying("wasi-outdated", { source: "crc.go" }));
 });
 
 test("a program is refused after the only file of a package is renamed", () => {
   const at = buildAndMove();
   renameSync(at("main.go"), at("server.go"));
-  expect(() => wasiDesign(at("bin/store.wasm"))).toThrow("server.go has changed since");
+  expect(() => wasiDesign(at("bin/store.wasm"))).toThrow(saying("wasi-outdated", { source: "server.go" }));
 });
 
 test("a program runs after an edit of a test, and without its sources", () => {

@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { openDatabase } from "../../../engine/open.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
-import { render } from "../../../messages/render.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import type { ClientPlan, Plan } from "../../../runs/plans/plan.ts";
 import type { RunReport } from "../../../runs/run.ts";
@@ -71,9 +70,8 @@ describe("a design without a survey", () => {
 
   test("does not converge if one replica never gets a change, and the story follows that change", async () => {
     const { report, story, text } = await told(outage(), "no-convergence", lazy({ repeats: false }));
-    expect(report.findings.map(({ message }) => render(message))).toEqual([
-      expect.stringMatching(/node-3 still answered nothing for a, and node-1 answered "?1"?$/),
-    ]);
+    const params = { host: "node-3", value: "nothing", key: "a", other: "node-1", otherValue: '"1"' };
+    expect(report.findings).toMatchObject([{ message: { id: "finding-reads-differ", params } }]);
     expect(report.data.harms[0]).toMatchObject({ harm: "diverged-replicas", allowed: false });
     expect(story?.explained).toBe(true);
     expect(text).toMatch(/node-3/);
@@ -120,9 +118,8 @@ describe("a design without a survey", () => {
       },
     };
     const { findings } = await runOn(proxied, outage());
-    expect(findings.map(({ message }) => render(message))).toEqual([
-      expect.stringMatching(/reads of a through node-1 still returned both nothing and "?1"?$/),
-    ]);
+    const params = { key: "a", host: "node-1", value: "nothing", otherValue: '"1"' };
+    expect(findings).toMatchObject([{ message: { id: "finding-proxied-reads-differ", params } }]);
   });
 
   test("is undecided if the run ends while its nodes still have time", async () => {

@@ -5,6 +5,7 @@ import { conclusionOf } from "../../../runs/results/gaps.ts";
 import { canRun } from "../../../runs/plans/scenario-fit.ts";
 import { completeScenario } from "../../../scenarios/complete-scenario.ts";
 import { tolerates } from "../../../topologies/fault-model.ts";
+import { saying } from "../../support/saying.ts";
 import { clientDoing, planOf, read, registers, runOn, scripted, write } from "../support/scripted.ts";
 import { planned } from "../support/struck-cluster.ts";
 
@@ -20,7 +21,7 @@ test("a fault that cannot strike a kind of program is named as not tested", asyn
   const report = await runOn(design, planOf(clients, { faults }));
   expect(report.faults.map(({ fate }) => fate)).toEqual(["inapplicable", "fired"]);
   const [first] = listUntested({ seeds: 1, faults: activationsOf(report.faults), tested: report.tested }, "en");
-  expect(first).toMatch(/clock.* \(impossible with this kind of program\)/);
+  expect(first).toMatch(saying("untested-unsupported", { names: /clock.*/ }));
 });
 
 test("a run with no other fault is undecided, and a hunt leaves its scenario out", async () => {

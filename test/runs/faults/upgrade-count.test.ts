@@ -3,12 +3,14 @@ import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
 import { assertHolds, hunt } from "../../../library/test/index.ts";
+import { say } from "../../../messages/render.ts";
 import { serverDesign } from "../../../programs/server/index.ts";
 import type { Fault } from "../../../runs/faults/fault.ts";
 import { ALL_NODES } from "../../../scenarios/kit.ts";
 import { strike } from "../../../scenarios/schedules/schedule.ts";
 import { ADAPTER, run, SAVE, storeSource } from "../../programs/node/hosted/support.ts";
 import { folderWith } from "../../programs/node/support/programs.ts";
+import { pattern, saying } from "../../support/saying.ts";
 
 const REPLACE = 'fs.writeFileSync("/data/next", ""); fs.renameSync("/data/next", "/data/state");';
 const replacing = storeSource({ save: REPLACE + SAVE.synchronous });
@@ -53,6 +55,8 @@ test("a hunt that passes returns its upgrades, and assertHolds prints them", asy
   expect(builds).toEqual({ upgrades: 1, rollbacks: 1, upgradesWithCleanup: 1, rollbacksAfterCleanup: 1 });
   const info = vi.spyOn(console, "info").mockReturnValue();
   await assertHolds("rolling-upgrade", { design, firstSeed: 2, seeds: 1 });
-  expect(info).toHaveBeenCalledWith(expect.stringMatching(/^rolling-upgrade: 1 upgrade and no rollback took place/));
+  const counts = { upgrades: say("en", "count-upgrade-one"), rollbacks: say("en", "upgrades-no-rollback") };
+  const summary = saying("upgrades-with-cleanup", counts);
+  expect(info).toHaveBeenCalledWith(expect.stringMatching(pattern`^rolling-upgrade: ${summary}`));
   info.mockRestore();
 });

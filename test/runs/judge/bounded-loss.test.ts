@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { Mutex, openDatabase, WriteBatch } from "../../../engine/index.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
-import { render } from "../../../messages/render.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import type { Plan, PlannedOperation } from "../../../runs/plans/plan.ts";
 import type { RunReport } from "../../../runs/run.ts";
@@ -91,9 +90,10 @@ describe("a design that may lose its last 300 ms", () => {
       expect(report.data).toMatchObject({ state: "broken", harms: [{ harm: "lost-writes", allowed: false }] });
       const losses = report.findings.filter(({ kind }) => kind === "lost-write");
       expect(Math.min(...losses.map(({ message }) => Number(message.params["before"])))).toBeGreaterThan(BOUND);
-      expect(render(losses[0]!.message)).toMatch(
-        /from k0, .* old when the next kill .* only the last 300.000 ms may be lost$/,
-      );
+      expect(losses[0]!.message).toMatchObject({
+        id: "finding-loss-beyond-bound",
+        params: { key: "k0", fault: "kill", bound: BOUND },
+      });
       expect(story?.explained).toBe(true);
     },
   );
@@ -127,7 +127,7 @@ describe("a design that may lose its last 300 ms", () => {
   test("may lose nothing by a kind of fault that it has not named", async () => {
     const promises = [{ property: "loss-bounded", bound: BOUND, faults: ["wipe"] }] as const;
     const { findings } = await runOn(savingEvery(OFTEN, { promises }), writing(35, [crash]));
-    expect(render(findings[0]!.message)).toMatch(/before one of these faults: wipe$/);
+    expect(findings[0]!.message).toMatchObject({ id: "finding-loss-unexcused", params: { faults: "wipe" } });
   });
 
   test("must still answer correctly before and after the fault", async () => {

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { dataRows } from "../../../explain/describe-data.ts";
+import { say } from "../../../messages/render.ts";
 import { DataTally } from "../../../runs/results/data-tally.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { mainHarm } from "../../../runs/judge/data-outcome.ts";
@@ -65,8 +66,8 @@ describe("the state of a run", () => {
     tally.add(1, "", report.data);
     tally.add(2, "", { state: "allowed", harms: [{ harm: "wrong-answers", allowed: true }] });
     expect(dataRows(tally.summary, 2, "en").map(({ text }) => text)).toEqual([
-      "wrong answers, which breaks no promise",
-      "wrong answers, under faults outside the fault model",
+      say("en", "data-harm-allowed", { harm: say("en", "harm-wrong-answers") }),
+      say("en", "data-harm-beyond", { harm: say("en", "harm-wrong-answers") }),
     ]);
   });
 

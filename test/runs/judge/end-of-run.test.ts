@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
 import type { Host } from "../../../host/host.ts";
+import type { Message } from "../../../host/text/message.ts";
 import { MICROSECOND, MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
 import { defineWorkload, type WorkloadDefinition } from "../../../library/workloads/index.ts";
-import { render } from "../../../messages/render.ts";
+import type { MessageId } from "../../../messages/english.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import type { ClientPlan, Plan } from "../../../runs/plans/plan.ts";
 import { judgeCounts } from "../../../runs/results/agreement.ts";
@@ -17,6 +18,7 @@ import { failed } from "../../../topologies/refusal.ts";
 import { notPrimary } from "../../../topologies/routed-client.ts";
 import type { Topology } from "../../../topologies/topology.ts";
 import { told } from "../../explain/story/told.ts";
+import { saying } from "../../support/saying.ts";
 import { logStore } from "../support/log-store.ts";
 import { planOf, read, registers, runOn, scripted, write } from "../support/scripted.ts";
 
@@ -63,44 +65,60 @@ function outage(kind: "kill" | "wipe" = "kill", rest: Partial<Plan> = {}): Plan 
   return planOf(clients, { cluster: { replicas: 1, engine: {} }, faults: [fault], healing, ...rest });
 }
 
-function outcomeOf({ verdict, findings, undecided, data }: RunReport): string {
-  const found = findings.map(({ kind, message }) => `${kind}: ${render(message)}`);
-  return found[0] ?? [verdict, data.reason ?? data.state, ...undecided.map((each) => render(each))].join(": ");
+/** Returns the kind and the message of the first finding, or else the verdict with what has left it undecided. */
+function outcomeOf({ verdict, findings: [finding], undecided, data }: RunReport) {
+  if (finding !== undefined) return { kind: finding.kind, message: finding.message };
+  return { verdict, data: data.reason ?? data.state, ...(undecided.length > 0 && { message: undecided[0] }) };
 }
+
+const SAFE = { verdict: "holds", data: "safe" };
+const found = (kind: string, id: MessageId, params: Message["params"] = {}) => ({ kind, message: { id, params } });
+const unknown = (data: string, id: MessageId, params: Message["params"] = {}) => ({
+  verdict: "unknown",
+  data,
+  message: { id, params },
+});
 
 describe("a healed node that stays silent", () => {
   const hanging = { recovery: Infinity };
   const deaf = { answer: afterRestart(NEVER) };
+  const standby = { host: "node-2" };
+  const late = { ...standby, within: 3 * SECOND };
 
   test.each([
-    [hanging, [CONVERGES, PROGRESS], /^no-convergence: node-2 was still not ready more than 3.000 s after/],
-    [hanging, [PROGRESS], /^no-recovery: node-2 was still not ready more than 3.000 s after/],
-    [hanging, [], /^unknown: silent-node: node-2 still did not serve .* promise progress/],
-    [deaf, [CONVERGES, PROGRESS], /^no-convergence: node-2 still answered no read/],
-    [deaf, [PROGRESS], /^no-recovery: node-2 still answered no read/],
-    [deaf, [], /^unknown: silent-node: node-2 still did not serve/],
-  ])("is never a pass (%#)", async (standby, promises, outcome) => {
-    const design = withStandby({ ...standby, promises: ["durable", ...promises] });
-    expect(outcomeOf(await runOn(design, outage()))).toMatch(outcome);
+    [hanging, [CONVERGES, PROGRESS], found("no-convergence", "finding-node-not-ready", late)],
+    [hanging, [PROGRESS], found("no-recovery", "finding-node-not-ready", late)],
+    [hanging, [], unknown("silent-node", "unknown-silent-node", standby)],
+    [deaf, [CONVERGES, PROGRESS], found("no-convergence", "finding-node-silent", standby)],
+    [deaf, [PROGRESS], found("no-recovery", "finding-node-silent", standby)],
+    [deaf, [], unknown("silent-node", "unknown-silent-node", standby)],
+  ])("is never a pass (%#)", async (behaviour, promises, outcome) => {
+    const design = withStandby({ ...behaviour, promises: ["durable", ...promises] });
+    expect(outcomeOf(await runOn(design, outage()))).toMatchObject(outcome);
   });
 
   test.each([failed("error", "the database is damaged"), failed("unavailable", ""), notPrimary()])(
     "breaks the promise of convergence if it refuses reads with $code",
     async (refusal) => {
       const design = withStandby({ answer: afterRestart(refusal), promises: ["durable", CONVERGES] });
-      expect(outcomeOf(await runOn(design, outage()))).toMatch(/^no-convergence: node-2 still refused reads/);
+      expect(outcomeOf(await runOn(design, outage()))).toMatchObject(
+        found("no-convergence", "finding-node-refuses", standby),
+      );
     },
   );
 
   test("is named in the story", async () => {
     const { text, story } = await told(outage(), "no-convergence", withStandby({ ...hanging, promises: [CONVERGES] }));
     expect(story.title.id).toBe("story-title-silent-node");
-    expect(text).toMatch(/node-2 was still not ready/);
+    expect(text).toMatch(saying("finding-node-not-ready", standby));
   });
 
   test("leaves the run undecided if the run ends while the node still has time", async () => {
     const design = withStandby({ ...hanging, promises: ["durable", PROGRESS] });
-    expect(outcomeOf(await runOn(design, outage("kill", { limit: 2 * SECOND })))).toMatch(/^unknown: silent-node/);
+    expect(outcomeOf(await runOn(design, outage("kill", { limit: 2 * SECOND })))).toMatchObject({
+      verdict: "unknown",
+      data: "silent-node",
+    });
   });
 
   test("leaves many runs undecided, although the others are safe", async () => {
@@ -121,29 +139,29 @@ describe("a correct standby", () => {
     [{ property: "converges", within: 50 * SECOND }],
   ] as const)("may take as long as the promise $property says", async (promise) => {
     const design = withStandby({ recovery: 49 * SECOND, promises: ["durable", promise] });
-    expect(outcomeOf(await runOn(design, outage()))).toBe("holds: safe");
+    expect(outcomeOf(await runOn(design, outage()))).toEqual(SAFE);
   });
 
   test("may state a time that is longer than the limit of the plan", async () => {
     const promises = ["durable", { property: "progress", within: 600 * SECOND }] as const;
-    expect(outcomeOf(await runOn(withStandby({ recovery: 400 * SECOND, promises }), outage()))).toBe("holds: safe");
+    expect(outcomeOf(await runOn(withStandby({ recovery: 400 * SECOND, promises }), outage()))).toEqual(SAFE);
   });
 
   test.each([[PROGRESS], [CONVERGES]])("may always refer clients to the primary, with $property", async (promise) => {
     const design = withStandby({ answer: () => notPrimary("node-1"), promises: ["durable", promise] });
-    expect(outcomeOf(await runOn(design, outage()))).toBe("holds: safe");
+    expect(outcomeOf(await runOn(design, outage()))).toEqual(SAFE);
   });
 
   test("need not answer clients if it never has, like a witness", async () => {
     const design = withStandby({ answer: () => NEVER, route: () => "node-1", promises: ["durable", PROGRESS] });
-    expect(outcomeOf(await runOn(design, outage()))).toBe("holds: safe");
+    expect(outcomeOf(await runOn(design, outage()))).toEqual(SAFE);
   });
 
   test("may stay out after the loss of its disk", async () => {
     const faultModel = tolerates(...COMMON_FAULTS, "wipe");
     const design = withStandby({ recovery: Infinity, faultModel, promises: ["durable", PROGRESS] });
     const report = await runOn(design, outage("wipe"));
-    expect([report.faults[0]?.fate, outcomeOf(report)]).toEqual(["fired", "holds: safe"]);
+    expect([report.faults[0]?.fate, outcomeOf(report)]).toEqual(["fired", SAFE]);
   });
 });
 
@@ -166,12 +184,12 @@ describe("final reads that never get through", () => {
   };
 
   test.each([
-    [["read"], [PROGRESS], /^no-recovery: no read of a succeeded within 3.000 s/],
-    [["read"], [], /^unknown: no-final-reads: the final reads of a did not get through/],
-    [["read", "write"], [PROGRESS], /^no-recovery: no write succeeded within 3.000 s/],
-    [["read", "write"], [], /^unknown: no-final-reads: no write succeeded/],
+    [["read"], [PROGRESS], found("no-recovery", "finding-unread", { keys: "a", within: 3 * SECOND })],
+    [["read"], [], unknown("no-final-reads", "unknown-unread-unpromised", { keys: "a" })],
+    [["read", "write"], [PROGRESS], found("no-recovery", "finding-no-recovery", { within: 3 * SECOND })],
+    [["read", "write"], [], unknown("no-final-reads", "unknown-not-recovered")],
   ])("are never a pass, if %j fail (%#)", async (ops, promises, outcome) => {
-    expect(outcomeOf(await runOn(refusingOnceProbed(ops, promises), plan))).toMatch(outcome);
+    expect(outcomeOf(await runOn(refusingOnceProbed(ops, promises), plan))).toMatchObject(outcome);
   });
 
   test("break the promise of progress if the design's client waits for ever", async () => {
@@ -185,11 +203,15 @@ describe("final reads that never get through", () => {
         },
       };
     };
-    expect(outcomeOf(await runOn({ ...design, connect }, plan))).toMatch(/^no-recovery: a final read got neither/);
+    expect(outcomeOf(await runOn({ ...design, connect }, plan))).toMatchObject(
+      found("no-recovery", "finding-unanswered", { op: "read" }),
+    );
   });
 });
 
 describe("a key that stays locked after a restart", () => {
+  const stuck = { op: "write", key: "a" };
+
   function locking(lockedFor: Duration, promises: readonly ModePromise[], onStart?: (host: Host) => void): Topology {
     const store = logStore() as Design;
     return logStore({
@@ -244,19 +266,21 @@ describe("a key that stays locked after a restart", () => {
   }
 
   test("is never a pass, although new keys can be written", async () => {
-    expect(outcomeOf(await runLocked(Infinity, [PROGRESS]))).toMatch(/^no-recovery: write of a got no result/);
-    expect(outcomeOf(await runLocked(Infinity, []))).toMatch(/^unknown: undecided: write of a got no result/);
+    expect(outcomeOf(await runLocked(Infinity, [PROGRESS]))).toMatchObject(
+      found("no-recovery", "finding-stuck", stuck),
+    );
+    expect(outcomeOf(await runLocked(Infinity, []))).toMatchObject(unknown("undecided", "unknown-stuck", stuck));
   });
 
   test("may be freed within the promised time, and the wait for that is no part of the run", async () => {
     const report = await runLocked(2 * SECOND, [PROGRESS]);
-    expect(outcomeOf(report)).toBe("holds: safe");
+    expect(outcomeOf(report)).toEqual(SAFE);
     expect(report.time).toBeLessThan(SECOND);
   });
 
   test("leaves the run undecided if the design's client waits for ever", async () => {
     const report = await runWithRepetition(() => NEVER);
-    expect(outcomeOf(report)).toMatch(/^unknown: undecided: write of a got no result .* the check had to stop/);
+    expect(outcomeOf(report)).toMatchObject(unknown("undecided", "unknown-repetition-interrupted", stuck));
   });
 
   test("fails the run if the design's client throws, as it would before the end", async () => {
@@ -266,14 +290,16 @@ describe("a key that stays locked after a restart", () => {
 
   test("leaves the run undecided if the events run out before the promised time", { tags: ["slow"] }, async () => {
     const report = await runRestarted(locking(Infinity, [PROGRESS], keepBusy(SECOND)));
-    expect(outcomeOf(report)).toMatch(/^unknown: undecided: write of a got no result .* had to stop after [12]\.\d+ s/);
+    expect(outcomeOf(report)).toMatchObject(unknown("undecided", "unknown-repetition-interrupted", stuck));
+    expect(report.undecided[0].params["tried"]).toBeGreaterThanOrEqual(SECOND);
+    expect(report.undecided[0].params["tried"]).toBeLessThan(3 * SECOND);
   });
 
   test("may be freed late by a design that has always been busy", { tags: ["slow"] }, async () => {
     let ticks = 0;
     const busy = keepBusy(0, () => void ticks++);
     const report = await runRestarted(locking(2_800 * MILLISECOND, [PROGRESS], busy));
-    expect(outcomeOf(report)).toBe("holds: safe");
+    expect(outcomeOf(report)).toEqual(SAFE);
     // The wait has taken more events than a task gets that need not wait.
     expect(ticks - report.events).toBeGreaterThan(Math.max(report.events, 200_000));
   });
@@ -303,16 +329,18 @@ describe("the finish of a workload", () => {
     };
 
   test.each([
-    [1, [PROGRESS], /^no-recovery: the final calls on k had not seen everything after more than 3.000 s/],
-    [0.5, [PROGRESS], /^unknown: no-final-reads: the workload's 'finish' gave up on k/],
-    [1, [], /^unknown: no-final-reads/],
+    [1, [PROGRESS], found("no-recovery", "finding-incomplete", { keys: "k", within: 3 * SECOND })],
+    [0.5, [PROGRESS], unknown("no-final-reads", "unknown-incomplete", { keys: "k" })],
+    [1, [], { verdict: "unknown", data: "no-final-reads" }],
   ])("is never a pass if it gives up after %d of the allowed time (%#)", async (share, promises, outcome) => {
-    expect(outcomeOf(await runFinish(givingUp(share), promises))).toMatch(outcome);
+    expect(outcomeOf(await runFinish(givingUp(share), promises))).toMatchObject(outcome);
   });
 
   test("is begun again if none of its calls has got through", async () => {
     const once: WorkloadDefinition<never>["finish"] = async (client) => void (await client.call("get"));
-    expect(outcomeOf(await runFinish(once, [PROGRESS], SECOND))).toBe("holds: safe");
-    expect(outcomeOf(await runFinish(once, [PROGRESS], Infinity))).toMatch(/^no-recovery: the final calls on k kept/);
+    expect(outcomeOf(await runFinish(once, [PROGRESS], SECOND))).toEqual(SAFE);
+    expect(outcomeOf(await runFinish(once, [PROGRESS], Infinity))).toMatchObject(
+      found("no-recovery", "finding-unfinished", { keys: "k" }),
+    );
   });
 });

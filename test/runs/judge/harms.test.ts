@@ -2,7 +2,6 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import { SECOND } from "../../../host/time.ts";
-import { render } from "../../../messages/render.ts";
 import type { FoundHarm } from "../../../runs/judge/data-outcome.ts";
 import type { Evidence } from "../../../runs/judge/evidence.ts";
 import { judge } from "../../../runs/judge/judge.ts";
@@ -166,7 +165,7 @@ test("a read that finds nothing is stale although the key is deleted later", () 
 test("a read is stale if another has already returned a newer value, even one that was never acknowledged", () => {
   const [stale] = harmsOf(historyOf([write(0, "a"), write(2, "b", { type: "info" }), read(10, "b"), read(20, "a")]));
   expect(stale?.evidence).toMatchObject({ read: 3, write: 1, finding: { related: [1, 2] } });
-  expect(stale && render(stale.evidence.finding.message)).toContain("although a read had returned the newer b");
+  expect(stale?.evidence.finding.message).toMatchObject({ id: "finding-stale-read-seen", params: { newer: "b" } });
 });
 
 test("reads that disagree about two overlapping writes are stale, not wrong", () => {

@@ -10,6 +10,7 @@ import { runPlan } from "../../../scenarios/run-plan.ts";
 import { completeTopology, type Design, type OperationHandler } from "../../../topologies/design.ts";
 import { tolerates } from "../../../topologies/fault-model.ts";
 import { openLog } from "../../../topologies/index.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { clientDoing, planOf, read, runOn, write } from "../support/scripted.ts";
 
 const KILLS = { plan: { cluster: { replicas: 0 }, faults: [{ fault: "kill" as const }] } };
@@ -41,7 +42,7 @@ test.each([false, true])(
   { tags: ["slow"] },
   async (opens) => {
     await expect(assertHolds(KILLS, { design: outliving(opens), seeds: 2 })).rejects.toThrow(
-      "undecided: durable was not tested: no node wrote to a disk",
+      pattern`undecided: ${saying("gap-never-stored", { property: "durable" })}`,
     );
   },
 );
@@ -82,6 +83,6 @@ test.each([
   const clients = [clientDoing("client", [write("0", "a"), write("1", "a"), write("2", "a"), read("0")])];
   const { tested } = await runOn(design, planOf(clients, { cluster: { replicas: 2, engine: {} } }));
   const counts = { seeds: 1, faults: [], tested };
-  expect(/storage on (.*) \(nothing/.exec(listUntested(counts, "en").join("\n"))?.[1]).toBe(named);
-  expect(/nothing was stored on (.*)/.exec(testedText(counts, "en").join("\n"))?.[1]).toBe(named);
+  expect(saying("untested-storage", { nodes: /(.*)/ }).exec(listUntested(counts, "en").join("\n"))?.[1]).toBe(named);
+  expect(saying("tested-nothing-stored", { nodes: /(.*)/ }).exec(testedText(counts, "en").join("\n"))?.[1]).toBe(named);
 });

@@ -6,6 +6,7 @@ import type { Threshold } from "../../../scenarios/claims/claim.ts";
 import { compared, type Comparing } from "../../../scenarios/claims/compared.ts";
 import { flipsOf, withCostDependence, type VariedFigures } from "../../../scenarios/claims/cost-dependence.ts";
 import { judgeClaim, standingOf, type JudgedObservation } from "../../../scenarios/claims/judge-claim.ts";
+import { pattern, saying } from "../../support/saying.ts";
 
 const HIGH: Threshold = { is: "at-least", than: { times: 0.8 } };
 const MESSAGE = { constant: "message", assumed: 5_000 } as const;
@@ -72,9 +73,8 @@ describe("a claim", () => {
 
   test("depends on assumptions if another cost would change its verdict, and names the constant and the point", () => {
     expect(standing("refuted", flipping)).toBe("assumptions");
-    expect(describeObservation(flipping, "en")).toMatch(
-      /changes sides if a message costs 3\.[78] µs instead of 5(\.0)? µs$/,
-    );
+    const points = saying("costs-even-message", { cost: /3\.[78]/, assumed: /5(\.0)?/ });
+    expect(describeObservation(flipping, "en")).toMatch(pattern`${saying("costs-break-even", { points })}$`);
   });
 
   test("keeps its verdict if no figure crosses its threshold, if the one that does is not counted, or if it is qualified anyway", () => {

@@ -4,6 +4,7 @@ import { listUntested } from "../../../explain/summarize-tested.ts";
 import { addTested } from "../../../runs/results/tested.ts";
 import { oneLeaderPerEpoch } from "../../../topologies/index.ts";
 import { runOn } from "../../runs/support/scripted.ts";
+import { saying } from "../../support/saying.ts";
 import { CALM, reportingDesign, type NodeScript } from "../support/reporting-design.ts";
 
 const runWith = (...scripts: NodeScript[]) => runOn(reportingDesign([oneLeaderPerEpoch], ...scripts), CALM);
@@ -33,8 +34,8 @@ test("the invariant is named as not tested, until a leader reports its epoch in 
   const { tested } = await runWith(leadsBriefly(undefined), leadsBriefly(undefined));
   const counts = { seeds: 1, faults: [], tested };
   expect(tested.invariants).toBe(0);
-  expect(listUntested(counts, "en").join()).toContain("the invariant one-leader-per-epoch (no node reported");
-  expect(testedText(counts, "en").join()).toContain("not checked: one-leader-per-epoch");
+  expect(listUntested(counts, "en").join()).toMatch(saying("untested-invariant", { name: "one-leader-per-epoch" }));
+  expect(testedText(counts, "en").join()).toMatch(saying("tested-not-judged", { names: "one-leader-per-epoch" }));
   const both = addTested(tested, (await runWith(leadsBriefly(1))).tested);
   expect(listUntested({ ...counts, tested: both }, "en").join()).not.toContain("invariant");
 });

@@ -4,11 +4,13 @@ import { tellFinding } from "../../../../explain/story/tell.ts";
 import { OpenFlag, type FileHandle, type FileSystem } from "../../../../host/file-system.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../../../host/time.ts";
+import { say } from "../../../../messages/render.ts";
 import type { PlannedFault } from "../../../../runs/faults/fault.ts";
 import { completeTopology } from "../../../../topologies/design.ts";
 import { clientDoing, planOf, write } from "../../../runs/support/scripted.ts";
 import { planned } from "../../../runs/support/struck-cluster.ts";
 import { text, writeFile } from "../../../sim/fs/support/world.ts";
+import { pattern, saying } from "../../../support/saying.ts";
 import { textOf, toldWithContents, traceRun } from "../told.ts";
 
 type Store = (log: FileHandle, value: string, fs: FileSystem) => Promise<unknown>;
@@ -50,27 +52,42 @@ async function tell(store: Store, recover?: Recovery, isCompiled = true, others:
   return textOf(story);
 }
 
+const destroying = (event: RegExp): RegExp => saying("story-bytes-destroyed", { event, key: "key" });
+const TRUNCATED = saying("trace-file-truncated", { path: "wal", length: 0 });
+const UNSYNCED = saying("bytes-written-unsynced");
+const NOT_DURABLE = saying("bytes-cause-lost-bytes", { host: "n" });
+const UNKNOWN = saying("story-copies-bytes-unknown");
+
 test("an unsynced write to a renamed file is destroyed by the power loss, under the file's present name", async () => {
   const story = await tell((log, value) => put(log, value, 3));
-  expect(story).toContain("to /data/wal (8 bytes at offset 3), with no successful sync before the answer");
-  expect(story).toMatch(/power loss on n: \/data\/wal has .*; this destroys the change of key/);
+  expect(story).toMatch(saying("bytes-written-unsynced", { path: "/data/wal", bytes: 8, position: 3 }));
+  const losses = saying("event-disk-lost-content", { path: "/data/wal" });
+  expect(story).toMatch(destroying(saying("story-losses", { host: "n", losses })));
 });
 
-test.each<[string, Recovery]>([
-  ["wal truncated to 0 bytes", (fs) => fs.open("/wal", OpenFlag.WRITE | OpenFlag.TRUNCATE)],
-  ["removes wal", (fs) => fs.unlink("/wal")],
-  ["renames empty to wal", (fs) => writeFile(fs, "/empty", text("")).then(() => fs.rename("/empty", "/wal"))],
-  ["writes 2 B to wal at offset 1", async (fs) => put(await fs.open("/wal", OpenFlag.WRITE), "\0\0", 1)],
-])("a synced write is destroyed by the recovery's call: %s", async (call, recover) => {
+test.each<[string, RegExp, Recovery]>([
+  ["a truncation", TRUNCATED, (fs) => fs.open("/wal", OpenFlag.WRITE | OpenFlag.TRUNCATE)],
+  ["a removal", saying("event-file-unlinked", { path: "wal" }), (fs) => fs.unlink("/wal")],
+  [
+    "a rename",
+    saying("event-file-renamed", { path: "empty", to: "wal" }),
+    (fs) => writeFile(fs, "/empty", text("")).then(() => fs.rename("/empty", "/wal")),
+  ],
+  [
+    "a write",
+    saying("trace-file-written", { bytes: 2, path: "wal", position: 1 }),
+    async (fs) => put(await fs.open("/wal", OpenFlag.WRITE), "\0\0", 1),
+  ],
+])("a synced write is destroyed by the recovery's call: %s", async (_, call, recover) => {
   const story = await tell(putSynced, recover);
-  expect(story).toContain(`${call}; this destroys the change of key`);
-  expect(story).not.toContain("no successful sync");
+  expect(story).toMatch(destroying(call));
+  expect(story).not.toMatch(UNSYNCED);
 });
 
 test("a temporary copy that the power loss takes is not blamed if the recovery removes the original", async () => {
   const store: Store = (log, value, fs) => putSynced(log, value, fs).then(() => writeFile(fs, "/tmp", text(value)));
   const story = await tell(store, (fs) => fs.unlink("/wal"));
-  expect(story).toContain("n itself destroyed the change of key in /data/wal");
+  expect(story).toMatch(saying("bytes-cause-call", { host: "n", key: "key", path: "/data/wal" }));
 });
 
 test("a rewrite in place is blamed for giving up the synced copy", async () => {
@@ -80,8 +97,10 @@ test("a rewrite in place is blamed for giving up the synced copy", async () => {
     await log.sync();
     await put(log, value, 20);
   });
-  expect(story).toMatch(/wal truncated to 0 bytes[^]*at offset 20[^]*this destroys/);
-  expect(story).toContain("n had synced the change of key in /data/wal, but destroyed that copy itself");
+  expect(story).toMatch(
+    pattern`${TRUNCATED}[^]*${saying("bytes-written-unsynced", { position: 20 })}[^]*${saying("story-bytes-destroyed")}`,
+  );
+  expect(story).toMatch(saying("bytes-cause-replaced", { host: "n", key: "key", path: "/data/wal" }));
 });
 
 test("a rewrite is not blamed if the first copy was not synced either", async () => {
@@ -90,7 +109,7 @@ test("a rewrite is not blamed if the first copy was not synced either", async ()
     await log.truncate(0);
     await put(log, value, 20);
   });
-  expect(story).toContain("The power failed before n had made");
+  expect(story).toMatch(NOT_DURABLE);
 });
 
 const FAILED_SYNC = planned(
@@ -109,21 +128,22 @@ test.each<[string, Store, string]>([
   [
     "before the write is damage to its file",
     (log, value, fs) => appendUntilFailure(log).then(() => putSynced(log, value, fs)),
-    "fsync of wal fails: EIO",
+    say("en", "trace-sync-failed", { path: "wal", code: "EIO" }),
   ],
   [
     "after the write was synced is only a fault",
     (log, value, fs) => putSynced(log, value, fs).then(() => appendUntilFailure(log)),
-    "fsync of /data/wal then fails with EIO",
+    say("en", "event-call-struck", { call: "fsync", path: "/data/wal", code: "EIO" }),
   ],
 ])("an fsync that fails %s, and is told once", async (_, store, told) => {
   const story = await tell(store, undefined, true, [FAILED_SYNC]);
-  expect(story.match(/fsync of .*EIO/g)).toEqual([told]);
+  const failure = pattern`${saying("trace-sync-failed", { code: "EIO" })}|${saying("event-call-struck", { call: "fsync", code: "EIO" })}`;
+  expect(story.match(new RegExp(failure, "g"))).toEqual([told]);
 });
 
 test("a synced file whose name is lost is put down to its directory", async () => {
   const story = await tell((_log, value, fs) => writeFile(fs, "/table", text(value), true));
-  expect(story).toMatch(/was in \/data\/table, .* sync the directory that contains it/);
+  expect(story).toMatch(saying("bytes-cause-lost-name", { path: "/data/table" }));
 });
 
 test("a value that takes two writes, in a page that is written again, is still there after an exchange", async () => {
@@ -134,41 +154,43 @@ test("a value that takes two writes, in a page that is written again, is still t
   };
   const recover: Recovery = (fs) => writeFile(fs, "/old", text("")).then(() => fs.rename("/wal", "/old", "exchange"));
   const story = await tell(store, recover);
-  expect(story).toContain("are still in /data/old on n");
-  expect(story).not.toContain("destroys");
+  expect(story).toMatch(saying("story-copies-bytes-kept", { path: "/data/old", hosts: "n" }));
+  expect(story).not.toMatch(saying("story-bytes-destroyed"));
 });
 
 test.each([
-  [0, "are still in /data/wal"],
-  [8192, "with no successful sync before the answer"],
+  [0, saying("story-copies-bytes-kept", { path: "/data/wal" })],
+  [8192, UNSYNCED],
 ])("a sync of the page at %i counts only for its own bytes", async (position, told) => {
   const store: Store = async (log, value) => {
     await put(log, value);
     await put(log, "index", 8192);
     await log.syncRange(position, 8);
   };
-  expect(await tell(store)).toContain(told);
+  expect(await tell(store)).toMatch(told);
 });
 
 test("an encoded value is found by its key", async () => {
-  expect(await tell((log, value) => put(log, `key=${btoa(value)}`))).toContain("The power failed before n had made");
+  expect(await tell((log, value) => put(log, `key=${btoa(value)}`))).toMatch(NOT_DURABLE);
 });
 
 test("a value that stays in memory was never written", async () => {
-  expect(await tell(() => Promise.resolve())).toContain("n had not written this value of key");
+  expect(await tell(() => Promise.resolve())).toMatch(
+    saying("story-copies-bytes-never-written", { hosts: "n", key: "key" }),
+  );
 });
 
 test("if several files get bytes that name nothing, the story says that it does not know", async () => {
   const story = await tell((log, value, fs) => put(log, btoa(value)).then(() => writeFile(fs, "/index", text("1"))));
-  expect(story).toContain("does not know");
+  expect(story).toMatch(UNKNOWN);
   expect(story).not.toContain("/data/");
 });
 
 test.each([
-  ['{"key":"key"}', "power loss on n: /data/000001.log"],
-  ["nothing", "does not know"],
+  ['{"key":"key"}', saying("story-losses", { host: "n", losses: /\/data\/000001\.log/ })],
+  ["nothing", UNKNOWN],
 ])("a file with a name of the engine is named only if it held the key: %s", async (content, told) => {
   const story = await tell((_log, _value, fs) => writeFile(fs, "/000001.log", text(content)), undefined, false);
-  expect(story).toContain(told);
-  expect(story).not.toContain("had not written");
+  expect(story).toMatch(told);
+  expect(story).not.toMatch(saying("story-copies-bytes-never-written"));
 });

@@ -3,6 +3,7 @@ import { zipSync } from "fflate/browser";
 import { expect, test } from "vitest";
 import { listHostFolders, type HostFolder } from "../../../../programs/files/host-folders.ts";
 import { loadJava } from "../../../../programs/linux/languages/java.ts";
+import { saying } from "../../../support/saying.ts";
 import { writeProject } from "./write-project.ts";
 
 const packJar = (manifest = ""): Uint8Array => zipSync({ "META-INF/MANIFEST.MF": Buffer.from(manifest) });
@@ -54,5 +55,5 @@ test("the adapter's collector replaces ours", () => {
 
 test("a damaged jar is named", () => {
   const jar = join(writeProject({ "store.jar": "cut off" }), "store.jar");
-  expect(() => load(["-jar", jar])).toThrow(`${jar} cannot be read as a jar`);
+  expect(() => load(["-jar", jar])).toThrow(saying("linux-no-jar", { path: jar }));
 });

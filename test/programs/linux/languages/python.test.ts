@@ -4,6 +4,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { listHostFolders } from "../../../../programs/files/host-folders.ts";
 import { followImports, selectFiles } from "../../../../programs/linux/languages/python-imports.ts";
 import { findPythonFor, readPythonShebang } from "../../../../programs/linux/languages/python-interpreter.ts";
+import { saying } from "../../../support/saying.ts";
 import { writeProject } from "./write-project.ts";
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -81,5 +82,7 @@ test("the active virtual environment comes before the one above the script", () 
 
 test("a missing interpreter is named", () => {
   const folder = writeProject({ "store.py": "#!/usr/bin/env python3.999\n" });
-  expect(() => findPythonFor(join(folder, "store.py"))).toThrow("needs the interpreter python3.999");
+  expect(() => findPythonFor(join(folder, "store.py"))).toThrow(
+    saying("linux-no-interpreter", { name: "python3.999" }),
+  );
 });

@@ -8,6 +8,7 @@ import { huntJson } from "../../../../hunt/hunt-report.ts";
 import { checkedTopology } from "../../../../loading/load-topology.ts";
 import { textTerminal } from "../../../../terminal/terminal.ts";
 import type { Design } from "../../../../topologies/design.ts";
+import { saying } from "../../../support/saying.ts";
 import { lineOf } from "../../server/assertions/records.ts";
 import { folderWith } from "../support/programs.ts";
 import { designOf, fault, run, SAVE, storeSource } from "./support.ts";
@@ -92,7 +93,9 @@ test("a hunt lists the assertions that it has not satisfied, and passes", async 
   );
   const save = emit(lineOf("Sometimes", "rare", false) + lineOf("Sometimes", "usual", true));
   const { text, json } = await hunt(storeWith({ start: emit(catalog.join("")), save }), 2);
-  expect(text).toContain("never held: Sometimes “rare” in commit (store.go:51)");
+  expect(text).toMatch(
+    saying("hunt-assertion-never-held", { type: "Sometimes", statement: "rare", place: "commit (store.go:51)" }),
+  );
   expect(json).toMatchObject({
     verdict: "nothing-found",
     tested: { assertions: expect.arrayContaining([expect.objectContaining({ id: "usual", held: 2 })]) as unknown },

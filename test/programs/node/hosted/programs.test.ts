@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { serverDesign } from "../../../../programs/server/index.ts";
 import { wasiDesign } from "../../../../programs/server/maelstrom/index.ts";
+import { pattern, saying } from "../../../support/saying.ts";
 import { folderWith } from "../support/programs.ts";
 import { ADAPTER, designOf, run, storeSource } from "./support.ts";
 
@@ -23,8 +24,8 @@ test("a package's bin is found by its folder and by its link", () => {
 });
 
 test.each([
-  ["missing.mjs", /^there is no file .*missing.mjs$/],
-  ["library", /has no single 'bin'/],
+  ["missing.mjs", pattern`^${saying("node-missing", { path: /.*missing\.mjs/ })}$`],
+  ["library", saying("node-no-bin")],
 ])("%s is refused", (path, message) => {
   expect(() => serverDesign(join(folderWith({ "library/package.json": "{}" }), path), ADAPTER)).toThrow(message);
 });

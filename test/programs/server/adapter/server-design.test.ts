@@ -7,6 +7,7 @@ import { AdapterTrial } from "../../../../programs/server/adapter/trial.ts";
 import { serverDesign, type ServerOptions } from "../../../../programs/server/index.ts";
 import type { ClientReply } from "../../../../topologies/protocol.ts";
 import { failed } from "../../../../topologies/refusal.ts";
+import { saying } from "../../../support/saying.ts";
 import { assemble, storeSource } from "../../wasi/programs.ts";
 import { runServer } from "./fake-server.ts";
 import { builtInMethods } from "../../../../programs/server/adapter/adapted-operations.ts";
@@ -17,7 +18,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const unknown = (): Promise<undefined> => Promise.resolve(undefined);
 const found = (value: string | null): ClientReply => ({ ok: true, value, position: null });
 
-test.each<[object, string]>([
+test.each<[object, string | RegExp]>([
   [{ port: "80" }, "'port' must be a number"],
   [{ write: undefined }, "serverDesign needs 'write'"],
   [{ get: unknown }, "did you mean 'read'?"],
@@ -25,7 +26,7 @@ test.each<[object, string]>([
   [{ files: { "/etc/": "" } }, "'files' must be"],
   [{ clients: ["n0"] }, "a list in 'clients' needs 'nodes'"],
   [{ nodes: 2, clients: ["n2"] }, `'clients' names "n2", but the nodes are n0, n1`],
-  [{}, "build it with 'faultline build'"],
+  [{}, saying("wasi-no-sockets")],
 ])("a program without sockets and the options %o are refused: %s", (options, words) => {
   const adapter: ServerOptions = { port: 80, read: unknown, write: unknown, ...options };
   expect(() => serverDesign(assemble(join(folder, "store.wasm"), storeSource({})), adapter)).toThrow(words);

@@ -6,6 +6,7 @@ import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import type { ServerOptions } from "../../../../programs/server/index.ts";
 import { parseCase } from "../../../../runs/plans/case.ts";
 import { textOf } from "../../../explain/story/told.ts";
+import { pattern, saying } from "../../../support/saying.ts";
 import { acknowledge, runServer, type Handler } from "./fake-server.ts";
 
 type Row = [string, Handler, Partial<ServerOptions>];
@@ -139,8 +140,10 @@ test("a server that deletes nothing is blamed, and the story has its replies bes
   const run = await runServer(({ method }) => (method === "DELETE" ? "204 " : undefined));
   expect(run.warned).toEqual([expect.stringMatching(/^change-not-shown delete DELETE .* → 204; GET .* → 200 trial/)]);
   const story = await tell(run);
-  expect(story).toMatch(/delete \w ✔ by \w+ \(DELETE \/\w → 204\)/);
-  expect(story).toMatch(/read \w → (\w1) from \w+ \(GET \/\w → 200 \1/);
+  const deleted = saying("event-client-changed", { op: "delete", key: /\w/, node: /\w+/ });
+  expect(story).toMatch(pattern`${deleted} \(DELETE /\w → 204\)`);
+  const read = saying("event-client-found", { op: "read", key: /\w/, value: /(\w1)/, node: /\w+/ });
+  expect(story).toMatch(pattern`${read} \(GET /\w → 200 \1`);
 });
 
 test("many unknown outcomes without a fault get a warning with an example", async () => {
@@ -159,7 +162,9 @@ test.each(["~trial-1", "~trial-2", "c"])("a handler's panic at the key %s is a f
   });
   expect(run.report.findings.map(({ kind }) => kind)).toEqual(["handler-panicked"]);
   expect(await tell(run)).toMatch(`DELETE /${at}`);
-  expect(await tell(run)).toMatch("a handler panics with “nil map” in main.commit ← main.serve");
+  expect(await tell(run)).toMatch(
+    saying("event-handler-panicked", { error: "nil map", frames: "main.commit ← main.serve" }),
+  );
 });
 
 test("clients skip the nodes that are not listed, and each call has its own id and each node its files", async () => {

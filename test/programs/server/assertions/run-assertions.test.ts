@@ -3,7 +3,7 @@ import { toldRunOf } from "../../../../explain/story/story-of-run.ts";
 import { tellFinding } from "../../../../explain/story/tell.ts";
 import type { Host } from "../../../../host/host.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
-import { render } from "../../../../messages/render.ts";
+import { say } from "../../../../messages/render.ts";
 import { ASSERTION_FILE } from "../../../../programs/program.ts";
 import { RunAssertions } from "../../../../programs/server/assertions/run-assertions.ts";
 import { identityOf } from "../../../../runs/judge/finding-identity.ts";
@@ -24,12 +24,14 @@ function runWriting(texts: Readonly<Record<string, string>>) {
 test.each(["~trial-0", "c"])("an assertion that breaks at the key %s is told with its place", async (key) => {
   const run = await runWriting({ [key]: lineOf("Always", "a is \u202e{host}", false, { details: { a: 1 } }) });
   const [finding] = run.report.findings;
-  const words = 'the assertion Always “a is \\u202e{host}” in commit (store.go:51), with {"a":1}';
-  expect(run.report.findings.map(({ message }) => render(message))).toEqual([`n0 broke ${words}`]);
+  const params = { type: "Always", statement: "a is \\u202e{host}", place: "commit (store.go:51)", details: '{"a":1}' };
+  expect(run.report.findings).toMatchObject([
+    { message: { id: "finding-assertion-broken-details", params: { host: "n0", ...params } } },
+  ]);
   const story = await tellFinding(toldRunOf(run, { drain: new NodeDrain() }), finding, undefined, true);
   const text = textOf(story).replaceAll(/[\s│]+/g, " ");
   expect(story.omitted).toEqual([]);
-  expect(text).toContain(`breaks ${words}`);
+  expect(text).toContain(say("en", "event-assertion-broken-details", params));
   expect(text).toContain("PUT /");
 });
 

@@ -13,6 +13,7 @@ import type { Scenario } from "../../../../runs/scenario.ts";
 import { scenarios } from "../../../../scenarios/catalogue.ts";
 import { RetainedTrace } from "../../../../sim/trace.ts";
 import { answer, bundled } from "../../../cli/support/faultline.ts";
+import { saying } from "../../../support/saying.ts";
 import { assemble, log, print, storeSource, WRITE_TABLE, type StoreParts } from "../../wasi/programs.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-wasi-"));
@@ -180,13 +181,21 @@ describe("a run ends without a verdict if the program", () => {
 });
 
 test.each([
-  ["is not WebAssembly", () => writeFileSync(file, "MZ")],
-  ["is a component", () => writeFileSync(file, "\0asm\r\0\u0001\0")],
-  ["is damaged", () => writeFileSync(file, readFileSync(assemble(file, storeSource({}))).subarray(0, 300))],
-  ["starts threads", () => assemble(file, '(import "wasi" "thread-spawn" (func))')],
-  ['imports "gojs.debug"', () => assemble(file, '(import "gojs" "debug" (func))')],
-  ["does not export", () => assemble(file, "(func)")],
-])("a file is refused if it %s", (line, write) => {
+  ["is not WebAssembly", saying("wasi-not-wasm"), () => writeFileSync(file, "MZ")],
+  ["is a component", saying("wasi-component"), () => writeFileSync(file, "\0asm\r\0\u0001\0")],
+  [
+    "is damaged",
+    saying("wasi-invalid"),
+    () => writeFileSync(file, readFileSync(assemble(file, storeSource({}))).subarray(0, 300)),
+  ],
+  ["starts threads", saying("wasi-threads"), () => assemble(file, '(import "wasi" "thread-spawn" (func))')],
+  [
+    "imports an unknown function",
+    saying("wasi-import", { name: '"gojs.debug"' }),
+    () => assemble(file, '(import "gojs" "debug" (func))'),
+  ],
+  ["exports nothing", saying("wasi-no-start"), () => assemble(file, "(func)")],
+])("a file is refused if it %s", (_, line, write) => {
   write();
   expect(() => wasiDesign(file)).toThrow(line);
 });
@@ -207,7 +216,7 @@ test.each([
 test("a hunt warns of a program that writes files, but never renames or removes one", SLOW, async () => {
   const design = assemble(join(folder, "one-file.wasm"), storeSource({}));
   const { err } = await answer(`hunt ${design} --seed 1 --runs 1 --tries 0 --workers 1 --cases ${folder}`);
-  expect(err).toContain("renamed or removed no file in 60 writes");
+  expect(err).toMatch(saying("warning-never-compacted", { key: 60 }));
 });
 
 test("a program in memory is told what to do, and its report and its case have its hash", SLOW, async () => {
@@ -218,7 +227,7 @@ test("a program in memory is told what to do, and its report and its case have i
     `run primary-crash --design ${program} --seeds 1 --cases ${folder} --reporter json=${report}`,
   );
   expect(code).toBe(1);
-  expect(err).toContain('disk: "none"');
+  expect(err).toMatch(saying("warning-memory-only"));
   expect(JSON.parse(readFileSync(report, "utf8"))).toMatchObject({ sources: [{ hash }] });
   expect(JSON.parse(readFileSync(join(folder, "primary-crash-memory-1.json"), "utf8"))).toMatchObject({
     program: hash,

@@ -11,6 +11,7 @@ import { ErrorExplorer } from "../../../../runs/crash/engine/explore-errors.ts";
 import { RotExplorer } from "../../../../runs/crash/engine/explore-rot.ts";
 import type { CrashWorkload } from "../../../../runs/crash/engine/workload.ts";
 import type { PlantedBug } from "../../../../scenarios/bugs/planted-bug.ts";
+import { pattern, saying } from "../../../support/saying.ts";
 
 describe("published bugs of storage engines", () => {
   it("are all planted, or listed as impossible here", () => {
@@ -55,14 +56,21 @@ describe("published bugs of storage engines", () => {
   };
 
   it("names the key, both values and the step of a wrong read", async () => {
-    expect(await printed("ST-22")).toMatch(
-      /wrong data: \S+ holds ".+ from write \d+, expected nothing after write \d+ \(delete\); in step \d+ \(\w+\)/,
-    );
+    const wrong = saying("crash-problem-value-returned", {
+      key: /\S+/,
+      found: /".+/,
+      origin: /\d+/,
+      wanted: "nothing",
+      last: /\d+/,
+      kind: "delete",
+    });
+    const step = saying("crash-problem-step", { step: /\d+/, what: /\w+/ });
+    expect(await printed("ST-22")).toMatch(pattern`${saying("crash-problem-read")}: ${wrong}; ${step}`);
   });
 
   it("names what a power loss found unsynced, also one after the recovery", async () => {
     expect(await printed("ST-3")).toContain("lost: the name MANIFEST-000002");
-    expect(await printed("ST-4")).toMatch(/had not synced – .*CURRENT: 0 of 16 bytes/);
+    expect(await printed("ST-4")).toMatch(saying("crash-unsynced-later", { changes: /.*CURRENT: 0 of 16 bytes/ }));
   });
 
   it("does not blame the engine for a lock that stays because the call that releases it has failed", async () => {
