@@ -4,9 +4,11 @@ import { decisiveStep, type StoryStep } from "../../../explain/story/story.ts";
 import { compareRuns } from "../../../explain/twin/compare-runs.ts";
 import { textOfLine, type Line } from "../../../explain/twin/describe-acts.ts";
 import { recordRun } from "../../../explain/twin/twin-run.ts";
+import { say } from "../../../messages/render.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { topologyOf } from "../../../scenarios/run-plan.ts";
+import { saying } from "../../support/saying.ts";
 import { firstRun, plansOf } from "../story/told.ts";
 import { recordedPlan } from "../support/recorded.ts";
 
@@ -26,13 +28,15 @@ describe("in two modes", { tags: ["slow"] }, () => {
   test("an early acknowledgement is the first difference", async () => {
     const { plan } = await firstRun(plansOf("hazard-partition", "raft:as-written"), { from: 2 });
     const { first } = await compared(plan, "raft:read-index");
-    expect(first.sides[0].lines.map(textOf)).toContain("sends write k01 ok to writer");
+    const reply = { message: "message-name-ok", name: "write k01", to: "writer" };
+    expect(first.sides[0].lines.map(textOf)).toContain(say("en", "trace-message-sent-reply", reply));
   });
 
   test.each([71, 229])("an earlier difference does not hide another promotion (from seed %i)", async (from) => {
     const { plan } = await firstRun(plansOf("failover", "wal-stream:semi:as-written"), { kind: "lost-writes", from });
     const { decision } = await compared(plan, "wal-stream:semi");
-    expect(decision.sides.map(({ lines }) => textOf(lines[0]).includes("chooses node-3"))).toEqual([false, true]);
+    const choice = saying("decided-successor-chosen", { node: "node-3" });
+    expect(decision.sides.map(({ lines }) => choice.test(textOf(lines[0])))).toEqual([false, true]);
   });
 
   test("a twin that reads before its compaction has ended is said to lack that step", async () => {
