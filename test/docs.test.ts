@@ -66,6 +66,16 @@ describe.each(PAGES)("%s", (page) => {
   });
 });
 
+test.each(READMES)("%s has at most 100 lines, and the same pictures, links and code as the English one", (page) => {
+  const shared = (each: string): string[] => [
+    ...linksOf(each).map((link) => link.replace(".zh-CN.png", ".png")),
+    ...stepsOf(read(each)).flatMap((step) => (step.kind === "quote" ? step.text : [])),
+  ];
+  expect(read(page).trimEnd().split("\n").length).toBeLessThanOrEqual(100);
+  // Each one links to the other, and the Chinese one also to the pages that exist in Chinese.
+  expect([...shared(page), "README.zh-CN.md"]).toEqual(expect.arrayContaining(shared("README.md")));
+});
+
 test("the pages of the package link only to what it contains", { tags: ["slow"] }, () => {
   const listing = execSync("npm pack --dry-run --json --ignore-scripts", { cwd: ROOT, encoding: "utf8" });
   const packed = (JSON.parse(listing) as [{ files: { path: string }[] }])[0].files.map(({ path }) => path);

@@ -94,7 +94,7 @@ export const FIRST_TIER = [
   {
     name: "page",
     commands: [
-      "npm run renew -- --check start trials pictures",
+      "npm run renew -- --check start trials readme pictures",
       `npm run test:browser -- ${START}`,
       `node test/browser/labels.js --every ${SWEEP_PARTS} --from ${PART}`,
     ],

@@ -103,8 +103,8 @@ async function readLongPage(page) {
   const outline = page.locator(".VPDocAsideOutline .outline-link").first();
   await outline.waitFor({ state: "attached" });
   check(`at ${LAPTOP.width} px, a long page shows its outline`, await outline.isVisible());
-  const table = page.locator(".vp-doc pre", { hasText: "Which replication should you build?" });
-  const hidden = await table.evaluate((block) => block.scrollWidth - block.clientWidth);
+  const replay = page.locator(".vp-doc pre", { hasText: "npx faultline replay" });
+  const hidden = await replay.evaluate((block) => block.scrollWidth - block.clientWidth);
   check("the output of a command fits beside the outline", hidden === 0, `${hidden} px are hidden`);
 }
 

@@ -7,7 +7,7 @@ import { check } from "./tools.js";
 const root = join(import.meta.dirname, "../..");
 
 /**
- * Goes on where the commands of the README end: runs the workflow of `faultline init`, and breaks its design.
+ * Runs the workflow of `faultline init`, and breaks its design.
  *
  * @param {string} home a folder to create
  * @param {string} archive

@@ -3,7 +3,6 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { launchChromium } from "../programs/chromium.js";
-import { computeBuildHash } from "../build-hash.js";
 import { buildPage } from "../build-page.js";
 import { writeHuntPage } from "./hunt-page.js";
 import { digestOf, digestOfFiles, readState, RenewError, replaceFile, ROOT, updateState } from "./step.js";
@@ -17,19 +16,16 @@ const MAX_BYTES = 1_000_000;
 /** Turns off the coloured edges of letters, which suit only one kind of screen and would fill a picture's palette. */
 export const launchForScreenshots = () => launchChromium(["--disable-lcd-text"]);
 
-/** Opens the timeline of cell D4, and selects the message with which the write is lost. @param {Page} page */
-async function openTimeline(page) {
-  await page.setViewportSize({ width: 1280, height: 800 });
-  await page.goto(`${address}#m1/${computeBuildHash(ROOT).slice(0, 7)}/primary-crash/wal-stream:async/1/story`);
-  await page.locator(".story-steps button").nth(2).click();
-  await page.click(".story-now a");
-  await page.waitForSelector(".state-log .is-followed");
-  await page.mouse.move(0, 0);
+/** Opens the first screen, in a window that is just wide enough for the labels of its rows. @param {Page} page */
+async function openTable(page) {
+  await page.setViewportSize({ width: 1320, height: 900 });
+  await page.goto(`${address}#comparison`);
+  await page.waitForSelector(".hazards");
 }
 
-/** @param {Page} page */
-async function shootTimeline(page) {
-  return encodePng(await page.screenshot({ animations: "disabled" }));
+/** Returns the first screen from its headline to the end of the table's legend. @param {Page} page */
+function shootTable(page) {
+  return shootBetween(page, ".first-screen h1", ".hazards-notes", { above: 14, below: 3 });
 }
 
 /** Both languages show the same hunt. @type {string | undefined} */
@@ -44,14 +40,25 @@ async function openHunt(page) {
 }
 
 /** Returns the page from its headline to the end of the finding. @param {Page} page */
-async function shootHunt(page) {
-  const [head, finding] = [
-    await page.locator(".hunt-head").boundingBox(),
-    await page.locator(".hunt-findings").boundingBox(),
-  ];
-  if (head === null || finding === null) throw new Error("the page of the hunt has no finding");
-  const [top, bottom] = [Math.round(head.y) - 20, Math.round(finding.y + finding.height) + 14];
-  return encodePng(await page.screenshot({ fullPage: true, clip: { x: 0, y: top, width: 960, height: bottom - top } }));
+function shootHunt(page) {
+  return shootBetween(page, ".hunt-head", ".hunt-findings", { above: 20, below: 14 });
+}
+
+/**
+ * Returns the whole width of the page, from the top of one element to the bottom of another.
+ *
+ * @param {Page} page
+ * @param {string} first a selector
+ * @param {string} last a selector
+ * @param {{ above: number, below: number }} margins in pixels; larger ones would show a part of the next element
+ */
+async function shootBetween(page, first, last, { above, below }) {
+  const [head, foot] = [await page.locator(first).boundingBox(), await page.locator(last).first().boundingBox()];
+  const size = page.viewportSize();
+  if (head === null || foot === null || size === null) throw new Error(`the page does not show ${first} and ${last}`);
+  const [top, bottom] = [Math.round(head.y) - above, Math.round(foot.y + foot.height) + below];
+  const clip = { x: 0, y: top, width: size.width, height: bottom - top };
+  return encodePng(await page.screenshot({ fullPage: true, clip }));
 }
 
 /** Reduces a screenshot to a palette, which keeps the package small. @param {Buffer} screenshot */
@@ -71,7 +78,12 @@ export function encodePng(screenshot) {
 
 /** The selector `shown` finds the parts of the page whose text is compared. */
 const PICTURES = [
-  { name: "timeline", open: openTimeline, shoot: shootTimeline, shown: "main" },
+  {
+    name: "table",
+    open: openTable,
+    shoot: shootTable,
+    shown: ".first-screen :is(h1, .lead, .hazards, .hazards-notes)",
+  },
   { name: "hunt", open: openHunt, shoot: shootHunt, shown: ".hunt-head, .hunt-findings" },
 ].flatMap(({ name, ...steps }) => [
   { path: `docs/pictures/${name}.png`, locale: "en-GB", ...steps },
@@ -80,13 +92,13 @@ const PICTURES = [
 
 /**
  * Reads the page's words. Pixels cannot be compared, because they depend on the machine's fonts, and so may the labels of
- * drawings, and the number of rows that fit into a timeline. It is given as text, because it uses names that exist only in browsers.
+ * drawings. It is given as text, because it uses names that exist only in browsers.
  *
  * @param {string} selector
  */
 const scriptForText = (selector) => `[...document.querySelectorAll("${selector}")].map((shown) => {
   const copy = shown.cloneNode(true);
-  for (const hidden of copy.querySelectorAll("svg, .row-scroller, details:not([open]) > :not(summary)")) hidden.remove();
+  for (const hidden of copy.querySelectorAll("svg, details:not([open]) > :not(summary)")) hidden.remove();
   return copy.textContent;
 }).join("")`;
 
@@ -101,7 +113,7 @@ async function visitScreens(visit) {
     const outdated = [];
     for (const picture of PICTURES) {
       const page = await browser.newPage({ locale: picture.locale, colorScheme: "light" });
-      // A busy machine may need long for the story's runs.
+      // A busy machine may need long for the hunt's page.
       page.setDefaultTimeout(300_000);
       await picture.open(page);
       const text = String(await page.evaluate(scriptForText(picture.shown)));

@@ -4,7 +4,6 @@ import { REPORT_FOLDER } from "../../cli/inputs/saved-report.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 import { comparedBy } from "../../evaluation/saved/shipped.ts";
 import metricsEnglish from "../../messages/en/metrics.json" with { type: "json" };
-import type { Language } from "../../messages/render.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { metricNames, ratios } from "../../runs/metrics/catalogue.ts";
 
@@ -17,9 +16,9 @@ export { listHarmedCells, runTrials } from "./cell-trials.ts";
 export { digestClaims, type ClaimDigests } from "./claim-digests.ts";
 export { renewSeeds } from "./seeds.ts";
 
-/** Returns what `faultline start` prints about a report on Linux, so that one report serves both languages. */
-export function overviewOf(report: SuiteReport, language: Language): string {
-  const out = textTerminal(language);
+/** Returns what `faultline start` prints about a report on Linux. */
+export function overviewOf(report: SuiteReport): string {
+  const out = textTerminal("en");
   printOverview(out, report, comparedBy(report), REPORT_FOLDER);
   return out.text.replace(/ (open|start) (?=out.report\.html)/, " xdg-open ").replace(/^\n+|\n+$/g, "");
 }

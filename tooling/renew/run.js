@@ -9,6 +9,7 @@ import { docs } from "./docs.js";
 import { figures } from "./figures.js";
 import { compiledGuides, guides } from "./guides.js";
 import { pictures } from "./pictures.js";
+import { readme } from "./readme.js";
 import { snapshots } from "./snapshots.js";
 import { start } from "./start.js";
 import { digestOfFiles, readState, RenewError, updateState } from "./step.js";
@@ -25,6 +26,7 @@ const STEPS = new Map(
     docs,
     start,
     trials,
+    readme,
     pictures,
     snapshots,
     "compiled-guides": compiledGuides,

@@ -1,4 +1,4 @@
-/** What `faultline start` finds: the table that a page without a report shows, and the output that both READMEs quote. */
+/** What `faultline start` finds: the table that a page without a report shows, and the output that the manual quotes. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { BUNDLED_FOLDERS } from "../source-folders.js";
@@ -8,10 +8,7 @@ import { faultline, generating, loadProduct, readText, RenewError, ROOT, withPar
 const FOLDER = "out/renew/start";
 const REPORT = `${FOLDER}/report.json`;
 
-const READMES = /** @type {const} */ ([
-  ["README.md", "en"],
-  ["README.zh-CN.md", "zh-CN"],
-]);
+const PAGE = "docs/results.md";
 
 /**
  * Returns a report of this build, from an earlier try if there is one.
@@ -42,17 +39,14 @@ function recordedHazards({ entries }) {
 
 /** @type {import("./step.js").Step} */
 export const start = {
-  files: [...BUNDLED_FOLDERS, "package-lock.json", ...READMES.map(([path]) => path)],
+  files: [...BUNDLED_FOLDERS, "package-lock.json", PAGE],
 
   ...generating(async () => {
     const { build, overviewOf } = await loadProduct();
     const report = reportOf(build);
-    const files = new Map([["report/recorded-hazards.json", recordedHazards(report)]]);
-    for (const [path, language] of READMES) {
-      const printed = `\`\`\`\n${overviewOf(report, language)}\n\`\`\``;
-      const readme = withPart(readText(path), "start", printed);
-      files.set(path, readme);
-    }
-    return files;
+    return new Map([
+      ["report/recorded-hazards.json", recordedHazards(report)],
+      [PAGE, withPart(readText(PAGE), "start", `\`\`\`\n${overviewOf(report)}\n\`\`\``)],
+    ]);
   }),
 };
