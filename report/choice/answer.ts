@@ -1,6 +1,14 @@
 /** The answer to "Which design suits my needs?", which the terminal and the page share. */
 
-import { isBeyond, isRuledOut, rivalOf, shortfallAtRealCosts, type Choice } from "../../evaluation/choice/choose.ts";
+import {
+  carriesMore,
+  isBeyond,
+  isRuledOut,
+  rivalOf,
+  shortfallAtRealCosts,
+  type Choice,
+  type Standing,
+} from "../../evaluation/choice/choose.ts";
 import { doubtsOf, judgementOf, type Candidate, type NeedJudgement } from "../../evaluation/choice/judgements.ts";
 import { obstaclesOf, type Obstacle } from "../../evaluation/choice/obstacles.ts";
 import { machinesOf } from "../../evaluation/deployment.ts";
@@ -78,13 +86,27 @@ function explainNoChoice(choice: Choice, language: Language, nameOf: NameOf): An
   const none = { ...bare, headline: say(language, "choice-none") };
   if (isTooFar(choice))
     return { ...none, reason: say(language, "choice-too-far"), details: [say(language, "answer-too-far-hint")] };
-  // The ranking only counts missed needs, so it may put first a design that can lose all its data.
-  const closest =
-    standings.find(({ candidate }) => candidate && judgementOf(candidate, "lost")?.figure.value !== Infinity) ??
-    standings[0];
+  const closest = findClosest(choice);
   if (closest?.flaws[0] === undefined) return none;
   const reason = flawText(closest.flaws[0], language);
   return { ...none, reason: say(language, "answer-closest", { design: nameOf(closest.topology.id), reason }) };
+}
+
+/**
+ * Returns the design that comes closest to the needs. The ranking only counts missed needs, so it may put first a design
+ * that can lose all its data, or one whose throughput falls shorter than that of another.
+ */
+function findClosest({ standings }: Choice): Standing | undefined {
+  const keeping = standings.filter(
+    ({ candidate }) => candidate !== undefined && judgementOf(candidate, "lost")?.figure.value !== Infinity,
+  );
+  const [first = standings[0]] = keeping;
+  if (first?.flaws[0]?.need !== "rate") return first;
+  const missedIn = ({ flaws }: Standing): string =>
+    flaws.flatMap(({ is, need }) => (is === "missed" ? need : [])).join();
+  return keeping
+    .filter((each) => missedIn(each) === missedIn(first))
+    .reduce((best, each) => (carriesMore(each.candidate, best.candidate) ? each : best), first);
 }
 
 /** Whether writes must reach another zone, and must also be faster than the round trip to it. */

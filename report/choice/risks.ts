@@ -28,13 +28,18 @@ export function risksOf(choice: Choice, language: Language, nameOf = (id: string
   const doubt = doubtOf(choice);
   // A latency that is merely unmeasured at the user's load is the weakest doubt, because no run speaks against it.
   const deciding = doubt?.judgement.estimated === "other-load" && doubt.about === chosen ? undefined : doubt;
+  const dependence = deciding === undefined ? [] : [dependenceText(deciding, language, nameOf)];
+  const realCosts =
+    least === undefined
+      ? []
+      : [say(language, "choice-real-costs", { factor: REAL_COST_FACTOR, least: roundValue(least, "per-second") })];
+  // Real servers more than double the costs, so that is the graver form of a doubt about doubled costs.
+  const { dependsOn, side } = deciding?.judgement.robustness ?? {};
+  const isOfHigherCosts = dependsOn === "costs" && side === "within";
   return [
     ...(loss?.is === "waived" ? [say(language, "choice-loses", { reason: flawText(loss, language) })] : []),
     ...priceTexts(chosen, language),
-    ...(deciding === undefined ? [] : [dependenceText(deciding, language, nameOf)]),
-    ...(least === undefined
-      ? []
-      : [say(language, "choice-real-costs", { factor: REAL_COST_FACTOR, least: roundValue(least, "per-second") })]),
+    ...(isOfHigherCosts ? [...realCosts, ...dependence] : [...dependence, ...realCosts]),
     ...doubtsOf(chosen)
       .filter((each) => each !== deciding?.judgement)
       .map((each) => doubtText(each, language)),

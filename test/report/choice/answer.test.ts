@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { chooseDesign } from "../../../evaluation/choice/choose.ts";
+import { withLoad } from "../../../evaluation/choice/other-load.ts";
 import { looserNeeds } from "../../../evaluation/choice/remedies.ts";
 import type { Measurements } from "../../../evaluation/saved/measurements.ts";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
@@ -44,6 +45,12 @@ test("if nothing fits, the closest design is not one that can lose all its data"
   const { headline, reason, risk } = answerFor(SHIPPED["one-machine"]);
   expect([headline, risk]).toEqual([say("en", "choice-none"), undefined]);
   expect(reason).toMatch(saying("answer-closest", { design: "object-store:backup" }));
+});
+
+test("if no design carries the load, the closest is the one that carries the most", () => {
+  const rack = SHIPPED["one-rack"];
+  const { reason } = answerFor(withLoad(rack, { ...rack.system.load, rate: 200_000 }));
+  expect(reason).toMatch(saying("answer-closest", { design: "sharded:read-index" }));
 });
 
 test(
