@@ -93,8 +93,12 @@ describe("message catalogues", () => {
   test("say that a key does not exist if a read returned no value", () => {
     const seen = (shown: string, language?: "zh-CN") =>
       render({ id: "story-seen-older", params: { host: "n0", key: "x", shown, value: "2" } }, language);
-    expect(seen("nothing")).toMatchInlineSnapshot(`"n0 answered that x does not exist, although an earlier read had already returned the newer 2."`);
-    expect(seen("1")).toMatchInlineSnapshot(`"n0 answered that x is 1, although an earlier read had already returned the newer 2."`);
+    expect(seen("nothing")).toMatchInlineSnapshot(
+      `"n0 answered that x does not exist, although an earlier read had already returned the newer 2."`,
+    );
+    expect(seen("1")).toMatchInlineSnapshot(
+      `"n0 answered that x is 1, although an earlier read had already returned the newer 2."`,
+    );
     expect(seen("nothing", "zh-CN")).toContain("n0 回答 x 不存在，");
   });
 

@@ -19,7 +19,9 @@ describe("explains why an operation cannot be linearized", () => {
   test("names the operations in one sentence", () => {
     const lines = [...done(0, "write", 2), ...done(1, "write", 4), ...done(3, "read", 2)];
     const sentence = render(messageOf("register", lines));
-    expect(sentence).toMatchInlineSnapshot(`"op 2 (process 3, read → 2, 4.000 ms–5.000 ms) cannot be right: op 1 (process 1, write 4), acknowledged at 3.000 ms, had already overwritten 2, and no other write of 2 was in progress."`);
+    expect(sentence).toMatchInlineSnapshot(
+      `"op 2 (process 3, read → 2, 4.000 ms–5.000 ms) cannot be right: op 1 (process 1, write 4), acknowledged at 3.000 ms, had already overwritten 2, and no other write of 2 was in progress."`,
+    );
   });
 
   test("the value read had been overwritten", () => {

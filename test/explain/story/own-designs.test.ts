@@ -236,7 +236,11 @@ test("positions and deletions are said in words", () => {
   expect(deletion).toMatchObject({ id: "trace-key-deleted", params: { key: "k00" } });
   expect(render(deletion, "zh-CN")).toBe("删除 k00");
   const held = "node-1: 1.7, node-3: 0.130";
-  expect(render({ id: "finding-no-convergence", params: { within: 1, held } })).toMatchInlineSnapshot(`"the nodes did not converge within 1 ns; at the end, node-1 was at entry 7 of epoch 1, node-3 was at entry 130"`);
+  expect(render({ id: "finding-no-convergence", params: { within: 1, held } })).toMatchInlineSnapshot(
+    `"the nodes did not converge within 1 ns; at the end, node-1 was at entry 7 of epoch 1, node-3 was at entry 130"`,
+  );
   const params = { process: 1, time: 2, since: 1, key: "k00", value: "nothing", newer: "nothing" };
-  expect(render({ id: "anomaly-monotonic-reads", params })).toMatchInlineSnapshot(`"monotonic reads violated: process 1 at 2 ns read nothing from k00, an answer older than a deletion of that key, which it had read at 1 ns"`);
+  expect(render({ id: "anomaly-monotonic-reads", params })).toMatchInlineSnapshot(
+    `"monotonic reads violated: process 1 at 2 ns read nothing from k00, an answer older than a deletion of that key, which it had read at 1 ns"`,
+  );
 });

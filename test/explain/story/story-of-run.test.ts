@@ -91,7 +91,9 @@ describe("the story of a user's design", () => {
       ]
     `);
     expect(notes).toEqual([FOLLOWED]);
-    expect(render(legendOf(story))).toMatchInlineSnapshot(`"In the run, Alice is “writer”, Bob is “writer-1”, x is “k00”, 1 is “writer-1”, 2 is “writer-2”."`);
+    expect(render(legendOf(story))).toMatchInlineSnapshot(
+      `"In the run, Alice is “writer”, Bob is “writer-1”, x is “k00”, 1 is “writer-1”, 2 is “writer-2”."`,
+    );
     expect(render(story.steps.at(-1).message)).toMatchInlineSnapshot(`"writer-1: read k00 → writer-1 from node-1"`);
   });
 

@@ -3,7 +3,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { MILLISECOND } from "../../../host/time.ts";
 import { printToConsole, warnings } from "../../../host/warnings.ts";
 import { assertHolds } from "../../../library/test/index.ts";
 import { faultline } from "../../cli/support/faultline.ts";

@@ -131,7 +131,11 @@ export function treeOf(disk: { readonly volume: Volume }): Record<string, string
  *
  * @param prepare runs before each attempt, and is not timed
  */
-export async function measureFastest(host: Host, call: () => Promise<unknown>, prepare?: () => unknown): Promise<number> {
+export async function measureFastest(
+  host: Host,
+  call: () => Promise<unknown>,
+  prepare?: () => unknown,
+): Promise<number> {
   let fastest = Infinity;
   for (let attempt = 0; attempt < 20; attempt++) {
     await prepare?.();
