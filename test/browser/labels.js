@@ -109,10 +109,12 @@ async function checkCell(page, link) {
   await page.evaluate(`location.hash = ${JSON.stringify(link)}`);
   await page.waitForSelector(".story");
   await checkScreen(CHECK_STEPS);
+  // Lag endangers no design without replicas. Such a run has no story by which the timeline could choose its rows.
+  const hasStory = (await page.locator(".story-why").count()) > 0;
   await page.locator(".run-tabs a").last().dispatchEvent("click");
   await page.waitForSelector(".row-event");
   const rows = Number(await page.locator(".row-event").first().getAttribute("aria-setsize"));
-  if (!(rows <= MAX_FIRST_ROWS)) found.push(`the first view has ${rows} rows`);
+  if (hasStory && !(rows <= MAX_FIRST_ROWS)) found.push(`the first view has ${rows} rows`);
   await checkScreen(CHECK_ROWS);
   return found;
 }
