@@ -5,59 +5,123 @@ import { displayWidth } from "../../terminal/terminal.ts";
 import { readSuiteReport } from "../../report/suite-report.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { firstRun, plansOf } from "../explain/story/told.ts";
+import { pattern, saying } from "../support/saying.ts";
 import { answer, bundled, faultline } from "./support/faultline.ts";
 
 beforeAll(bundled);
 
+const notWhole = (option: string, text: string, min: number): RegExp =>
+  saying("error-whole-number-between", { option, text, min });
+
 describe("invalid arguments are answered in one line, with valid ones, and exit code 254", () => {
-  test.each([
-    ["rum", "unknown command 'rum'", "did you mean 'run'?"],
-    ["run", "which scenario?", "valid: compaction-race"],
-    ["run compaction-rase", "unknown scenario 'compaction-rase'", "did you mean 'compaction-race'?"],
-    ["run compaction-race --design singel", "unknown design 'singel'", "did you mean 'single'?"],
-    ["run compaction-race --seeds many", "--seeds: 'many' is not a whole number", ""],
+  test.each<[string, string | RegExp, string | RegExp]>([
+    [
+      "rum",
+      saying("error-unknown-name", { what: "command", name: "rum" }),
+      saying("error-did-you-mean", { names: "'run'" }),
+    ],
+    ["run", saying("error-which-scenario"), saying("error-valid-scenarios", { names: /compaction-race[^]*?/ })],
+    [
+      "run compaction-rase",
+      saying("error-unknown-name", { what: "scenario", name: "compaction-rase" }),
+      saying("error-did-you-mean", { names: "'compaction-race'" }),
+    ],
+    [
+      "run compaction-race --design singel",
+      saying("error-unknown-name", { what: "topology", name: "singel" }),
+      saying("error-did-you-mean", { names: "'single'" }),
+    ],
+    ["run compaction-race --seeds many", notWhole("seeds", "many", 1), ""],
     ["run compaction-race --seed -1", "faultline run", ""],
-    ["run compaction-race --seed 1.5", "--seed: '1.5' is not a whole number", ""],
-    ["run compaction-race --seed 99999999999999999999", "is not a whole number", ""],
-    ["run compaction-race --seeds 0", "--seeds: '0' is not a whole number of at least 1|from 1", ""],
-    ["run compaction-race --seeds 3 --seed 4", "exclude each other", ""],
-    ["run compaction-race --design raft:leas", "unknown design 'raft:leas'", "did you mean 'raft:lease'"],
-    ["run compaction-race --design shared-disk:carefull", "unknown base mode 'carefull'", "did you mean 'careful'?"],
-    ["run compaction-race --sedes 3", "--sedes", "did you mean '--seeds'?"],
-    ["replay compaction-race --seeds 3", "--seeds", "did you mean '--seed'?"],
-    ["list raftt", "no name or summary contains 'raftt'", "did you mean"],
-    ["completion", "which shell?", "bash, zsh, fish"],
-    ["completion basch", "unknown shell 'basch'", "did you mean 'bash'?"],
-    ["replay compaction-race stale-manifest", "unexpected word 'stale-manifest'", ""],
-    ["run compaction-race --seed 1 --seed 2", "--seed is given twice (1, 2)", "give --seed once"],
-    ["run compaction-race --design single --design single", "--design single is given twice", ""],
-    ["run", "which scenario?", "--suite ci"],
-    ["run --suite sea", "unknown suite 'sea'", "valid: comparison, ci, nightly"],
-    ["run compaction-race --suite ci", "exclude each other", ""],
-    ["run --suite ci --design paxos", "unknown design 'paxos'", "valid: single"],
-    ["run --suite ci --seed 1 --time 5m", "--seed and --time exclude each other", ""],
-    ["run --suite ci --time soon", "--time: 'soon' is not a length of time", "10m"],
-    ["run --suite ci --time 0s", "--time: '0s' is not a length of time", "10m"],
-    ["run --suite ci --shard 5/4", "--shard: '5/4' names no part of a run", "2/4"],
-    ["run --suite ci --shard 0/4", "--shard: '0/4' names no part of a run", "2/4"],
-    ["run --suite ci --reporter lisst", "unknown reporter 'lisst'", "did you mean 'list'?"],
-    ["run --suite ci --reporter junit=", "--reporter junit=: which file?", "junit=out/"],
-    ["run --suite ci --reporter json=a --reporter junit=a", "two reporters would write a", ""],
-    ["replay register --topology single --design raft:lease", "--design is given twice (single, raft:lease)", ""],
-    ["compare --design singel", "unknown design 'singel'", "did you mean 'single'?"],
+    ["run compaction-race --seed 1.5", notWhole("seed", "1.5", 0), ""],
+    ["run compaction-race --seed 99999999999999999999", notWhole("seed", "99999999999999999999", 0), ""],
+    ["run compaction-race --seeds 0", notWhole("seeds", "0", 1), ""],
+    ["run compaction-race --seeds 3 --seed 4", saying("error-exclusive"), ""],
+    [
+      "run compaction-race --design raft:leas",
+      saying("error-unknown-name", { what: "topology", name: "raft:leas" }),
+      saying("error-did-you-mean", { names: /'raft:lease'.*/ }),
+    ],
+    [
+      "run compaction-race --design shared-disk:carefull",
+      saying("error-unknown-part", { what: "base", part: "carefull" }),
+      saying("error-did-you-mean", { names: "'careful'" }),
+    ],
+    ["run compaction-race --sedes 3", "--sedes", saying("error-did-you-mean", { names: "'--seeds'" })],
+    ["replay compaction-race --seeds 3", "--seeds", saying("error-did-you-mean", { names: "'--seed'" })],
+    ["list raftt", saying("error-nothing-listed", { text: "raftt" }), saying("error-did-you-mean")],
+    ["completion", saying("error-which-shell"), "bash, zsh, fish"],
+    [
+      "completion basch",
+      saying("error-unknown-name", { what: "shell", name: "basch" }),
+      saying("error-did-you-mean", { names: "'bash'" }),
+    ],
+    ["replay compaction-race stale-manifest", saying("error-extra-word", { word: "stale-manifest" }), ""],
+    [
+      "run compaction-race --seed 1 --seed 2",
+      saying("error-repeated-option", { option: "seed", values: "1, 2" }),
+      saying("error-once", { option: "seed" }),
+    ],
+    ["run compaction-race --design single --design single", saying("error-same-topology", { topology: "single" }), ""],
+    ["run", saying("error-which-scenario"), "--suite ci"],
+    [
+      "run --suite sea",
+      saying("error-unknown-name", { what: "suite", name: "sea" }),
+      saying("error-valid", { names: "comparison, ci, nightly" }),
+    ],
+    ["run compaction-race --suite ci", saying("error-exclusive"), ""],
+    [
+      "run --suite ci --design paxos",
+      saying("error-unknown-name", { what: "topology", name: "paxos" }),
+      saying("error-valid", { names: "single" }),
+    ],
+    ["run --suite ci --seed 1 --time 5m", saying("error-exclusive", { one: "--seed", other: "--time" }), ""],
+    [
+      "run --suite ci --time soon",
+      saying("error-time", { option: "time", text: "soon" }),
+      saying("error-time-example"),
+    ],
+    ["run --suite ci --time 0s", saying("error-time", { option: "time", text: "0s" }), saying("error-time-example")],
+    ["run --suite ci --shard 5/4", saying("error-shard", { text: "5/4" }), saying("error-shard-example")],
+    ["run --suite ci --shard 0/4", saying("error-shard", { text: "0/4" }), saying("error-shard-example")],
+    [
+      "run --suite ci --reporter lisst",
+      saying("error-unknown-name", { what: "reporter", name: "lisst" }),
+      saying("error-did-you-mean", { names: "'list'" }),
+    ],
+    ["run --suite ci --reporter junit=", saying("error-reporter-file", { word: "junit=" }), "junit=out/"],
+    ["run --suite ci --reporter json=a --reporter junit=a", saying("error-reporter-twice", { path: "a" }), ""],
+    [
+      "replay register --topology single --design raft:lease",
+      saying("error-repeated-option", { option: "design", values: "single, raft:lease" }),
+      "",
+    ],
+    [
+      "compare --design singel",
+      saying("error-unknown-name", { what: "topology", name: "singel" }),
+      saying("error-did-you-mean", { names: "'single'" }),
+    ],
     ["start --design single", "single", ""],
-    ["merge", "which blobs?", ""],
-    ["merge nowhere.blob", "nowhere.blob: there is no such file", ""],
-    ["replay compaction-race", "which seed?", "--seed S"],
-    ["replay m1/0000000/mine/single/7", "scenario 'mine'", "replay FILE --design single --seed 7"],
-    ["replay compaction-race --seed 1 --from yesterday", "'yesterday' is not a moment", "1.5ms"],
-    ["replay compaction-race --seed 1 --lang fr", "no language 'fr'", "en, zh-CN"],
-    ["replay compaction-race --seed 1 --host nobody", "no machine 'nobody'", "replica-1"],
+    ["merge", saying("error-which-blobs"), ""],
+    ["merge nowhere.blob", saying("file-error", { path: "nowhere.blob", reason: saying("file-missing") }), ""],
+    ["replay compaction-race", saying("error-which-seed"), saying("error-give-seed")],
+    [
+      "replay m1/0000000/mine/single/7",
+      saying("error-code-of-file", { scenario: "mine" }),
+      saying("error-give-file", { command: "replay", topology: "single", seed: 7 }),
+    ],
+    [
+      "replay compaction-race --seed 1 --from yesterday",
+      saying("error-moment", { text: "yesterday" }),
+      saying("error-moment-example"),
+    ],
+    ["replay compaction-race --seed 1 --lang fr", saying("error-language", { text: "fr" }), "en, zh-CN"],
+    ["replay compaction-race --seed 1 --host nobody", saying("error-no-machine", { host: "nobody" }), "replica-1"],
   ])("faultline %s", { tags: ["slow"] }, async (words, complaint, hint) => {
     const { code, err } = await answer(words);
     expect(code).toBe(254);
-    expect(err.split("\n")[0]).toMatch(new RegExp(complaint.replaceAll(/[.?()]/g, "\\$&")));
-    expect(err).toContain(hint);
+    expect(err.split("\n")[0]).toMatch(complaint);
+    expect(err).toMatch(hint);
     expect(err).not.toMatch(/^\s+at /m);
   });
 });
@@ -122,7 +186,12 @@ describe("a command", () => {
     expect((await answer("list")).out.split("\n").length).toBeLessThanOrEqual(72);
     const [all, json] = [await answer("list --all"), await answer("list --json")];
     expect([...scenarios.keys()].filter((name) => !all.out.includes(`\n  ${name}`))).toEqual([]);
-    expect(all.out).toContain("on shared-disk:as-written: violates SD-2");
+    expect(all.out).toMatch(
+      saying("list-on", {
+        topology: "shared-disk:as-written",
+        expectation: saying("expect-violates", { what: "SD-2" }),
+      }),
+    );
     expect((JSON.parse(json.out) as { scenarios: unknown[] }).scenarios).toHaveLength(scenarios.size);
   });
 
@@ -155,17 +224,30 @@ describe("a command", () => {
   test("run prints its findings and a command that replays one of them", { tags: ["slow"] }, async () => {
     const run = await faultline("run compaction-race --design shared-disk:as-written --seeds 4 --workers 1");
     expect(run.code).toBe(0);
-    expect(run.out).toContain("✘ reads fail · violates SD-2, as expected");
+    const violated = saying("run-violated-as-expected", { expectation: saying("expect-violates", { what: "SD-2" }) });
+    expect(run.out).toMatch(pattern`✘ ${saying("harm-failed-reads")} · ${violated}`);
     const line = /^replay:\n {2}npx faultline (.*)$/m.exec(run.out)?.[1] ?? "";
     const replay = await faultline(line);
     expect(replay.code).toBe(1);
     expect(replay.err).toBe("");
-    expect(replay.out).toContain("plan: primary, replica-1, replica-2, disk; 3 clients");
-    expect(replay.out).toMatch(/ · SD-2\n[^]*Why: replica-\d [^]*primary deleted \d{6}\.sst/);
     expect(replay.out).toMatch(
-      /✘ .*failed with (an error|errors), which breaks a promise\n {2}~ .*old data, which breaks no promise/,
+      saying("replay-plan", {
+        machines: "primary, replica-1, replica-2, disk",
+        work: pattern`${saying("count-client", { count: 3 })}[^]*?`,
+      }),
     );
-    expect(replay.out).toMatch(/verdict violated · fingerprint [0-9a-f]{4} [0-9a-f]{4} [0-9a-f]{4} [0-9a-f]{4}/);
+    const vanished = saying("explain-table-vanished", { host: /replica-\d/, deleter: "primary", file: /\d{6}\.sst/ });
+    expect(replay.out).toMatch(pattern` · SD-2\n[^]*${saying("story-why")}: ${vanished}`);
+    const failed = saying("data-harm-forbidden", {
+      harm: pattern`${saying("harm-failed-reads-one")}|${saying("harm-failed-reads-many")}`,
+    });
+    const stale = saying("data-harm-allowed", {
+      harm: pattern`${saying("harm-stale-reads-one")}|${saying("harm-stale-reads-many")}`,
+    });
+    expect(replay.out).toMatch(pattern`✘ .*${failed}\n {2}~ .*${stale}`);
+    expect(replay.out).toMatch(
+      saying("replay-verdict", { verdict: "violated", fingerprint: /[0-9a-f]{4}( [0-9a-f]{4}){3}/ }),
+    );
     const timeline = replay.out.split("\n").filter((text) => / ms {2}/.test(text));
     expect(timeline.length).toBeGreaterThan(3);
     expect(timeline.length).toBeLessThanOrEqual(40);
@@ -179,7 +261,7 @@ describe("a command", () => {
     });
     const replay = `replay failover --design raft:as-written --seed ${plan.seed}`;
     const { out } = await answer(replay);
-    const [, other = ""] = /--finding NAME tells the story\): ([\w-]+)/.exec(out.replaceAll(/\n +/g, " ")) ?? [];
+    const [, other = ""] = saying("summary-other-findings", { names: /([\w-]+)/ }).exec(out) ?? [];
     const asked = await answer(`${replay} --finding ${other}`);
     expect(asked.code).toBe(1);
     expect(asked.out).not.toBe(out);
@@ -188,9 +270,9 @@ describe("a command", () => {
   test("a replay of a load prints its achieved rate and its latencies", { tags: ["slow"] }, async () => {
     const { code, out } = await answer("replay steady-load --design single --seed 1");
     expect(code).toBe(0);
-    expect(out).toMatch(/([\d,]+) of \1 operations answered in time: [\d,.]+ \/s/);
-    expect(out).toMatch(/read latency under load: 0\.\d+ ms \(median\), \d\.\d+ ms \(p99\)/);
-    expect(out).toMatch(/write latency under load: 0\.\d+ ms \(median\), \d\.\d+ ms \(p99\)/);
+    expect(out).toMatch(saying("replay-load-answered", { answered: /([\d,]+)/, requests: /\1/, rate: /[\d,.]+ \/s/ }));
+    for (const metric of [saying("metric-load-read-latency"), saying("metric-load-write-latency")])
+      expect(out).toMatch(saying("replay-load-latency", { metric, median: /0\.\d+ ms/, slow: /\d\.\d+ ms/ }));
   });
 
   test(
@@ -221,8 +303,10 @@ describe("a command", () => {
     async () => {
       const replay = await answer("replay compaction-race --design single --seed 1 --build 0000000");
       expect(replay.code).toBe(0);
-      expect(replay.out).toMatch(/✔ safe: [^]*verdict holds/);
-      expect(replay.err).toMatch(/this is build [0-9a-f]{7}, but the seed was found by 0000000/);
+      expect(replay.out).toMatch(
+        pattern`✔ ${saying("data-is-safe")}[^]*${saying("replay-verdict", { verdict: "holds" })}`,
+      );
+      expect(replay.err).toMatch(saying("replay-seed-build", { build: /[0-9a-f]{7}/, other: "0000000" }));
     },
   );
 
@@ -231,13 +315,13 @@ describe("a command", () => {
     const some = await answer("replay compaction-race --design single --seed 1 --from 0ms --to 20ms");
     const other = await answer("replay compaction-race --design single --seed 1 --host primary --lang zh-CN");
     expect(all.out.split("\n").length).toBeGreaterThan(some.out.split("\n").length);
-    expect(some.out).toContain("opens the database");
+    expect(some.out).toMatch(saying("event-database-opened"));
     expect(other.out).toContain("打开数据库");
   });
 
   test("run stops at Ctrl-C with a summary and exit code 130", { tags: ["slow"] }, async () => {
     const { code, out } = await faultline("run compaction-race --design single --seeds 1000000", "build");
     expect(code).toBe(130);
-    expect(out).toMatch(/interrupted after \d+ of 1000000 seeds/);
+    expect(out).toMatch(saying("console-interrupted-after", { done: /\d+/, all: 1_000_000 }));
   });
 });

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { parseMeasurements } from "../../evaluation/saved/measurements.ts";
+import { pattern, saying } from "../support/saying.ts";
 import { faultline } from "./support/faultline.ts";
 
 const SLOW = { tags: ["slow"] };
@@ -38,24 +39,32 @@ test("a design in TypeScript may import its parts in each way that the compiler 
 test("a syntax error in an imported file is named with its line", SLOW, async () => {
   const { code, err } = await run(project('import "./a.ts";', { "a.ts": "let a: number;\nlet b = );" }));
   expect(code).toBe(254);
-  expect(err).toMatch(/cannot be loaded: .*a\.ts:2:9/);
+  expect(err).toMatch(saying("scenario-unloadable", { reason: /.*a\.ts:2:9/ }));
 });
 
 test("a crash is the first finding, and is told with its error and its line", SLOW, async () => {
   const { out } = await run(project(CHAIN.replace("deadline:", "timeout:")));
   const line = CHAIN.split("\n").findIndex((each) => each.includes("deadline:")) + 1;
-  expect(out).toMatch(/violated +2 +node crashed/);
+  expect(out).toMatch(pattern`violated +2 +${saying("title-node-crashed")}`);
   expect(out.replaceAll(/\s+/g, " ")).toMatch(new RegExp(`mine\\.ts:${line}:.* did you mean 'deadline'`));
 });
 
 test.each([
-  ["30 * SECOND", "30000", /mine\.ts: progress\.within is 30000 nanoseconds; .* 30000 \* MILLISECOND/g],
-  ["deadline: SECOND", "deadline: 1000", /net\.request: deadline is 1000 nanoseconds/g],
-  ["route:", 'cores: () => [["node1"]], route:', /mine\.ts: cores names 'node1', .* node-1, node-2/g],
+  ["30 * SECOND", "30000", saying("warning-short-duration", { where: /.*mine\.ts: progress\.within/, key: 30000 })],
+  [
+    "deadline: SECOND",
+    "deadline: 1000",
+    saying("warning-short-duration", { where: /.*net\.request: deadline/, key: 1000 }),
+  ],
+  [
+    "route:",
+    'cores: () => [["node1"]], route:',
+    saying("warning-unknown-host", { where: /.*mine\.ts: cores/, key: "node1", known: "node-1, node-2" }),
+  ],
 ])("with '%s' changed to '%s', the design runs and gets one warning", SLOW, async (right, slip, warning) => {
   const { code, err } = await run(project(CHAIN.replace(right, slip)));
   expect([0, 1, 2]).toContain(code);
-  expect(err.match(warning), err).toHaveLength(1);
+  expect(err.match(new RegExp(warning, "g")), err).toHaveLength(1);
 });
 
 test("start neither measures a broken design nor recommends another, and offers a hunt", SLOW, async () => {

@@ -14,6 +14,7 @@ import type { ClientStep, Plan } from "../../runs/plans/plan.ts";
 import { topologyOf } from "../../scenarios/run-plan.ts";
 import { answer, bundled, faultline } from "../cli/support/faultline.ts";
 import { planOf } from "../explain/story/told.ts";
+import { pattern, saying } from "../support/saying.ts";
 import fixture from "./fixtures/kafka-1.0.0.json" with { type: "json" };
 
 const VOLATILE = "./test/cli/fixtures/volatile-design.mjs";
@@ -48,7 +49,7 @@ describe("after Kafka's timer has changed, a released case", () => {
     const file = writeCase("flawed", { topology: write("flawed.ts", changeSource("kafka", [slower, flaw])) });
     const { code, entry, replay, text } = await report(`run ${file} --workers 1`, faultline);
     expect(code).toBe(1);
-    expect(text).toContain("The case itself no longer fails, but its variant");
+    expect(text).toMatch(saying("case-variant-failed"));
     expect((await report(`run ${file} --workers 2`, faultline)).entry).toEqual(entry);
     const replayed: unknown = JSON.parse((await faultline(`${replay} --json`)).out);
     expect(replayed).toMatchObject({ verdict: "violated", fingerprint: entry.unexpected[0]?.fingerprint });
@@ -58,7 +59,7 @@ describe("after Kafka's timer has changed, a released case", () => {
     const file = writeCase("repaired", { topology: write("repaired.ts", changeSource("kafka", [slower])) });
     const { code, entry, text } = await report(`run ${file} --workers 1 --variants 8`, faultline);
     expect([code, entry.retest]).toMatchObject([0, { variants: 8, original: { runs: 1 }, problems: [] }]);
-    expect(text).toContain("its 8 variants");
+    expect(text).toMatch(saying("case-variants-passed", { variants: saying("count-variant", { count: 8 }) }));
   });
 });
 
@@ -80,7 +81,7 @@ describe("a passing case whose only read times out", () => {
     const { code, entry, text } = await report(`run ${writeCase("unread", plan)} --workers 1 --variants 1`);
     expect([code, entry.retest?.run]).toEqual([0, { scenario: "primary-crash", seed: plan.seed }]);
     expect(entry.data?.state).not.toBe("untested");
-    expect(text).toContain("The run of the case itself now tests too little");
+    expect(text).toMatch(saying("case-replaced"));
   });
 
   test("stays untested if no other run is made", async () => {
@@ -100,7 +101,7 @@ describe("a case whose faults wait for a message that is gone", () => {
     const words = `run --cases ${folder} --workers 1 --variants 2`;
     const { code, entry, replay, text } = await report(words);
     expect([code, entry.retest?.search?.scenario]).toEqual([1, "primary-crash"]);
-    expect(text).toContain("it waits for 'Join'");
+    expect(text).toMatch(saying("case-unfit-awaits", { awaits: "Join" }));
     expect(replay).toContain(`replay primary-crash --design ${VOLATILE} --seed ${entry.unexpected[0]?.seed}`);
     await answer(words);
     expect(readdirSync(folder)).toHaveLength(2);
@@ -110,7 +111,8 @@ describe("a case whose faults wait for a message that is gone", () => {
     const words = `run ${writeCase("removed", repaired)} --workers 1 --variants 2`;
     for (const shard of [1, 2]) await answer(`${words} --shard ${shard}/2 --blob ${home}/${shard}.blob`);
     const { code, text } = await report(`merge ${home}/1.blob ${home}/2.blob`);
-    expect([code, text]).toEqual([0, expect.stringContaining("found nothing in 4 runs")]);
+    const passed = saying("case-search-passed", { runs: saying("count-run", { count: 4 }) });
+    expect([code, text]).toEqual([0, expect.stringMatching(passed)]);
   });
 
   test("searches the user's scenario that it names", async () => {
@@ -131,7 +133,7 @@ describe("a case whose faults wait for a message that is gone", () => {
   ])("hunts if its scenario %s", async (_, scenarioFile) => {
     const failing = assertCases(writeCase("hunted", flawed, { scenarioFile }), { variants: 3 });
     await expect(failing).rejects.toThrow(
-      /So Faultline tried new plans.*Replay it: npx faultline replay [a-z-]+ --design/s,
+      pattern`${saying("case-search-failed")}[^]*Replay it: npx faultline replay [a-z-]+ --design`,
     );
   });
 

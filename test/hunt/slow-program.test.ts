@@ -16,6 +16,7 @@ import { calmPlan, surveyDesign } from "../../scenarios/design-survey.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 import { bundled, faultline } from "../cli/support/faultline.ts";
 import { assemble, storeSource, WRITE_TABLE, type StoreParts } from "../programs/wasi/programs.ts";
+import { pattern, saying } from "../support/saying.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-slow-"));
 const OPTIONS = { nodes: 1, operations: ["read", "write"] } as const;
@@ -67,7 +68,8 @@ test("a slow program is surveyed once, gets races in every second run, and is to
     printHunt(out, { ...outcome, request: { ...outcome.request, search } });
     return out.text;
   };
-  expect(print({ runs: Infinity, seconds: 18 })).toMatch(/only 6 runs.*\n.* --time 50m\n/);
+  const longer = saying("hunt-next-longer", { runs: saying("count-run", { count: 6 }) });
+  expect(print({ runs: Infinity, seconds: 18 })).toMatch(pattern`${longer}\n.* --time 50m\n`);
   expect(print({ runs: 6, seconds: 18 })).not.toContain("--time");
 });
 
@@ -101,7 +103,8 @@ test.each([
 test("a hunt says to build a program again before its repair is checked", async () => {
   const out = textTerminal();
   printHunt(out, (await huntStore(UNSYNCED, 20)).outcome, true);
-  expect(out.text).toMatch(/build store.wasm again\):\s+npx faultline run --cases[^]*keep a copy/);
+  const build = saying("hunt-next-build", { file: "store.wasm" });
+  expect(out.text).toMatch(pattern`${build}\s+npx faultline run --cases[^]*${saying("hunt-next-replay-built")}`);
   expect(out.text).not.toContain("--against HEAD");
 });
 

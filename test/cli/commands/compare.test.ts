@@ -5,7 +5,9 @@ import { afterAll, expect, test } from "vitest";
 import { displayWidth } from "../../../terminal/terminal.ts";
 import { parseMeasurements } from "../../../evaluation/saved/measurements.ts";
 import { DEFAULT_SYSTEM } from "../../../evaluation/system.ts";
+import { say } from "../../../messages/render.ts";
 import { measured } from "../../evaluation/support/measured.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer } from "../support/faultline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-compare-"));
@@ -16,22 +18,29 @@ const SMALL = { ...DEFAULT_SYSTEM, load: { ...DEFAULT_SYSTEM.load, keys: 50 } };
 test("two designs are only called indistinguishable if either may be better", async () => {
   const { code, out } = await answer("compare raft:read-index wal-stream:semi");
   expect(code).toBe(0);
-  const factors = [...out.matchAll(/: ([^:\n]+), ([\d.]+)(?: to ([\d.]+))? times as much/g)];
+  const factor = pattern`([\d.]+)|${saying("versus-range", { low: /([\d.]+)/, high: /([\d.]+)/ })}`;
+  const factors = (["better", "worse", "same", "close"] as const).flatMap((verdict) =>
+    [...out.matchAll(new RegExp(saying(`versus-${verdict}-ratio`, { factor }), "g"))].map(
+      ([line, only, low = only, high = only]) => ({ verdict, line, low, high }),
+    ),
+  );
   expect(factors.length).toBeGreaterThan(4);
-  for (const [line, verdict, low, high = low] of factors) {
+  for (const { verdict, line, low, high } of factors) {
     expect(Number(high), line).toBeGreaterThan(0);
     const either = Number(low) <= 1 && Number(high) >= 1;
-    expect(either, line).toBe(verdict === "cannot be told apart");
+    expect(either, line).toBe(verdict === "same");
   }
 });
 
 test("a design without figures is told from a name that is no design", async () => {
   const first = async (words: string) => (await answer(words)).err.split("\n").slice(0, 2);
   expect(await first("compare sharded:lease")).toEqual([
-    "error: there are no figures of sharded:lease yet",
-    "  faultline compare --measure sharded:lease measures it",
+    `error: ${say("en", "error-unmeasured", { design: "sharded:lease" })}`,
+    `  ${say("en", "error-measure-it", { design: "sharded:lease" })}`,
   ]);
-  expect((await first("compare sharded:leas"))[0]).toBe("error: unknown design 'sharded:leas'");
+  expect((await first("compare sharded:leas"))[0]).toBe(
+    `error: ${say("en", "error-unknown-name", { what: "topology", name: "sharded:leas" })}`,
+  );
 });
 
 test("measures what is missing, keeps what was measured before, and repeats nothing", { tags: ["slow"] }, async () => {
@@ -40,7 +49,7 @@ test("measures what is missing, keeps what was measured before, and repeats noth
   const command = `compare --from ${path} --measure single --seeds 1 --workers 1`;
   const { code, out, err } = await answer(command);
   expect(code).toBe(0);
-  expect(err).toContain(`saved in ${path}\n`);
+  expect(err).toMatch(pattern`${saying("designs-saved", { path })}\n`);
   expect(out).toMatch(/^single +\d/m);
   expect(out).not.toContain("read-index");
   const saved = readFileSync(path, "utf8");
@@ -50,8 +59,8 @@ test("measures what is missing, keeps what was measured before, and repeats noth
   expect(all).toMatch(/^raft:read-index +linearizable +50,000 +0\.39 ms/m);
   for (const line of all.split("\n")) expect(displayWidth(line), line).toBeLessThanOrEqual(100);
   const { out: pair } = await answer(`compare raft:read-index single --from ${path}`);
-  expect(pair).toContain("too few seeds to compare");
-  expect(pair).not.toContain("cannot be told apart\n");
+  expect(pair).toMatch(saying("versus-open"));
+  expect(pair).not.toMatch(pattern`${saying("versus-same")}\n`);
 });
 
 test(
@@ -68,7 +77,9 @@ test(
     expect(batches.map(({ experiment }) => experiment)).toEqual(["rate", "rate", "rate"]);
     expect(rateWith("all-doubled") / rateWith()).toBeCloseTo(0.5, 1);
     expect(rateWith("all-halved") / rateWith()).toBeCloseTo(2, 1);
-    expect((await answer(`${command} --only speed`)).err).toContain("unknown experiment 'speed'");
+    expect((await answer(`${command} --only speed`)).err).toMatch(
+      saying("error-unknown-name", { what: "experiment", name: "speed" }),
+    );
   },
 );
 
@@ -76,9 +87,9 @@ test("never mixes new seeds with those of an earlier method, and loses neither",
   const [path, system] = [join(folder, "old.json"), join(folder, "small.json5")];
   copyFileSync(new URL("../../evaluation/saved/version-1.json", import.meta.url), path);
   writeFileSync(system, "{ load: { keys: 50 } }");
-  expect((await answer(`compare --from ${path}`)).out).toContain("measurements of version 1");
+  expect((await answer(`compare --from ${path}`)).out).toMatch(saying("designs-burst"));
   const { err } = await answer(`compare --measure single --system ${system} --from ${path} --seeds 1 --workers 1`);
-  expect(err).toContain(`it is now ${path}.1`);
+  expect(err).toMatch(saying("designs-moved", { to: `${path}.1` }));
   expect(existsSync(`${path}.1`)).toBe(true);
   expect((await answer(`compare --from ${path}`)).out).not.toContain("raft");
 });
@@ -86,10 +97,10 @@ test("never mixes new seeds with those of an earlier method, and loses neither",
 test("says which file it cannot read, and where it is wrong", async () => {
   const path = join(folder, "wrong.json");
   const refused = async (words: string) => (await answer(`compare ${words}`)).err.split("\n")[0];
-  expect(await refused(`--from ${folder}/none.json`)).toContain("none.json: there is no such file");
+  expect(await refused(`--from ${folder}/none.json`)).toContain(`none.json: ${say("en", "file-missing")}`);
   writeFileSync(path, JSON.stringify({ ...measured({}), system: { ...SMALL, load: { ...SMALL.load, rate: "fast" } } }));
   expect(await refused(`--from ${path}`)).toContain("system.load.rate");
-  expect(await refused("--seeds 3")).toBe("error: faultline compare: --seeds needs --measure");
+  expect(await refused("--seeds 3")).toBe(`error: ${say("en", "error-needs-measure", { option: "seeds" })}`);
 });
 
 test("a user's design is measured on the system of a file, once, under one name", { tags: ["slow"] }, async () => {
@@ -107,7 +118,7 @@ test("a user's design is measured on the system of a file, once, under one name"
   writeFileSync(path, complete);
   const { code, out } = await answer(`compare ${design} --from ${path}`);
   expect([code, readFileSync(path, "utf8")]).toEqual([0, complete]);
-  expect(out).toMatch(/^3 machines in one rack.*1,000,000 operations/);
+  expect(out).toMatch(new RegExp(pattern`^${saying("system-one-zone", { machines: 3, rate: 1_000_000 })}`, "m"));
   expect(out).toContain(`./${design}`);
 });
 
@@ -151,10 +162,11 @@ test(
     };`,
     );
     const command = `compare --measure ${design} --only rest --workers 1 --from ${path}`;
-    const note = /the latency at rest was not measured, because seed 1 used up Faultline's budget of [\d,]+ events\./;
+    const budget = saying("budget-limit-events", { amount: /[\d,]+/ });
+    const note = saying("budget-exhausted", { subject: saying("budget-of-rest"), seed: 1, budget });
     const first = await answer(`${command} --seeds 3`);
-    expect([first.code, first.err.match(/was not measured/g)?.length]).toEqual([0, 1]);
-    expect(first.out).toMatch(/ not measured\n/);
+    expect([first.code, first.err.match(new RegExp(saying("budget-exhausted"), "g"))?.length]).toEqual([0, 1]);
+    expect(first.out).toMatch(pattern` ${saying("measured-over-budget")}\n`);
     expect(first.out.replaceAll(/\s+/g, " ")).toMatch(note);
     const again = await answer(`${command} --seeds 3 --json`);
     expect(again.err).not.toMatch(note);

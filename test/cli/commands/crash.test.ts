@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { runCommand } from "../../../cli/run-command.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { useSteppingClock } from "../../support/stepping-clock.ts";
 import { answer, bundled, faultline } from "../support/faultline.ts";
 
@@ -17,21 +18,29 @@ beforeAll(async () => {
 });
 
 describe("invalid arguments are answered in one line with exit code 254", () => {
-  test.each([
-    ["crash --workload first-wrte", "unknown workload 'first-wrte'", "did you mean 'first-write'?"],
-    ["crash --model none", "unknown model 'none'", "strict, ordered, lossy"],
-    ["crash --point 3", "--point needs --workload", ""],
-    ["crash --state 0.1", "--state needs --point", ""],
-    ["crash --workload first-write --point 3 --state x", "'x' is not a state", "kill"],
-    ["crash --workload first-write --point 14 --state 9.9.9.9.9.9.9", "leaves only one state", ""],
-    ["crash --workload first-write --point 999 --state kill", "there are 21 calls", ""],
-    ["crash --workload first-write --fault 3:EPERM", "is not a call and a fault", "17:EIO:before"],
-    ["crash --workload first-write --point 21 --rot /db/CURRENT:999:1", "no such byte", ""],
-    ["bugs ST-99", "unknown bug 'ST-99'", "ST-1"],
+  test.each<[string, RegExp, string | RegExp]>([
+    [
+      "crash --workload first-wrte",
+      saying("error-unknown-name", { what: "workload", name: "first-wrte" }),
+      saying("error-did-you-mean", { names: "'first-write'" }),
+    ],
+    ["crash --model none", saying("error-unknown-name", { what: "model", name: "none" }), "strict, ordered, lossy"],
+    ["crash --point 3", saying("error-needs-option", { option: "point", other: "workload" }), ""],
+    ["crash --state 0.1", saying("error-needs-option", { option: "state", other: "point" }), ""],
+    [
+      "crash --workload first-write --point 3 --state x",
+      saying("error-crash-state", { text: "x" }),
+      saying("error-crash-state-example"),
+    ],
+    ["crash --workload first-write --point 14 --state 9.9.9.9.9.9.9", saying("error-crash-one-state"), ""],
+    ["crash --workload first-write --point 999 --state kill", saying("error-crash-calls", { calls: 21 }), ""],
+    ["crash --workload first-write --fault 3:EPERM", saying("error-crash-fault"), saying("error-crash-fault-example")],
+    ["crash --workload first-write --point 21 --rot /db/CURRENT:999:1", saying("error-crash-byte"), ""],
+    ["bugs ST-99", saying("error-unknown-name", { what: "bug", name: "ST-99" }), "ST-1"],
   ])("faultline %s", async (words, complaint, hint) => {
     const { code, err } = await answer(words);
-    expect(err).toContain(complaint);
-    expect(err).toContain(hint);
+    expect(err).toMatch(complaint);
+    expect(err).toMatch(hint);
     expect(code).toBe(254);
   });
 });
@@ -45,11 +54,14 @@ test("a workload is explored with every kind of crash and fault, and holds", () 
   const { code, out, err } = whole;
   expect(err).toBe("");
   expect(out).toMatch(/first-write +21 +\d+ +\d+ +\d+\n/);
-  expect(out).toMatch(/flipped bits: \d+; reported \d+/);
-  expect(out).toMatch(/disk faults: \d+, \d+ recoveries after them\n +EIO:before \d+, /);
-  expect(out).toMatch(/lying-sync \d+; recovered in full \d+, damage reported \d+, lost unnoticed \d+ \(not counted\)/);
+  const count = /\d+/;
+  expect(out).toMatch(saying("crash-flipped-bits", { bits: count, noticed: count }));
+  expect(out).toMatch(pattern`${saying("crash-faults", { faults: count, recoveries: count })}\n +EIO:before \d+, `);
+  expect(out).toMatch(
+    saying("crash-fault-outcomes", { fault: "lying-sync", struck: count, kept: count, noticed: count, excused: count }),
+  );
   for (const line of out.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
-  expect(out).toContain("every state recovered as promised ✔");
+  expect(out).toMatch(pattern`${saying("crash-all-recovered")} ✔`);
   expect(code).toBe(0);
 });
 
@@ -59,9 +71,10 @@ test(
   async () => {
     const bugs = await answer("bugs ST-13 --times");
     expect(bugs.code).toBe(0);
-    expect(bugs.out.replaceAll(/\s+/g, " ")).toMatch(/ states? tried · \d+\.\d s of processor time/);
-    expect(bugs.out).toMatch(/median \d+\.\d s, longest/);
-    expect(bugs.out).toContain("caught 1 of 1 ✔");
+    const tried = pattern`${saying("count-state-tried")}|${saying("count-state-tried-one")}`;
+    expect(bugs.out).toMatch(pattern`${tried}\s+·\s+${saying("bug-time", { seconds: /\d+\.\d/ })}`);
+    expect(bugs.out).toMatch(saying("bug-times", { median: /\d+\.\d/ }));
+    expect(bugs.out).toMatch(pattern`${saying("bugs-caught", { caught: 1, all: 1 })} ✔`);
     for (const line of bugs.out.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
     const line = /npx faultline (crash .*)/.exec(bugs.out)?.[1] ?? "";
     const replay = await faultline(line);
@@ -72,7 +85,7 @@ test(
     expect((await answer(line)).out).toBe(replay.out);
     const point = /--workload \S+ --point \d+/.exec(line)?.[0] ?? "";
     const valid = await answer(`crash ${point}`);
-    expect(valid.out).toContain("recovered as promised ✔");
+    expect(valid.out).toMatch(pattern`${saying("crash-recovered")} ✔`);
     expect(valid.code).toBe(0);
   },
 );
@@ -86,7 +99,7 @@ test.each(["ST-2", "ST-14", "ST-15"])("%s: a long title is wrapped between words
 test("a bug that cannot occur is listed with the reason", async () => {
   const { code, out } = await answer("bugs ST-17");
   expect(code).toBe(0);
-  expect(out).toContain("cannot occur here: logs are not recycled");
+  expect(out).toMatch(saying("bug-cannot-occur", { reason: "logs are not recycled" }));
 });
 
 test(
@@ -105,12 +118,12 @@ test(
       const again = await answer(words);
       expect(sumsOf(again.out)).toBe(sumsOf(whole.out));
       const other = await answer(`${words} --seed 2`);
-      expect(other.err).toContain("other options");
+      expect(other.err).toMatch(saying("exploration-settings"));
       expect(other.code).toBe(254);
       writeFileSync(file, JSON.stringify({ ...saved, build: "0000000" }));
-      expect((await answer(words)).err).toContain("was saved by build 0000000");
+      expect((await answer(words)).err).toMatch(saying("exploration-build", { saved: "0000000" }));
       writeFileSync(file, "{");
-      expect((await answer(words)).err).toContain("is not a saved exploration");
+      expect((await answer(words)).err).toMatch(saying("exploration-foreign"));
     } finally {
       rmSync(directory, { recursive: true });
     }

@@ -7,6 +7,7 @@ import { runCommand } from "../../../cli/run-command.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
 import { hunt } from "../../../library/test/index.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer, bundled } from "../support/faultline.ts";
 
 const VOLATILE = "./test/cli/fixtures/volatile-design.mjs";
@@ -23,7 +24,7 @@ test("the printed command repeats a hunt on more workers, and a test saves the s
   const [, repeat] = /npx faultline (hunt .*)/.exec(first.out);
   const again = await answer(`${repeat} --workers 3 --cases ${home}/three --json`);
   expect([first.code, again.code, JSON.parse(again.out)]).toMatchObject([1, 1, { verdict: "found" }]);
-  await expect(hunt(VOLATILE, { tries: 15, cases: `${home}/test` })).rejects.toThrow("Shrunk from");
+  await expect(hunt(VOLATILE, { tries: 15, cases: `${home}/test` })).rejects.toThrow(saying("hunt-shrunk"));
   expect([casesIn("three"), casesIn("test")]).toEqual([casesIn("one"), casesIn("one")]);
   expect(first.out).toMatch(/\n {2}1 run · .* · \S+one\S+json\n$/);
   expect((await answer(/npx faultline (replay .*)/.exec(first.out)[1])).code).toBe(1);
@@ -45,25 +46,28 @@ test("a second case of the same seed is saved beside the first, under a name wit
 
 test("a hunt repeats its time limit as given, and announces no shrinking with --tries 0", async () => {
   const { out, err } = await answer(`hunt ${VOLATILE} --seed 1 --time 100s --tries 0 --workers 1 --cases ${home}/none`);
-  expect(out).toContain("up to 100 s");
-  expect(err).toContain("Found in run");
-  expect(err).not.toContain("Shrinking");
+  expect(out).toMatch(saying("hunt-up-to", { time: "100 s" }));
+  expect(err).toMatch(saying("hunt-attempt"));
+  expect(err).not.toMatch(saying("hunt-shrinking"));
 });
 
 test("Ctrl-C after a finding still saves it", async () => {
   const interruption = new AbortController();
   const out = textTerminal();
-  const err = { ...out, write: (text: string) => void (text.includes("Shrinking") && interruption.abort()) };
+  const err = { ...out, write: (text: string) => void (saying("hunt-shrinking").test(text) && interruption.abort()) };
   const words = `hunt ${VOLATILE} --seed 1 --runs 50 --workers 1 --cases ${home}/stopped`.split(" ");
   expect(await runCommand(words, { out, err, interrupted: interruption.signal })).toBe(130);
-  expect(out.text).toContain("Found in run");
+  expect(out.text).toMatch(saying("hunt-attempt"));
   expect(casesIn("stopped")).toHaveLength(1);
 });
 
 test("a finding has a case when it is announced, and the shrunk case replaces that", async () => {
   let announced: string[] = [];
   const out = textTerminal();
-  const err = { ...out, write: (text: string) => void (text.includes("Found in") && (announced = casesIn("early"))) };
+  const err = {
+    ...out,
+    write: (text: string) => void (saying("hunt-attempt").test(text) && (announced = casesIn("early"))),
+  };
   const words = `hunt ${VOLATILE} --seed 1 --runs 50 --tries 15 --workers 1 --cases ${home}/early`.split(" ");
   await runCommand(words, { out, err, interrupted: new AbortController().signal });
   expect([announced.length, casesIn("early").length]).toEqual([1, 1]);
@@ -135,7 +139,12 @@ describe("a hunt that goes on past findings", () => {
     const [junit, json] = [join(home, "all.xml"), join(home, "all.json")];
     const reporters = `--reporter junit=${junit} --reporter json=${json}`;
     const { out } = await answer(`${HUNT} --keep-going --workers 3 --cases ${home}/again ${reporters}`);
-    expect(out).toContain("3 new findings in 8 runs.");
+    expect(out).toMatch(
+      saying("hunt-new", {
+        findings: saying("count-new-finding", { count: 3 }),
+        runs: saying("count-run", { count: 8 }),
+      }),
+    );
     expect(casesIn("again")).toEqual(casesIn("all"));
     const lines = out.trimEnd().split("\n").slice(-3);
     for (const { runs, case: file } of all.findings)
@@ -170,10 +179,16 @@ describe("a hunt that goes on past findings", () => {
     const reporters = `--reporter github --reporter junit=${home}/known.xml --reporter json=${home}/known.json`;
     const { code, out } = await answer(`${HUNT} --known ${home}/all --known ${repaired} --workers 1 ${reporters}`);
     expect(code).toBe(0);
-    expect(out).toMatch(/Nothing new in 8 runs, but promises were broken: \d runs had known findings/);
-    expect(out).toContain("Known, but not seen in this hunt: node crashed: Error: repaired");
-    expect(out).not.toMatch(/no promise was broken|::error/);
-    expect(out.match(/::warning title=Known finding/g)).toHaveLength(4);
+    expect(out).toMatch(
+      saying("hunt-nothing-new", {
+        runs: saying("count-run", { count: 8 }),
+        known: saying("count-run", { count: /\d/ }),
+      }),
+    );
+    const finding = saying("hunt-known-detail", { title: saying("title-node-crashed"), detail: "Error: repaired" });
+    expect(out).toMatch(saying("hunt-known-never", { finding }));
+    expect(out).not.toMatch(pattern`${saying("hunt-nothing-found")}|::error`);
+    expect(out.match(new RegExp(pattern`::warning title=${saying("github-known")}`, "g"))).toHaveLength(4);
     const junit = readFileSync(join(home, "known.xml"), "utf8");
     expect([junit.match(/type="known"/g)?.length, junit.includes("<failure")]).toEqual([3, false]);
     expect(readSuiteReport(JSON.parse(readFileSync(join(home, "known.json"), "utf8"))).known).toHaveLength(4);
@@ -182,7 +197,9 @@ describe("a hunt that goes on past findings", () => {
   test("lets a test pass with known findings, and fail for the others", async () => {
     const options = { runs: 8, tries: 0, cases: `${home}/tested` };
     expect((await hunt(THREE_BUGS, { ...options, known: `${home}/all` })).knownRuns).toBeGreaterThan(0);
-    await expect(hunt(THREE_BUGS, { ...options, known: casesOf("lost-write") })).rejects.toThrow("2 new findings");
+    await expect(hunt(THREE_BUGS, { ...options, known: casesOf("lost-write") })).rejects.toThrow(
+      saying("count-new-finding", { count: 2 }),
+    );
     await expect(hunt(THREE_BUGS, { known: [], keepGoing: false })).rejects.toThrow("leave out 'keepGoing'");
   });
 });

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from "
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { beforeAll, describe, expect, test } from "vitest";
+import { pattern, saying } from "../../support/saying.ts";
 import { bundled } from "../support/faultline.ts";
 import { contentOf, PLAIN_ENVIRONMENT, scratchFolder, scratchRepository } from "../support/scratch-repository.ts";
 
@@ -46,13 +47,13 @@ describe("replay --at-build", { tags: ["slow"] }, () => {
       replay("failover --at-build HEAD~2 --seed 7"),
     ];
     expect([first.status, first.stdout]).toEqual([0, "before replay failover --seed 7\n"]);
-    expect(first.stderr).toContain("preparing commit");
+    expect(first.stderr).toMatch(saying("replay-preparing"));
     expect([second.status, second.stdout, second.stderr]).toEqual([0, first.stdout, ""]);
     expect(cached()).toHaveLength(1);
 
     const unknown = replay("failover --at-build no-such-tag");
     expect([unknown.status, unknown.stdout]).toEqual([254, ""]);
-    expect(unknown.stderr).toContain("no commit 'no-such-tag'");
+    expect(unknown.stderr).toMatch(saying("error-no-commit", { commit: "no-such-tag" }));
     expect(unknown.stderr).not.toContain("--unshallow");
   });
 
@@ -94,20 +95,28 @@ describe("replay --at-build", { tags: ["slow"] }, () => {
     mkdirSync(join(top, "b/new"));
     const [a, b, neither] = ["a", "b/new", "."].map((each) => replay("failover --at-build HEAD", join(top, each)));
     expect([a?.stdout, b?.stdout]).toEqual(["a pnpm replay failover\n", "b yarn replay failover\n"]);
-    expect(neither?.stderr).toContain("has no lock file");
+    expect(neither?.stderr).toMatch(saying("error-commit-without-lock"));
   });
 
   test.each([
-    ["fails", "echo no space left; exit 1", 254, "npm ci says:\n  no space left"],
-    ["installs no Faultline", "rm -r node_modules", 254, "installs no node_modules/faultline"],
-    ["is interrupted", "kill -INT $PPID; exec sleep 60", 130, "preparing"],
-    ["is killed", "kill -KILL $PPID", null, "preparing"],
+    [
+      "fails",
+      "echo no space left; exit 1",
+      254,
+      pattern`${saying("error-install", { command: "npm ci" })}\n {2}no space left`,
+    ],
+    ["installs no Faultline", "rm -r node_modules", 254, saying("error-commit-without-faultline")],
+    ["is interrupted", "kill -INT $PPID; exec sleep 60", 130, saying("replay-preparing")],
+    ["is killed", "kill -KILL $PPID", null, saying("replay-preparing")],
   ])("begins anew after an installation that %s", (_, script, status, said) => {
     const { top, replay, cached } = project({ "package-lock.json": "", "install.sh": 'eval "$SCRIPT"' });
     const first = replay("failover --at-build HEAD", top, { SCRIPT: script });
-    expect([first.status, first.stdout, first.stderr]).toEqual([status, "", expect.stringContaining(said)]);
+    expect([first.status, first.stdout, first.stderr]).toEqual([status, "", expect.stringMatching(said)]);
     const second = replay("failover --at-build HEAD");
-    expect([second.stdout, second.stderr]).toEqual(["new npm replay failover\n", expect.stringContaining("preparing")]);
+    expect([second.stdout, second.stderr]).toEqual([
+      "new npm replay failover\n",
+      expect.stringMatching(saying("replay-preparing")),
+    ]);
     expect(cached()).toHaveLength(1);
   });
 

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { CallPlace } from "../../../explain/contents/contents.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer, bundled, faultline } from "../support/faultline.ts";
 
 const SOURCE = `import { defineDesign, nodeNames, openLog, serveCalls } from "faultline/topologies";
@@ -90,7 +91,7 @@ test("a row without code of the user's names the last call that led to it", asyn
   const { event } = rowsOf("client-answered").find(({ fields }) => fields["op"] === "write") as Row;
   const { pauses, err, code } = await debug(`${replayOf("design.ts")} --break-at ${event}`);
   expect({ pauses, code }).toEqual({ pauses: [], code: 254 });
-  expect(err).toContain(`none of your code runs at row ${event}`);
+  expect(err).toMatch(saying("break-at-no-code", { row: event }));
   expect(rowsOf("log-appended").map((row) => String(row.event))).toContain(/--break-at (\d+)/.exec(err)?.[1]);
 });
 
@@ -102,9 +103,9 @@ test("under a debugger, the plan runs once, so a statement stops as often as the
 
 test("--break-at says what it needs: a number, a design of the user's, and a debugger", async () => {
   const builtIn = "replay register --design single --seed 1 --break-at";
-  expect((await answer(`${builtIn} soon`)).err).toContain("whole number");
-  expect((await answer(`${builtIn} 5`)).err).toContain("your own JavaScript or TypeScript");
+  expect((await answer(`${builtIn} soon`)).err).toMatch(saying("error-whole-number-from"));
+  expect((await answer(`${builtIn} 5`)).err).toMatch(saying("break-at-no-script"));
   const { err, code } = await faultline(`${replayOf("design.ts")} --break-at 5`);
   expect(code).toBe(254);
-  expect(err).toMatch(/none is attached[^]*node --inspect-brk \S*faultline\.js replay/);
+  expect(err).toMatch(pattern`${saying("break-at-no-debugger")}[^]*node --inspect-brk \S*faultline\.js replay`);
 });

@@ -17,6 +17,7 @@ import { outcomeAbout, parseSavedRun } from "../../../explain/recording/saved-ru
 import { unpackText } from "../../../report-ui/shell/embedded.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
+import { saying } from "../../support/saying.ts";
 import { answer, bundled } from "../support/faultline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-own-runs-"));
@@ -117,5 +118,5 @@ test("a design that has changed since the report is not recorded", { tags: ["slo
   writeFileSync(design, `${SOURCE}// repaired\n`);
   const { runs, note } = await record();
   expect(runs).toEqual([]);
-  expect(note).toMatch(/design\.mjs has changed since the report was made/);
+  expect(note).toMatch(saying("report-source-changed", { path: /design\.mjs/ }));
 });

@@ -2,7 +2,9 @@ import { appendFileSync, copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmS
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { say } from "../../../messages/render.ts";
 import { deterministicPart, readSuiteReport } from "../../../report/suite-report.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer, bundled, faultline } from "../support/faultline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-false-pass-"));
@@ -30,15 +32,14 @@ describe("runs that tested nothing", () => {
     const words = `${scenario(`{ plan: { faults: [{ fault: "pause", on: "leader" }] } }`)} --design ${design()}`;
     const reporters = `--reporter list --reporter github --reporter junit=${at("junit.xml")} --reporter json=${at("report.json")}`;
     const { code, out } = await answer(`run ${words} --seeds 2 --workers 1 ${reporters}`);
-    const reason = "no pause fault took effect, of 2 planned: there is no role 'leader'";
+    const reason = (planned: number): string =>
+      say("en", "gap-fault-no-role", { class: "pause", planned, lacks: "leader" });
     expect(code).toBe(2);
-    expect(out).toMatch(
-      /untested +2\n +promises +2 +checked: linearizable, values-written\n +ops +180 +succeeded, of 180/,
-    );
-    expect(out).toMatch(new RegExp(`^::warning .*::${reason}$`, "m"));
-    expect(readFileSync(at("junit.xml"), "utf8")).toMatch(
-      new RegExp(`<skipped [^>]*${reason}.*ops 180 succeeded`, "s"),
-    );
+    const judged = saying("tested-judged", { names: "linearizable, values-written" });
+    const succeeded = saying("tested-succeeded", { attempted: 180 });
+    expect(out).toMatch(pattern`untested +2\n +promises +2 +${judged}\n +ops +180 +${succeeded}`);
+    expect(out).toMatch(new RegExp(pattern`^::warning .*::${reason(2)}$`, "m"));
+    expect(readFileSync(at("junit.xml"), "utf8")).toMatch(pattern`<skipped [^>]*${reason(2)}[^]*ops 180 ${succeeded}`);
     expect(JSON.parse(readFileSync(at("report.json"), "utf8"))).toMatchObject({
       verdict: "undecided",
       entries: [{ data: { state: "untested", reason: "no-fault" } }],
@@ -46,7 +47,7 @@ describe("runs that tested nothing", () => {
 
     const replayed = await answer(`replay ${words} --seed 1 --json`);
     expect(replayed.code).toBe(2);
-    expect(JSON.parse(replayed.out)).toMatchObject({ verdict: "unknown", undecided: [reason.replace("of 2", "of 1")] });
+    expect(JSON.parse(replayed.out)).toMatchObject({ verdict: "unknown", undecided: [reason(1)] });
   });
 
   test(
@@ -62,7 +63,7 @@ describe("runs that tested nothing", () => {
 
 test("a field that resembles none gets a warning, and the command goes on", { tags: ["slow"] }, async () => {
   const { code, err } = await answer(`replay ${scenario(`{ owner: "storage team" }`)} --seed 1 --plan`);
-  expect(err).toMatch(/^warning: .*'owner' is ignored/);
+  expect(err).toMatch(pattern`^${saying("warning-ignored-key", { key: "owner" })}`);
   expect(code).toBe(0);
 });
 
@@ -88,7 +89,10 @@ describe("a saved case", { tags: ["slow"] }, () => {
   test("of another design is listed and skipped, which passes only if something else runs", async () => {
     const words = `--design ${design()} --cases ${await save("./gone.mjs")} --workers 1`;
     const { code, err } = await answer(`run ${scenario("{}")} --seeds 1 ${words}`);
-    expect([code, err]).toEqual([0, expect.stringMatching(/skipped\s.*case\.json.*gone\.mjs/s)]);
+    expect([code, err]).toEqual([
+      0,
+      expect.stringMatching(saying("run-case-skipped", { file: /\S*case\.json/, topology: /\S*gone\.mjs/ })),
+    ]);
     expect((await answer(`run ${words}`)).code).toBe(2);
   });
 
@@ -102,7 +106,9 @@ describe("a saved case", { tags: ["slow"] }, () => {
   test("whose fault cannot strike is no pass without a new search", async () => {
     const words = `run --cases ${await save(design(), `{ faults: [{ fault: "pause", on: "leader" }] }`)} --workers 1`;
     expect((await answer(`${words} --variants 0`)).code).toBe(2);
-    expect((await answer(`${words} --variants 1`)).out).toMatch(/no longer applies.*So /s);
+    expect((await answer(`${words} --variants 1`)).out).toMatch(
+      pattern`${saying("case-unfit")}[^]*(${saying("case-hunt-passed")}|${saying("case-search-passed")})`,
+    );
   });
 });
 
@@ -111,8 +117,9 @@ test("a run that --time has cut short says so beside its verdict, and in JUnit",
   const { out } = await answer(
     `run ${scenario("{}")} --design ${design()} --seeds 900000000 --time 1s --workers 1 ${reporters}`,
   );
-  expect(out).toMatch(/^ +\S cut short by --time after [\d,]+ of 900,?000,?000 seeds/m);
-  expect(readFileSync(at("short.xml"), "utf8")).toMatch(/cut short by --time after/);
+  const cutShort = saying("run-out-of-time", { done: /[\d,]+/, all: /900,?000,?000/ });
+  expect(out).toMatch(new RegExp(pattern`^ +\S ${cutShort}`, "m"));
+  expect(readFileSync(at("short.xml"), "utf8")).toMatch(saying("run-out-of-time"));
 });
 
 describe("what cannot run as it reads is refused:", () => {
@@ -122,44 +129,64 @@ describe("what cannot run as it reads is refused:", () => {
     [
       "an action of no design",
       `{ expectations: ["wal-stream:semi"], plan: ${step("promot")} }`,
-      /'promot'\n.*did you mean 'promote'.*\n.*actions: .*failover/,
+      pattern`${saying("error-unknown-action", { action: "promot" })}\n.*${saying("error-did-you-mean", { names: /'promote'.*/ })}\n.*${saying("error-actions-of", { names: /.*failover/ })}`,
     ],
     [
       "an action of another design only",
       `{ expectations: ["single"], plan: ${step("promote")} }`,
-      /single has no actions/,
+      saying("error-no-actions", { topology: "single" }),
     ],
     [
       "an action that few seeds draw",
       `{ plan: (random) => (random("x").below(20) === 0 ? ${step("defragment")} : {}) }`,
-      /no operator action 'defragment'/,
+      saying("error-unknown-action", { action: "defragment" }),
     ],
     [
       "a mistyped field that few seeds draw",
       `{ plan: (random) => (random("x").below(20) === 0 ? { fauls: [] } : {}) }`,
-      /the plan of seed \d+: there is no field fauls/,
+      saying("error-plan-of-seed", { seed: /\d+/, reason: saying("plan-no-field", { place: "fauls" }) }),
     ],
-    ["a mistyped field deep in the plan", `{ plan: { faults: [{ fault: "kill", last: 5 }] } }`, /did you mean 'lasts'/],
-    ["a mistyped setting", `{ plan: { cluster: { settings: { leaseTrem: 5 } } } }`, /did you mean 'leaseTerm'/],
+    [
+      "a mistyped field deep in the plan",
+      `{ plan: { faults: [{ fault: "kill", last: 5 }] } }`,
+      saying("error-did-you-mean", { names: "'lasts'" }),
+    ],
+    [
+      "a mistyped setting",
+      `{ plan: { cluster: { settings: { leaseTrem: 5 } } } }`,
+      saying("error-did-you-mean", { names: "'leaseTerm'" }),
+    ],
     [
       "a mistyped field of an expectation",
       `{ expectations: { single: { kind: "violates", finding: "lost-write", withinSeed: 5 } } }`,
-      /did you mean 'withinSeeds'/,
+      saying("error-did-you-mean", { names: "'withinSeeds'" }),
     ],
-    ["a design under another name", `{ topology: "./mine.mjs" }`, /did you mean 'expectations'/],
-    ["a repeated key", `{ plan: { faults: [{ fault: "kill" }], faults: [] } }`, /'faults' is given already/],
+    [
+      "a design under another name",
+      `{ topology: "./mine.mjs" }`,
+      saying("error-did-you-mean", { names: "'expectations'" }),
+    ],
+    [
+      "a repeated key",
+      `{ plan: { faults: [{ fault: "kill" }], faults: [] } }`,
+      saying("file-repeated-key", { key: "faults" }),
+    ],
     [
       "faults outside a plan that is drawn",
       `{ plan: () => ({}), faults: [{ fault: "kill" }] }`,
-      /'faults' has no effect/,
+      saying("scenario-outside-plan", { field: "faults" }),
     ],
-    ["faults outside the plan", `{ faults: [{ fault: "kill" }] }`, /'faults' has no effect here/],
+    [
+      "faults outside the plan",
+      `{ faults: [{ fault: "kill" }] }`,
+      saying("scenario-outside-plan", { field: "faults" }),
+    ],
     [
       "a plan that comes later",
       `{ plan: async () => ({ faults: [{ fault: "kill" }] }) }`,
-      /plan must not be a promise/,
+      saying("scenario-promise", { place: "plan" }),
     ],
-    ["a list of scenarios", `[{ plan: {} }]`, /must be an object/],
+    ["a list of scenarios", `[{ plan: {} }]`, saying("scenario-export")],
   ])("%s", async (_, exported, message) => {
     const { code, err } = await answer(`run ${scenario(exported)} --seeds 1`);
     expect(err).toMatch(message);
@@ -167,9 +194,20 @@ describe("what cannot run as it reads is refused:", () => {
   });
 
   test.each([
-    ["a mistyped operation", `operations: ["read", "wirte"]`, /no operation 'wirte'; did you mean 'write'/],
-    ["operations of no workload", `operations: ["read"]`, /must include a change and the read that shows it/],
-    ["a mistyped declaration", `operation: ["read", "write"]`, /no field 'operation': did you mean 'operations'/],
+    [
+      "a mistyped operation",
+      `operations: ["read", "wirte"]`,
+      pattern`${saying("topology-operation", { input: "wirte" })}; ${saying("error-did-you-mean", { names: "'write'" })}`,
+    ],
+    ["operations of no workload", `operations: ["read"]`, saying("topology-no-workload")],
+    [
+      "a mistyped declaration",
+      `operation: ["read", "write"]`,
+      saying("scenario-no-field", {
+        field: "operation",
+        meant: saying("error-did-you-mean", { names: "'operations'" }),
+      }),
+    ],
     [
       "a mistyped value of a promise",
       `promises: [{ property: "linearizable", between: "failover" }]`,
@@ -178,13 +216,13 @@ describe("what cannot run as it reads is refused:", () => {
     [
       "a mistyped field of a promise",
       `promises: [{ property: "session-reads", position: "exact" }]`,
-      /did you mean 'positions'/,
+      saying("error-did-you-mean", { names: "'positions'" }),
     ],
     ["a promise without a limit", `promises: [{ property: "progress", within: Infinity }]`, /promises.0.within/],
     [
       "a scenario of other operations",
       `operations: ["read", "write"]`,
-      /counter cannot run on .*increment, read-counter\n.*declares: read, write/,
+      pattern`${saying("error-cannot-run", { scenario: "counter", missing: /.*increment, read-counter/ })}\n.*${saying("error-declared-operations", { names: "read, write" })}`,
     ],
   ])("%s", async (_, fields, message) => {
     const { code, err } = await answer(`run counter --design ${design(fields)} --seeds 1`);
@@ -195,14 +233,14 @@ describe("what cannot run as it reads is refused:", () => {
   test("a design in the place of a scenario", async () => {
     expect(await answer(`run ${design()}`)).toMatchObject({
       code: 254,
-      err: expect.stringContaining("this is a design") as string,
+      err: expect.stringMatching(saying("scenario-is-design")) as string,
     });
   });
 });
 
 test("a module that ends the process does not pass", { tags: ["slow"] }, async () => {
   const { code, err } = await faultline(`run register --design ${written("process.exit(0);")}`);
-  expect(err).toContain("process.exit()");
+  expect(err).toMatch(saying("error-early-exit"));
   expect(code).toBe(255);
 });
 
@@ -235,13 +273,16 @@ describe("results of a user's files", () => {
       expect(report("merged.json")).toEqual(report("whole.json"));
 
       appendFileSync(required, "// edited");
-      const changed = { code: 254, err: expect.stringMatching(/summary\.cjs has changed since/) as string };
-      expect(await answer(merge)).toMatchObject(changed);
+      const changed = (id: "merge-source-changed" | "source-changed") => ({
+        code: 254,
+        err: expect.stringMatching(saying(id, { path: /\S*summary\.cjs/ })) as string,
+      });
+      expect(await answer(merge)).toMatchObject(changed("merge-source-changed"));
       const [again] = await Promise.all([faultline(resumed), faultline(`${run} --shard 2/2 --blob ${at("2.blob")}`)]);
-      expect(again).toMatchObject(changed);
+      expect(again).toMatchObject(changed("source-changed"));
       // A machine that lacks the files still sees that the shards disagree.
       rmSync(required);
-      expect((await answer(merge)).err).toMatch(/ran different versions of .*summary\.cjs/);
+      expect((await answer(merge)).err).toMatch(saying("merge-source-differs", { path: /.*summary\.cjs/ }));
     },
   );
 });

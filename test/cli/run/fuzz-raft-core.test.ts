@@ -7,6 +7,7 @@ import { textTerminal } from "../../../terminal/terminal.ts";
 import { mergeReports } from "../../../report/merge-reports.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
 import { holding, reportOf, single } from "../../report/support/suite-reports.ts";
+import { saying } from "../../support/saying.ts";
 import { PLANTS } from "../../topologies/raft/core/support/plants.ts";
 import { bundled, faultline } from "../support/faultline.ts";
 
@@ -36,6 +37,6 @@ test("a bug of the core fails a suite, and every reporter names a command that r
   for (const { text } of [list, junit, github]) expect(text).toContain(command);
 
   const { out } = await faultline(`${command.replace("npx faultline ", "")} --workers 1`);
-  expect(out).toContain("random clusters: 1;");
-  expect(out).toContain("left out: the crash exploration");
+  expect(out).toMatch(saying("run-raft-core-tried", { seeds: 1 }));
+  expect(out).toMatch(saying("run-engine-left-out"));
 });

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { readSuiteReport } from "../../../report/suite-report.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { answer, faultline } from "../support/faultline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-suite-"));
@@ -73,19 +74,22 @@ test(
     for (const other of ["bank", "raft-chaos", "steady-load", "stopped-clock", "operator-actions"])
       expect(names).not.toContain(other);
     const said = err.replaceAll(/\s+/g, " ");
-    expect(said).toMatch(/goes beyond its fault model: stopped-clock/);
-    expect(said).toMatch(/storage engine: compaction-race, stale-manifest/);
-    expect(said).toMatch(/does not declare: [^:]*bank/);
+    expect(said).toMatch(saying("run-beyond-model", { names: "stopped-clock" }));
+    expect(said).toMatch(saying("run-no-engine", { names: "compaction-race, stale-manifest" }));
+    expect(said).toMatch(saying("run-not-possible", { names: /[^:]*bank/ }));
   },
 );
 
 test.each([
-  [`{ "scenario": ["register"] }`, /suite .*bad\.json: scenario is no field of a suite did you mean 'scenarios'/i],
+  [
+    `{ "scenario": ["register"] }`,
+    pattern`suite .*bad\.json: ${saying("suite-unknown-field", { place: "scenario" })} ${saying("error-did-you-mean", { names: "'scenarios'" })}`,
+  ],
   [`{ "scenarios": [{ "scenario": "register", "seeds": "9" }] }`, /scenarios\.0\.seeds/],
   [`{ "scenarios": [] }`, /scenarios/],
-  [`{ "scenarios": ["register", "register"] }`, /twice/],
-  [`{ "scenarios": ["./calm.mjs", "./other/calm.mjs"] }`, /both called 'calm'/],
-  [`scenarios:`, /JSON/],
+  [`{ "scenarios": ["register", "register"] }`, saying("error-same-entry")],
+  [`{ "scenarios": ["./calm.mjs", "./other/calm.mjs"] }`, saying("error-same-name", { name: "calm" })],
+  [`scenarios:`, saying("file-not-json")],
 ])("the suite %s is refused with the place and a remedy", async (content, expected) => {
   file("other/calm.mjs", "export default {};");
   const { code, err } = await answer(`run --suite ${file("bad.json", content)}`);

@@ -6,6 +6,7 @@ import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { OUTCOMES_FILE } from "../../../cli/run/review-outcomes.ts";
 import { GENERATED_PAGES } from "../../../report/document/pages.ts";
 import type { RecordedClaims } from "../../../scenarios/claims/expected-outcomes.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { bundled } from "../support/faultline.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
@@ -40,10 +41,12 @@ test(
     const { "SD-28": renewed, ...untouched } = records();
     expect(Object.values(renewed?.observations ?? {})).toMatchObject([{ outcome: "contradicts" }]);
     expect(untouched).toEqual(others);
-    expect(readFileSync(join(folder, "docs/claim-list.md"), "utf8")).toContain("disabling file locks: **refuted**");
+    // The page begins the claim with a capital letter.
+    const refuted = new RegExp(pattern`${saying("claim-SD-28")}: \*\*refuted\*\*`, "i");
+    expect(readFileSync(join(folder, "docs/claim-list.md"), "utf8")).toMatch(refuted);
 
     const again = renewIn(folder);
-    expect([again.status, again.stdout]).toEqual([0, expect.stringContaining("20 done before")]);
+    expect([again.status, again.stdout]).toEqual([0, expect.stringMatching(saying("console-resumed", { count: 20 }))]);
   },
 );
 

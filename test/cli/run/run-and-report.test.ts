@@ -13,10 +13,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { english } from "../../../messages/english.ts";
+import { say } from "../../../messages/render.ts";
 import { deterministicPart, readSuiteReport, type SuiteReport } from "../../../report/suite-report.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { modesOf, type Suite } from "../../../runs/suite.ts";
 import { suites } from "../../../scenarios/suites.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { useSteppingClock } from "../../support/stepping-clock.ts";
 import { answer, bundled, faultline } from "../support/faultline.ts";
 
@@ -61,10 +63,13 @@ describe("a suite", { tags: ["slow"] }, () => {
     // With so few seeds, some expectations stay undecided.
     expect([0, 2]).toContain(code);
     const all = cases + modes;
-    const size = `${cases} cases, ${modes} scenario-design pairs · ${all} seeds · 1 worker`;
-    expect(out).toMatch(new RegExp(`^suite ci · ${size} · build [0-9a-f]{7}\\n`));
-    expect(out).toContain(`✘ stale-manifest · ${topology} · stale reads · violates SD-3, as expected`);
-    expect(out).toMatch(new RegExp(`(as expected|undecided) · \\d+ of ${all} expectations met`));
+    const size = `${cases} cases, ${say("en", "count-pair", { count: modes })} · ${all} seeds · 1 worker`;
+    expect(out).toMatch(pattern`^suite ci · ${size} · build [0-9a-f]{7}\n`);
+    const violated = saying("run-violated-as-expected", { expectation: saying("expect-violates", { what: "SD-3" }) });
+    expect(out).toMatch(pattern`✘ stale-manifest · ${topology} · ${saying("harm-stale-reads")} · ${violated}`);
+    expect(out).toMatch(
+      pattern`(${saying("run-as-expected")}|${saying("run-undecided")}) · ${saying("run-met", { met: /\d+/, all })}`,
+    );
     expect(out).toMatch(/replay:\n {2}npx faultline replay .* --build [0-9a-f]{7}\n$/);
     for (const line of out.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
   });
@@ -73,7 +78,9 @@ describe("a suite", { tags: ["slow"] }, () => {
     const blobs = [3, 1, 2].map((index) => at(`${index}.blob`)).join(" ");
     const { code, out, err } = await answer(`merge ${blobs} --reporter list --reporter json=${at("merged.json")}`);
     expect([code, err]).toEqual([whole.code, ""]);
-    expect(out).toMatch(new RegExp(`^suite ci · ${cases} cases, ${modes} scenario-design pairs · 3 parts · build`));
+    expect(out).toMatch(
+      pattern`^suite ci · ${cases} cases, ${saying("count-pair", { count: modes })} · 3 parts · build`,
+    );
     expect(stable(read("merged.json"))).toBe(stable(read("whole.json")));
     const { entries, timings } = read("merged.json");
     expect(entries.map(({ counts }) => counts.seeds)).toEqual([
@@ -86,7 +93,10 @@ describe("a suite", { tags: ["slow"] }, () => {
   test("leaves an expectation undecided in one shard, which fails the run unless a blob is written", async () => {
     const alone = await answer("run compaction-race --design shared-disk:as-written --seeds 4 --shard 1/4");
     expect(alone.code).toBe(2);
-    expect(alone.out).toContain("undecided · expected: violates SD-2 within 50 seeds");
+    const expectation = saying("expect-violates", { what: "SD-2" });
+    expect(alone.out).toMatch(
+      pattern`${saying("run-undecided")} · ${saying("run-expected-within", { expectation, seeds: 50 })}`,
+    );
     expect(alone.out).toContain(english["problem-one-shard-only"]);
     const kept = await answer(
       `run compaction-race --design shared-disk:as-written --seeds 4 --shard 1/4 --blob ${at("alone.blob")}`,
@@ -99,7 +109,7 @@ describe("a suite", { tags: ["slow"] }, () => {
     for (const index of [1, 2]) await answer(`${modes} --shard ${index}/2 --blob ${at(`half-${index}.blob`)}`);
     const { out } = await answer(`merge ${at("half-1.blob")} ${at("half-2.blob")}`);
     expect(out).toMatch(/^compaction-race · 2 designs · 2 parts · build/);
-    expect(out).toContain("no harm in 2 runs");
+    expect(out).toMatch(saying("compare-kept", { runs: saying("count-run", { count: 2 }) }));
   });
 
   test("is not merged if a shard is missing, duplicate, damaged or from another run", async () => {
@@ -109,34 +119,39 @@ describe("a suite", { tags: ["slow"] }, () => {
       expect(existsSync(at("never.json"))).toBe(false);
       return err;
     };
-    expect(await merge("1.blob", "3.blob")).toContain("part 2/3 missing");
-    expect(await merge("1.blob", "2.blob", "2.blob", "3.blob")).toContain("part 2/3 was given twice");
+    expect(await merge("1.blob", "3.blob")).toMatch(saying("merge-shard-missing", { shards: "2/3" }));
+    expect(await merge("1.blob", "2.blob", "2.blob", "3.blob")).toMatch(saying("merge-shard-twice", { shard: "2/3" }));
     await answer(`run --suite ci --seeds 1 --workers 1 --design single --shard 2/3 --blob ${at("other.blob")}`);
-    expect(await merge("1.blob", "other.blob", "3.blob")).toContain("options (topology) differ");
+    expect(await merge("1.blob", "other.blob", "3.blob")).toMatch(
+      saying("merge-options-differ", { option: "topology" }),
+    );
     await answer(`run compaction-race --design single --seeds 1 --workers 1 --shard 1/4 --blob ${at("no-suite.blob")}`);
-    expect(await merge("1.blob", "no-suite.blob")).toContain("suites differ");
+    expect(await merge("1.blob", "no-suite.blob")).toMatch(saying("merge-suites-differ"));
     const blob = readFileSync(at("1.blob"), "utf8");
     writeFileSync(at("cut.blob"), blob.slice(0, 500));
-    expect(await merge("cut.blob", "2.blob", "3.blob")).toContain("cut.blob: it is cut short or damaged");
+    expect(await merge("cut.blob", "2.blob", "3.blob")).toContain(`cut.blob: ${say("en", "blob-cut")}`);
     writeFileSync(at("edited.blob"), blob.replace('"failed":0', '"failed":1'));
-    expect(await merge("edited.blob", "2.blob", "3.blob")).toContain("edited.blob: it was changed");
+    expect(await merge("edited.blob", "2.blob", "3.blob")).toContain(`edited.blob: ${say("en", "blob-changed")}`);
     writeFileSync(at("foreign.blob"), '{"name": "something else"}');
-    expect(await merge("foreign.blob")).toContain("foreign.blob: it is not a blob");
+    expect(await merge("foreign.blob")).toContain(`foreign.blob: ${say("en", "blob-foreign")}`);
     writeFileSync(at("binary.blob"), Uint8Array.from([0, 255, 3, 1]));
-    expect(await merge("binary.blob")).toContain("binary.blob: line 1 is not valid UTF-8");
-    expect(await merge("whole.json")).toContain("whole.json: this is a report: faultline report, why and diff read it");
+    expect(await merge("binary.blob")).toContain(`binary.blob: ${say("en", "file-invalid-text", { line: 1 })}`);
+    expect(await merge("whole.json")).toContain(`whole.json: ${say("en", "file-is-report")}`);
   });
 });
 
 describe("reports", () => {
+  const unwritable = (path: string, code: "ENOTDIR" | "EISDIR" | "ENOSPC"): string =>
+    `error: ${say("en", "output-unwritable", { path, reason: say("en", `output-${code}`) })}\n`;
+
   test("that cannot be written end the command before the first seed, and existing files stay as they are", async () => {
     writeFileSync(at("file"), "");
     writeFileSync(at("old.json"), "old");
     const run = `run compaction-race --design single --seed 1 --reporter json=${at("old.json")} --reporter dot`;
     const refused = await answer(`${run} --reporter junit=${at("file/junit.xml")}`);
     expect([refused.code, refused.out]).toEqual([255, ""]);
-    expect(refused.err).toBe(`error: cannot write ${at("file/junit.xml")}: a part of the path is not a folder\n`);
-    expect((await answer(`${run} --blob ${at(".")}`)).err).toBe(`error: cannot write ${at(".")}: it is a folder\n`);
+    expect(refused.err).toBe(unwritable(at("file/junit.xml"), "ENOTDIR"));
+    expect((await answer(`${run} --blob ${at(".")}`)).err).toBe(unwritable(at("."), "EISDIR"));
     expect(readFileSync(at("old.json"), "utf8")).toBe("old");
     expect(readdirSync(at(".")).filter((name) => name.endsWith(".tmp"))).toEqual([]);
   });
@@ -149,7 +164,9 @@ describe("reports", () => {
     expect(code).toBe(0);
     expect(out).toContain("\n.\n");
     expect(read("deep/er/report.json").verdict).toBe("as-expected");
-    expect(readFileSync(at("list.txt"), "utf8")).toContain("✔ safe · kept its promises, as expected");
+    expect(readFileSync(at("list.txt"), "utf8")).toMatch(
+      pattern`✔ ${saying("data-safe")} · ${saying("run-held-as-expected")}`,
+    );
     expect(readdirSync(at("deep/er"))).toEqual(["report.json"]);
   });
 
@@ -158,7 +175,7 @@ describe("reports", () => {
       `run compaction-race --design single --seed 1 --reporter json=/dev/full --reporter json=${at("kept.json")}`,
     );
     expect(code).toBe(255);
-    expect(err).toBe("error: cannot write /dev/full: no space is left on the device\n");
+    expect(err).toBe(unwritable("/dev/full", "ENOSPC"));
     expect(read("kept.json").verdict).toBe("as-expected");
     expect(statSync("/dev/full").isFile()).toBe(false);
   });
@@ -166,7 +183,7 @@ describe("reports", () => {
   test("of a saved run whose time is up say how to continue it", { tags: ["slow"] }, async () => {
     const file = at("timed.run");
     const { err } = await answer(`run compaction-race --design single --time 1s --workers 1 --resume ${file}`);
-    expect(err).toBe(`the same command continues it from ${file}\n`);
+    expect(err).toBe(`${say("en", "console-resumable", { path: file })}\n`);
   });
 
   test("as JSON are the only output", { tags: ["slow"] }, async () => {
@@ -191,7 +208,9 @@ describe("a run ends", () => {
     const words = `run ${join(FIXTURES, "careless.mjs")} --design shared-disk:as-written --seeds 1000 --bail --workers 1`;
     const { code, out } = await answer(`${words} --reporter list --reporter json=${at("bail.json")}`);
     expect(code).toBe(1);
-    expect(out).toMatch(/✘ stopped at the first unexpected seed · reads fail\s+not as expected/);
+    expect(out).toMatch(
+      pattern`✘ ${saying("run-bailed")} · ${saying("harm-failed-reads")}\s+${saying("run-unexpected")}`,
+    );
     const { ended, entries } = read("bail.json");
     expect(ended).toBe("bail");
     expect(entries[0]?.unexpected).toHaveLength(1);
@@ -201,17 +220,17 @@ describe("a run ends", () => {
   test("at Ctrl-C, with all reports written and exit code 130", { tags: ["slow"] }, async () => {
     const words = `run --suite ci --seeds 100000 --workers 2 --reporter list --reporter json=${at("interrupted.json")}`;
     const { code, out, err } = await faultline(words, "build");
-    expect(err).toContain("This can take minutes");
+    expect(err).toMatch(saying("console-takes-minutes"));
     expect(code).toBe(130);
-    expect(out).toMatch(/interrupted after \d+ of \d{7,} seeds/);
-    expect(out).not.toContain("too few seeds");
+    expect(out).toMatch(saying("console-interrupted-after", { done: /\d+/, all: /\d{7,}/ }));
+    expect(out).not.toMatch(saying("problem-too-few-seeds"));
     expect(read("interrupted.json")).toMatchObject({ ended: "interrupted", verdict: "undecided" });
   });
 
   test("with exit code 2 after too few seeds", { tags: ["slow"] }, async () => {
     const { code, out } = await answer("run compaction-race --design shared-disk:as-written --seeds 1");
     expect(code).toBe(2);
-    expect(out).toContain("too few seeds to decide: 1 of 50");
+    expect(out).toMatch(saying("problem-too-few-seeds", { seeds: 1, needed: 50 }));
   });
 });
 
@@ -226,7 +245,9 @@ describe("a scenario file", () => {
     const file = join(FIXTURES, "careless.mjs");
     const { code, out } = await answer(`run ${file} --seeds 2 --workers 1`);
     expect(code).toBe(1);
-    expect(out).toContain("unexpected: read failed: SSTable vanished (SD-2)");
+    expect(out).toMatch(
+      saying("problem-unforeseen-finding", { title: pattern`${saying("title-table-vanished")} \(SD-2\)` }),
+    );
     expect(out).toContain(`npx faultline replay ${file} --design shared-disk:as-written --seed`);
   });
 
@@ -248,7 +269,9 @@ describe("a scenario file", () => {
     );
     const { code, out, err } = await answer(`run ${file} --seeds 3`);
     expect([code, out]).toEqual([255, ""]);
-    expect(err).toMatch(/^error: scenario file .*: plan\(\) gave two different plans for seed \d \(limit\): .*\n$/);
+    expect(err).toMatch(
+      pattern`^error: ${saying("scenario-file", { path: /.*/, reason: saying("scenario-drifts", { seed: /\d/, place: "limit" }) })}\n$`,
+    );
   });
 
   test(
@@ -259,36 +282,55 @@ describe("a scenario file", () => {
         `run ${join(FIXTURES, "rarely-drifting.mjs")} --seed-base 5 --seeds 2 --workers 1`,
       );
       expect(code).toBe(255);
-      expect(out).toMatch(/nondeterministic: seed \d+ of rarely-drifting/);
+      expect(out).toMatch(saying("run-nondeterministic-seed", { seed: /\d+/, entry: "rarely-drifting" }));
       expect(out).toContain("the scenario draws another plan each time");
     },
   );
 
-  test.each([
-    ["missing.mjs", undefined, "there is no such file"],
-    ["syntax.mjs", "export default {", "cannot be loaded"],
-    ["throws.mjs", "throw new Error('no luck')", "cannot be loaded: no luck"],
+  const notNumber = (place: string, received: string): RegExp =>
+    saying("plan-must-be", { place, expected: saying("type-number"), received });
+
+  test.each<[string, string | undefined, string | RegExp]>([
+    ["missing.mjs", undefined, saying("file-missing")],
+    ["syntax.mjs", "export default {", saying("scenario-unloadable")],
+    ["throws.mjs", "throw new Error('no luck')", saying("scenario-unloadable", { reason: "no luck" })],
     ["import.mjs", "import 'no-such-package'; export default 1", "Cannot find package 'no-such-package'"],
-    ["named.mjs", "export const scenario = {}", "it has no default export (it exports scenario)"],
-    ["number.mjs", "export default 7", "the default export must be an object"],
-    ["mistyped.mjs", "export default { sumary: 'x' }", "there is no field 'sumary': did you mean 'summary'?"],
-    ["number-of.mjs", scenario("expectations: 3"), "expectations must be a list of designs"],
-    ["topology.mjs", scenario("expectations: new Map([['paxos', { kind: 'holds' }]])"), 'no design "paxos"'],
-    ["kind.mjs", scenario("expectations: new Map([['single', { kind: 'works' }]])"), "kind 'holds' or 'violates'"],
-    ["vague.mjs", scenario("expectations: { single: { kind: 'violates' } }"), "expectations.single.finding is missing"],
-    ["empty.mjs", scenario("expectations: new Map()"), "at least one design"],
-    ["planless.mjs", scenario("plan: 3"), "plan must be an object, or a function"],
-    ["failing.mjs", scenario("plan() { throw new Error('no luck') }"), "plan() failed: no luck, at "],
+    ["named.mjs", "export const scenario = {}", saying("scenario-no-default", { names: /scenario/ })],
+    ["number.mjs", "export default 7", saying("scenario-export")],
+    [
+      "mistyped.mjs",
+      "export default { sumary: 'x' }",
+      saying("scenario-no-field", { field: "sumary", meant: saying("error-did-you-mean", { names: "'summary'" }) }),
+    ],
+    ["number-of.mjs", scenario("expectations: 3"), saying("scenario-expectations")],
+    [
+      "topology.mjs",
+      scenario("expectations: new Map([['paxos', { kind: 'holds' }]])"),
+      saying("scenario-topology", { input: '"paxos"' }),
+    ],
+    ["kind.mjs", scenario("expectations: new Map([['single', { kind: 'works' }]])"), saying("scenario-expectation")],
+    [
+      "vague.mjs",
+      scenario("expectations: { single: { kind: 'violates' } }"),
+      saying("scenario-missing", { place: "expectations.single.finding" }),
+    ],
+    ["empty.mjs", scenario("expectations: new Map()"), saying("scenario-no-expectations")],
+    ["planless.mjs", scenario("plan: 3"), saying("scenario-plan")],
+    [
+      "failing.mjs",
+      scenario("plan() { throw new Error('no luck') }"),
+      saying("scenario-plan-failed-at", { reason: "no luck" }),
+    ],
     [
       "clients.mjs",
       scenario("plan: () => ({ cluster: { replicas: 'two' } })"),
-      'plan: cluster.replicas must be a number, not "two"',
+      saying("scenario-plan-invalid", { reason: notNumber("cluster.replicas", '"two"') }),
     ],
   ])("%s is refused in one line with exit code 254", async (name, content, complaint) => {
     mkdirSync(at("own"), { recursive: true });
     if (content !== undefined) writeFileSync(at(`own/${name}`), content);
     const { code, out, err } = await answer(`run ${at(`own/${name}`)}`);
-    expect(err.split("\n")[0]).toContain(complaint);
+    expect(err.split("\n")[0]).toMatch(complaint);
     expect(err).not.toMatch(/^\s+at /m);
     expect([code, out]).toEqual([254, ""]);
   });
@@ -302,14 +344,24 @@ describe("a scenario file", () => {
     );
     const { code, err } = await answer(`run ${at("own/wrong.mjs")}`);
     expect(code).toBe(254);
-    expect(err).toContain("wrong.mjs: 7 things are wrong");
-    expect(err).toContain("- name must consist of letters, digits");
-    expect(err).toContain(`no design "raft:read-indx"; did you mean 'raft:read-index'?`);
-    expect(err).toMatch(/- plan: disks\.local must be one of "nvme", .*, not "tape"/);
-    expect(err).toContain("- plan: there is no field netwrk; did you mean 'network'?");
-    expect(err).toContain('- plan: network.latency must be a number, not "5ms"');
-    expect(err).toContain('- plan: faults[0].at must be a number, not "1s"');
-    expect(err).toContain(`- plan: faults[0].fault.kind cannot be "partitoin"; did you mean 'partition'?`);
+    const meant = (problem: RegExp, name: string): RegExp =>
+      saying("scenario-remedy", { problem, remedy: saying("error-did-you-mean", { names: `'${name}'` }) });
+    expect(err).toMatch(pattern`wrong\.mjs: ${saying("scenario-problems", { count: 7 })}`);
+    expect(err).toMatch(saying("scenario-problem", { problem: saying("scenario-name") }));
+    expect(err).toMatch(meant(saying("scenario-topology", { input: '"raft:read-indx"' }), "raft:read-index"));
+    const reasons = [
+      saying("plan-must-be", {
+        place: "disks.local",
+        expected: saying("type-one-of", { values: /"nvme", .*/ }),
+        received: '"tape"',
+      }),
+      meant(saying("plan-no-field", { place: "netwrk" }), "network"),
+      notNumber("network.latency", '"5ms"'),
+      notNumber("faults[0].at", '"1s"'),
+      meant(saying("plan-unknown", { place: "faults[0].fault.kind", received: '"partitoin"' }), "partition"),
+    ];
+    for (const reason of reasons)
+      expect(err).toMatch(saying("scenario-problem", { problem: saying("scenario-plan-invalid", { reason }) }));
   });
 
   test("needs only what it is about, and is found again from another folder", { tags: ["slow"] }, async () => {
@@ -324,7 +376,7 @@ describe("a scenario file", () => {
     start(at("own"), "run ./tiny.mjs --seeds 1 --reporter json=out/report.json");
     const why = start(at("."), "why single recovery --report own/out/report.json");
     expect(why).toContain("npx faultline replay ./own/tiny.mjs --design single --seed ");
-    expect(start(at("."), "replay ./own/tiny.mjs --seed 1")).toContain("faults: partition");
+    expect(start(at("."), "replay ./own/tiny.mjs --seed 1")).toMatch(saying("replay-faults", { faults: "partition" }));
   });
 });
 

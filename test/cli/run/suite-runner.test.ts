@@ -10,11 +10,13 @@ import { seedsToRun, type SuiteRequest } from "../../../cli/run/suite-request.ts
 import { SuiteRun } from "../../../cli/run/suite-runner.ts";
 import { wordsOf } from "../../../terminal/usage-error.ts";
 import type { SeedResult } from "../../../cli/workers/worker-messages.ts";
+import { say } from "../../../messages/render.ts";
 import type { SuiteReport } from "../../../report/suite-report.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { suiteCases } from "../../../scenarios/kept-cases.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { drawSeeds } from "../../../runs/suite.ts";
+import { saying } from "../../support/saying.ts";
 import { bundled } from "../support/faultline.ts";
 import { workerProgram } from "../support/worker-program.ts";
 
@@ -262,13 +264,15 @@ test("a saved run goes on with more seeds, and names the option that differs if 
     return "";
   };
   const fewer = refusal({ options: { ...OPTIONS, seeds: 5 } });
-  expect(fewer).toBe("it belongs to a run of 6 seeds for a scenario; it can be continued with more, but not with 5");
+  expect(fewer).toBe(say("en", "saved-run-fewer-seeds", { then: 6, now: 5 }));
   const base = refusal({ options: { ...OPTIONS, firstSeed: 9 } });
-  expect(base).toBe("it belongs to another run: --seed-base was 1, and is now 9");
-  expect(refusal({ suite: "ci" })).toBe("it belongs to another run: --suite was test, and is now ci");
-  expect(refusal({ shard: { index: 1, of: 2 } })).toContain("--shard was –, and is now 1/2");
-  expect(refusal({ options: { ...OPTIONS, scenarioHash: "1" } })).toContain("the scenario's file has changed");
-  expect(refusal({ modes: [] })).toContain("other scenarios or designs");
+  expect(base).toBe(say("en", "saved-run-option", { option: "--seed-base", then: 1, now: 9 }));
+  expect(refusal({ suite: "ci" })).toBe(say("en", "saved-run-option", { option: "--suite", then: "test", now: "ci" }));
+  expect(refusal({ shard: { index: 1, of: 2 } })).toMatch(
+    saying("saved-run-option", { option: "--shard", then: "–", now: "1/2" }),
+  );
+  expect(refusal({ options: { ...OPTIONS, scenarioHash: "1" } })).toMatch(saying("saved-run-scenario-changed"));
+  expect(refusal({ modes: [] })).toMatch(saying("saved-run-options"));
 });
 
 test("the predicted number of seeds is the number drawn, in every shard", () => {

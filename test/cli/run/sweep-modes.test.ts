@@ -7,6 +7,7 @@ import { readSuiteReport } from "../../../report/suite-report.ts";
 import type { Suite } from "../../../runs/suite.ts";
 import { suites } from "../../../scenarios/suites.ts";
 import { CAREFUL_MODES } from "../../../scenarios/sweep/suite.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { bundled, faultline } from "../support/faultline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-sweep-"));
@@ -40,17 +41,23 @@ test(
     expect(messages.filter(({ held }) => held > 0).map(({ kind }) => kind)).toEqual(
       expect.arrayContaining(["read", "write", "write: ok", "{key,value,version}", "{key,value,version}: reply"]),
     );
-    expect(out).toMatch(/held +7 +of 7 kinds of messages were held at least once: read, /);
+    expect(out).toMatch(
+      pattern`${saying("tested-title-held")} +7 +${saying("tested-held", { all: 7, names: "read, " })}`,
+    );
     const part = await swept(design, " --seeds 1");
     expect(part.messages.filter(({ held }) => held > 0)).toHaveLength(1);
-    expect(part.out).toMatch(/not held +\d +of \d kinds of messages were sent but never held: read, /);
+    expect(part.out).toMatch(
+      pattern`${saying("tested-title-not-held")} +\d +${saying("tested-not-held", { all: /\d/, names: "read, " })}`,
+    );
   },
 );
 
 test("a sweep names the actions that no run carried out", { tags: ["slow"] }, async () => {
   const { out, entry } = await swept("wal-stream:semi", " --seeds 1");
   expect(entry?.counts.tested?.actions).toContainEqual({ name: "promote", count: 0 });
-  expect(out).toMatch(/not done +\d +of \d actions of an operator were never carried out: .*promote/);
+  expect(out).toMatch(
+    pattern`${saying("tested-title-not-swept")} +\d +${saying("tested-not-swept", { all: /\d/, names: /.*promote/ })}`,
+  );
 });
 
 test("a bug that a sweep finds is saved, and replays by the printed command", { tags: ["slow"] }, async () => {

@@ -3,6 +3,8 @@ import { readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { stripTypes } from "../../../../loading/typescript.ts";
+import { say } from "../../../../messages/render.ts";
+import { pattern, saying } from "../../../support/saying.ts";
 import { scratchRepository } from "../../support/scratch-repository.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");
@@ -48,7 +50,10 @@ test(
 
     const { status, stdout } = replay("HEAD");
     expect(status).toBe(1);
-    expect(stdout).toMatch(/differs is on node-1[^]*this run\n.*stores k01[^]*HEAD\n.*\.log durable[^]*loses power/);
+    const differs = saying("twin-first", { host: "node-1" });
+    const own = pattern`${saying("twin-this-run")}\n.*${saying("trace-key-stored", { key: "k01" })}`;
+    const twin = pattern`HEAD\n.*${saying("event-file-synced", { path: /\S*\.log/ })}`;
+    expect(stdout).toMatch(pattern`${differs}[^]*${own}[^]*${twin}[^]*${saying("event-host-lost-power")}`);
     expect(stdout).toContain("+ export const sync = false;");
     expect(state()).toEqual(before);
 
@@ -113,7 +118,7 @@ test("a run that cannot be judged is compared at the crash of its client", SLOW,
   write("store/design.mjs", DESIGN.replace(/route: .*/, 'route: () => { throw new Error("no route"); },'));
   expect(against("HEAD")).toMatchObject({
     result: "passes",
-    difference: { basis: "same-run", own: [{ text: "crashes: no route" }] },
+    difference: { basis: "same-run", own: [{ text: say("en", "event-host-crashed", { error: "no route" }) }] },
   });
 });
 
@@ -133,7 +138,7 @@ test("a word that names no twin is refused before anything runs", SLOW, () => {
   const { replay } = project();
   const [unknown, missing] = [replay("HEAD~9"), replay("./none.mjs")];
   expect([unknown.status, unknown.stdout, missing.status, missing.stdout]).toEqual([254, "", 254, ""]);
-  expect(unknown.stderr).toContain("'HEAD~9' is neither a mode, a design's file, nor a commit");
+  expect(unknown.stderr).toMatch(saying("twin-error-unknown", { name: "HEAD~9" }));
   expect(unknown.stderr).not.toContain("--unshallow");
   expect(missing.stderr).toContain("./none.mjs");
 });
@@ -160,7 +165,7 @@ test(
     for (const folder of ["vendor", ".git/modules"]) rmSync(join(top, folder), { recursive: true });
     expect(against("HEAD")).toMatchObject({
       result: "broken",
-      reason: expect.stringContaining("submodule vendor") as unknown,
+      reason: expect.stringMatching(saying("submodule-missing", { path: "vendor" })) as unknown,
     });
   },
 );
@@ -174,6 +179,6 @@ test("a branch with the short name of a design stays a branch", SLOW, () => {
 test("a branch with the name of a mode is pointed out, with a way to name it", SLOW, () => {
   const { git, replay, against, first } = project();
   git("branch", "single");
-  expect(replay("single").stdout).toMatch(/This is the mode single[^]*single~0/);
+  expect(replay("single").stdout).toMatch(saying("twin-mode-not-commit", { twin: "single" }));
   expect(against("single~0")).toMatchObject({ kind: "commit", commit: first });
 });
