@@ -96,17 +96,23 @@ export function printDataOfEntry(out: Terminal, { data, counts }: SuiteReportEnt
   }
 }
 
-/** Prints how many entries ended in each state, and how many of their runs were untested. */
+/**
+ * Prints how many entries ended in each state, and how many of their runs were untested. The lines have no symbols,
+ * which readers would take for the results of tests.
+ */
 export function printDataOfSuite(out: Terminal, entries: readonly SuiteReportEntry[]): void {
-  const all = entries
-    .filter(({ counts }) => counts.seeds > 0)
-    .map(({ data }) => (data && mainHarm(data)?.beyondModel ? "beyond" : stateOf(data)));
-  for (const kind of ["safe", "untested", "allowed", "beyond", "broken"] as const) {
+  const all = entries.filter(({ counts }) => counts.seeds > 0).map(classifyData);
+  for (const kind of DATA_CLASSES) {
     const count = all.filter((each) => each === kind).length;
-    if (count === 0) continue;
-    const state = kind === "beyond" ? "allowed" : kind;
-    const text = out.say(`data-entries-${kind}`, { count, all: all.length });
-    out.write(`${paintOf(out, state)(`${DATA_MARKS[state]} ${text}`)}\n`);
+    if (count > 0) printWrapped(out, `  ${out.say(`data-entries-${kind}`, { count, all: all.length })}`, "    ");
   }
-  printUntestedRuns(out, entries, "");
+  const untested = describeUntestedRuns(countUntestedRuns(entries), out.language);
+  if (untested !== undefined) printWrapped(out, `  ${untested}`, "    ", out.dim);
+}
+
+const DATA_CLASSES = ["safe", "untested", "allowed", "beyond", "expected", "broken"] as const;
+
+function classifyData({ data, agreement }: SuiteReportEntry): (typeof DATA_CLASSES)[number] {
+  if (data && mainHarm(data)?.beyondModel) return "beyond";
+  return stateOf(data) === "broken" && agreement === "met" ? "expected" : stateOf(data);
 }

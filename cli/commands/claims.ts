@@ -3,7 +3,7 @@ import type { Claim } from "../../scenarios/claims/claim.ts";
 import { entriesFor } from "../../scenarios/claims/entries-for.ts";
 import { ledger } from "../../scenarios/claims/ledger.ts";
 import { numberOfWorkers, oneOf, wholeNumber } from "../../terminal/arguments.ts";
-import { exitCodeOf, ExitCode } from "../shell/exit-code.ts";
+import { ExitCode } from "../shell/exit-code.ts";
 import { printClaims, printNeeds, printSaved, printSummary } from "../reporters/print-claims.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
 import { MAX_SEEDS, requestSuite } from "../run/run-options.ts";
@@ -17,8 +17,7 @@ import { seedsToRun, type SuiteRequest } from "../run/suite-request.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import { defineCommand, type CommandContext } from "../shell/command.ts";
 import { REPORTER_OPTIONS, WORKERS_OPTION } from "../../terminal/syntax.ts";
-import { extrasFor } from "../run/report-extras.ts";
-import { conclude, runSuite } from "../run/run-and-report.ts";
+import { finishReport, runSuite } from "../run/run-and-report.ts";
 
 export const claims = defineCommand({
   name: "claims",
@@ -92,7 +91,7 @@ export const claims = defineCommand({
     const reporters = new ReporterSet(parsed.lists.reporter, context.out);
     const count = seeds === undefined ? null : wholeNumber("seeds", seeds, 1, MAX_SEEDS);
     const report = await runSuite(requestClaims(asked, count, workers), reporters, context);
-    return conclude(reporters.end(report, await extrasFor(report, reporters, context)), exitCodeOf(report), context);
+    return finishReport(report, reporters, context);
   },
 });
 

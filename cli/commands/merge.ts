@@ -1,15 +1,13 @@
 import { mergeReports, MergeError, type NamedReport } from "../../report/merge-reports.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { readBlob } from "../run/blob.ts";
-import { exitCodeOf } from "../shell/exit-code.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
 import { counted } from "../../explain/describe-problem.ts";
 import { casesAndModes } from "../reporters/wording.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import { defineCommand } from "../shell/command.ts";
 import { REPORTER_OPTIONS } from "../../terminal/syntax.ts";
-import { extrasFor } from "../run/report-extras.ts";
-import { conclude } from "../run/run-and-report.ts";
+import { finishReport } from "../run/run-and-report.ts";
 import { changedSince } from "../../loading/sources.ts";
 
 export const merge = defineCommand({
@@ -36,8 +34,7 @@ export const merge = defineCommand({
         details: [casesAndModes(report.entries.length - modes.length, modes.length, out), shards, build],
       });
     }
-    const errors = reporters.end(report, await extrasFor(report, reporters, context));
-    return conclude(errors, exitCodeOf(report), context);
+    return finishReport(report, reporters, context);
   },
 });
 

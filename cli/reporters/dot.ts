@@ -1,10 +1,9 @@
-import { DATA_MARKS, stateOf } from "../../explain/describe-data.ts";
+import { stateOf } from "../../explain/describe-data.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
 import { ListReporter } from "./list.ts";
-import { paintOf } from "../../terminal/print-data.ts";
 
-/** Prints a mark for each finished seed, then the summary of {@link ListReporter}. */
+/** Prints for each finished seed whether it passed, then the summary of {@link ListReporter}. */
 export class DotReporter extends ListReporter {
   private column = 0;
 
@@ -25,18 +24,11 @@ export class DotReporter extends ListReporter {
 
   private dot({ verdict, data }: SeedResult, unexpected: boolean): string {
     const { out } = this;
+    if (verdict === "failed") return out.red("!");
+    if (unexpected) return out.red("X");
+    if (verdict === "violated") return out.yellow(".");
     const state = stateOf(data);
-    switch (verdict) {
-      case "holds":
-        return paintOf(out, state)(state === "safe" ? "." : DATA_MARKS[state]);
-      case "violated":
-        return unexpected ? out.red("X") : out.yellow("x");
-      case "excused":
-        return out.yellow("e");
-      case "unknown":
-        return out.yellow("?");
-      case "failed":
-        return out.red("!");
-    }
+    if (verdict !== "holds" || state === "untested") return out.yellow("?");
+    return state === "safe" ? out.green(".") : out.yellow(".");
   }
 }

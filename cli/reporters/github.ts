@@ -1,17 +1,18 @@
 import { appendFileSync } from "node:fs";
 import { claimStatement, describeObservation } from "../../report/describe-claim.ts";
-import { DATA_MARKS } from "../../explain/describe-data.ts";
 import { testedText } from "../../explain/describe-tested.ts";
-import { claimAgreement } from "../../report/judge-suite.ts";
 import { formatMomentCode } from "../../explain/timeline/moment-code.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
-import { standingOf, type JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
+import type { JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
 import { OutputError } from "../../files/output-file.ts";
-import type { Terminal } from "../../terminal/terminal.ts";
+import { textTerminal, type Terminal } from "../../terminal/terminal.ts";
+import { exitCodeOf } from "../shell/exit-code.ts";
+import { listReasons, nameConclusion } from "./conclusion.ts";
+import { judgeAsTest, TEST_MARKS } from "./test-marks.ts";
 import { againstCommand } from "./against-command.ts";
 import { storyLines } from "../../terminal/print-story.ts";
 import type { ExplainedSeed, Reporter, ReportExtras } from "./reporter.ts";
-import { listResults } from "../../report/entry-result.ts";
+import { listResults, type EntryResult } from "../../report/entry-result.ts";
 import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
 import {
   agreementText,
@@ -23,7 +24,7 @@ import {
   outOfTimeTexts,
   untestedTexts,
 } from "../../report/describe-entry.ts";
-import { partFailures, markedState, replayOf, verdictText } from "./wording.ts";
+import { partFailures, replayOf } from "./wording.ts";
 import { describeKnown } from "../../report/describe-known.ts";
 import { retestTexts } from "../../report/describe-retest.ts";
 
@@ -53,9 +54,9 @@ export class GitHubReporter implements Reporter {
     this.page = page;
   }
 
-  end(report: SuiteReport, { explained = [] }: ReportExtras = {}): void {
+  end(report: SuiteReport, { explained = [], exitCode = exitCodeOf(report) }: ReportExtras = {}): void {
     const all = [
-      ...listResults(report).flatMap(({ entry }) => annotationsOf(report, entry, explained, this.out)),
+      ...listResults(report).flatMap((result) => annotationsOf(report, result, explained, this.out)),
       ...(report.known ?? []).map((known): Annotation => ({
         level: "warning",
         title: this.out.say("github-known"),
@@ -64,17 +65,17 @@ export class GitHubReporter implements Reporter {
       ...report.claims.flatMap((claim) => annotationsOfClaim(report, claim, this.out)),
       ...markProblems(report, this.out.language).map((message): Annotation => ({
         level: "error",
-        title: this.out.say("github-marks"),
+        title: `${TEST_MARKS.missed} ${this.out.say("github-marks")}`,
         message,
       })),
       ...partFailures(report.raftCore, this.out).map((message): Annotation => ({
         level: "error",
-        title: this.out.say("run-raft-core"),
+        title: `${TEST_MARKS.missed} ${this.out.say("run-raft-core")}`,
         message,
       })),
       ...partFailures(report.engine, this.out).map((message): Annotation => ({
         level: "error",
-        title: this.out.say("run-engine"),
+        title: `${TEST_MARKS.missed} ${this.out.say("run-engine")}`,
         message,
       })),
     ];
@@ -91,7 +92,10 @@ export class GitHubReporter implements Reporter {
     try {
       // Append, because other steps of the job write to the same file.
       const explanations = explained.map((seed) => explanation(report, seed, this.page, this.out));
-      appendFileSync(this.summaryFile, summary(report, rest, this.out) + explanations.join(""));
+      appendFileSync(
+        this.summaryFile,
+        summary(report, exitCode, rest, textTerminal(this.out.language)) + explanations.join(""),
+      );
     } catch (error) {
       throw new OutputError(this.summaryFile, error);
     }
@@ -100,13 +104,14 @@ export class GitHubReporter implements Reporter {
 
 function annotationsOf(
   report: SuiteReport,
-  entry: SuiteReportEntry,
+  { entry, agreement }: EntryResult,
   explained: readonly ExplainedSeed[],
   out: Terminal,
 ): Annotation[] {
   const { language, colon } = out;
-  const { scenario, topology, agreement, problems, nondeterministic } = entry;
-  const title = entry.found ? entryTitle(entry, language) : out.say("github-entry", { scenario, topology });
+  const { scenario, topology, problems, nondeterministic } = entry;
+  const name = entry.found ? entryTitle(entry, language) : out.say("github-entry", { scenario, topology });
+  const title = `${TEST_MARKS[agreement]} ${name}`;
   const level = agreement === "undecided" ? "warning" : "error";
   return [
     ...nondeterministic.map(({ seed, fingerprints, divergence }): Annotation => ({
@@ -146,16 +151,16 @@ function annotationsOf(
 /** Returns the problems of a claim's verdict. A shard has none, because claims are judged after merging all shards. */
 function annotationsOfClaim({ shard }: SuiteReport, claim: JudgedClaim, out: Terminal): Annotation[] {
   const { language } = out;
-  const unexpected = claimAgreement(claim) === "missed";
-  if (shard !== null || (!unexpected && standingOf(claim) !== "undecided")) return [];
+  const agreement = judgeAsTest(claim);
+  if (shard !== null || agreement === "met") return [];
   const message = [
     claimText(claim, language),
     ...claim.observations.map((observation) => describeObservation(observation, language)),
   ];
   return [
     {
-      level: unexpected ? "error" : "warning",
-      title: out.say("github-claim", { id: claim.id }),
+      level: agreement === "missed" ? "error" : "warning",
+      title: `${TEST_MARKS[agreement]} ${out.say("github-claim", { id: claim.id })}`,
       message: message.join("\n"),
     },
   ];
@@ -165,28 +170,30 @@ function claimRows({ claims, shard }: SuiteReport, out: Terminal): string[] {
   const { language } = out;
   if (claims.length === 0 || shard !== null) return [];
   return [
-    row([out.say("github-head-claim"), "", out.say("github-head-verdict"), out.say("github-head-figures")]),
-    "|---|---|---|---|",
+    row(["", out.say("github-head-claim"), "", out.say("github-head-verdict"), out.say("github-head-figures")]),
+    "|---|---|---|---|---|",
     ...claims.map((claim) => {
       const figures = claim.observations.map((observation) => describeObservation(observation, language)).join("\n");
-      return row([claim.id, claimStatement(claim, language), claimText(claim, language), figures].map(escapeCell));
+      const cells = [claim.id, claimStatement(claim, language), claimText(claim, language), figures];
+      return row([TEST_MARKS[judgeAsTest(claim)], ...cells.map(escapeCell)]);
     }),
     "",
   ];
 }
 
-/** Formats the job's summary page in GitHub's Markdown. */
-function summary(report: SuiteReport, rest: readonly Annotation[], out: Terminal): string {
+/** Formats the job's summary page in GitHub's Markdown. @param out a terminal without colours */
+function summary(report: SuiteReport, exitCode: number, rest: readonly Annotation[], out: Terminal): string {
   const { language } = out;
   const heads = (["entry", "data", "expected", "seeds", "found", "tested"] as const).map((head) =>
     out.say(head === "data" ? "data-row" : `github-head-${head}`),
   );
+  const name = `Faultline: ${report.suite ?? report.options.scenario ?? ""}`;
   const lines = [
-    `### Faultline: ${report.suite ?? report.options.scenario ?? ""} ${verdictText(report, language)}`,
+    `### ${escapeCell([nameConclusion(exitCode, out), name, ...listReasons(report, exitCode, out)].join(" · "))}`,
     "",
     row(["", ...heads]),
     "|---|---|---|---|---|---|---|",
-    ...listResults(report).map(({ entry }) => {
+    ...listResults(report).map(({ entry, agreement }) => {
       const found = entry.counts.findings.map(({ kind, claim, seeds, smallestSeed: smallest }) => {
         const title = findingTitle(kind, claim, language);
         return out.say("why-finding", { title, seeds: counted("seed", seeds, out.language), smallest });
@@ -199,7 +206,7 @@ function summary(report: SuiteReport, rest: readonly Annotation[], out: Terminal
         found.join("; "),
         testedText(entry.counts, language).join("\n"),
       ];
-      return row([DATA_MARKS[markedState(entry)], ...cells.map(escapeCell)]);
+      return row([TEST_MARKS[agreement], ...cells.map(escapeCell)]);
     }),
     "",
     ...claimRows(report, out),
@@ -223,7 +230,7 @@ function explanation(report: SuiteReport, { entry, seed, text }: ExplainedSeed, 
     : `${out.say("github-enter-code")} \`${code}\``;
   // The text contains names that users chose. A longer fence than any in the text keeps them in the block.
   const fence = "`".repeat(Math.max(3, ...[...shown.matchAll(/`+/g)].map(([ticks]) => ticks.length + 1)));
-  const title = `#### ✘ ${escapeCell(entryTitle(entry, out.language))} · ${out.say("replay-seed", { seed })}`;
+  const title = `#### ${TEST_MARKS.missed} ${escapeCell(entryTitle(entry, out.language))} · ${out.say("replay-seed", { seed })}`;
   return `${[title, "", link, "", `${fence}text`, shown, fence, ""].join("\n")}\n`;
 }
 

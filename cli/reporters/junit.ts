@@ -1,11 +1,11 @@
 import { claimStatement, describeObservation } from "../../report/describe-claim.ts";
 import { testedText } from "../../explain/describe-tested.ts";
-import { claimAgreement } from "../../report/judge-suite.ts";
 import { english } from "../../messages/english.ts";
 import type { SuiteReport, SuiteReportEntry, UnexpectedRun } from "../../report/suite-report.ts";
-import { standingOf, type JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
-import { render } from "../../messages/render.ts";
-import type { Terminal } from "../../terminal/terminal.ts";
+import type { JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
+import { isForeseen } from "../../runs/scenario.ts";
+import { storyLines } from "../../terminal/print-story.ts";
+import { textTerminal, type Terminal } from "../../terminal/terminal.ts";
 import { againstCommand } from "./against-command.ts";
 import { junitDocument, type JunitResult, type TestCase } from "./junit-document.ts";
 import type { ExplainedSeed, Reporter, ReportExtras } from "./reporter.ts";
@@ -21,6 +21,7 @@ import {
   outOfTimeTexts,
   worstSeed,
 } from "../../report/describe-entry.ts";
+import { judgeAsTest } from "./test-marks.ts";
 import { partFailures, replayOf } from "./wording.ts";
 import { describeFinding, describeKnown } from "../../report/describe-known.ts";
 import { retestTexts } from "../../report/describe-retest.ts";
@@ -93,7 +94,9 @@ function modeOutcome(
       `seed ${seed} is nondeterministic: ${fingerprints.join(", then ")}${divergence === null ? "" : `; ${divergence}`}`,
   );
   if (agreement === "met" && drifting.length === 0) return undefined;
+  // The problems name the other findings already.
   const found = counts.findings
+    .filter(({ kind }) => isForeseen(expectation, kind))
     .toSorted(compareSeverity)
     .map(
       ({ kind, claim, seeds, smallestSeed }) =>
@@ -111,7 +114,7 @@ function modeOutcome(
   return { element: "failure", type: "unexpected", message, text };
 }
 
-/** Says what went wrong with a seed, and how to replay it. */
+/** Says what went wrong with a seed, with its story if that was told, and how to replay it. */
 function describeSeed(
   report: SuiteReport,
   entry: SuiteReportEntry,
@@ -122,11 +125,10 @@ function describeSeed(
   const titles = findings.toSorted(compareSeverity).map(({ kind, claim }) => findingTitle(kind, claim));
   const against = againstCommand(report, entry, seed);
   const story = explained.find((each) => each.entry === entry && each.seed === seed)?.story;
-  const broken = story?.finding === "assertion-broken" ? story.steps.filter(({ wrong }) => wrong) : [];
   return [
     "",
     `seed ${seed}: ${message ?? titles.join("; ")}`,
-    ...broken.map((step) => render(step.message)),
+    ...(story === undefined ? [] : storyLines(story, textTerminal("en"))),
     `fingerprint ${fingerprint === "" ? "none" : fingerprint}`,
     replayOf(report, entry, seed),
     ...(against === undefined ? [] : [`${english["twin-hint"]} ${against}`]),
@@ -164,16 +166,16 @@ function claimCase(claim: JudgedClaim): TestCase {
   const text = observations.map((observation) => describeObservation(observation, "en")).join("\n");
   const message = claimText(claim);
   const outcome = (element: JunitResult["element"], type: string): JunitResult => ({ element, type, message, text });
+  const outcomes = {
+    met: undefined,
+    missed: outcome("failure", "unexpected"),
+    undecided: outcome("skipped", "undecided"),
+  };
   return {
     classname: "claims",
     name: `${id} ${claimStatement(claim, "en")}`,
     time: 0,
-    outcome:
-      claimAgreement(claim) === "missed"
-        ? outcome("failure", "unexpected")
-        : standingOf(claim) === "undecided"
-          ? outcome("skipped", "undecided")
-          : undefined,
+    outcome: outcomes[judgeAsTest(claim)],
     output: `${message}\n${text}`,
   };
 }

@@ -1,5 +1,5 @@
 import { zeroFailureUpperBound } from "../../report/comparison/unseen.ts";
-import { DATA_MARKS, dataLabel, stateOf } from "../../explain/describe-data.ts";
+import { dataLabel, stateOf } from "../../explain/describe-data.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
 import { isGap } from "../../runs/results/gaps.ts";
 import { isForeseen } from "../../runs/scenario.ts";
@@ -10,12 +10,11 @@ import { paintOf, printDataOfEntry, printDataOfSuite } from "../../terminal/prin
 import { printLastEvents } from "./print-last-events.ts";
 import { printTables } from "./print-tables.ts";
 import { countRow, printTested, withSeed } from "../../terminal/print-tested.ts";
-import { formatRate } from "../shell/progress.ts";
 import { displayWidth, wrap, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
 import type { Reporter, RunTitle } from "./reporter.ts";
 import { compareSeverity } from "../../runs/judge/finding-table.ts";
-import { listFailures, listResults } from "../../report/entry-result.ts";
+import { listFailures, listResults, resultOf } from "../../report/entry-result.ts";
 import { counted, findingTitle, problemText } from "../../explain/describe-problem.ts";
 import {
   agreementText,
@@ -24,23 +23,21 @@ import {
   entryTitle,
   listUnexpected,
   markProblems,
-  outOfTimeTexts,
   untestedTexts,
   worstSeed,
 } from "../../report/describe-entry.ts";
-import { markedState, nextCommand, replayOf, verdictText } from "./wording.ts";
+import { paintMark, TEST_MARKS } from "./test-marks.ts";
+import { nextCommand, replayOf } from "./wording.ts";
 import { retestTexts } from "../../report/describe-retest.ts";
 
 const FAILURES_SHOWN = 3;
 /** The number of names to print of entries that did not run, or were not as expected. */
 const NAMES_SHOWN = 8;
-/** The number of columns that the last line reserves for its indent and the speed of the run. */
-const SPEED_WIDTH = 32;
 
 /** A text and its colour, which is applied once the text has been measured. */
 type Part = readonly [text: string, paint: Terminal["red"]];
 
-/** Prints for people what happened to the data of each mode, its findings, and the command to continue with. */
+/** Prints for people whether each entry passed, what happened to its data, and the command to continue with. */
 export class ListReporter implements Reporter {
   protected readonly out: Terminal;
   /** The failed runs with the smallest seeds. */
@@ -79,8 +76,10 @@ export class ListReporter implements Reporter {
     this.nondeterminism(report);
     this.leftOut(report);
     if (!alone) this.overview(report);
-    out.write(`${alone ? `  ${this.single(report, only)}` : this.summary(report)}   ${this.speed(report)}\n`);
-    if (alone && report.ended !== "interrupted") this.problems(only, "    ");
+    else if (report.ended !== "interrupted" || only.agreement === "missed") {
+      out.write(`  ${this.headline(only, [], out.width - 2)}\n`);
+      this.problems(only, "    ");
+    }
     const missed = listFailures(report).find(({ entry }) => entry.unexpected.length > 0);
     const against = missed && againstCommand(report, missed.entry, listUnexpected(missed.entry)[0]?.seed ?? 0);
     if (against !== undefined) out.write(`\n${out.say("twin-hint")}\n  ${out.cyan(against)}\n`);
@@ -97,8 +96,7 @@ export class ListReporter implements Reporter {
     if (leftOut.includes(name)) out.write(`\n${wrap(out.say(`run-${name}-left-out`), out.width, "  ").join("\n")}\n`);
     if (result === undefined || (ended === "interrupted" && result.failures.length === 0)) return;
     const { failures, ...tried } = result;
-    const state = failures.length === 0 ? "safe" : "broken";
-    out.write(`\n${paintOf(out, state)(DATA_MARKS[state])} ${out.bold(out.say(`run-${name}`))}\n`);
+    out.write(`\n${paintMark(out, failures.length === 0 ? "met" : "missed")} ${out.bold(out.say(`run-${name}`))}\n`);
     writeIndented(out, out.say(`run-${name}-tried`, tried), 4);
     for (const { problem, command } of failures) {
       writeIndented(out, crashProblemText(out, problem), 4);
@@ -122,7 +120,9 @@ export class ListReporter implements Reporter {
   /** Prints a statistical upper bound on the share of harmful runs, for entries in which no run did harm. */
   private remainingDoubt({ entries }: SuiteReport): void {
     const { out } = this;
-    const safe = entries.filter((entry) => entry.case === null && markedState(entry) === "safe");
+    const safe = entries.filter(
+      (entry) => entry.case === null && resultOf(entry).agreement === "met" && stateOf(entry.data) === "safe",
+    );
     if (safe.length === 0) return;
     const runs = Math.min(...safe.map(({ data }) => data?.runs ?? 0));
     const doubt = out.say("compare-kept", {
@@ -177,7 +177,7 @@ export class ListReporter implements Reporter {
     ];
     for (const line of lines) printWrapped(out, `  ${line}`, "    ", out.dim);
     for (const text of markProblems(report, out.language)) {
-      printWrapped(out, `  ${text}`, "    ", out.red);
+      printWrapped(out, `${TEST_MARKS.missed} ${text}`, "  ", out.red);
     }
   }
 
@@ -198,25 +198,28 @@ export class ListReporter implements Reporter {
   }
 
   /**
-   * Says what happened to the data of an entry, and then whether that was expected: on a line of its own if one is too
-   * short.
+   * Says whether an entry passed, what happened to its data, and then what was expected: on a line of its own if one is
+   * too short.
    *
    * @param before what comes first, such as the entry's name
    * @param room the width that the line may take
    */
   private headline(entry: SuiteReportEntry, before: readonly Part[], room = this.out.width): string {
     const { out } = this;
-    const { data, agreement, counts } = entry;
-    const state = markedState(entry);
-    // Do not paint "safe" green beside a cross or a question mark.
-    const label: Part = [out.say(dataLabel(data)), state === stateOf(data) ? paintOf(out, state) : String];
-    const parts = counts.seeds === 0 ? before : [...before, label];
+    const { data, counts, nondeterministic } = entry;
+    const { agreement } = resultOf(entry);
+    const state = stateOf(data);
+    // Do not paint "safe" green beside a cross or a question mark, nor an expected violation red beside a tick.
+    const contradictsMark = agreement === "met" ? state === "broken" : state === "safe";
+    const label: Part = [out.say(dataLabel(data)), contradictsMark ? String : paintOf(out, state)];
+    const drifting: Part[] = nondeterministic.length > 0 ? [[out.say("run-nondeterministic"), out.red]] : [];
+    const parts = counts.seeds === 0 ? before : [...before, ...drifting, label];
     const agreed = agreementText(entry, out.language);
     const fits = displayWidth([...parts.map(([text]) => text), agreed].join(" · ")) + 2 <= room;
     const painted = parts.map(([text, paint]) => paint(text)).join(" · ");
-    const paint = { met: String, missed: out.red, undecided: out.yellow }[agreement];
+    const paint = { met: String, missed: out.red, undecided: out.yellow }[entry.agreement];
     const gap = parts.length === 0 ? "" : fits ? " · " : "\n    ";
-    return `${paintOf(out, state)(DATA_MARKS[state])} ${painted}${gap}${paint(agreed)}`;
+    return `${paintMark(out, agreement)} ${painted}${gap}${paint(agreed)}`;
   }
 
   private counts(entry: SuiteReportEntry, indent: string): void {
@@ -265,20 +268,7 @@ export class ListReporter implements Reporter {
     }
   }
 
-  /** Returns the last line for a single scenario. */
-  private single(report: SuiteReport, entry: SuiteReportEntry): string {
-    const { out } = this;
-    if (report.ended === "interrupted") return this.interruption(report);
-    const bailed: Part[] = report.ended === "bail" ? [[out.say("run-bailed"), out.yellow]] : [];
-    const drifting: Part[] = entry.nondeterministic.length > 0 ? [[out.say("run-nondeterministic"), out.red]] : [];
-    const cut = outOfTimeTexts(report, [entry], out.language).map((text): Part => [text, out.yellow]);
-    return this.headline(entry, [...drifting, ...bailed, ...cut], out.width - SPEED_WIDTH);
-  }
-
-  /**
-   * Summarises the data outcomes of all entries, and names the unexpected entries, since expected violations show ✘
-   * too.
-   */
+  /** Summarises what happened to the data of all entries, and names those that failed. */
   private overview(report: SuiteReport): void {
     const { out } = this;
     out.write("\n");
@@ -288,7 +278,7 @@ export class ListReporter implements Reporter {
     );
     const missed = listFailures(report).map(({ entry }) => entry);
     if (missed.length === 0) return;
-    const text = out.say("run-not-met", { names: this.someOf(missed) });
+    const text = `${TEST_MARKS.missed} ${out.say("run-not-met", { names: this.someOf(missed) })}`;
     printWrapped(out, text, "  ", out.red);
   }
 
@@ -298,42 +288,4 @@ export class ListReporter implements Reporter {
     const count = entries.length - NAMES_SHOWN;
     return count > 0 ? this.out.say("run-left-out-more", { names, count }) : names;
   }
-
-  /** Returns the last line for a suite. */
-  private summary(report: SuiteReport): string {
-    const { out } = this;
-    if (report.ended === "interrupted") return this.interruption(report);
-    const results = listResults(report);
-    const failed = listFailures(report).length;
-    const met = results.filter(({ agreement }) => agreement === "met").length;
-    const paint = { "as-expected": out.bold, undecided: out.yellow, unexpected: out.red, failed: out.red };
-    const bailed = report.ended === "bail" ? [out.say("run-bailed")] : [];
-    const cut = outOfTimeTexts(report, report.entries, out.language);
-    const verdict = paint[report.verdict]([...bailed, ...cut, verdictText(report, out.language)].join(" · "));
-    return `${verdict} · ${out.say(failed > 0 ? "run-failed-entries" : "run-met", { met, failed, all: results.length })}`;
-  }
-
-  private interruption({ entries }: SuiteReport): string {
-    const done = countRuns(entries);
-    const planned = entries.map((entry) => entry.planned);
-    const all = planned.reduce((sum: number, each) => sum + (each ?? 0), 0);
-    const { out } = this;
-    const id = planned.includes(null) ? "console-interrupted-after-some" : "console-interrupted-after";
-    return out.yellow(out.say(id, { done, all }));
-  }
-
-  private speed({ entries, timings }: SuiteReport): string {
-    const done = countRuns(entries);
-    const seconds = timings.seconds.toFixed(1);
-    // A saved case counts as one seed however many of its variants ran, so a rate of cases would mean nothing.
-    const hasRate = done > 1 && entries.some((entry) => entry.case === null);
-    if (!hasRate) return this.out.dim(this.out.say("console-duration", { seconds }));
-    const rate = formatRate(done / Math.max(timings.seconds, 0.001));
-    return this.out.dim(this.out.say("console-speed", { seconds, rate }));
-  }
-}
-
-/** The runs with a finding of a hunt are also those of its scenarios. */
-function countRuns(entries: readonly SuiteReportEntry[]): number {
-  return entries.reduce((sum, { counts, found }) => sum + (found === undefined ? counts.seeds : 0), 0);
 }

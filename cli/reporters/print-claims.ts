@@ -15,10 +15,11 @@ import { claimAgreement } from "../../report/judge-suite.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Claim } from "../../scenarios/claims/claim.ts";
 import { recordedClaim } from "../../scenarios/claims/expected-outcomes.ts";
-import { STANDINGS, standingOf, type JudgedClaim } from "../../scenarios/claims/judge-claim.ts";
+import { STANDINGS, standingOf, type JudgedClaim, type JudgedObservation } from "../../scenarios/claims/judge-claim.ts";
 import { build } from "../../files/build.ts";
 import { wrap, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { printRows, type Row } from "../shell/rows.ts";
+import { judgeAsTest, paintMark } from "./test-marks.ts";
 
 /** The column at which the text under a claim's id begins. */
 const INDENT = 10;
@@ -54,33 +55,45 @@ export function printSaved(out: Terminal, claims: readonly Claim[]): void {
     }
     const { build: by, date } = recordedClaim(claim) ?? {};
     if (by !== undefined && date !== undefined) builds.add(out.say("claims-measured", { build: by, date }));
-    printClaim(out, saved, literatureText(claim, out.language));
+    printVerdict(out, saved, literatureText(claim, out.language));
+    const marks = { supports: out.green("✔"), contradicts: out.red("✘"), open: out.yellow("?") };
+    for (const observation of saved.observations)
+      printObservation(out, observation, observation.aside === true ? ASIDE_MARK : marks[observation.outcome]);
   }
   const notes = [...builds, out.say("claims-this-build", { build })];
   out.write(`\n${notes.flatMap((note) => wrap(note, out.width, "  ")).join("\n")}\n`);
 }
 
-/** Prints the verdict of each claim with its measured values, their thresholds, and the seed to replay. */
+/**
+ * Prints whether each claim passed as a test, and its verdict with its measured values, their thresholds, and the seed
+ * to replay. Words say which values contradict the claim, because a cross would look like a failed test.
+ */
 export function printClaims(out: Terminal, { claims }: Pick<SuiteReport, "claims">): void {
-  for (const claim of claims) printClaim(out, claim, expectedText(claim, out.language));
+  for (const claim of claims) {
+    printVerdict(out, claim, expectedText(claim, out.language), paintMark(out, judgeAsTest(claim)));
+    for (const observation of claim.observations) {
+      const { aside, outcome } = observation;
+      const label = aside === true || outcome === "open" ? "" : out.say(`outcome-${outcome}`) + out.colon;
+      printObservation(out, observation, ASIDE_MARK, label);
+    }
+  }
 }
 
 /** @param note what to compare the verdict with */
-function printClaim(out: Terminal, claim: JudgedClaim, note: string | undefined): void {
+function printVerdict(out: Terminal, claim: JudgedClaim, note: string | undefined, mark?: string): void {
   const verdict = paintOf(out, claim)(verdictWord(claim, out.language));
-  printHead(out, claim, note === undefined ? [verdict] : [verdict, out.dim(note)]);
+  printHead(out, claim, note === undefined ? [verdict] : [verdict, out.dim(note)], mark);
   // The explanations were written for the recorded outcome, so print only the facts if the outcome differs.
   const isRecorded = claimAgreement(claim) === "met";
   for (const sentence of claimSentences(claim, out.language)) {
     if (isRecorded || sentence.kind === "facts") printLine(out, labelledSentence(sentence, out.language));
   }
-  const marks = { supports: out.green("✔"), contradicts: out.red("✘"), open: out.yellow("?") };
-  for (const observation of claim.observations) {
-    const mark = observation.aside === true ? ASIDE_MARK : marks[observation.outcome];
-    printLine(out, describeObservation(observation, out.language), mark);
-    const command = evidenceCommand(observation);
-    if (command !== undefined) printCommand(out, command);
-  }
+}
+
+function printObservation(out: Terminal, observation: JudgedObservation, mark: string, label = ""): void {
+  printLine(out, label + describeObservation(observation, out.language), mark);
+  const command = evidenceCommand(observation);
+  if (command !== undefined) printCommand(out, command);
 }
 
 /** A long command goes on after a backslash, so that it can still be copied into a shell. */
@@ -90,12 +103,12 @@ function printCommand(out: Terminal, command: string): void {
     out.write(`${" ".repeat(INDENT + 2)}${out.cyan(at < lines.length - 1 ? `${line} \\` : line)}\n`);
 }
 
-function printHead(out: Terminal, claim: Claim, notes: readonly string[]): void {
+function printHead(out: Terminal, claim: Claim, notes: readonly string[], mark = " "): void {
   const { id } = claim;
   // The statement begins on the same line if nothing else is there.
   const alone = notes.length > 0 || id.length > INDENT - 4;
   out.write(
-    `  ${out.bold(id)}${" ".repeat(Math.max(2, INDENT - 2 - id.length))}${notes.join(" · ")}${alone ? "\n" : ""}`,
+    `${mark} ${out.bold(id)}${" ".repeat(Math.max(2, INDENT - 2 - id.length))}${notes.join(" · ")}${alone ? "\n" : ""}`,
   );
   const sentence = claimStatement(claim, out.language);
   const statement = wrap(sentence, out.width - INDENT, "");

@@ -4,6 +4,8 @@ import { checkOutput, OutputError, writeOutput } from "../../files/output-file.t
 import { textTerminal, type Terminal } from "../../terminal/terminal.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
+import { exitCodeOf } from "../shell/exit-code.ts";
+import { printConclusion } from "./conclusion.ts";
 import { DotReporter } from "./dot.ts";
 import { GitHubReporter } from "./github.ts";
 import { JUnitReporter } from "./junit.ts";
@@ -29,11 +31,15 @@ interface Placed {
   readonly name: string;
   readonly reporter: Reporter;
   /** The file that its output is written to at the end; undefined if it prints to the terminal. */
-  readonly file: { readonly path: string; readonly buffer: { readonly text: string } } | undefined;
+  readonly file: { readonly path: string; readonly buffer: Terminal & { readonly text: string } } | undefined;
 }
 
 /** The reporters that write the whole report, with its metrics. */
 const WITH_METRICS = ["html", "json"];
+/** The reporters whose text ends with the conclusion. */
+const LISTS = ["list", "dot"];
+/** The reporters whose output a program reads, so that no line may be added to it. */
+const DOCUMENTS = ["html", "json", "junit"];
 
 /** The reporters of a command. Each prints to the terminal or writes a file. */
 export class ReporterSet {
@@ -96,11 +102,13 @@ export class ReporterSet {
   end(report: SuiteReport, extras: ReportExtras): OutputError[] {
     const errors: OutputError[] = [];
     // End the list reporter last, so that its next commands are the last lines on the terminal.
-    const readLast = ({ name, file }: Placed): number => (file === undefined && /^(list|dot)$/.test(name) ? 1 : 0);
-    for (const { reporter, file } of [...this.placed].sort((a, b) => readLast(a) - readLast(b))) {
+    const readLast = ({ name, file }: Placed): number => (file === undefined && LISTS.includes(name) ? 1 : 0);
+    for (const { name, reporter, file } of [...this.placed].sort((a, b) => readLast(a) - readLast(b))) {
       try {
         reporter.end(report, extras);
-        if (file !== undefined) writeOutput(file.path, file.buffer.text);
+        if (file === undefined) continue;
+        if (LISTS.includes(name)) printLastLine(file.buffer, report, extras.exitCode ?? exitCodeOf(report));
+        writeOutput(file.path, file.buffer.text);
       } catch (error) {
         if (!(error instanceof OutputError)) throw error;
         errors.push(error);
@@ -108,4 +116,22 @@ export class ReporterSet {
     }
     return errors;
   }
+
+  /** Prints how the command ended, after everything else that it prints. */
+  conclude(
+    report: SuiteReport,
+    exitCode: number,
+    { out, err }: { readonly out: Terminal; readonly err: Terminal },
+  ): void {
+    const printing = this.placed.filter(({ file }) => file === undefined);
+    if (printing.some(({ name }) => DOCUMENTS.includes(name))) return;
+    // A reporter's file may be standard output under another name, such as /dev/stdout.
+    if (printing.length === 0) printConclusion(err, report, exitCode);
+    else printLastLine(out, report, exitCode);
+  }
+}
+
+function printLastLine(out: Terminal, report: SuiteReport, exitCode: number): void {
+  out.write("\n");
+  printConclusion(out, report, exitCode);
 }

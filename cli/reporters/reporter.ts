@@ -21,6 +21,8 @@ export interface ExplainedSeed {
 export interface ReportExtras {
   readonly own?: OwnParts | undefined;
   readonly explained?: readonly ExplainedSeed[];
+  /** The exit code for the results, if it is not that of the report: a shard leaves open questions to the merge. */
+  readonly exitCode?: number;
 }
 
 /** Reports the results of a suite to people or programs. */

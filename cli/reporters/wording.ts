@@ -3,22 +3,12 @@ import { stateOf } from "../../explain/describe-data.ts";
 import { worstSeed } from "../../report/describe-entry.ts";
 import { listResults } from "../../report/entry-result.ts";
 import { counted } from "../../explain/describe-problem.ts";
-import { say, type Language } from "../../messages/render.ts";
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
-import type { DataState } from "../../runs/judge/data-outcome.ts";
 import { worstFinding } from "../../runs/results/tally.ts";
 import { build } from "../../files/build.ts";
 import { replayCommand } from "../inputs/choose.ts";
 import type { Terminal } from "../../terminal/terminal.ts";
 import { caseReplay } from "../../report/describe-retest.ts";
-
-/**
- * Returns the state whose mark an entry gets: that of its data, unless the entry needs attention for another reason.
- */
-export function markedState({ data, agreement, nondeterministic }: SuiteReportEntry): DataState {
-  if (agreement === "missed" || nondeterministic.length > 0) return "broken";
-  return agreement === "undecided" && stateOf(data) === "safe" ? "untested" : stateOf(data);
-}
 
 /** Says what a suite has found wrong with the engine or Raft's core, and how to repeat it. */
 export function partFailures(part: SuiteReport["engine" | "raftCore"], out: Terminal): string[] {
@@ -46,25 +36,11 @@ export function replayOf(report: SuiteReport, entry: SuiteReportEntry, seed: num
 
 /** Returns the command to continue with, or undefined if no seed needs attention. */
 export function nextCommand(report: SuiteReport): string | undefined {
-  for (const { entry } of listResults(report)) {
+  for (const { entry, agreement } of listResults(report)) {
     // Harm that the design allows needs no attention.
-    const seed = markedState(entry) === "broken" || entry.counts.findings.length > 0 ? worstSeed(entry) : undefined;
+    const isBroken = agreement === "missed" || stateOf(entry.data) === "broken" || entry.counts.findings.length > 0;
+    const seed = isBroken ? worstSeed(entry) : undefined;
     if (seed !== undefined) return replayOf(report, entry, seed);
   }
   return undefined;
-}
-
-/** Returns the verdict of the whole report in words. */
-export function verdictText({ verdict, ended, entries }: SuiteReport, language: Language = "en"): string {
-  if (entries.some(({ nondeterministic }) => nondeterministic.length > 0)) return say(language, "run-nondeterministic");
-  switch (verdict) {
-    case "as-expected":
-      return say(language, "run-as-expected");
-    case "unexpected":
-      return say(language, "run-unexpected");
-    case "undecided":
-      return say(language, ended === "interrupted" ? "run-cut-short" : "run-undecided");
-    case "failed":
-      return say(language, "run-some-not-judged");
-  }
 }

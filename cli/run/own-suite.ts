@@ -24,7 +24,7 @@ export function requestMode({ scenario, word, topology, expectation }: Choice, a
   const wanted = asked ?? (scenario instanceof Sweep ? scenario.pass : undefined) ?? DEFAULT_SEEDS;
   // A violation that is expected within N seeds can be judged only if at least N seeds run.
   const seeds = Math.max(wanted, expectation.kind === "violates" ? expectation.withinSeeds : 0);
-  return { scenario, topology, expectation, seeds, reference: scenarioReference(word) };
+  return { scenario, topology, expectation, seeds, asked, reference: scenarioReference(word) };
 }
 
 /**

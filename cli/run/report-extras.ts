@@ -4,6 +4,7 @@ import { listUnexpected } from "../../report/describe-entry.ts";
 import { listFailures } from "../../report/entry-result.ts";
 import { ownPlans } from "../reporters/own-plans.ts";
 import { recordUserDesignRuns } from "../reporters/own-runs.ts";
+import { build } from "../../files/build.ts";
 import type { OwnParts } from "../../files/report-page.ts";
 import { subjectOfEntry } from "../replay/entry-subject.ts";
 import type { ExplainedSeed, ReportExtras } from "../reporters/reporter.ts";
@@ -13,8 +14,8 @@ import { UsageError } from "../../terminal/usage-error.ts";
 import type { CommandContext } from "../shell/command.ts";
 import { replayPlan } from "../replay/replay-plan.ts";
 
-/** The maximum number of violations to explain. Each needs up to four more runs. */
-const MAX_EXPLAINED = 3;
+/** The maximum number of violations to explain. Each needs several more runs, and GitHub shows only ten errors. */
+const MAX_EXPLAINED = 10;
 
 /** Collects what the chosen reporters show besides the report itself. @param own what the caller has recorded for the page */
 export async function extrasFor(
@@ -23,11 +24,8 @@ export async function extrasFor(
   context: CommandContext,
   own?: OwnParts,
 ): Promise<ReportExtras> {
-  // A report has only the kinds of findings, which do not say which assertion broke, or where.
-  const hasBrokenAssertion = report.entries.some(({ counts }) =>
-    counts.findings.some(({ kind }) => kind === "assertion-broken"),
-  );
-  const needsStories = reporters.has("github") || (reporters.has("junit") && hasBrokenAssertion);
+  // Another build may make another run from the same seed, whose story would not be that of the failure.
+  const needsStories = (reporters.has("github") || reporters.has("junit")) && report.build === build;
   return {
     own: reporters.has("html") ? (own ?? (await ownParts(report, context))) : undefined,
     explained: needsStories ? await explainViolations(report, context) : [],

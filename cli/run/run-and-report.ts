@@ -11,6 +11,7 @@ import { ExitCode, exitCodeOf } from "../shell/exit-code.ts";
 import { OtherRunError } from "./other-run.ts";
 import { checkOutput, OutputError } from "../../files/output-file.ts";
 import { Progress } from "../shell/progress.ts";
+import { nameConclusion } from "../reporters/conclusion.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
 import type { RunTitle } from "../reporters/reporter.ts";
 import { counted } from "../../explain/describe-problem.ts";
@@ -46,7 +47,7 @@ export async function runAsAsked(
   const { err } = context;
   for (const note of notes) printWrapped(err, wordsOf(note, err.language), "  ", err.yellow);
   if (parsed.values.suite === undefined && request.modes.length + request.cases.length === 0) {
-    printWrapped(err, err.say("run-cases-none"), "  ", err.yellow);
+    err.write(`${nameConclusion(ExitCode.UNKNOWN, err)} · ${err.say("run-cases-none")}\n`);
     return ExitCode.UNKNOWN;
   }
   const reporters = new ReporterSet(parsed.lists.reporter, context.out);
@@ -57,7 +58,8 @@ export async function runAsAsked(
   const readsMetrics = request.suite !== undefined || request.modes.length > 1 || reporters.showMetrics;
   const unmeasured = !readsMetrics && blob === undefined && file === undefined;
   const report = await runSuite({ ...request, unmeasured }, reporters, context, file, started);
-  const errors = reporters.end(report, await extrasFor(report, reporters, context));
+  const exitCode = blob !== undefined && awaitsOtherShards(report) ? ExitCode.AS_EXPECTED : exitCodeOf(report);
+  const errors = reporters.end(report, { ...(await extrasFor(report, reporters, context)), exitCode });
   if (resume !== undefined && (report.ended === "interrupted" || report.ended === "time")) {
     err.write(`${err.say("console-resumable", { path: resume })}\n`);
   }
@@ -65,7 +67,9 @@ export async function runAsAsked(
   if (file?.problem !== undefined) errors.push(file.problem);
   if (cases !== undefined)
     errors.push(...(await keepFailures(report, request, { folder: cases, budget: tries }, context)));
-  return conclude(errors, blob !== undefined && awaitsOtherShards(report) ? 0 : exitCodeOf(report), context);
+  const ending = conclude(errors, exitCode, context);
+  reporters.conclude(report, ending, context);
+  return ending;
 }
 
 /**
@@ -126,6 +130,18 @@ export function conclude(errors: readonly OutputError[], exitCode: number, { err
     err.write(`${labelled(err.say("error-label"), err.red, wordsOf(sentence, err.language))}\n`);
   }
   return errors.length > 0 ? ExitCode.INTERNAL : exitCode;
+}
+
+/** Ends the reporters, and prints the last line. @returns the exit code */
+export async function finishReport(
+  report: SuiteReport,
+  reporters: ReporterSet,
+  context: CommandContext,
+): Promise<number> {
+  const errors = reporters.end(report, await extrasFor(report, reporters, context));
+  const exitCode = conclude(errors, exitCodeOf(report), context);
+  reporters.conclude(report, exitCode, context);
+  return exitCode;
 }
 
 /** Saves the plans that failed, and says where. @returns the error that has ended this early, if any */

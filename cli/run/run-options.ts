@@ -20,7 +20,7 @@ import { generalEntries, requestMode, requestOwnSuite } from "./own-suite.ts";
 import { parseShard } from "./shard.ts";
 import { sweepModes } from "./sweep-modes.ts";
 import { sourcesOf } from "../../loading/sources.ts";
-import { seedsToRun, type SuiteRequest } from "./suite-request.ts";
+import { plannedSeeds, seedsToRun, type SuiteRequest } from "./suite-request.ts";
 import { TRACE_OPTIONS } from "../../loading/trace-options.ts";
 import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
 import { listCases } from "../../hunt/read-case.ts";
@@ -39,7 +39,7 @@ export interface RunOptions {
   readonly request: SuiteRequest;
   /** The most runs for shrinking each failing plan that is saved. */
   readonly tries: number;
-  /** Warnings about scenarios and cases that are skipped, although the user may expect them to run. */
+  /** Warnings about what runs differently than the user may expect, such as skipped scenarios and cases. */
   readonly notes: readonly Sentence[];
 }
 
@@ -105,7 +105,19 @@ export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions>
   const added = sourcesOf([], designs).filter(({ path }) => known.every((source) => source.path !== path));
   const all = { ...request, cases: [...kept, ...request.cases], sources: [...known, ...added] };
   const workers = Math.max(1, Math.min(lanes, seedsToRun(all) + kept.length * variants));
-  return { request: { ...all, workers, variants }, tries, notes };
+  return { request: { ...all, workers, variants }, tries, notes: [...notes, ...describeExtraSeeds(request)] };
+}
+
+/** Says which modes run more seeds than the user asked for. */
+function describeExtraSeeds({ modes, options }: SuiteRequest): Sentence[] {
+  const longer = modes.filter((mode) => (plannedSeeds(mode, options) ?? 0) > (options.seeds ?? mode.asked ?? Infinity));
+  if (options.seeds !== null)
+    return longer.length === 0
+      ? []
+      : [text("run-seeds-of-measurements", { count: longer.length, asked: options.seeds })];
+  return longer.map(({ scenario, topology, seeds, asked = 0 }) =>
+    text("run-more-seeds", { scenario: scenario.name, topology, seeds, asked }),
+  );
 }
 
 type SharedOptions = Omit<SuiteReport["options"], "scenario" | "scenarioHash">;

@@ -42,6 +42,8 @@ export interface SuiteRequest {
 export interface RequestedMode extends SuiteMode {
   /** The name by which worker threads load the scenario. */
   readonly reference: string;
+  /** The seeds that a suite file asks for, which may be fewer than the mode needs. */
+  readonly asked?: number | undefined;
 }
 
 /** Returns how many seeds this machine will run; Infinity if only a time limit ends the run. */

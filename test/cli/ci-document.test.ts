@@ -62,6 +62,8 @@ describe.each([
 ])("$page", ({ page, suite, nightSuite }) => {
   test("its shell commands work one after the other", { tags: ["slow"] }, async () => {
     const folder = folderWithNpx();
+    const files = readFileSync(join(ROOT, page), "utf8").matchAll(/<!-- file: (\S+) -->\s+```\w+\n([^]*?)```/g);
+    for (const [, name, content] of files) writeFileSync(join(folder, name), content);
     for (const command of ["npx faultline init", ...shellCommands(page)]) {
       expect(command).toMatch(/^npx faultline /);
       const { code, output } = await shell(lightened(command), folder);

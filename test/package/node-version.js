@@ -55,7 +55,7 @@ export async function checkNodeVersion(node, version, home, archive) {
   checkHere("npm install of the packed archive into an empty folder", installed.status === 0, installed.stdout);
 
   const suite = await faultline("--suite", "ci", "--design", "single", "--seeds", "3");
-  checkHere("faultline run --suite ci", suite.status === 0 && suite.stdout.includes("as expected"), suite.stdout);
+  checkHere("faultline run --suite ci", suite.status === 0 && suite.stdout.includes("\nPassed"), suite.stdout);
 
   writeFileSync(join(home, "my-scenario.mjs"), exampleScenario());
   const own = await faultline("./my-scenario.mjs", "--seeds", "20");
