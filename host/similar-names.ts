@@ -26,6 +26,41 @@ export function similarNames(name: string, known: readonly string[]): string[] {
     .map(({ each }) => each);
 }
 
+/**
+ * Like {@link similarNames}, but also finds synonyms and names of which only one word was given. That is too loose to
+ * refuse a name for, so use it only for a name that is an error in any case.
+ *
+ * @param synonyms groups of words that mean the same
+ */
+export function guessNames(name: string, known: readonly string[], synonyms: readonly (readonly string[])[]): string[] {
+  const spelledLike = (word: string): string[] => known.filter((each) => lettersOf(each) === lettersOf(word));
+  const group = synonyms.find((words) => words.some((word) => lettersOf(word) === lettersOf(name))) ?? [];
+  const guesses = [
+    spelledLike(name),
+    group.flatMap(spelledLike),
+    similarNames(name, known),
+    known.filter((each) => differsInTwoLetters(name, each)),
+    withSimilarWord(name, known),
+  ];
+  return guesses.find((names) => names.length > 0) ?? [];
+}
+
+function differsInTwoLetters(name: string, other: string): boolean {
+  const differing = name.split("").filter((letter, at) => letter !== other[at]);
+  return name.length > 3 && name.length === other.length && differing.length === 2;
+}
+
+/** Finds "raft:lease" for "lease", and for "leese". */
+function withSimilarWord(name: string, known: readonly string[]): string[] {
+  if (lettersOf(name).length < MIN_PREFIX) return [];
+  const wordsOf = (each: string): string[] => each.split(/[-:.]/);
+  const [word] = similarNames(
+    name,
+    known.flatMap(wordsOf).filter(({ length }) => length >= MIN_PREFIX),
+  );
+  return word === undefined ? [] : known.filter((each) => wordsOf(each).includes(word));
+}
+
 function lettersOf(name: string): string {
   return name.toLowerCase().replaceAll(/[-_ ]/g, "");
 }

@@ -87,9 +87,9 @@ function describeIssue(issue: v.BaseIssue<unknown>): Sentence[] {
     if (received === "undefined") return [text("scenario-missing", { place })];
     return [text("report-field", { place, expected: expected ?? "–", received })];
   }
-  const known = [...topologies.keys()];
   const problem = text(message, { place, input: received });
-  if (message !== "scenario-topology") return [problem];
+  if (message !== "scenario-topology" && message !== "scenario-finding") return [problem];
+  const known = message === "scenario-finding" ? FINDING_KINDS : [...topologies.keys()];
   const [remedy = text("error-valid", { names: known.join(", ") })] = didYouMean(String(input), known);
   return [text("scenario-remedy", {}, { problem, remedy })];
 }

@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { parseArgs, type ParseArgsConfig } from "node:util";
-import { similarNames } from "../host/similar-names.ts";
+import { guessNames, similarNames } from "../host/similar-names.ts";
+import { SYNONYMS } from "./synonyms.ts";
 import { allOptions, GENERAL_OPTIONS, type Arguments, type Syntax } from "./syntax.ts";
 import { text, UsageError, type Sentence } from "./usage-error.ts";
 
@@ -115,15 +116,16 @@ export function someScenarios(names: Iterable<string>): string {
 
 /** Suggests the names that a mistyped one may stand for. */
 export function didYouMean(name: string, known: readonly string[]): Sentence[] {
-  const similar = similarNames(name, known);
-  // The name is an error in any case, so a looser match cannot reject valid input.
-  const guessed = similar.length > 0 ? similar : known.filter((each) => differsInTwoLetters(name, each));
-  const meant = guessed.slice(0, MAX_SUGGESTIONS);
-  if (meant.length === 0) return [];
-  return [text("error-did-you-mean", { names: meant.map((each) => `'${each}'`).join(", ") })];
+  return suggest(guess(name, known));
 }
 
-function differsInTwoLetters(name: string, other: string): boolean {
-  const differing = name.split("").filter((letter, at) => letter !== other[at]);
-  return name.length > 3 && name.length === other.length && differing.length === 2;
+/** Returns the names that an unknown one may stand for, the most likely first. */
+export function guess(name: string, known: readonly string[]): string[] {
+  return guessNames(name, known, SYNONYMS);
+}
+
+/** Asks whether the user meant one of some names or commands. */
+export function suggest(meant: readonly string[]): Sentence[] {
+  const names = meant.slice(0, MAX_SUGGESTIONS).map((each) => `'${each}'`);
+  return names.length === 0 ? [] : [text("error-did-you-mean", { names: names.join(", ") })];
 }

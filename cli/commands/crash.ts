@@ -10,7 +10,7 @@ import type { CrashWorkload } from "../../runs/crash/engine/workload.ts";
 import { plantedBugs } from "../../scenarios/bugs/catalogue.ts";
 import { COSTS } from "../../runs/crash/engine/costs.ts";
 import { NamedStream } from "../../sim/random.ts";
-import { givenOptions, numberOfWorkers, oneOf, wholeNumber } from "../../terminal/arguments.ts";
+import { didYouMean, givenOptions, numberOfWorkers, oneOf, wholeNumber } from "../../terminal/arguments.ts";
 import { CRASH_MODELS, crashJobs, DEFAULT_BOUND, type CrashScope } from "../crash/crash-jobs.ts";
 import type { CrashJob, CrashJobResult } from "../crash/crash-messages.ts";
 import { CrashPool } from "../crash/crash-pool.ts";
@@ -293,8 +293,12 @@ function parseThen(given: string): { readonly call: number; readonly outcome: nu
 function parseFault(given: string): InjectedFault {
   const [, call, fault] = /^(\d+):(.+)$/.exec(given) ?? [];
   if (call === undefined || fault === undefined || !isFaultName(fault)) {
-    const names = [...CALL_FAULTS.keys()].join(", ");
-    throw new UsageError(text("error-crash-fault", { text: given }), text("error-crash-fault-example", { names }));
+    const known = [...CALL_FAULTS.keys()];
+    throw new UsageError(
+      text("error-crash-fault", { text: given }),
+      ...didYouMean(fault ?? "", known),
+      text("error-crash-fault-example", { names: known.join(", ") }),
+    );
   }
   return { call: wholeNumber("fault", call, 1), text: "", fault };
 }

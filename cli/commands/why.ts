@@ -8,7 +8,8 @@ import { buildHazardTable } from "../../report/hazard-table.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import { comparison } from "../../scenarios/comparison-suite.ts";
-import { expandDesignName } from "../../scenarios/short-names.ts";
+import { expandDesignName, SHORT_NAMES } from "../../scenarios/short-names.ts";
+import { isOwnDesign } from "../../topologies/family.ts";
 import { didYouMean, oneOf, parseArguments } from "../../terminal/arguments.ts";
 import { DESIGN_ARGUMENT } from "../../terminal/syntax.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
@@ -74,6 +75,9 @@ export const why = defineCommand({
       printFigureOfAll(out, ofAll, measurements);
       return ExitCode.AS_EXPECTED;
     }
+    // A single word that names no design is meant as a metric.
+    const isDesign = /^\d+$/.test(first) || isOwnDesign(first) || topologies.has(first) || SHORT_NAMES.has(first);
+    if (metric === undefined && !isDesign && !SCENARIO_METRICS.has(first)) throw unknownMetric(first);
     if (metric === undefined || !(FIGURE_NAMES.has(metric) || SCENARIO_METRICS.has(metric)))
       throw unknownMetric(metric);
     if (system !== undefined && !FIGURE_NAMES.has(metric)) throw misplaced("--system", metric);

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import JSON5 from "json5";
-import { readSystem, type ReadSystem } from "../../evaluation/choice/read-system.ts";
-import { differingNeeds, valueOfField, valueText } from "../../evaluation/choice/system-fields.ts";
+import { readSystem, type Mistake, type ReadSystem } from "../../evaluation/choice/read-system.ts";
+import { differingNeeds, SYSTEM_FIELDS, valueOfField, valueText } from "../../evaluation/choice/system-fields.ts";
 import { isStandardSystem, STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
-import { DEFAULT_SYSTEM } from "../../evaluation/system.ts";
+import { CONSISTENCIES, DEFAULT_SYSTEM } from "../../evaluation/system.ts";
 import { systemTemplate } from "../../report/choice/system-template.ts";
-import { didYouMean } from "../../terminal/arguments.ts";
+import { didYouMean, guess, suggest } from "../../terminal/arguments.ts";
 import { writeOutput } from "../../files/output-file.ts";
 import { fileError, readTextFile } from "../../files/read-text-file.ts";
 import { withSources } from "./system-sources.ts";
@@ -42,11 +42,12 @@ export function readSystemFile(path: string): SystemFile {
     );
     return { system, defaults: [], mistakes: [], taken: [], ownNeeds };
   }
-  const { content, problems, taken } = withSources(path, parse(path, readTextFile("system", path, HINT)));
+  const standard = existsSync(path) || /[./\\]/.test(path) ? [] : didYouMean(path, Object.keys(STANDARD_SYSTEMS));
+  const { content, problems, taken } = withSources(path, parse(path, readTextFile("system", path, ...standard, HINT)));
   const read = readSystem(content);
   const ofFields = read.mistakes
     .slice(0, MAX_MISTAKES)
-    .flatMap(({ id, params, known = [] }) => [text(id, params), ...suggest(String(params["place"]), known)]);
+    .flatMap((mistake) => [text(mistake.id, mistake.params), ...suggest(guessMeant(mistake))]);
   const [first, ...others] = [...ofFields, ...problems];
   if (first === undefined) return { ...read, taken };
   const count = read.mistakes.length + problems.length;
@@ -54,11 +55,22 @@ export function readSystemFile(path: string): SystemFile {
   throw fileError("system", path, text("system-file-mistakes", { count }), first, ...others, HINT);
 }
 
-/** Suggests the full path of a field that is in the wrong group, and otherwise similar names. */
-function suggest(place: string, known: readonly string[]): Sentence[] {
-  const name = place.split(".").at(-1) ?? "";
-  const elsewhere = known.filter((each) => each.endsWith(`.${name}`));
-  return elsewhere.length > 0 ? didYouMean(elsewhere[0] ?? "", elsewhere) : didYouMean(name, known);
+/** Guesses which field or value was meant. A field of another group is named by its full path. */
+function guessMeant({ id, params, known = [] }: Mistake): readonly string[] {
+  if (id === "system-file-consistency") return guess(String(params["text"]).replaceAll('"', ""), CONSISTENCIES);
+  if (id !== "system-file-unknown") return [];
+  const name = lastNameOf(String(params["place"]));
+  if (known.some((each) => each.endsWith(`.${name}`))) return known;
+  const inGroup = guess(name, known);
+  if (inGroup.length > 0) return inGroup;
+  const paths = SYSTEM_FIELDS.map(({ path }) => path);
+  return guess(name, [...new Set(paths.map(lastNameOf))]).flatMap((meant) =>
+    paths.filter((path) => lastNameOf(path) === meant),
+  );
+}
+
+function lastNameOf(path: string): string {
+  return path.slice(path.lastIndexOf(".") + 1);
 }
 
 function parse(path: string, content: string): unknown {

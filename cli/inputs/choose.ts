@@ -18,6 +18,7 @@ import { isDataFile, isScenarioModule } from "../../loading/scenario-word.ts";
 import { TRACE_OPTIONS, withTraceOptions } from "../../loading/trace-options.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import { expandDesignName } from "../../scenarios/short-names.ts";
+import { refuseMistakenWord } from "./mistaken-word.ts";
 
 /** The largest seed: short enough to read out, and exactly representable as a number. */
 export const MAX_SEED = 999_999_999_999;
@@ -75,6 +76,7 @@ export async function chooseAll(
   for (const topology of given) await loadTopology(topology);
   if (word === SWEEP)
     return chooseSweeps(given.length > 0 ? given : command === "run" ? CAREFUL_MODES : CAREFUL_MODES.slice(0, 1));
+  await refuseMistakenWord(command, plain);
   const scenario = await loadScenario(word);
   if (isScenarioModule(word)) await checkDeterminism(word, scenario);
   const [first = "", ...others] = given.length === 0 ? scenario.expectations.keys() : given;

@@ -2,6 +2,7 @@ import { findingNamed } from "../../explain/story/topic.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { selectFinding, type Finding } from "../../runs/scenario.ts";
 import type { Subject } from "./replay-plan.ts";
+import { didYouMean } from "../../terminal/arguments.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import { findShown } from "../../runs/plans/case.ts";
 
@@ -27,8 +28,12 @@ export function mainFinding(
     ...findings.flatMap((found) => [found.kind, nameOfFinding(found)]),
     ...data.harms.map(({ harm }) => harm),
   ];
-  const kinds = [...new Set(names)].join(", ") || "–";
-  throw new UsageError(text("error-no-finding", { kind }), text("error-findings", { kinds }));
+  const known = [...new Set(names)];
+  throw new UsageError(
+    text("error-no-finding", { kind }),
+    ...didYouMean(kind, known),
+    text("error-findings", { kinds: known.join(", ") || "–" }),
+  );
 }
 
 /** Returns the word by which `--finding` tells a finding from others: its kind, or the name of its invariant. */

@@ -11,6 +11,7 @@ import { formatMoment } from "../../messages/format.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { StoryRows } from "../../terminal/print-story.ts";
 import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
+import { didYouMean } from "../../terminal/arguments.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import { numberRow, printSequence } from "../reporters/print-sequence.ts";
 import { parseMoment } from "../shell/duration.ts";
@@ -61,6 +62,7 @@ export function chooseEvents(options: EventOptions): EventChoice | undefined {
   if (options.level !== undefined && level === undefined) {
     throw new UsageError(
       text("error-no-level", { level: options.level }),
+      ...didYouMean(options.level, SEQUENCE_LEVELS),
       text("error-valid", { names: SEQUENCE_LEVELS.join(", ") }),
     );
   }

@@ -8,7 +8,7 @@ import { suites } from "../../scenarios/suites.ts";
 import { loadSuite, type OwnEntry } from "../inputs/load-suite.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
 import { isScenarioFile } from "../../loading/scenario-word.ts";
-import { numberOfWorkers, oneOf, someScenarios, wholeNumber } from "../../terminal/arguments.ts";
+import { numberOfWorkers, oneOf, someScenarios, suggest, wholeNumber } from "../../terminal/arguments.ts";
 import type { RunArguments } from "../commands/run.ts";
 import { isSavedCase, readCases } from "./case-folder.ts";
 import { chooseAll, MAX_SEED, type Choice } from "../inputs/choose.ts";
@@ -178,6 +178,11 @@ async function requestNamed(
     );
     return requestOwnSuite(word, entries, options, shard);
   }
+  if (!suites.has(word) && scenarios.has(word))
+    throw new UsageError(
+      text("error-unknown-name", { what: "suite", name: word }),
+      ...suggest([`faultline run ${word}`]),
+    );
   const suite = oneOf("suite", word, suites);
   if (suite.entries.length === 0) {
     const modes = await sweepModes(suite, chosen);

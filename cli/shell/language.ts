@@ -1,4 +1,5 @@
 import { languages, type Language } from "../../messages/render.ts";
+import { didYouMean } from "../../terminal/arguments.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 
 /** Locales of Simplified Chinese. Other encodings than UTF-8 are left out, because output is always UTF-8. */
@@ -41,7 +42,11 @@ export function takeLanguage(words: readonly string[]): LanguageChoice {
   }
   const language = languages.find((each) => each === name);
   if (language === undefined) {
-    throw new UsageError(text("error-language", { text: name }), text("error-valid", { names: languages.join(", ") }));
+    throw new UsageError(
+      text("error-language", { text: name }),
+      ...didYouMean(name, languages),
+      text("error-valid", { names: languages.join(", ") }),
+    );
   }
   return { language, words: rest };
 }

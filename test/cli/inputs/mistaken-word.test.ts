@@ -1,0 +1,66 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { saying } from "../../support/saying.ts";
+import { answer } from "../support/faultline.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "faultline-words-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function file(name: string, content: string): string {
+  writeFileSync(join(folder, name), content);
+  return join(folder, name);
+}
+
+/** Checks that a command is refused, and that its first suggestion is the given one. */
+async function expectSuggestion(words: string, meant: string): Promise<void> {
+  const { code, err } = await answer(words);
+  expect(code, err).toBe(254);
+  const names = new RegExp(`'${meant.replaceAll(".", "\\.")}'.*?`);
+  expect(err.replaceAll(/\s+/g, " ")).toMatch(saying("error-did-you-mean", { names }));
+}
+
+test.each([
+  ["run ci", "faultline run --suite ci"],
+  ["run nightl", "faultline run --suite nightly"],
+  ["run --suite register", "faultline run register"],
+  ["run raft:lease", "faultline run SCENARIO --design raft:lease"],
+  ["replay 4d --seed 1", "faultline replay D4"],
+  ["run race", "compaction-race"],
+  ["run register --design lease", "raft:lease"],
+  ["run register --runs 4", "--seeds"],
+  ["run register --reporter xml", "junit"],
+  ["run register --lang zh_cn", "zh-CN"],
+  ["test", "run"],
+  ["replay register --seed 1 --level relatd", "related"],
+  ["replay register --design single --seed 1 --host primry", "primary"],
+  ["why rtoo", "rto"],
+  ["why raft:lease outage", "rto"],
+  ["compare --system three-zone", "three-zones"],
+  ["compare --system one-rack --sweep rpo=1ms..1s", "lostTime"],
+])("faultline %s suggests %s", { tags: ["slow"] }, expectSuggestion);
+
+test.each([
+  ["suite.json", `{ "scenarios": ["register"] }`],
+  ["suite.mjs", `export default { scenarios: ["register"] };`],
+])("the suite %s in place of a scenario suggests --suite", { tags: ["slow"] }, async (name, content) => {
+  const path = file(name, content);
+  await expectSuggestion(`run ${path}`, `faultline run --suite ${path}`);
+});
+
+test.each([
+  ["compare --system", "system.json", `{ needs: { rpo: "1s" } }`, "lostTime"],
+  ["compare --system", "system.json", `{ rto: "1s" }`, "needs.writesBackWithin"],
+  ["compare --system", "system.json", `{ needs: { cost: 100 } }`, "budget"],
+  ["compare --system", "system.json", `{ needs: { consistency: "linearisable" } }`, "linearizable"],
+  ["run --suite", "runs.json", `{ scenarios: ["register"], runs: 3 }`, "seeds"],
+  [
+    "run",
+    "finding.mjs",
+    `export default { expectations: { single: { kind: "violates", finding: "lost-writ", withinSeeds: 5 } } };`,
+    "lost-write",
+  ],
+])("faultline %s %s with %s suggests %s", { tags: ["slow"] }, async (command, name, content, meant) => {
+  await expectSuggestion(`${command} ${file(name, content)}`, meant);
+});
