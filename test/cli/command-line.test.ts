@@ -215,7 +215,7 @@ describe("a command", () => {
     expect(all.length).toBeGreaterThan(2);
     for (const topology of all) expect(out).toContain(` · ${topology}`);
     // Its clients only write, so nothing could show harm.
-    expect(out).toMatch(/^\? chosen-sync · single · untested/m);
+    expect(out).toMatch(pattern`\n✔ chosen-sync · single · ${saying("data-untested")}`);
     const chosen = await answer("run chosen-sync --seeds 1 --workers 1 --topology single --design raft:lease --json");
     const report = readSuiteReport(JSON.parse(chosen.out));
     expect(report.entries.map(({ topology }) => topology)).toEqual(["single", "raft:lease"]);
@@ -225,7 +225,7 @@ describe("a command", () => {
     const run = await faultline("run compaction-race --design shared-disk:as-written --seeds 4 --workers 1");
     expect(run.code).toBe(0);
     const violated = saying("run-violated-as-expected", { expectation: saying("expect-violates", { what: "SD-2" }) });
-    expect(run.out).toMatch(pattern`✘ ${saying("harm-failed-reads")} · ${violated}`);
+    expect(run.out).toMatch(pattern`✔ ${saying("harm-failed-reads")} · ${violated}`);
     const line = /^replay:\n {2}npx faultline (.*)$/m.exec(run.out)?.[1] ?? "";
     const replay = await faultline(line);
     expect(replay.code).toBe(1);
@@ -322,6 +322,8 @@ describe("a command", () => {
   test("run stops at Ctrl-C with a summary and exit code 130", { tags: ["slow"] }, async () => {
     const { code, out } = await faultline("run compaction-race --design single --seeds 1000000", "build");
     expect(code).toBe(130);
-    expect(out).toMatch(saying("console-interrupted-after", { done: /\d+/, all: 1_000_000 }));
+    expect(out).toMatch(
+      pattern`\n${saying("run-interrupted")} · ${saying("run-after", { done: /\d+/, all: 1_000_000 })}`,
+    );
   });
 });

@@ -1,7 +1,9 @@
 import { h } from "preact";
 import { expect, test } from "vitest";
+import { printConclusion } from "../../cli/reporters/conclusion.ts";
 import { JUnitReporter } from "../../cli/reporters/junit.ts";
 import { ListReporter } from "../../cli/reporters/list.ts";
+import { exitCodeOf } from "../../cli/shell/exit-code.ts";
 import { VerdictsScreen } from "../../report-ui/verdicts/verdicts-screen.tsx";
 import type { EntryRun } from "../../report/entry-record.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
@@ -22,6 +24,7 @@ function show(report: SuiteReport) {
   const terminal = textTerminal();
   const junit = textTerminal();
   new ListReporter(terminal).end(report);
+  printConclusion(terminal, report, exitCodeOf(report));
   new JUnitReporter(junit).end(report);
   const screen = draw(h(VerdictsScreen, { report }), "#verdicts");
   const page = (part: string): string[] => screen.all(part).map(({ text }) => text.trim());
@@ -43,7 +46,7 @@ test("the terminal, JUnit and the page count failed entries, however many seeds 
 
 test("all three lead with the run that lost a write, although others with the same finding came before", () => {
   const { terminal, junit, page } = show(suite);
-  for (const text of [terminal, terminal.trimEnd().split("\n").at(-1), junit, page("code")[0]]) {
+  for (const text of [terminal, terminal.trimEnd().split("\n").at(-2), junit, page("code")[0]]) {
     expect(/faultline replay (.*) --build/.exec(text)[1]).toBe("blackouts --design single --seed 2");
   }
 });

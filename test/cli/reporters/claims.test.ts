@@ -73,15 +73,15 @@ const pinned = (expected: ClaimVerdict): Claim => {
 describe("the list reporter", () => {
   test("prints the verdict of each claim, the figures behind it, and a seed to look at", () => {
     const text = listed(reported(pinned("qualified")));
-    expect(text).toContain("SD-2    qualified · expected: qualified\n");
+    expect(text).toMatch(pattern`\n✔ SD-2 +qualified · ${saying("claim-expected", { verdict: "qualified" })}\n`);
     expect(text).toContain("文件可能被主节点删除了");
-    expect(text).toMatch(
-      /✔ as written[^]*“read failed:\s+SSTable\s+vanished”:\s+50 %\s+\([\d.]+ %\s+to\s+[\d.]+ %\);\s+more/,
-    );
+    expect(text).toMatch(pattern`· ${saying("outcome-supports")}: [^·]*:\s+50 %\s+\(`);
     expect(text).toMatch(
       /replay compaction-race --design shared-disk:as-written --seed 3 --finding \\\n +table-vanished\n/,
     );
-    expect(text).toMatch(/✘ as written[^]*vanished”:\s+0 %/);
+    expect(text).toMatch(pattern`· ${saying("outcome-contradicts")}: [^·]*:\s+0 %`);
+    expect(text).not.toContain("✘");
+    expect(listed(reported(pinned("refuted")))).toContain("\n✘ SD-2 ");
     expect(listed(reported(pinned("qualified")), "zh-CN")).toContain("有条件成立 · 预期：有条件成立");
   });
 
@@ -122,7 +122,7 @@ test("a report with claims and tables does not change when it is written and rea
   const old = { ...report, claims: [{ ...claim, observations: older }] };
   expect(claim?.observations[0]?.interval).toBeDefined();
   expect(JSON.stringify(readSuiteReport(old))).toBe(JSON.stringify(old));
-  expect(listed(readSuiteReport(old))).toContain("vanished”: 50 %;");
+  expect(listed(readSuiteReport(old))).toMatch(/:\s+50 %;/);
   expect(() => readSuiteReport({ ...report, claims: [{ ...claim, verdict: "true" }] })).toThrow(
     /^claims\.0\.verdict: /,
   );
@@ -165,11 +165,11 @@ test("GitHub shows an annotation for each claim that is undecided or not as expe
   const file = join(folder, "summary.md");
   expect(annotations(reported(pinned("qualified")), file)).toBe("");
   const verdict = `qualified (${say("en", "claim-expected", { verdict: "qualified" })})`;
-  expect(readFileSync(file, "utf8")).toContain(`| SD-2 | ${say("en", "claim-SD-2")} | ${verdict} |`);
+  expect(readFileSync(file, "utf8")).toContain(`| ✔ | SD-2 | ${say("en", "claim-SD-2")} | ${verdict} |`);
   expect(annotations(reported(pinned("confirmed")))).toMatch(
-    /^::error title=claim SD-2::qualified \(expected%3A confirmed\)|^::error title=claim SD-2::qualified \(expected: confirmed\)/,
+    pattern`^::error title=✘ claim SD-2::qualified \(${saying("claim-expected", { verdict: "confirmed" })}\)`,
   );
   expect(annotations(reported(claimOf({}, 19)))).toMatch(
-    pattern`^::warning title=claim SD-2::undecided: ${saying("open-too-few-seeds", { seeds: 19 })}`,
+    pattern`^::warning title=\? claim SD-2::undecided: ${saying("open-too-few-seeds", { seeds: 19 })}`,
   );
 });

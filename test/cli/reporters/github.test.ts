@@ -32,15 +32,17 @@ test("ten errors become annotations, and the job's summary lists the others", ()
   expect(lines).toHaveLength(11);
   expect(lines.at(-1)).toMatch(pattern`^::notice::${saying("github-more", { count: 6 })}`);
   expect(lines[0]).toMatch(
-    pattern`^::error title=${onSingle}%3A seed 1::100%25 wrong,%0Aseed: 1%0Anpx faultline replay compaction-race`,
+    pattern`^::error title=✘ ${onSingle}%3A seed 1::100%25 wrong,%0Aseed: 1%0Anpx faultline replay compaction-race`,
   );
   const summary = readFileSync(file, "utf8");
-  expect(summary).toMatch(pattern`^# another step's\n### Faultline: ci ${saying("run-some-not-judged")}\n`);
+  expect(summary).toMatch(
+    pattern`^# another step's\n### ${saying("results-missed")} · Faultline: ci · ${saying("run-some-not-judged")}`,
+  );
   expect(summary).toMatch(
     pattern`\| ✘ \| compaction-race · shared-disk:as-written \| ${saying("data-is-safe")}.* \| ${saying("run-unexpected")} · .*SD-2.* \| 30 \|`,
   );
   expect(summary).toMatch(saying("github-more-than-shown", { count: 6 }));
-  expect(summary).toContain(`- ${onSingle}: seed 15: 100% wrong, · seed: 15`);
+  expect(summary).toContain(`- ✘ ${onSingle}: seed 15: 100% wrong, · seed: 15`);
 });
 
 test("the job's summary explains a violation and links its run", () => {
@@ -91,12 +93,21 @@ test("without a summary file, the other errors are only counted, and nothing is 
   expect(silent.text).toBe("");
 });
 
+test("an expected violation has a tick in the job's summary, which has passed", () => {
+  const file = join(temporary(), "summary.md");
+  const report = reportOf([[shared, [violating(1, { kind: "table-vanished", claim: "SD-2" })]]]);
+  new GitHubReporter(textTerminal("en", true), file).end(report);
+  const summary = readFileSync(file, "utf8");
+  expect(summary).toMatch(pattern`^### ${saying("results-met")} · [^]*\n\| ✔ \| compaction-race `);
+  expect(summary).not.toContain("✘");
+});
+
 test("an undecided expectation is a warning", () => {
   const buffer = textTerminal();
   new GitHubReporter(buffer, undefined).end(reportOf([[shared, [holding(1)]]]));
   const title = saying("github-entry", { scenario: "compaction-race", topology: "shared-disk%3Aas-written" });
   expect(buffer.text).toMatch(
-    pattern`^::warning title=${title}::${saying("problem-too-few-seeds", { seeds: 1, needed: 30 })}`,
+    pattern`^::warning title=\? ${title}::${saying("problem-too-few-seeds", { seeds: 1, needed: 30 })}`,
   );
 });
 

@@ -7,6 +7,7 @@ import { JUnitReporter } from "../../../cli/reporters/junit.ts";
 import { escapeXml } from "../../../cli/reporters/junit-document.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
 import type { SuiteReport } from "../../../report/suite-report.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { failing, holding, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
 
 const NASTY = `<a href="x">&amp; 'q' ]]> \u0000\u001b[31m\r\n\t\ud800 \ufffe 漢字 😀 &#13;`;
@@ -55,7 +56,20 @@ test("a JUnit parser finds one case for each entry, with the commands that repla
   expect(met?.["system-out"]?.[0]).toContain("--seed 4");
   expect(undecided?.skipped).toHaveLength(1);
   expect(Object.keys(valid ?? {}).sort()).toEqual(["classname", "name", "system-out", "time"]);
-  expect(valid?.["system-out"]?.[0]).toMatch(/^data: safe/);
+  expect(valid?.["system-out"]?.[0]).toMatch(pattern`^data: ${saying("data-is-safe")}`);
+});
+
+test("a failure tells its story, in which the user's names stay text", async () => {
+  const failed = reportOf([[single, [violating(7, { kind: "stale-read", claim: undefined })]]]);
+  const down = { id: "story-is-down", params: { host: "</failure><b>&" } };
+  const steps = [{ time: 0, hosts: [], wrong: true, message: down }];
+  const story = { title: { id: "story-title-stale-read", params: {} }, steps, why: down, explained: true };
+  const buffer = textTerminal();
+  new JUnitReporter(buffer).end(failed, { explained: [{ entry: failed.entries[0], seed: 7, text: "", story }] });
+  const { testsuite } = await parse(buffer.text);
+  expect(testsuite[0].testcase[0].failure[0].inner).toMatch(
+    pattern`${saying("story-title-stale-read")}\n1\. .*${saying("story-is-down", down.params)}[^]*\nnpx faultline replay .* --seed 7`,
+  );
 });
 
 test("characters that XML does not allow are shown as codes, and all others are kept", () => {

@@ -6,8 +6,10 @@ import type { SeedResult } from "../../../cli/workers/worker-messages.ts";
 import { mergeReports } from "../../../report/merge-reports.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
 import { failing, holding, losing, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
+import { pattern, saying } from "../../support/saying.ts";
 
 const vanished = { kind: "table-vanished", claim: "SD-2" } as const;
+const held = saying("run-held-as-expected");
 const TITLE = { name: "compaction-race", details: ["single", "3 seeds"] };
 
 const place = { time: 0, event: 0, host: "", task: "", lastEvents: [] };
@@ -42,11 +44,10 @@ test("no line is wider than 100 columns, and the last line is the command to run
   reporter.result(result(failing(2, long)), true);
   reporter.end(report);
   for (const line of buffer.text.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
-  expect(buffer.text).toContain(
-    "✘ compaction-race · single · breaks a promise · not as expected · expected: keeps its promises",
+  expect(buffer.text).toMatch(
+    pattern`✘ compaction-race · single · ${saying("data-broken")} · ${saying("run-unexpected")}`,
   );
-  expect(buffer.text).toContain("faults        0   injected, from 0 of 6 kinds; never took effect: bit-rot,");
-  expect(buffer.text).toContain("some runs could not be judged · 2 of 2 results failed");
+  expect(buffer.text).toMatch(saying("run-faults-never", { some: 0, names: /bit-rot,/ }));
   expect(buffer.text).toMatch(
     /replay:\n {2}npx faultline replay compaction-race --design single --seed 2 --build \S+\n$/,
   );
@@ -63,11 +64,11 @@ test("a kind of fault that never struck is named, even if the expectation is met
     new ListReporter(buffer).end(reportOf([[single, runs]]));
     return buffer.text;
   };
-  expect(printed(29)).not.toContain("but never tested with");
-  expect(printed(30)).toContain("    but never tested with disk-full: none of 30 planned faults took effect\n");
+  expect(printed(29)).not.toMatch(saying("problem-untested"));
+  expect(printed(30)).toMatch(saying("problem-untested", { class: "disk-full", planned: 30 }));
 });
 
-test("a mode that keeps its promises and loses writes gets no tick, and no command to replay it", () => {
+test("a mode that keeps its promises and loses writes passes with its harm named, and gets no command to replay it", () => {
   const buffer = textTerminal();
   const lossy = { ...single, topology: "wal-stream:async" };
   const report = reportOf([
@@ -75,28 +76,49 @@ test("a mode that keeps its promises and loses writes gets no tick, and no comma
     [lossy, [holding(1), losing(2)]],
   ]);
   new ListReporter(buffer).end({ ...report, suite: null });
-  expect(buffer.text).toContain("✔ compaction-race · single · safe");
+  expect(buffer.text).toMatch(pattern`✔ compaction-race · single · ${saying("data-safe")}`);
+  const lost = saying("harm-lost-writes");
   expect(buffer.text).toMatch(
-    /~ compaction-race · wal-stream:async · loses writes · kept its promises, as expected\n +data +1 +loses writes, which breaks no promise +smallest seed 2\n/,
+    pattern`✔ compaction-race · wal-stream:async · ${lost} · ${held}\n +data +1 +${saying("data-harm-allowed", { harm: lost })} +${saying("run-smallest-seed", { seed: 2 })}\n`,
   );
-  expect(buffer.text).toContain("✔: no harm in 1 run; up to 95");
-  expect(buffer.text).toContain("~ the data came to harm that the design allows in 1 of 2 results\nas expected");
-  expect(buffer.text).not.toContain("replay:");
+  expect(buffer.text).toMatch(saying("compare-kept", { runs: saying("count-run-one"), share: /95 ?%/ }));
+  expect(buffer.text).toMatch(pattern`\n  ${saying("data-entries-allowed", { count: 1, all: 2 })}\n`);
+  expect(buffer.text).not.toMatch(saying("console-replay"));
 });
 
-test("an expected violation gets a cross, and only the unexpected ones are named at the end", () => {
+test("a suite that passes with an expected violation prints no cross", () => {
   const buffer = textTerminal();
-  new ListReporter(buffer).end(reportOf([shared, single].map((subject) => [subject, [violating(1, vanished)]])));
-  expect(buffer.text).toContain(
-    "✘ compaction-race · shared-disk:as-written · breaks a promise · violates SD-2, as expected",
+  new ListReporter(buffer).end(
+    reportOf([
+      [shared, [violating(1, vanished)]],
+      [single, [holding(1)]],
+    ]),
   );
-  expect(buffer.text).toContain("\nnot as expected: compaction-race · single\n");
+  expect(buffer.text).toMatch(pattern`^✔ compaction-race · shared-disk:as-written · ${saying("data-broken")}`);
+  expect(buffer.text).toMatch(saying("data-entries-expected", { count: 1, all: 2 }));
+  expect(buffer.text).not.toContain("✘");
 });
 
-test("a suite gives one line to an entry that is as expected, and prints its failures last", () => {
+test("a suite gives one line to an entry that passed, and prints its undecided and failed entries last", () => {
   const buffer = textTerminal();
-  new ListReporter(buffer).end(reportOf([single, shared].map((subject) => [subject, [violating(1, vanished)]])));
-  expect(buffer.text).toMatch(/^✘ .* violates SD-2, as expected\n\n✘ compaction-race · single .* not as expected/);
+  new ListReporter(buffer).end(
+    reportOf([
+      [single, [violating(1, vanished)]],
+      [{ ...shared, scenario: "stale-manifest" }, [holding(1)]],
+      [shared, [violating(1, vanished)]],
+    ]),
+  );
+  expect(buffer.text).toMatch(/^✔ compaction-race · shared.*\n\n\? stale-manifest [^]*\n✘ compaction-race · single /);
+  expect(buffer.text).toMatch(pattern`\n✘ ${saying("run-not-met", { names: "compaction-race · single" })}\n`);
+});
+
+test("an entry whose seed gave two different runs gets a cross, although it met its expectation", () => {
+  const buffer = textTerminal();
+  const report = reportOf([[single, [holding(1)]]]);
+  const nondeterministic = [{ seed: 1, fingerprints: ["a", "b"], divergence: null }];
+  new ListReporter(buffer).end({ ...report, entries: [{ ...report.entries[0], nondeterministic }] });
+  expect(buffer.text).toMatch(pattern`✘ ${saying("run-nondeterministic")} · `);
+  expect(buffer.text).not.toContain("✔");
 });
 
 test("an older report, which has not recorded what happened to the data, is never called safe", () => {
@@ -104,11 +126,11 @@ test("an older report, which has not recorded what happened to the data, is neve
   const report = reportOf([[single, [holding(1)]]]);
   const older = { ...report, entries: report.entries.map(({ data: _, ...entry }) => entry) };
   new ListReporter(buffer).end(mergeReports([{ name: "older", report: readSuiteReport(older) }]));
-  expect(buffer.text).toContain("? not recorded · kept its promises, as expected");
-  expect(buffer.text).not.toMatch(/✔|safe/);
+  expect(buffer.text).toMatch(pattern`✔ ${saying("data-unknown")} · ${held}`);
+  expect(buffer.text).not.toMatch(saying("data-safe"));
 });
 
-test("the dot reporter prints a dot for each seed, a hundred in a line, and then the list", () => {
+test("the dot reporter prints a dot for each seed that passed, a hundred in a line, and then the list", () => {
   const buffer = textTerminal();
   const reporter = new DotReporter(buffer);
   reporter.begin(TITLE);
@@ -118,25 +140,12 @@ test("the dot reporter prints a dot for each seed, a hundred in a line, and then
   reporter.result(result(violating(103, vanished)), true);
   reporter.result(result(failing(104, "broken")), true);
   reporter.end(reportOf([[single, [holding(1)]]]));
-  expect(buffer.text).toContain(`\n${".".repeat(100)}\n.~xX!\n`);
-  expect(buffer.text).toContain("✔ safe · kept its promises, as expected");
-});
-
-test("the last line has a rate only for several seeds, and never rounds it to zero", () => {
-  const printed = (seeds: readonly number[], file: string | null): string => {
-    const buffer = textTerminal();
-    const report = reportOf([[single, seeds.map((seed) => holding(seed))]]);
-    const entries = report.entries.map((entry) => ({ ...entry, case: file }));
-    new ListReporter(buffer).end({ ...report, entries, timings: { ...report.timings, seconds: 100 } });
-    return buffer.text;
-  };
-  expect(printed([1, 2], null)).toContain("(100.0 s, 0.02 seeds/s)");
-  expect(printed([1], null)).toContain("(100.0 s)");
-  expect(printed([1, 2], "lost.json")).toContain("(100.0 s)");
+  expect(buffer.text).toContain(`\n${".".repeat(100)}\n...X!\n`);
+  expect(buffer.text).toMatch(pattern`✔ ${saying("data-safe")} · ${held}`);
 });
 
 test("runs that broke a promise only outside the fault model have a row that says so", () => {
   const buffer = textTerminal();
   new ListReporter(buffer).end(reportOf([[single, [holding(1), { ...violating(2, vanished), verdict: "excused" }]]]));
-  expect(buffer.text).toContain("outside       1   broke a promise, but only outside the fault model\n");
+  expect(buffer.text).toMatch(pattern`${saying("run-outside-label")} +1 +${saying("run-outside-model")}\n`);
 });

@@ -118,7 +118,7 @@ test("a run that --time has cut short says so beside its verdict, and in JUnit",
     `run ${scenario("{}")} --design ${design()} --seeds 900000000 --time 1s --workers 1 ${reporters}`,
   );
   const cutShort = saying("run-out-of-time", { done: /[\d,]+/, all: /900,?000,?000/ });
-  expect(out).toMatch(new RegExp(pattern`^ +\S ${cutShort}`, "m"));
+  expect(out).toMatch(new RegExp(pattern`^\S+ · ${cutShort}`, "m"));
   expect(readFileSync(at("short.xml"), "utf8")).toMatch(saying("run-out-of-time"));
 });
 

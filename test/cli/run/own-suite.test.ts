@@ -2,6 +2,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { run } from "../../../cli/commands/run.ts";
+import { parseRunOptions } from "../../../cli/run/run-options.ts";
+import { parseArguments } from "../../../terminal/arguments.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { answer, faultline } from "../support/faultline.ts";
@@ -49,6 +52,22 @@ test(
     expect(await entriesOf(`--suite ${file("other/suite.mjs", `export default ${renamed};`)}`)).toMatchObject(expected);
   },
 );
+
+test("a suite says which scenario runs more seeds than it asks for", { tags: ["slow"] }, async () => {
+  const designs = ["single", "shared-disk:as-written"];
+  const suite = file("few.json", JSON.stringify({ designs, seeds: 4, scenarios: ["compaction-race"] }));
+  const notesFor = async (...words: string[]) =>
+    (await parseRunOptions(parseArguments(run, ["--suite", suite, ...words]))).notes;
+  expect(await notesFor()).toMatchObject([
+    { id: "run-more-seeds", params: { scenario: "compaction-race", topology: designs[1], seeds: 50, asked: 4 } },
+  ]);
+  expect(await notesFor("--seeds", "4")).toEqual([]);
+});
+
+test("--seeds says that it does not shorten a suite's measurements", { tags: ["slow"] }, async () => {
+  const { notes } = await parseRunOptions(parseArguments(run, ["--suite", "raft", "--seeds", "1"]));
+  expect(notes).toMatchObject([{ id: "run-seeds-of-measurements", params: { asked: 1 } }]);
+});
 
 test("the shards of a suite file are merged", { tags: ["slow"] }, async () => {
   const suite = file("sharded.json", JSON.stringify({ seeds: 2, scenarios: ["./calm.mjs", "./kills.mjs"] }));

@@ -66,11 +66,11 @@ describe("a suite", { tags: ["slow"] }, () => {
     const size = `${cases} cases, ${say("en", "count-pair", { count: modes })} · ${all} seeds · 1 worker`;
     expect(out).toMatch(pattern`^suite ci · ${size} · build [0-9a-f]{7}\n`);
     const violated = saying("run-violated-as-expected", { expectation: saying("expect-violates", { what: "SD-3" }) });
-    expect(out).toMatch(pattern`✘ stale-manifest · ${topology} · ${saying("harm-stale-reads")} · ${violated}`);
+    expect(out).toMatch(pattern`✔ stale-manifest · ${topology} · ${saying("harm-stale-reads")} · ${violated}`);
     expect(out).toMatch(
-      pattern`(${saying("run-as-expected")}|${saying("run-undecided")}) · ${saying("run-met", { met: /\d+/, all })}`,
+      pattern`\n${saying(code === 0 ? "results-met" : "results-undecided")} · ${saying("run-met", { met: /\d+/, all })}.*\n$`,
     );
-    expect(out).toMatch(/replay:\n {2}npx faultline replay .* --build [0-9a-f]{7}\n$/);
+    expect(out).toMatch(/replay:\n {2}npx faultline replay .* --build [0-9a-f]{7}\n/);
     for (const line of out.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
   });
 
@@ -102,6 +102,7 @@ describe("a suite", { tags: ["slow"] }, () => {
       `run compaction-race --design shared-disk:as-written --seeds 4 --shard 1/4 --blob ${at("alone.blob")}`,
     );
     expect(kept.code).toBe(0);
+    expect(kept.out).toMatch(pattern`\n${saying("results-met")} · ${saying("run-merge-decides")}.*\n$`);
   });
 
   test("of one scenario is merged under the same title, with the seeds of all shards", async () => {
@@ -165,7 +166,7 @@ describe("reports", () => {
     expect(out).toContain("\n.\n");
     expect(read("deep/er/report.json").verdict).toBe("as-expected");
     expect(readFileSync(at("list.txt"), "utf8")).toMatch(
-      pattern`✔ ${saying("data-safe")} · ${saying("run-held-as-expected")}`,
+      pattern`✔ ${saying("data-safe")} · ${saying("run-held-as-expected")}\n\n${saying("results-met")} .*\n$`,
     );
     expect(readdirSync(at("deep/er"))).toEqual(["report.json"]);
   });
@@ -175,7 +176,7 @@ describe("reports", () => {
       `run compaction-race --design single --seed 1 --reporter json=/dev/full --reporter json=${at("kept.json")}`,
     );
     expect(code).toBe(255);
-    expect(err).toBe(unwritable("/dev/full", "ENOSPC"));
+    expect(err).toMatch(pattern`^${unwritable("/dev/full", "ENOSPC")}${saying("results-missed")} .*\n$`);
     expect(read("kept.json").verdict).toBe("as-expected");
     expect(statSync("/dev/full").isFile()).toBe(false);
   });
@@ -209,7 +210,7 @@ describe("a run ends", () => {
     const { code, out } = await answer(`${words} --reporter list --reporter json=${at("bail.json")}`);
     expect(code).toBe(1);
     expect(out).toMatch(
-      pattern`✘ ${saying("run-bailed")} · ${saying("harm-failed-reads")}\s+${saying("run-unexpected")}`,
+      pattern`✘ ${saying("harm-failed-reads")} · ${saying("run-unexpected")}[^]*\n${saying("results-missed")} · ${saying("run-bailed")}`,
     );
     const { ended, entries } = read("bail.json");
     expect(ended).toBe("bail");
@@ -222,7 +223,7 @@ describe("a run ends", () => {
     const { code, out, err } = await faultline(words, "build");
     expect(err).toMatch(saying("console-takes-minutes"));
     expect(code).toBe(130);
-    expect(out).toMatch(saying("console-interrupted-after", { done: /\d+/, all: /\d{7,}/ }));
+    expect(out).toMatch(saying("run-after", { done: /\d+/, all: /\d{7,}/ }));
     expect(out).not.toMatch(saying("problem-too-few-seeds"));
     expect(read("interrupted.json")).toMatchObject({ ended: "interrupted", verdict: "undecided" });
   });

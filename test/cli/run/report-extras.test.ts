@@ -1,0 +1,42 @@
+// @module-tag slow
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { readBlob, writeBlob } from "../../../cli/run/blob.ts";
+import { pattern, saying } from "../../support/saying.ts";
+import { answer, bundled } from "../support/faultline.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "faultline-extras-"));
+const [blob, junit] = [join(folder, "1.blob"), join(folder, "junit.xml")];
+const scenario = join(import.meta.dirname, "../fixtures/careless.mjs");
+const STORY = /\n1\. .*\n2\. /;
+const COMMAND = `\nnpx faultline replay ${scenario} --design shared-disk:as-written --seed`;
+
+afterAll(() => rmSync(folder, { recursive: true }));
+
+beforeAll(async () => {
+  await bundled();
+  await answer(`run ${scenario} --seeds 2 --workers 1 --shard 1/1 --blob ${blob}`);
+});
+
+async function mergedFailure(path: string): Promise<string> {
+  const { code, out, err } = await answer(`merge ${path} --reporter junit=${junit}`);
+  expect([code, out]).toEqual([1, ""]);
+  expect(err).toMatch(pattern`^${saying("results-missed")} .*\n$`);
+  return /<failure [^]*<\/failure>/.exec(readFileSync(junit, "utf8"))?.[0] ?? "";
+}
+
+test("a failure in JUnit has its story and its command, also after a merge", async () => {
+  const failure = await mergedFailure(blob);
+  expect(failure).toMatch(STORY);
+  expect(failure).toContain(COMMAND);
+});
+
+test("a failure of another build has no story, because its seed may give another run here", async () => {
+  const other = join(folder, "other.blob");
+  writeBlob(other, { ...readBlob(blob).report, build: "0000000" });
+  const failure = await mergedFailure(other);
+  expect(failure).not.toMatch(STORY);
+  expect(failure).toContain(COMMAND);
+});
