@@ -41,7 +41,7 @@ const moduleOf = (name: string, exported: object): string => file(name, `export 
 const [broken, killing] = [file("broken.mjs", designWith("")), moduleOf("kills.mjs", kills())];
 const missing = moduleOf("missing.mjs", kills({ on: "coordinator" }));
 const LOSS = pattern`${saying("data-harm-forbidden")}|"violated"`;
-const NO_KILL = saying("gap-fault-vain", { class: "kill" });
+const NO_KILL = saying("gap-fault-no-role", { class: "kill", lacks: "coordinator" });
 const suggesting = (name: string): RegExp => saying("error-did-you-mean", { names: `'${name}'` });
 const ONE = "--seeds 1 --workers 1";
 const SMALL = { seeds: 1, tries: 0, cases: at("unread") };
@@ -294,7 +294,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     [AS_INTENDED, () => testing.assertCases(savedPlan(), { design }), LOSS],
     ["a misspelt option", () => testing.assertCases(savedPlan(), slip({ variant: 3 })), /did you mean 'variants'/],
     ["a misspelt folder", () => testing.assertCases(at("csaes")), /csaes/],
-    ["a folder without cases", () => testing.assertCases(at("calm")), saying("run-cases-none")],
+    ["a folder without cases", () => testing.assertCases(at("calm")), /nothing was tested/],
     ["a plan instead of its file", () => testing.assertCases(slip(planOf(kills()))), /takes the path/],
     ["a missing await", unawaited(() => testing.assertCases(savedPlan(), { design })), STILL_RUNNING],
   ],

@@ -5,6 +5,7 @@ import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { completeTopology, type Design } from "../../../topologies/design.ts";
 import { NodeCaller, openDatabase, OperationExecutor } from "../../../topologies/index.ts";
+import { pattern, saying } from "../../support/saying.ts";
 import { told } from "./told.ts";
 
 const slow = { tags: ["slow"] };
@@ -69,8 +70,8 @@ describe("a user's design", () => {
       () => undefined,
       (host, key, ageNs) => host.recorder?.decided("read", "from-cache", { key, ageNs }),
     );
-    expect(text).toMatch(
-      new RegExp(String.raw`node-2: decides read: from-cache \(key=${story.keys[0]}, age=[\d.]+ m?s\)`),
-    );
+    const decision = { decided: "decided-as-traced", decision: "read", outcome: "from-cache" };
+    const reasons = pattern`key=${story.keys[0]}, age=[\d.]+ m?s`;
+    expect(text).toMatch(pattern`node-2: ${saying("decided-with-reasons", { ...decision, reasons })}`);
   });
 });

@@ -6,6 +6,7 @@ import { align } from "../../../explain/twin/align.ts";
 import { compareRuns } from "../../../explain/twin/compare-runs.ts";
 import { contrastAt } from "../../../explain/twin/contrast.ts";
 import { textOfLine, type Line } from "../../../explain/twin/describe-acts.ts";
+import { say } from "../../../messages/render.ts";
 
 /** One kernel event, which the one before it has scheduled. */
 type Step = readonly [time: number, host: string, ...events: TraceEvent[]];
@@ -42,6 +43,12 @@ const careful = run([
 ]);
 const atClient = { time: 100, hosts: ["client"] };
 const texts = (lines: readonly Line[] = []): string[] => lines.map((line) => textOfLine(line, "en"));
+const RECEIVES_WRITE = say("en", "trace-message-delivered", {
+  message: "message-name",
+  name: "write k",
+  from: "client",
+});
+const SENDS_DONE = say("en", "trace-message-sent", { message: "message-name", name: "done", to: "client" });
 
 test("a node that answers without a sync is shown beside the twin that syncs first", () => {
   const hasty = run([
@@ -51,8 +58,8 @@ test("a node that answers without a sync is shown beside the twin that syncs fir
   ]);
   const { first } = compareRuns(hasty, careful, atClient);
   expect(first).toMatchObject({ host: "a", basis: "same-run", isInPast: true });
-  expect(texts(first?.before)).toEqual(["receives write k from client"]);
-  expect(texts(first?.sides[0].lines)).toEqual(["sends done to client"]);
+  expect(texts(first?.before)).toEqual([RECEIVES_WRITE]);
+  expect(texts(first?.sides[0].lines)).toEqual([SENDS_DONE]);
   expect(texts(first?.sides[1].lines)[0]).toContain("log");
 });
 
@@ -97,7 +104,7 @@ test("a difference at start-up gives way to one that leads to a step of the stor
   ]);
   const twin = run([[1, "a", started], ...request, [20, "a", synced], [20, "a", answered], [30, "client", heard]]);
   const { first, parting } = compareRuns(own, twin, { ...atClient, steps: [own.at(-1).record] });
-  expect(texts(first?.sides[0].lines)).toEqual(["sends done to client"]);
+  expect(texts(first?.sides[0].lines)).toEqual([SENDS_DONE]);
   expect(parting?.sides[0].time).toBe(2);
   expect(compareRuns(own, twin, atClient).first?.sides[0].time).toBe(2);
 });
@@ -139,7 +146,7 @@ test("what the twin meets only at another time does not stand under both runs", 
     [90, "a", reset, told],
   ]);
   const { first } = compareRuns(crashing, twin, { time: 11, hosts: ["a"] });
-  expect(texts(first?.before)).toEqual(["receives write k from client"]);
+  expect(texts(first?.before)).toEqual([RECEIVES_WRITE]);
   expect(first?.sides.map(({ after }) => after?.time)).toEqual([11, undefined]);
   expect(texts(first?.sides[0].lines).join()).toContain("TypeError");
 });
@@ -157,7 +164,7 @@ test("what both runs do after a like event does not stand under one of them", ()
   const runs = align(own, twin);
   const at = own.findIndex(({ time, data }) => time === 50 && data["name"] === "done");
   const { sides } = contrastAt(runs, { side: 0, at }, false);
-  expect(sides.map(({ lines }) => texts(lines))).toEqual([["sends done to client"], []]);
+  expect(sides.map(({ lines }) => texts(lines))).toEqual([[SENDS_DONE], []]);
 });
 
 test("another duration before the violation is preferred to another step after it", () => {
