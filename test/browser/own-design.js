@@ -11,10 +11,10 @@ const DESIGN = `import { quorumDesign } from "./quorum.mjs";
 export default quorumDesign({ writeQuorum: 1, note: ${JSON.stringify(MARKUP)} });`;
 
 /**
- * @param {Omit<import("./hazard-table.js").Tools, "address">} tools
+ * @param {Omit<import("./hazard-table.js").Tools, "address"> & { readonly say: (id: string) => string }} tools
  * @param {string} folder an empty one
  */
-export async function readOwnDesign({ check, checkAccess, open }, folder) {
+export async function readOwnDesign({ check, checkAccess, say, open }, folder) {
   const [project, file] = [join(folder, "project"), join(folder, "sent.html")];
   mkdirSync(project, { recursive: true });
   copyFileSync(join(root, "test/browser/fixtures/quorum-design.mjs"), join(project, "quorum.mjs"));
@@ -41,7 +41,11 @@ export async function readOwnDesign({ check, checkAccess, open }, folder) {
   await row.waitFor();
   check("a design that breaks a promise is not measured", (await row.locator(".hazards-figure a[href]").count()) === 0);
   const headline = (await page.textContent("h1")) ?? "";
-  check("the headline names its harm", headline.includes("./mine.mjs lost"), headline);
+  check(
+    "the headline names its harm",
+    headline.includes("./mine.mjs") && headline.includes(say("overview-did-lost-writes")),
+    headline,
+  );
   await checkAccess(page, "the table with a user's design");
 
   await page.click('.page-nav a[href^="#figures"]');
@@ -94,7 +98,7 @@ export async function readOwnDesign({ check, checkAccess, open }, folder) {
 
   await page.goto(pathToFileURL(ci).href);
   await page.locator(".result .story .mark.wrong").first().waitFor();
-  check("a failed run opens on its verdict", (await page.textContent("h1 b")) === "Failed");
+  check("a failed run opens on its verdict", (await page.textContent("h1 b")) === say("results-missed"));
   check("its passes are folded away", (await page.locator(".fold-met:not([open])").count()) === 1);
   await page.setViewportSize({ width: 390, height: 844 });
   const box = await page.locator(".result-command").first().boundingBox();

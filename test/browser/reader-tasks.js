@@ -49,7 +49,7 @@ export async function doReaderTasks({ check, say, open, address }) {
   const pick = page.locator('.pick[data-picked="wal-stream:standby"]');
   check("a pick names its condition", (await pick.textContent())?.startsWith(say("pick-if-manual")) === true);
   await reader.click(pick);
-  await page.getByRole("heading", { name: /^Choose WAL streaming/ }).waitFor();
+  await page.locator(".decision-answer h2", { hasText: say("design-name-wal-stream") }).waitFor();
   within("learns which design to choose, and for which needs", reader, 1);
   reader = await start();
   await page.waitForSelector(".hazards");

@@ -574,7 +574,10 @@ try {
       });
       await winChallenges({ check, checkAccess, say: textOf, open: () => openPage(context), address });
       await readStory(context, address, report.build);
-      await readOwnDesign({ check, checkAccess, open: () => openPage(context) }, join(folder, "own-design"));
+      await readOwnDesign(
+        { check, checkAccess, say: textOf, open: () => openPage(context) },
+        join(folder, "own-design"),
+      );
     }),
     asReader(async (context, browser) => {
       await followCode(context, address, report.build);
