@@ -2,6 +2,7 @@
 // Starts the bundled command line. In a checkout, it first rebuilds the bundle if a source file is newer. This file
 // must only use syntax that old versions of Node can parse, so that they can print which version is needed.
 import { existsSync, statSync } from "node:fs";
+import * as nodeModule from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { setFlagsFromString } from "node:v8";
@@ -38,6 +39,14 @@ function tuneV8() {
   // Node 20 has only a slow optimising compiler, which pays off only for functions that have run longer (default 67,584
   // bytes).
   if (major === 20) setFlagsFromString("--interrupt-budget=400000");
+}
+
+/**
+ * Lets Node 22.8 and newer keep the compiled bundle for the next command. Call this after {@link tuneV8}, because V8
+ * refuses code that it has compiled with other options.
+ */
+function enableCompileCache() {
+  /** @type {{ readonly enableCompileCache?: () => void }} */ (nodeModule).enableCompileCache?.();
 }
 
 async function refreshBundle() {
@@ -80,4 +89,5 @@ function bundlingFailure(error) {
 checkVersion();
 await refreshBundle();
 tuneV8();
+enableCompileCache();
 await import(pathToFileURL(bundle).href);

@@ -57,6 +57,9 @@ test.skipIf(isCoverageMeasured())(
     ]);
     expect(unreached.functions.total).toBe(7);
 
+    // A newer Node now takes the user's modules from its compile cache, which must not hide a call.
+    expect((await hunt(design)).unreached).toEqual(unreached);
+
     // The user's own coverage tool turns the list off, and nothing else changes.
     vi.stubEnv("NODE_V8_COVERAGE", folderWith({}));
     expect(await hunt(design).finally(vi.unstubAllEnvs)).toEqual(rest);

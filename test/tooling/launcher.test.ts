@@ -10,9 +10,10 @@ import {
   utimesSync,
   writeFileSync,
 } from "node:fs";
+import * as nodeModule from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { ES_MODULES } from "../../tooling/library-modules.js";
 
 const repository = join(import.meta.dirname, "../..");
@@ -129,6 +130,21 @@ describe("the launcher", () => {
       rmSync(join(root, "engine/part.ts"));
       touch("engine");
       expect(launch()).toMatchObject({ stderr: BUNDLING });
+    },
+  );
+
+  it.runIf("enableCompileCache" in nodeModule)(
+    "keeps the compiled bundle for the next start",
+    { tags: ["slow"] },
+    () => {
+      const temporary = join(root, "temporary");
+      mkdirSync(temporary);
+      vi.stubEnv("TMPDIR", temporary).stubEnv("NODE_COMPILE_CACHE", undefined);
+      onTestFinished(() => void vi.unstubAllEnvs());
+      const cold = launch();
+      const kept = readdirSync(temporary, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+      expect(kept).not.toEqual([]);
+      expect(launch()).toEqual(cold);
     },
   );
 
