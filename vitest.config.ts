@@ -1,14 +1,20 @@
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
+import { compiledSources } from "./test/support/compiled-sources.js";
 import { constantImports } from "./test/support/constant-imports.js";
+import { LongestFirst } from "./test/support/longest-first.js";
 import { computeBuildHash } from "./tooling/build-hash.js";
 import { BUNDLED_FOLDERS } from "./tooling/source-folders.js";
 
 /** The slowest tests take a minute, and must pass on a machine that is ten times overloaded. One that hangs still ends. */
 const TIMEOUT = 1_200_000;
 
+/** Watching, coverage and the search for related tests see only the modules that pass through Vite. */
+const isPlainRun = process.argv[2] === "run" && !process.argv.some((word) => /^--(coverage|changed|watch)/.test(word));
+const isShuffled = process.argv.some((word) => word.startsWith("--sequence.shuffle"));
+
 export default defineConfig({
-  plugins: [constantImports],
+  plugins: [...(isPlainRun ? [compiledSources()] : []), constantImports],
   define: { __FAULTLINE_BUILD__: JSON.stringify(computeBuildHash(import.meta.dirname)) },
   resolve: {
     // Tests run commands in their own process. The threads and processes that a command starts need the bundle.
@@ -27,7 +33,7 @@ export default defineConfig({
     tags: [
       {
         name: "slow",
-        description: "Takes more than about a quarter of a second, so `npm test` leaves it to the gate.",
+        description: "Takes more than about a tenth of a second, so `npm test` leaves it to the gate.",
       },
     ],
     // Hunts would otherwise write their page into the checkout.
@@ -46,6 +52,7 @@ export default defineConfig({
       // The option --always-sparkplug would undo what this gains.
       `--import=${new URL("test/support/keep-tick.js", import.meta.url).href}`,
     ],
+    sequence: isShuffled ? {} : { sequencer: LongestFirst },
     // By default, Vitest leaves one processor idle, which is half of a machine with two.
     maxWorkers: "100%",
     // Keep transformed modules in node_modules, which halves the time until the first test of the next run.

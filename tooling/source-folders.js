@@ -1,6 +1,9 @@
 /** The folders of the simulation, which runs in Node and in browsers. */
 export const SIMULATED_FOLDERS = ["host", "engine", "sim", "topologies", "checkers", "runs", "scenarios", "evaluation"];
 
+/** The folders that run in a browser too, except for host/nodejs. They import from no other folder. */
+export const PORTABLE_FOLDERS = [...SIMULATED_FOLDERS, "messages", "explain", "report"];
+
 /**
  * The folders that can change a run, which the build's hash covers. Those beyond the simulation read, load and run users'
  * code, or choose its plans.

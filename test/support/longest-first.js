@@ -1,0 +1,16 @@
+import { BaseSequencer } from "vitest/node";
+
+/**
+ * Starts the property tests under the hazards first. Without the times of an earlier run, Vitest starts the largest
+ * files first. These files are the smallest and take the longest, so one would end the run with the other workers idle.
+ */
+export class LongestFirst extends BaseSequencer {
+  /**
+   * @override
+   * @param {import("vitest/node").TestSpecification[]} files
+   */
+  async sort(files) {
+    const isLong = ({ moduleId }) => Number(moduleId.includes("/test/topologies/hazards/"));
+    return (await super.sort(files)).toSorted((one, other) => isLong(other) - isLong(one));
+  }
+}
