@@ -13,6 +13,13 @@ const PLATFORM_TESTS = ["host", "terminal", "files", "programs", "loading", "hun
   (folder) => `test/${folder}/`,
 );
 
+/** These files have a test that the oldest version skips, because it lacks `node:sqlite` and the compile cache. */
+const NEWER_PLATFORM_TESTS = [
+  "test/programs/crash/fresh-process.test.ts",
+  "test/tooling/launcher.test.ts",
+  "test/hunt/unreached-code.test.ts",
+];
+
 /** These few files take most of the time of all unit tests, so their slow tests are left to the second tier. */
 const LONG_TESTS = [
   "test/evaluation/experiments.test.ts",
@@ -54,10 +61,27 @@ const START = "out/renew/start";
 /** One careful mode of each design. Suite nightly sweeps all of them. */
 const SWEPT = ["shared-disk:careful", "wal-stream:semi", "raft:read-index", "sharded:read-index"];
 const SWEEP = `faultline run --suite sweep ${SWEPT.map((mode) => `--design ${mode}`).join(" ")}`;
-const SWEEP_PARTS = 12;
-/** The commit chooses the part, so that successive commits cover the whole sweep, and each always gets the same result. */
-const PART = `$((16#0$(git rev-parse --short=7 HEAD) % ${SWEEP_PARTS} + 1))`;
-const SWEEP_PART = `${PART}/${SWEEP_PARTS}`;
+
+/** Into how many parts each long check is divided. The first tier runs one part, and the second tier runs all. */
+const PARTS = { sweep: 12, labels: 12, suite: 8, determinism: 4 };
+
+/**
+ * Returns the number of a part, as an expression for bash. The commit chooses it, so that successive commits cover all
+ * parts, and each commit always gets the same result.
+ *
+ * @param {number} parts
+ */
+const chooseNumber = (parts) => `$((16#0$(git rev-parse --short=7 HEAD) % ${parts} + 1))`;
+/** @param {number} parts */
+const choosePart = (parts) => `${chooseNumber(parts)}/${parts}`;
+
+/**
+ * Returns the options of `faultline run` for one part. Without a blob, a part that found nothing would exit as
+ * undecided, because the other parts are missing.
+ *
+ * @param {"sweep" | "suite"} check
+ */
+const shard = (check) => `--shard ${choosePart(PARTS[check])} --blob out/${check}.blob`;
 
 const SHORT_OUTPUT = "--reporter ./tooling/short-reporter.js";
 /** Runs tests at their full size; see test/support/thorough.ts. */
@@ -70,6 +94,7 @@ export const FIRST_TIER = [
     commands: [
       `npm test -- --slow ${exclude([...PLATFORM_TESTS, ...LONG_TESTS])}`,
       `vitest run --tagsFilter '!slow' ${SHORT_OUTPUT} ${[...LONG_TESTS, ...LONG_PLATFORM_TESTS].join(" ")}`,
+      `vitest run ${SHORT_OUTPUT} ${NEWER_PLATFORM_TESTS.join(" ")}`,
     ],
   },
   {
@@ -81,22 +106,25 @@ export const FIRST_TIER = [
     checksPlatform: true,
   },
   { name: "package", commands: ["node test/package/run.js first-tier"], checksPlatform: true },
-  { name: "suite-ci", commands: ["faultline run --suite ci"] },
-  { name: "determinism", commands: ["npm run test:determinism -- --quick"], checksPlatform: true },
+  { name: "suite-ci", commands: [`faultline run --suite ci ${shard("suite")}`] },
+  {
+    name: "determinism",
+    commands: [`npm run test:determinism -- --part ${choosePart(PARTS.determinism)}`],
+    checksPlatform: true,
+  },
   { name: "crash", commands: ["faultline crash"] },
   { name: "wasi", commands: ["node test/wasi/run.js first-tier"], checksPlatform: true },
   { name: "linux", commands: ["node test/linux/run.js first-tier"], checksPlatform: true },
   { name: "claims", commands: ["npm run renew -- --check --quick claims"] },
   { name: "docs", commands: ["npm run renew -- --check docs"] },
   { name: "figures", commands: ["npm run renew -- --check --quick figures"] },
-  // Without a blob, a part that found nothing would exit as undecided, because the other parts are missing.
-  { name: "sweep", commands: [`${SWEEP} --shard ${SWEEP_PART} --blob out/sweep.blob`] },
+  { name: "sweep", commands: [`${SWEEP} ${shard("sweep")}`] },
   {
     name: "page",
     commands: [
       "npm run renew -- --check start trials readme pictures",
       `npm run test:browser -- ${START}`,
-      `node test/browser/labels.js --every ${SWEEP_PARTS} --from ${PART}`,
+      `node test/browser/labels.js --every ${PARTS.labels} --from ${chooseNumber(PARTS.labels)}`,
     ],
     waits: true,
   },
@@ -128,7 +156,17 @@ export const SECOND_TIER = [
     // The unprivileged user may be unable to read a version of Node that the gate has installed.
     checksPlatform: true,
   },
-  { name: "sweep-full", covers: `all ${SWEEP_PARTS} parts of the sweep`, commands: [SWEEP] },
+  { name: "sweep-full", covers: `all ${PARTS.sweep} parts of the sweep`, commands: [SWEEP] },
+  {
+    name: "platform-tests-newer",
+    covers: "the tests of code that uses Node's own modules, on Node 24",
+    commands: [`vitest run ${SHORT_OUTPUT} ${PLATFORM_TESTS.join(" ")} ${exclude(LONG_PLATFORM_TESTS)}`],
+  },
+  {
+    name: "suite-ci-full",
+    covers: `all ${PARTS.suite} parts of suite ci, and whether its expected violations show`,
+    commands: ["faultline run --suite ci"],
+  },
   {
     name: "page-full",
     covers: "the labels in the pictures and timelines of all cells of the table",
@@ -137,7 +175,7 @@ export const SECOND_TIER = [
   },
   {
     name: "determinism-full",
-    covers: "fingerprints on the versions of Node between the oldest and the newest",
+    covers: "the fingerprints of all scenarios, also on the versions of Node between the oldest and the newest",
     commands: ["npm run test:determinism"],
     checksPlatform: true,
   },

@@ -6,11 +6,11 @@ import { computeBuildHash } from "../../tooling/build-hash.js";
 import { launchChromium, TIMEOUT } from "../../tooling/programs/chromium.js";
 
 /** Runs the worker in the page. Given as text, because it uses names that exist only in browsers. */
-const RUN_WORKER = `new Promise((resolve, reject) => {
+const RUN_WORKER = `(part) => new Promise((resolve, reject) => {
   const worker = new Worker("/worker.js", { type: "module" });
   worker.onerror = (event) => reject(new Error(event.message));
   worker.onmessage = ({ data }) => ("error" in data ? reject(new Error(data.error)) : resolve(data.value));
-  worker.postMessage("start");
+  worker.postMessage(part);
 })`;
 
 const root = join(import.meta.dirname, "../..");
@@ -61,13 +61,14 @@ function serve(worker) {
 }
 
 /**
- * Runs the checks of the browser's drain, and then the sample, in a worker of headless Chromium.
+ * Runs the checks of the browser's drain, and then a part of the sample, in a worker of headless Chromium.
  *
  * @param {string} folder for the bundle
+ * @param {string} part
  * @returns {Promise<{ readonly platform: string, readonly runs: readonly string[] }>}
  * @throws {Error} if the drain breaks its contract
  */
-export async function runInChromium(folder) {
+export async function runInChromium(folder, part) {
   const server = await serve(await bundleWorker(folder));
   const browser = await launchChromium();
   try {
@@ -75,7 +76,7 @@ export async function runInChromium(folder) {
     page.setDefaultTimeout(TIMEOUT);
     await page.goto(server.url);
     /** @type {import("../browser/browser-answer.ts").BrowserAnswer} */
-    const { faults, stepsPerSecond, runs } = await page.evaluate(RUN_WORKER);
+    const { faults, stepsPerSecond, runs } = await page.evaluate(`(${RUN_WORKER})(${JSON.stringify(part)})`);
     if (faults.length > 0) throw new Error(`the drain breaks its contract in Chromium: ${faults.join("; ")}`);
     console.log(`Chromium's drain keeps its contract, at ${(stepsPerSecond / 1e6).toFixed(1)} M steps/s`);
     return { platform: `Chromium ${browser.version()}`, runs };

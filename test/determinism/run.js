@@ -1,11 +1,13 @@
 /**
  * Runs a seed of every scenario on the main thread of this version of Node, on a worker thread of each other version, and in
- * Chromium. All must give the same verdicts and fingerprints. With `--quick`, the only other version is the newest.
+ * Chromium. All must give the same verdicts and fingerprints. With `--part I/N`, it runs only every N-th scenario, and
+ * the only other version is the newest.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { parseArgs } from "node:util";
 import { bundleForNode } from "../../tooling/programs/bundle-for-node.js";
 import { otherNodes } from "../../tooling/programs/other-nodes.js";
 import { run } from "../support/run.js";
@@ -38,7 +40,9 @@ function compare(expected, actual) {
   if (!isEqual) process.exitCode = 1;
 }
 
-const nodes = process.argv.includes("--quick") ? otherNodes().slice(-1) : otherNodes();
+const WHOLE = "1/1";
+const { part } = parseArgs({ options: { part: { type: "string", default: WHOLE } } }).values;
+const nodes = part === WHOLE ? otherNodes() : otherNodes().slice(-1);
 const folder = mkdtempSync(join(tmpdir(), "faultline-determinism-"));
 try {
   // This bundles the worker again if a source has changed.
@@ -46,9 +50,9 @@ try {
   const worker = pathToFileURL(join(root, "dist/cli/worker.js")).href;
   const program = await bundleForNode(join(import.meta.dirname, "main.ts"), folder);
   const [expected, ...others] = await Promise.all([
-    runInNode(process.execPath, [program]),
-    ...nodes.map((node) => runInNode(node, [program, worker])),
-    runInChromium(folder),
+    runInNode(process.execPath, [program, part]),
+    ...nodes.map((node) => runInNode(node, [program, part, worker])),
+    runInChromium(folder, part),
   ]);
   for (const other of others) compare(expected, other);
   // Two runs that fail at once would be equal too.
