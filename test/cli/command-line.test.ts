@@ -182,7 +182,7 @@ describe("a command", () => {
     expect(new Set(batches.map(({ design }) => design))).toEqual(new Set(["single"]));
   });
 
-  test("list fits on a screen and a half, and shows everything on request", async () => {
+  test("list fits on a screen and a half, and shows everything on request", { tags: ["slow"] }, async () => {
     expect((await answer("list")).out.split("\n").length).toBeLessThanOrEqual(72);
     const [all, json] = [await answer("list --all"), await answer("list --json")];
     expect([...scenarios.keys()].filter((name) => !all.out.includes(`\n  ${name}`))).toEqual([]);

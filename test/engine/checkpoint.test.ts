@@ -187,7 +187,7 @@ describe("checkpoint", () => {
     },
   );
 
-  it("leaves no files behind if a call fails, and does not affect the database", async () => {
+  it("leaves no files behind if a call fails, and does not affect the database", { tags: ["slow"] }, async () => {
     let failed = 0;
     for (let k = 1; ; k++) {
       const disk = new MemoryDisk();

@@ -54,23 +54,27 @@ describe.each(DISKS)("database on a disk: $name", (provider) => {
     expect(await database.get(bytes("c"))).toBeUndefined();
   });
 
-  it("keeps its content after a kill and after closing, with many tables on several levels", async () => {
-    for (let i = 0; i < 400; i++) await database.put(bytes(`key${(i * 37) % 200}`), bytes(`value${i}-`.repeat(4)));
-    await database.settled();
-    expect(kinds("compaction-finished")).toBeGreaterThan(3);
-    expect(database.version.levels.filter((files) => files.length > 0).length).toBeGreaterThan(1);
-    await kill();
-    const check = async (): Promise<void> => {
-      for (let key = 0; key < 200; key++) {
-        const last = [...Array(400).keys()].filter((i) => (i * 37) % 200 === key).at(-1);
-        expect(text(await database.get(bytes(`key${key}`)))).toBe(`value${last}-`.repeat(4));
-      }
-    };
-    await check();
-    await database.close();
-    await open();
-    await check();
-  });
+  it(
+    "keeps its content after a kill and after closing, with many tables on several levels",
+    { tags: ["slow"] },
+    async () => {
+      for (let i = 0; i < 400; i++) await database.put(bytes(`key${(i * 37) % 200}`), bytes(`value${i}-`.repeat(4)));
+      await database.settled();
+      expect(kinds("compaction-finished")).toBeGreaterThan(3);
+      expect(database.version.levels.filter((files) => files.length > 0).length).toBeGreaterThan(1);
+      await kill();
+      const check = async (): Promise<void> => {
+        for (let key = 0; key < 200; key++) {
+          const last = [...Array(400).keys()].filter((i) => (i * 37) % 200 === key).at(-1);
+          expect(text(await database.get(bytes(`key${key}`)))).toBe(`value${last}-`.repeat(4));
+        }
+      };
+      await check();
+      await database.close();
+      await open();
+      await check();
+    },
+  );
 
   it("stores large keys and values completely", async () => {
     const key = new Uint8Array(70_000).fill(7);
@@ -184,7 +188,7 @@ describe.each(DISKS)("database on a disk: $name", (provider) => {
     expect(database.version.files()).toEqual([]);
   });
 
-  it("keeps only live files in its directory", async () => {
+  it("keeps only live files in its directory", { tags: ["slow"] }, async () => {
     for (let i = 0; i < 300; i++) await database.put(bytes(`k${i % 70}`), bytes("x".repeat(40)));
     await database.flush();
     await database.settled();
@@ -261,7 +265,7 @@ describe.each(DISKS)("database on a disk: $name", (provider) => {
     await open(lenient as Partial<EngineOptions>);
   });
 
-  it("refuses all calls after it was closed", async () => {
+  it("refuses all calls after it was closed", { tags: ["slow"] }, async () => {
     const iterator = database.iterator();
     const snapshot = database.snapshot();
     await database.close();

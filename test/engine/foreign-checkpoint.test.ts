@@ -29,19 +29,23 @@ describe.each(DISKS)("checkpoint of another's database on a disk: $name", (provi
     await disk.dispose();
   });
 
-  it("contains all writes, from tables and from logs, and does not change the database", async () => {
-    for (let i = 0; i < 300; i++) await database.put(bytes(`k${i % 70}`), bytes(`${i}`.padEnd(20)), { sync: true });
-    await checkpointForeignDatabase(settingsOf(other, "/db"), "/copy");
-    const copy = await openDatabase(settingsOf(other, "/copy"));
-    expect(copy.lastSequence).toBe(database.lastSequence);
-    expect(await contentOf(copy)).toEqual(await contentOf(database));
-    await copy.verify();
-    await copy.put(bytes("new"), bytes("1"));
-    await copy.compactRange();
-    await database.verify();
-    expect(await database.get(bytes("new"))).toBeUndefined();
-    await copy.close();
-  });
+  it(
+    "contains all writes, from tables and from logs, and does not change the database",
+    { tags: ["slow"] },
+    async () => {
+      for (let i = 0; i < 300; i++) await database.put(bytes(`k${i % 70}`), bytes(`${i}`.padEnd(20)), { sync: true });
+      await checkpointForeignDatabase(settingsOf(other, "/db"), "/copy");
+      const copy = await openDatabase(settingsOf(other, "/copy"));
+      expect(copy.lastSequence).toBe(database.lastSequence);
+      expect(await contentOf(copy)).toEqual(await contentOf(database));
+      await copy.verify();
+      await copy.put(bytes("new"), bytes("1"));
+      await copy.compactRange();
+      await database.verify();
+      expect(await database.get(bytes("new"))).toBeUndefined();
+      await copy.close();
+    },
+  );
 
   it(
     "contains every write acknowledged before it began, while the writer keeps writing, flushing and compacting",

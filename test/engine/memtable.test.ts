@@ -47,7 +47,7 @@ describe("memtable", () => {
     );
   });
 
-  it("leaves its memory to the next memtable only when no iterator reads it", () => {
+  it("leaves its memory to the next memtable only when no iterator reads it", { tags: ["slow"] }, () => {
     const value = (byte: number): Uint8Array => new Uint8Array(300_000).fill(byte);
     const memory = new NodeSpareMemory();
     const filled = (byte: number): Memtable => {

@@ -89,7 +89,7 @@ describe("older measurements", () => {
 });
 
 describe("the choice", () => {
-  test("is a backup only if both its loss and the wait for a new machine are allowed", () => {
+  test("is a backup only if both its loss and the wait for a new machine are allowed", { tags: ["slow"] }, () => {
     const chosen = [
       { lost: "1min", writesBackWithin: "8h" },
       { lost: "1s", writesBackWithin: "8h" },
@@ -98,7 +98,7 @@ describe("the choice", () => {
     expect(chosen).toEqual([true, false, false]);
   });
 
-  test("says what speaks against the writer where Raft meets the needs too", () => {
+  test("says what speaks against the writer where Raft meets the needs too", { tags: ["slow"] }, () => {
     const choice = choose({ lost: 0, writeP99: "1s", writesBackWithin: "1min" });
     expect(choice.fitting[0].topology.id).toBe("raft:read-index");
     const fits = saying("standing-also", { design: WRITER.id });
@@ -107,10 +107,14 @@ describe("the choice", () => {
     );
   });
 
-  test("is the writer in two data centres, which have no majority, unless writes must be fast", () => {
-    const chosenWith = (writeP99: string) =>
-      choose({ lost: 0, writeP99, writesBackWithin: "1min" }, "two-sites").fitting;
-    expect([chosenWith("1s")[0]?.topology, chosenWith("10ms")]).toEqual([WRITER, []]);
-    expect(chooseDesign(MAIN_DESIGNS, SHIPPED["two-sites"]).fitting[0]?.topology).toBe(WRITER);
-  });
+  test(
+    "is the writer in two data centres, which have no majority, unless writes must be fast",
+    { tags: ["slow"] },
+    () => {
+      const chosenWith = (writeP99: string) =>
+        choose({ lost: 0, writeP99, writesBackWithin: "1min" }, "two-sites").fitting;
+      expect([chosenWith("1s")[0]?.topology, chosenWith("10ms")]).toEqual([WRITER, []]);
+      expect(chooseDesign(MAIN_DESIGNS, SHIPPED["two-sites"]).fitting[0]?.topology).toBe(WRITER);
+    },
+  );
 });

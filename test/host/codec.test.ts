@@ -22,7 +22,7 @@ describe("the codec", () => {
     ),
   })).value;
 
-  it("returns the values that were encoded", () => {
+  it("returns the values that were encoded", { tags: ["slow"] }, () => {
     const codec = new Codec();
     fc.assert(
       fc.property(plain, (value) => {

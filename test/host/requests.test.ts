@@ -90,7 +90,7 @@ describe("requests", () => {
     expect((await events(1001)) - (await events(1))).toBe(2000);
   });
 
-  it("carry payloads of any length, including empty ones", async () => {
+  it("carry payloads of any length, including empty ones", { tags: ["slow"] }, async () => {
     const world = new World();
     server(world, echo as never);
     let checked = 0;
@@ -244,36 +244,40 @@ describe("requests", () => {
   it.each([
     ["connected before", 0],
     ["connecting", 5 * SECOND],
-  ])("succeed soon after a partition heals, within one deadline and a handshake (%s)", async (_, begin) => {
-    for (let seed = 0; seed < 10; seed++) {
-      const world = new World({ seed: String(seed) });
-      server(world, echo as never);
-      let healedAt = Infinity;
-      world.at(3 * SECOND, () => {
-        const cut = world.network.addRule(isolate("server"));
-        world.at(9 * SECOND + 17 * seed * MILLISECOND, () => {
-          cut.remove();
-          healedAt = world.now;
-        });
-      });
-      let answeredAt = 0;
-      let cutOff = 0;
-      client(world, async (host) => {
-        await host.clock.sleep(begin);
-        while (answeredAt === 0) {
-          host.spawn("ask", async () => {
-            const code = await codeOf(host.net.request(SERVER, bytesOf(1), { deadline: DEADLINE }));
-            if (code === "ETIMEDOUT") cutOff++;
-            else if (code === "fulfilled" && world.now > healedAt && answeredAt === 0) answeredAt = world.now;
+  ])(
+    "succeed soon after a partition heals, within one deadline and a handshake (%s)",
+    { tags: ["slow"] },
+    async (_, begin) => {
+      for (let seed = 0; seed < 10; seed++) {
+        const world = new World({ seed: String(seed) });
+        server(world, echo as never);
+        let healedAt = Infinity;
+        world.at(3 * SECOND, () => {
+          const cut = world.network.addRule(isolate("server"));
+          world.at(9 * SECOND + 17 * seed * MILLISECOND, () => {
+            cut.remove();
+            healedAt = world.now;
           });
-          await host.clock.sleep(PERIOD);
-        }
-      });
-      await world.run();
-      expect(cutOff).toBeGreaterThan(100);
-      expect(answeredAt - healedAt).toBeLessThan(DEADLINE + PERIOD + 10 * MILLISECOND);
-    }
-  });
+        });
+        let answeredAt = 0;
+        let cutOff = 0;
+        client(world, async (host) => {
+          await host.clock.sleep(begin);
+          while (answeredAt === 0) {
+            host.spawn("ask", async () => {
+              const code = await codeOf(host.net.request(SERVER, bytesOf(1), { deadline: DEADLINE }));
+              if (code === "ETIMEDOUT") cutOff++;
+              else if (code === "fulfilled" && world.now > healedAt && answeredAt === 0) answeredAt = world.now;
+            });
+            await host.clock.sleep(PERIOD);
+          }
+        });
+        await world.run();
+        expect(cutOff).toBeGreaterThan(100);
+        expect(answeredAt - healedAt).toBeLessThan(DEADLINE + PERIOD + 10 * MILLISECOND);
+      }
+    },
+  );
 
   it("with longer deadlines are not lost when others on the same connection time out", async () => {
     const world = new World();
@@ -363,7 +367,7 @@ describe("requests", () => {
     expect(codes).toEqual(["ECONNRESET", "ECONNREFUSED", "fulfilled"]);
   });
 
-  it("on a lossy network get the right replies, and are never handled twice", async () => {
+  it("on a lossy network get the right replies, and are never handled twice", { tags: ["slow"] }, async () => {
     let handledInAll = 0;
     for (let seed = 0; seed < 20; seed++) {
       const world = new World({ seed: String(seed) });

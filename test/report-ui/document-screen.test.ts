@@ -18,25 +18,29 @@ const claims = ["confirmed", "qualified", "refuted"].flatMap((verdict) =>
   open(`#document?verdict=${verdict}`).all(".all-claims")[0].all(".claim"),
 );
 
-test("the page says that its verdicts were recorded, and then gives each conclusion its correction and its run", () => {
-  const first = open("#document");
-  const conclusions = first.all(".conclusion");
-  expect(conclusions).toHaveLength(5);
-  expect(first.text.split(conclusions[0].text)[0]).toContain(english["document-not-judged"]);
-  for (const [place, { id, run, shows }] of CONCLUSIONS.entries()) {
-    const conclusion = conclusions[place];
-    expect(conclusion.all("q")[0].text).not.toBe("");
-    expect(conclusion.all(".is-correction")[0].text).toContain(
-      english[`review-correction-${id}`].split("`").at(-1)?.trim(),
-    );
-    expect(parseMomentCode(conclusion.all("a")[0].attributes.get("href") ?? "")).toMatchObject({
-      ...run,
-      finding: shows,
-    });
-  }
-});
+test(
+  "the page says that its verdicts were recorded, and then gives each conclusion its correction and its run",
+  { tags: ["slow"] },
+  () => {
+    const first = open("#document");
+    const conclusions = first.all(".conclusion");
+    expect(conclusions).toHaveLength(5);
+    expect(first.text.split(conclusions[0].text)[0]).toContain(english["document-not-judged"]);
+    for (const [place, { id, run, shows }] of CONCLUSIONS.entries()) {
+      const conclusion = conclusions[place];
+      expect(conclusion.all("q")[0].text).not.toBe("");
+      expect(conclusion.all(".is-correction")[0].text).toContain(
+        english[`review-correction-${id}`].split("`").at(-1)?.trim(),
+      );
+      expect(parseMomentCode(conclusion.all("a")[0].attributes.get("href") ?? "")).toMatchObject({
+        ...run,
+        finding: shows,
+      });
+    }
+  },
+);
 
-test("the page begins with the answers that the terminal gives", () => {
+test("the page begins with the answers that the terminal gives", { tags: ["slow"] }, () => {
   const answers = documentAnswers(SHIPPED["one-rack"], "en").map(({ question, answer }) => question + answer);
   expect(answers).toHaveLength(2);
   expect(

@@ -27,7 +27,7 @@ test.each([
   expect(notes.map((note) => note.slice(1))).toEqual([[word, mode]]);
 });
 
-test("suites, scenarios, plans and tests get the full name", async () => {
+test("suites, scenarios, plans and tests get the full name", { tags: ["slow"] }, async () => {
   const suite = await loadSuite(save("suite.json", { designs: ["raft"], scenarios: ["failover"] }));
   expect(suite[0].topologies).toEqual(["raft:read-index"]);
   expect([...scenarioAtOnce({ expectations: ["raft"] }).expectations.keys()]).toEqual(["raft:read-index"]);

@@ -160,25 +160,33 @@ describe("the baseline has neither of the shared disk's problems", () => {
   const count = (trace: RetainedTrace, kind: string): number =>
     trace.records.filter(({ data }) => data.kind === kind).length;
 
-  test("a stale manifest is impossible, because the node that writes the manifest is the only reader and reads it once", async () => {
-    let renewed = 0;
-    await traced(stale, 5, (plan, trace) => {
-      // The plan's replicas do not exist here, and neither does the mount with the stale attributes.
-      expect(plan.mount.attributeCacheMax).toBeGreaterThan(0);
-      expect(new Set(trace.records.map(({ host }) => host))).not.toContain("replica-1");
-      expect(count(trace, "manifest-read")).toBe(0);
-      renewed += count(trace, "version-installed");
-    });
-    // New versions were installed throughout the runs.
-    expect(renewed).toBeGreaterThan(50);
-  });
+  test(
+    "a stale manifest is impossible, because the node that writes the manifest is the only reader and reads it once",
+    { tags: ["slow"] },
+    async () => {
+      let renewed = 0;
+      await traced(stale, 5, (plan, trace) => {
+        // The plan's replicas do not exist here, and neither does the mount with the stale attributes.
+        expect(plan.mount.attributeCacheMax).toBeGreaterThan(0);
+        expect(new Set(trace.records.map(({ host }) => host))).not.toContain("replica-1");
+        expect(count(trace, "manifest-read")).toBe(0);
+        renewed += count(trace, "version-installed");
+      });
+      // New versions were installed throughout the runs.
+      expect(renewed).toBeGreaterThan(50);
+    },
+  );
 
-  test("missing tables are impossible, because compaction knows all readers of the tables it deletes", async () => {
-    let deleted = 0;
-    await traced(race, 5, (_plan, trace) => {
-      deleted += count(trace, "file-deleted");
-      expect(count(trace, "get-failed")).toBe(0);
-    });
-    expect(deleted).toBeGreaterThan(50);
-  });
+  test(
+    "missing tables are impossible, because compaction knows all readers of the tables it deletes",
+    { tags: ["slow"] },
+    async () => {
+      let deleted = 0;
+      await traced(race, 5, (_plan, trace) => {
+        deleted += count(trace, "file-deleted");
+        expect(count(trace, "get-failed")).toBe(0);
+      });
+      expect(deleted).toBeGreaterThan(50);
+    },
+  );
 });

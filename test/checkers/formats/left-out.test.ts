@@ -76,11 +76,11 @@ describe("a log with many lines before its first operation", () => {
     expect([format, operations.length, lines[0]]).toEqual(["jepsen-log", 1, first === "" ? 4_001 : 4_002]);
   });
 
-  test("may have its operations in fields", () => {
+  test("may have its operations in fields", { tags: ["slow"] }, () => {
     expect(inChunks(`${SET_UP}client=1 op=write value=3 start=1 end=2\n`).lines).toEqual([4_001, 4_001]);
   });
 
-  test("is still refused if it has none", () => {
+  test("is still refused if it has none", { tags: ["slow"] }, () => {
     expect(() => inChunks(SET_UP)).toThrow("line 1: unknown format");
   });
 });

@@ -15,7 +15,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const SMALL = { ...DEFAULT_SYSTEM, load: { ...DEFAULT_SYSTEM.load, keys: 50 } };
 
-test("two designs are only called indistinguishable if either may be better", async () => {
+test("two designs are only called indistinguishable if either may be better", { tags: ["slow"] }, async () => {
   const { code, out } = await answer("compare raft:read-index wal-stream:semi");
   expect(code).toBe(0);
   const factor = pattern`([\d.]+)|${saying("versus-range", { low: /([\d.]+)/, high: /([\d.]+)/ })}`;
@@ -32,7 +32,7 @@ test("two designs are only called indistinguishable if either may be better", as
   }
 });
 
-test("a design without figures is told from a name that is no design", async () => {
+test("a design without figures is told from a name that is no design", { tags: ["slow"] }, async () => {
   const first = async (words: string) => (await answer(words)).err.split("\n").slice(0, 2);
   expect(await first("compare sharded:lease")).toEqual([
     `error: ${say("en", "error-unmeasured", { design: "sharded:lease" })}`,

@@ -90,7 +90,7 @@ test(
   },
 );
 
-test.each(["ST-2", "ST-14", "ST-15"])("%s: a long title is wrapped between words", async (id) => {
+test.each(["ST-2", "ST-14", "ST-15"])("%s: a long title is wrapped between words", { tags: ["slow"] }, async (id) => {
   const { code, out } = await answer(`bugs ${id}`);
   expect(code).toBe(0);
   for (const line of out.split("\n")) expect(line.length).toBeLessThanOrEqual(100);

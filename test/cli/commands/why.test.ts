@@ -27,7 +27,7 @@ async function aboutSeeds(count: number): Promise<string | undefined> {
   return out.split("\n").find((line) => saying("why-each-seed").test(line));
 }
 
-test("faultline why names the median of the seeds only if there are enough of them", async () => {
+test("faultline why names the median of the seeds only if there are enough of them", { tags: ["slow"] }, async () => {
   expect(await aboutSeeds(1)).toBeUndefined();
   const label = saying("why-each-seed");
   expect(await aboutSeeds(2)).toMatch(
@@ -56,14 +56,18 @@ test.each([
   ["raft:read-index write-p50", "write-under-load"],
   ["9 rto", "writes-back"],
   ["raft:read-index throughput", "highest-rate"],
-] as const)("faultline why %s explains the figure of the table, with each of its runs", async (words, id) => {
-  const { code, out } = await answer(`why ${words} --report ${start}`);
-  expect([code, pattern`${saying("why-value")} +([^;\n]+)`.exec(out)?.[1]]).toEqual([
-    0,
-    inTable("raft:read-index", id),
-  ]);
-  expect(out).toMatch(saying("why-by-seed", { first: 1, last: 6 }));
-});
+] as const)(
+  "faultline why %s explains the figure of the table, with each of its runs",
+  { tags: ["slow"] },
+  async (words, id) => {
+    const { code, out } = await answer(`why ${words} --report ${start}`);
+    expect([code, pattern`${saying("why-value")} +([^;\n]+)`.exec(out)?.[1]]).toEqual([
+      0,
+      inTable("raft:read-index", id),
+    ]);
+    expect(out).toMatch(saying("why-by-seed", { first: 1, last: 6 }));
+  },
+);
 
 test("the run that faultline why offers for a loss does lose writes", { tags: ["slow"] }, async () => {
   const { out } = await answer(`why wal-stream:async rpo --system three-zones --report ${start}`);
@@ -74,21 +78,25 @@ test("the run that faultline why offers for a loss does lose writes", { tags: ["
 test.each([
   ["wal-stream:standby", "two-sites"],
   ["raft:read-index", "twelve-machines"],
-])("a figure of %s that %s takes from three zones offers the run that was made there", async (design, system) => {
-  const explain = async (name: string) => {
-    const { out } = await answer(`why ${design} throughput --system ${name} --report ${start}`);
-    const plan = readFileSync(/npx faultline replay (\S+)/.exec(out)?.[1] ?? "", "utf8");
-    return {
-      plan,
-      namesSource: pattern`${saying("why-measured-on")} +.*${saying("system-zones", { zones: 3 })}`.test(out),
+])(
+  "a figure of %s that %s takes from three zones offers the run that was made there",
+  { tags: ["slow"] },
+  async (design, system) => {
+    const explain = async (name: string) => {
+      const { out } = await answer(`why ${design} throughput --system ${name} --report ${start}`);
+      const plan = readFileSync(/npx faultline replay (\S+)/.exec(out)?.[1] ?? "", "utf8");
+      return {
+        plan,
+        namesSource: pattern`${saying("why-measured-on")} +.*${saying("system-zones", { zones: 3 })}`.test(out),
+      };
     };
-  };
-  const original = await explain("three-zones");
-  expect(original.namesSource).toBe(false);
-  expect(await explain(system)).toEqual({ plan: original.plan, namesSource: true });
-});
+    const original = await explain("three-zones");
+    expect(original.namesSource).toBe(false);
+    expect(await explain(system)).toEqual({ plan: original.plan, namesSource: true });
+  },
+);
 
-test("without a design, faultline why lists the figure of each, with its cause", async () => {
+test("without a design, faultline why lists the figure of each, with its cause", { tags: ["slow"] }, async () => {
   const { out } = await answer(`why rto --report ${start}`);
   const assumed = saying("why-assumed-in", { field: "repair.person" });
   expect(out).toMatch(pattern`wal-stream:standby +15 min; ${saying("measured-assumes-person")}; ${assumed}\n`);

@@ -15,7 +15,7 @@ afterAll(() => {
 const careful = "test/cli/fixtures/crash/careful.mjs";
 const careless = "test/cli/fixtures/crash/careless.mjs";
 
-test("a library that keeps its data passes", async () => {
+test("a library that keeps its data passes", { tags: ["slow"] }, async () => {
   const { code, out, err } = await answer(`crash ${careful}`);
   expect(err).toBe("");
   const survived = saying("console-crash-survived", { calls: 10, states: /\d+/, faults: /\d+/ });
@@ -62,7 +62,7 @@ test.each([
   expect((await faultline(`crash ${path}`)).code).toBe(expected);
 });
 
-test("both results are in a JUnit file", async () => {
+test("both results are in a JUnit file", { tags: ["slow"] }, async () => {
   const file = join(results, "junit.xml");
   expect((await answer(`crash ${careful} ${careless} --reporter junit=${file}`)).code).toBe(1);
   const { testsuite } = (await parse(readFileSync(file, "utf8"))) as { testsuite: { testcase: object[] }[] };

@@ -56,7 +56,7 @@ describe("a job that fails ends the exploration, and the error names it", () => 
   test.each([
     ["dies", `process.exit(4);`, "a worker thread ended with code 4"],
     ["refuses", `say({ type: "error", message: "no such workload" });`, "no such workload"],
-  ])("if the worker %s", async (name, fault, reason) => {
+  ])("if the worker %s", { tags: ["slow"] }, async (name, fault, reason) => {
     const worker = program(name, `if (job.seed === 3) { ${fault} } else say({ type: "result", result: { job } });`);
     const exploring = explored(worker);
     await expect(exploring).rejects.toThrow(CrashWorkerError);
@@ -64,7 +64,7 @@ describe("a job that fails ends the exploration, and the error names it", () => 
   });
 
   // No healthy job runs beside it, since a busy machine could make that miss the short timeout too.
-  test("if the worker hangs", async () => {
+  test("if the worker hangs", { tags: ["slow"] }, async () => {
     const pool = new CrashPool({ workers: 1, program: program("hangs", `for (;;);`), timeout: 100 });
     const exploring = pool.run(jobs(3).slice(2).values(), { result: () => undefined, progress: () => undefined });
     await expect(exploring).rejects.toThrow(CrashWorkerError);

@@ -145,17 +145,21 @@ describe("reports", () => {
   const unwritable = (path: string, code: "ENOTDIR" | "EISDIR" | "ENOSPC"): string =>
     `error: ${say("en", "output-unwritable", { path, reason: say("en", `output-${code}`) })}\n`;
 
-  test("that cannot be written end the command before the first seed, and existing files stay as they are", async () => {
-    writeFileSync(at("file"), "");
-    writeFileSync(at("old.json"), "old");
-    const run = `run compaction-race --design single --seed 1 --reporter json=${at("old.json")} --reporter dot`;
-    const refused = await answer(`${run} --reporter junit=${at("file/junit.xml")}`);
-    expect([refused.code, refused.out]).toEqual([255, ""]);
-    expect(refused.err).toBe(unwritable(at("file/junit.xml"), "ENOTDIR"));
-    expect((await answer(`${run} --blob ${at(".")}`)).err).toBe(unwritable(at("."), "EISDIR"));
-    expect(readFileSync(at("old.json"), "utf8")).toBe("old");
-    expect(readdirSync(at(".")).filter((name) => name.endsWith(".tmp"))).toEqual([]);
-  });
+  test(
+    "that cannot be written end the command before the first seed, and existing files stay as they are",
+    { tags: ["slow"] },
+    async () => {
+      writeFileSync(at("file"), "");
+      writeFileSync(at("old.json"), "old");
+      const run = `run compaction-race --design single --seed 1 --reporter json=${at("old.json")} --reporter dot`;
+      const refused = await answer(`${run} --reporter junit=${at("file/junit.xml")}`);
+      expect([refused.code, refused.out]).toEqual([255, ""]);
+      expect(refused.err).toBe(unwritable(at("file/junit.xml"), "ENOTDIR"));
+      expect((await answer(`${run} --blob ${at(".")}`)).err).toBe(unwritable(at("."), "EISDIR"));
+      expect(readFileSync(at("old.json"), "utf8")).toBe("old");
+      expect(readdirSync(at(".")).filter((name) => name.endsWith(".tmp"))).toEqual([]);
+    },
+  );
 
   test("are written into new folders", { tags: ["slow"] }, async () => {
     const { code, out } = await answer(

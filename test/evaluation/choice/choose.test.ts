@@ -46,7 +46,7 @@ describe("a choice", () => {
     ]);
   });
 
-  test("takes no design whose primary may return old values, if no read may be old", () => {
+  test("takes no design whose primary may return old values, if no read may be old", { tags: ["slow"] }, () => {
     for (const needs of [{ readAge: 0 }, { consistency: "linearizable" }] as const) {
       const { ids, missed } = choose({ [SEMI]: {}, [SUPERVISED]: {}, [RAFT]: {} }, needs);
       expect(ids).toEqual([RAFT, SUPERVISED]);
@@ -60,13 +60,17 @@ describe("a choice", () => {
     expect(chooseDesign([{ ...named(RAFT), promises }], measured({ [RAFT]: {} }, system)).fitting).toEqual([]);
   });
 
-  test("prefers the simplest design, then one without a lease, then fewer machines, however fast the others are", () => {
-    const fast = { rate: { rate: 1_000_000 } };
-    const { ids } = choose({ [SHARDED]: fast, [SUPERVISED]: fast, [RAFT]: {}, [SEMI]: fast, [STANDBY]: {} });
-    expect(ids).toEqual([STANDBY, SEMI, RAFT, SUPERVISED, SHARDED]);
-  });
+  test(
+    "prefers the simplest design, then one without a lease, then fewer machines, however fast the others are",
+    { tags: ["slow"] },
+    () => {
+      const fast = { rate: { rate: 1_000_000 } };
+      const { ids } = choose({ [SHARDED]: fast, [SUPERVISED]: fast, [RAFT]: {}, [SEMI]: fast, [STANDBY]: {} });
+      expect(ids).toEqual([STANDBY, SEMI, RAFT, SUPERVISED, SHARDED]);
+    },
+  );
 
-  test("follows the default RTO only if the reader has said nothing about outages", () => {
+  test("follows the default RTO only if the reader has said nothing about outages", { tags: ["slow"] }, () => {
     const designs = { [RAFT]: {}, [STANDBY]: { machine: { down: 60 * MINUTE, person: 1 } } };
     expect(choose(designs, {}, { unstated: ["writesBackWithin", "minutesAYear"] }).ids[0]).toBe(RAFT);
     expect(choose(designs, { minutesAYear: 500 }, { unstated: ["writesBackWithin"] }).ids[0]).toBe(STANDBY);
@@ -124,15 +128,19 @@ describe("a choice", () => {
     expect(ids).toEqual([SEMI, RAFT]);
   });
 
-  test("depends on a cost constant that moves a figure across its limit, and names the design for that case", () => {
-    const tight = { rate: { rate: 7_000 }, "rate message-doubled": { rate: 5_000 }, replicaRate: { rate: 1 } };
-    expect(doubtOf(choose({ [RAFT]: tight, [SUPERVISED]: {} }))).toMatchObject({
-      about: { topology: { id: RAFT } },
-      judgement: { need: "rate", robustness: { variation: "message-doubled" } },
-      instead: { topology: { id: SUPERVISED } },
-    });
-    expect(doubtOf(choose({ [RAFT]: {}, [SUPERVISED]: tight }))).toBeUndefined();
-  });
+  test(
+    "depends on a cost constant that moves a figure across its limit, and names the design for that case",
+    { tags: ["slow"] },
+    () => {
+      const tight = { rate: { rate: 7_000 }, "rate message-doubled": { rate: 5_000 }, replicaRate: { rate: 1 } };
+      expect(doubtOf(choose({ [RAFT]: tight, [SUPERVISED]: {} }))).toMatchObject({
+        about: { topology: { id: RAFT } },
+        judgement: { need: "rate", robustness: { variation: "message-doubled" } },
+        instead: { topology: { id: SUPERVISED } },
+      });
+      expect(doubtOf(choose({ [RAFT]: {}, [SUPERVISED]: tight }))).toBeUndefined();
+    },
+  );
 
   test("neither rules out nor recommends a design that would meet a limit with lower costs", () => {
     const slow = { rate: { rate: 5_000 }, "rate request-halved": { rate: 7_000 }, replicaRate: { rate: 1 } };

@@ -26,13 +26,13 @@ test("the default recommendation is Raft with ReadIndex, and depends on no figur
   expect([chosen.topology.id, doubtOf(choice), missingRuns(chosen)]).toEqual(["raft:read-index", undefined, []]);
 });
 
-test.each(SINGLE_VARIATIONS)("the default recommendation is the same with %s", (variation) => {
+test.each(SINGLE_VARIATIONS)("the default recommendation is the same with %s", { tags: ["slow"] }, (variation) => {
   const { fitting, unmeasured } = chooseDesign(MAIN_DESIGNS, measuredWith(variation));
   expect(unmeasured).toEqual([]);
   expect(fitting[0]?.topology.id).toBe(chooseDesign(MAIN_DESIGNS, RACK).fitting[0]?.topology.id);
 });
 
-test("the mode whose followers answer at once does not count as linearizable", () => {
+test("the mode whose followers answer at once does not count as linearizable", { tags: ["slow"] }, () => {
   const needs = { ...RACK.system.needs, consistency: "linearizable" } as const;
   const { others } = chooseDesign(MAIN_DESIGNS, { ...RACK, system: { ...RACK.system, needs } });
   expect(others.map(({ topology }) => topology.id)).toContain("raft:stale-reads");

@@ -14,25 +14,29 @@ import { hasSystemLoad, isOverloaded, seedCountOf, seriesOf } from "../../../eva
 import { SECOND } from "../../../host/time.ts";
 import { measured, named } from "../support/measured.ts";
 
-test.each(STANDARD_NAMES)("%s has been measured as it is defined, with every design and enough seeds", (name) => {
-  const measurements = SHIPPED[name];
-  expect(measurements.system).toEqual(STANDARD_SYSTEMS[name]);
-  expect(chooseDesign(MAIN_DESIGNS, measurements).unmeasured).toEqual([]);
-  const variations = name === "one-rack" || name === "one-machine" ? SINGLE_VARIATIONS : BOUNDS;
-  const lacking = MAIN_DESIGNS.flatMap((topology) =>
-    seriesOf(topology, measurements.system, variations)
-      .filter((series) => !isOverloaded(series, topology, measurements))
-      // On twelve machines, the designs without shards have only the runs of three zones that need no particular load.
-      .filter(({ experiment }) => name !== "twelve-machines" || isSharded(topology) || !hasSystemLoad(experiment))
-      .filter(({ variation, experiment }) => name !== "three-regions" || !variation || hasSystemLoad(experiment))
-      .filter((series) => {
-        const { length } = seedsOf(measurements, series);
-        if (name === "two-sites") return length === 0 && series.variation === undefined;
-        return length !== seedCountOf(series, topology, measurements.system);
-      }),
-  );
-  expect(lacking).toEqual([]);
-});
+test.each(STANDARD_NAMES)(
+  "%s has been measured as it is defined, with every design and enough seeds",
+  { tags: ["slow"] },
+  (name) => {
+    const measurements = SHIPPED[name];
+    expect(measurements.system).toEqual(STANDARD_SYSTEMS[name]);
+    expect(chooseDesign(MAIN_DESIGNS, measurements).unmeasured).toEqual([]);
+    const variations = name === "one-rack" || name === "one-machine" ? SINGLE_VARIATIONS : BOUNDS;
+    const lacking = MAIN_DESIGNS.flatMap((topology) =>
+      seriesOf(topology, measurements.system, variations)
+        .filter((series) => !isOverloaded(series, topology, measurements))
+        // On twelve machines, the designs without shards have only the runs of three zones that need no particular load.
+        .filter(({ experiment }) => name !== "twelve-machines" || isSharded(topology) || !hasSystemLoad(experiment))
+        .filter(({ variation, experiment }) => name !== "three-regions" || !variation || hasSystemLoad(experiment))
+        .filter((series) => {
+          const { length } = seedsOf(measurements, series);
+          if (name === "two-sites") return length === 0 && series.variation === undefined;
+          return length !== seedCountOf(series, topology, measurements.system);
+        }),
+    );
+    expect(lacking).toEqual([]);
+  },
+);
 
 test.each(["raft:local-reads", "sharded:as-written"])("the sketch %s has the usual seeds in one rack", (design) => {
   const [topology, rack] = [named(design), SHIPPED["one-rack"]];

@@ -26,7 +26,7 @@ describe("a causal graph", () => {
     expect(marked(causalFuture(graph, 5))).toEqual([5]);
   });
 
-  test("an event is in the past of another exactly if that one is in its future", () => {
+  test("an event is in the past of another exactly if that one is in its future", { tags: ["slow"] }, () => {
     fc.assert(
       fc.property(graphs, (causes) => {
         const graph = causalGraph(causes.length, (event) => causes[event] ?? []);
@@ -39,7 +39,7 @@ describe("a causal graph", () => {
     );
   });
 
-  test("finds the same past as the trace that it was built from", () => {
+  test("finds the same past as the trace that it was built from", { tags: ["slow"] }, () => {
     fc.assert(
       fc.property(graphs, (causes) => {
         const trace = new RetainedTrace();

@@ -3,11 +3,15 @@ import { scenarios } from "../../../scenarios/catalogue.ts";
 import { keptCases } from "../../../scenarios/kept-cases.ts";
 import { expectTrueStory, told } from "./told.ts";
 
-test.each([...keptCases()])("the story of %s names a cause and a remedy, and is true", async (_, { plan, shows }) => {
-  const { story } = await told(plan, shows.finding);
-  expect(story).toMatchObject({ explained: true, remedy: { holds: true, cures: true } });
-  expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
-});
+test.each([...keptCases()])(
+  "the story of %s names a cause and a remedy, and is true",
+  { tags: ["slow"] },
+  async (_, { plan, shows }) => {
+    const { story } = await told(plan, shows.finding);
+    expect(story).toMatchObject({ explained: true, remedy: { holds: true, cures: true } });
+    expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
+  },
+);
 
 describe("the story is true", { tags: ["slow"] }, () => {
   const flaws = [...scenarios.values()].flatMap(({ name, expectations }) =>

@@ -70,19 +70,23 @@ test("an outdated read is told in plain words, also if the trace shows no stores
   expect(text).toMatch(saying("story-seen-stale", { host: "node-2", key: /k\d+/ }));
 });
 
-test("a refused write that a read returns is named as the cause, also if the trace shows no stores", async () => {
-  const refusing: Serve = () => {
-    const values = new Map<string, string | undefined>();
-    return (operation) => {
-      const { op, key, value } = operation as { op: string; key: string; value?: string };
-      if (op === "read") return Promise.resolve({ ok: true, value: values.get(key) ?? null });
-      values.set(key, value);
-      return Promise.resolve({ ok: false, outcome: "failed", code: "busy", message: "" });
+test(
+  "a refused write that a read returns is named as the cause, also if the trace shows no stores",
+  { tags: ["slow"] },
+  async () => {
+    const refusing: Serve = () => {
+      const values = new Map<string, string | undefined>();
+      return (operation) => {
+        const { op, key, value } = operation as { op: string; key: string; value?: string };
+        if (op === "read") return Promise.resolve({ ok: true, value: values.get(key) ?? null });
+        values.set(key, value);
+        return Promise.resolve({ ok: false, outcome: "failed", code: "busy", message: "" });
+      };
     };
-  };
-  const { story } = await toldOf(refusing, refusing, "foreign-value", { route: () => "node-1" });
-  expect([story.title.id, story.why.id]).toEqual(["story-title-refused-but-stored", "story-why-refused-but-read"]);
-});
+    const { story } = await toldOf(refusing, refusing, "foreign-value", { route: () => "node-1" });
+    expect([story.title.id, story.why.id]).toEqual(["story-title-refused-but-stored", "story-why-refused-but-read"]);
+  },
+);
 
 /** Stores a record for each change, but goes on answering with a key's last value after its deletion. */
 const ignoringDeletions =
@@ -102,17 +106,21 @@ const ignoringDeletions =
 test.each([
   ["MessagePack", new Codec().encode({ value: null, version: 2 })],
   ["JSON", encodeUtf8('{"version":2,"value":null}')],
-])("a record in %s whose value is null is told as a deletion", async (_, mark) => {
+])("a record in %s whose value is null is told as a deletion", { tags: ["slow"] }, async (_, mark) => {
   const { text } = await toldOf(ignoringDeletions(mark), storing, "nonlinearizable", { route: () => "node-1" });
   expect(text).toMatch(saying("story-why-older-state", { host: "node-1", missed: "story-deletion", key: /k\d+/ }));
 });
 
-test("a deletion is not said to be unapplied if the node has stored a record that cannot be read", async () => {
-  const serve = ignoringDeletions(encodeUtf8("\0gone"));
-  const { text } = await toldOf(serve, storing, "nonlinearizable", { route: () => "node-1" });
-  expect(text).toMatch(/delete k\d+/);
-  expect(text).not.toMatch(saying("story-why-never-stored"));
-});
+test(
+  "a deletion is not said to be unapplied if the node has stored a record that cannot be read",
+  { tags: ["slow"] },
+  async () => {
+    const serve = ignoringDeletions(encodeUtf8("\0gone"));
+    const { text } = await toldOf(serve, storing, "nonlinearizable", { route: () => "node-1" });
+    expect(text).toMatch(/delete k\d+/);
+    expect(text).not.toMatch(saying("story-why-never-stored"));
+  },
+);
 
 test(
   "a value that was shown too early is followed, and not a write that it had replaced",
@@ -160,19 +168,23 @@ test("late answers are not told as none, and two primaries not as a conflict", {
   expect(textOf(story, "zh-CN")).not.toMatch(/没有响应|没有再收到|同时是主节点/);
 });
 
-test("an exception is a story of its own, with the request that led to it and its line", async () => {
-  const throwing: Serve = () => () => Promise.reject(new TypeError("no such row"));
-  const { topology, plan, report, trace, story, text } = await toldOf(storing, throwing, "node-crashed");
-  expect(story.title.id).toBe("story-title-threw");
-  expect(text).toMatch(
-    pattern`node-2: ${saying("trace-message-delivered", { message: /read.*/ })}[^]*TypeError: no such row`,
-  );
-  expect(story.explained).toBe(true);
-  const crash = report.findings.find(({ kind }) => kind === "node-crashed");
-  const traced = { topology, plan, report, trace, thrownAt: "/new (2)/design.mjs:7:1" };
-  const { why } = (await storyOfRun(traced, crash, { drain: new NodeDrain() })) as Story;
-  for (const language of ["en", "zh-CN"] as const) expect(render(why, language)).toContain(traced.thrownAt);
-});
+test(
+  "an exception is a story of its own, with the request that led to it and its line",
+  { tags: ["slow"] },
+  async () => {
+    const throwing: Serve = () => () => Promise.reject(new TypeError("no such row"));
+    const { topology, plan, report, trace, story, text } = await toldOf(storing, throwing, "node-crashed");
+    expect(story.title.id).toBe("story-title-threw");
+    expect(text).toMatch(
+      pattern`node-2: ${saying("trace-message-delivered", { message: /read.*/ })}[^]*TypeError: no such row`,
+    );
+    expect(story.explained).toBe(true);
+    const crash = report.findings.find(({ kind }) => kind === "node-crashed");
+    const traced = { topology, plan, report, trace, thrownAt: "/new (2)/design.mjs:7:1" };
+    const { why } = (await storyOfRun(traced, crash, { drain: new NodeDrain() })) as Story;
+    for (const language of ["en", "zh-CN"] as const) expect(render(why, language)).toContain(traced.thrownAt);
+  },
+);
 
 test("events that differ are not counted as one that repeats", { tags: ["slow"] }, async () => {
   const refusal = { ok: false, outcome: "failed", code: "database-failed", message: "" } as const;
@@ -189,7 +201,7 @@ test("events that differ are not counted as one that repeats", { tags: ["slow"] 
   expect(text).not.toMatch(saying("story-times", { event: /entry.failed.*/, count: /[\d,]+/ }));
 });
 
-test("a store is not put down to one of two equal changes that ran at the same time", async () => {
+test("a store is not put down to one of two equal changes that ran at the same time", { tags: ["slow"] }, async () => {
   const { trace, report } = await told(planOf("register", "single", 1));
   const machines = { nodes: ["node-1"], disks: [], clients: [] };
   const change = report.operations.findLast(({ op, outcome }) => op === "write" && outcome === "ok");

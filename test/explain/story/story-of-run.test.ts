@@ -115,15 +115,19 @@ describe("the story of a user's design", () => {
     },
   );
 
-  test("follows a deletion, which has no value, to the store before its acknowledgement", async () => {
-    const { steps } = await storyOf("k00", undefined, "delete");
-    expect(steps.slice(1, 3)).toMatchInlineSnapshot(`
+  test(
+    "follows a deletion, which has no value, to the store before its acknowledgement",
+    { tags: ["slow"] },
+    async () => {
+      const { steps } = await storyOf("k00", undefined, "delete");
+      expect(steps.slice(1, 3)).toMatchInlineSnapshot(`
       [
         "node-1: deletes log/2",
         "Alice: delete x ✔ by node-1",
       ]
     `);
-  });
+    },
+  );
 
   test("says that it needs no fault if the same read fails without any", async () => {
     const { steps, notes } = await storyOf("elsewhere");
@@ -174,9 +178,13 @@ test("a client's lost message is not shown beside a partition that cuts only ser
   expect(text).not.toMatch(saying("word-rule"));
 });
 
-test("the loss of the only disk is named as the cause, even if its files have an unknown format", async () => {
-  const run = await firstRun(plainPlansOf("primary-disk-lost", "single"), { kind: "lost-writes" });
-  const compiled = { ...toldRunOf(run, { drain: new NodeDrain(), searchEvents: 0 }), isCompiled: true };
-  const text = textOf(await tellFinding(compiled, run.finding, run.report.data.harms[0], false));
-  expect(text).toMatch(saying("story-why-only-disk"));
-});
+test(
+  "the loss of the only disk is named as the cause, even if its files have an unknown format",
+  { tags: ["slow"] },
+  async () => {
+    const run = await firstRun(plainPlansOf("primary-disk-lost", "single"), { kind: "lost-writes" });
+    const compiled = { ...toldRunOf(run, { drain: new NodeDrain(), searchEvents: 0 }), isCompiled: true };
+    const text = textOf(await tellFinding(compiled, run.finding, run.report.data.harms[0], false));
+    expect(text).toMatch(saying("story-why-only-disk"));
+  },
+);

@@ -113,19 +113,23 @@ describe("replicas that differ", () => {
 });
 
 describe("a broken invariant", () => {
-  test("that names nothing is told by the states of all nodes, and a user's events appear as they are", async () => {
-    const check: StepWatch["check"] = (nodes) =>
-      [...nodes.values()].some(({ fields }) => Number(fields["commit"]) >= 3) ? { kind: "three" } : undefined;
-    const startNode: Topology["startNode"] = (host, config) => {
-      host.trace({ kind: "my-event", answer: 42 });
-      return raftReadIndex.startNode(host, config);
-    };
-    const topology = { ...raftReadIndex, startNode, invariants: [{ name: "few", watch: () => ({ check }) }] };
-    const { story, text } = await told(planOf("register", topology.id, 1), undefined, topology);
-    expect(text).toMatch(/three\. node-1: role=\w+ .*commit=/);
-    expect(text).toContain("my-event answer=42");
-    expect(story.explained).toBe(false);
-  });
+  test(
+    "that names nothing is told by the states of all nodes, and a user's events appear as they are",
+    { tags: ["slow"] },
+    async () => {
+      const check: StepWatch["check"] = (nodes) =>
+        [...nodes.values()].some(({ fields }) => Number(fields["commit"]) >= 3) ? { kind: "three" } : undefined;
+      const startNode: Topology["startNode"] = (host, config) => {
+        host.trace({ kind: "my-event", answer: 42 });
+        return raftReadIndex.startNode(host, config);
+      };
+      const topology = { ...raftReadIndex, startNode, invariants: [{ name: "few", watch: () => ({ check }) }] };
+      const { story, text } = await told(planOf("register", topology.id, 1), undefined, topology);
+      expect(text).toMatch(/three\. node-1: role=\w+ .*commit=/);
+      expect(text).toContain("my-event answer=42");
+      expect(story.explained).toBe(false);
+    },
+  );
 
   test("whose cause the run does not show says so", { tags: ["slow"] }, async () => {
     const leftovers = () => [{ kind: "leftover-copy", host: "node-2", path: "/old" }];

@@ -50,7 +50,7 @@ describe("the messages of a run", () => {
     ["raft:read-index", [/^RequestVote term 1$/, /^vote granted$/, /^AppendEntries \d+/, /^ack \d+$/]],
     ["upgrade:single", [/^write k\d+$/]],
     ["sharded:read-index", [/^AppendEntries \d+ g\d+$/, /^write k\d+ g\d+$/]],
-  ])("of %s all have names", async (id, patterns) => {
+  ])("of %s all have names", { tags: ["slow"] }, async (id, patterns) => {
     const names = await sentBy(id);
     const notable = names.filter(({ routine }) => !routine).map(({ name }) => name);
     for (const pattern of patterns) expect(notable).toContainEqual(expect.stringMatching(pattern));

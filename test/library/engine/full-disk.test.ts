@@ -69,7 +69,7 @@ describe.each([
   ["a small write buffer", { writeBufferBytes: 20_000 }],
   ["more data than reserve", { writeBufferBytes: 20_000, tableBytes: 10_000, level1Bytes: 40_000 }],
 ])("a full disk, with %s", (_, options) => {
-  it("refuses values, opens again without a free byte, and has room after deletions", async () => {
+  it("refuses values, opens again without a free byte, and has room after deletions", { tags: ["slow"] }, async () => {
     const disk = new SmallDisk();
     const first = await disk.open(options);
     const count = await fill(first);
@@ -121,7 +121,7 @@ it(
 );
 
 describe("a full disk without a reserve", () => {
-  it("can be read, says why it takes no writes, and loses nothing", async () => {
+  it("can be read, says why it takes no writes, and loses nothing", { tags: ["slow"] }, async () => {
     const disk = new SmallDisk();
     const options = { reserveSpace: false };
     const first = await disk.open(options);

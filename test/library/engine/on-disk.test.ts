@@ -33,7 +33,7 @@ describe("a read-only instance", () => {
     expect([await valueIn("copy"), await valueIn("db")]).toEqual(["in the checkpoint", "before the close"]);
   });
 
-  it("shows nothing that a power loss takes back", async () => {
+  it("shows nothing that a power loss takes back", { tags: ["slow"] }, async () => {
     for (let seed = 1; seed <= 10; seed++) {
       const machine = new SimulatedMachine({ seed: String(seed) });
       const database = await openDatabase(machine.onDisk("/db"));

@@ -77,7 +77,7 @@ describe("assertHolds", () => {
     );
   });
 
-  test("fails if the runs tested nothing", async () => {
+  test("fails if the runs tested nothing", { tags: ["slow"] }, async () => {
     const scenario = { plan: { faults: [{ fault: "kill" as const, on: "replica" as const }] } };
     expect(await messageOf(assertHolds(scenario, { topology: "single", seeds: 2 }))).toMatch(/undecided: .*kill/);
   });
@@ -162,14 +162,14 @@ describe("runPlan", () => {
     },
   );
 
-  test("does not say that a plan holds in which nothing succeeded", async () => {
+  test("does not say that a plan holds in which nothing succeeded", { tags: ["slow"] }, async () => {
     const [plan] = fc.sample(planArbitrary({}, "single"), 1);
     const result = await runPlan({ ...plan, clients: plan.clients.map((client) => ({ ...client, steps: [] })) });
     expect(result).toMatchObject({ verdict: "unknown", remarks: [expect.any(String) as string] });
   });
 });
 
-test("the result of a plan that holds still says that its data came to harm", async () => {
+test("the result of a plan that holds still says that its data came to harm", { tags: ["slow"] }, async () => {
   const plan = planOf([clientDoing("client", [write("k", "a"), write("k", "b"), write("k", "c"), read("k")])]);
   const { verdict, data } = await runPlan(plan, { topology: { ...forgetful, promises: ["values-written"] } });
   expect(verdict).toBe("holds");

@@ -53,26 +53,34 @@ const failureOf = async (changes: object): Promise<string | undefined> =>
   (await runSeed(designOf(changes), "register", 1, { faults: [] })).report.failure?.message;
 const HERE = String.raw`\S*define-workload.test.ts:\d+`;
 
-test("operations that are named like built-in ones are judged by their own model, and by no other promise", async () => {
-  const { plan, report } = await runSeed({ ...designOf(), promises: ["durable", "linearizable"] }, "register", 1);
-  expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual(plan);
-  expect(report.data.state).toBe("safe");
-  expect(report.tested.operations.map(({ op }) => op)).toEqual(["add", "delete", "read"]);
-  const statuses = report.tested.promises.map(({ property, status }) => `${property} ${status}`);
-  expect(statuses).toEqual(["durable no-occasion", "linearizable no-occasion", "workload judged"]);
-});
+test(
+  "operations that are named like built-in ones are judged by their own model, and by no other promise",
+  { tags: ["slow"] },
+  async () => {
+    const { plan, report } = await runSeed({ ...designOf(), promises: ["durable", "linearizable"] }, "register", 1);
+    expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual(plan);
+    expect(report.data.state).toBe("safe");
+    expect(report.tested.operations.map(({ op }) => op)).toEqual(["add", "delete", "read"]);
+    const statuses = report.tested.promises.map(({ property, status }) => `${property} ${status}`);
+    expect(statuses).toEqual(["durable no-occasion", "linearizable no-occasion", "workload judged"]);
+  },
+);
 
-test("a lost change is found, and its arguments are shrunk as far as the failure allows", async () => {
-  const { design, plan, report } = await runSeed(designOf({}, false), "stalled-disk", 1);
-  expect(report.findings.map(({ kind }) => kind)).toContain("workload-violated");
-  const argumentsOf = ({ clients }: Plan) =>
-    clients.flatMap(({ steps }) =>
-      steps.map(({ operation }) => (operation.op === "custom" ? operation.arguments : {})),
-    );
-  const fails = async (tried: Plan) => argumentsOf(tried).some(({ sync }) => Number(sync) >= 2);
-  const shrunk = await shrink(plan, { fails, workload: design.workload });
-  expect(argumentsOf(shrunk.plan)).toEqual([{ session: "a", sync: 2 }]);
-});
+test(
+  "a lost change is found, and its arguments are shrunk as far as the failure allows",
+  { tags: ["slow"] },
+  async () => {
+    const { design, plan, report } = await runSeed(designOf({}, false), "stalled-disk", 1);
+    expect(report.findings.map(({ kind }) => kind)).toContain("workload-violated");
+    const argumentsOf = ({ clients }: Plan) =>
+      clients.flatMap(({ steps }) =>
+        steps.map(({ operation }) => (operation.op === "custom" ? operation.arguments : {})),
+      );
+    const fails = async (tried: Plan) => argumentsOf(tried).some(({ sync }) => Number(sync) >= 2);
+    const shrunk = await shrink(plan, { fails, workload: design.workload });
+    expect(argumentsOf(shrunk.plan)).toEqual([{ session: "a", sync: 2 }]);
+  },
+);
 
 test("the workload replaces every kind of built-in client, so that no step is skipped", async () => {
   const { report } = await runSeed(designOf(), "bank", 1);
@@ -107,7 +115,7 @@ describe("a model", () => {
     expect([violations, undecided.map(({ id }) => id)]).toEqual([[], ["linearizability-out-of-steps"]]);
   });
 
-  test("may change the state that it gets", async () => {
+  test("may change the state that it gets", { tags: ["slow"] }, async () => {
     const changing = (counts: Counts, operation: WorkloadRequest) => {
       const { state, ...result } = step(counts, operation);
       Object.assign(counts, state);
@@ -146,7 +154,7 @@ test("the checker of logs names the calls that disagree, and not the last one", 
   expect(first([poll])).toMatchObject({ anomaly: "duplicate", operations: [1, 0] });
 });
 
-test("a safe run claims only what the workload's judge has checked", async () => {
+test("a safe run claims only what the workload's judge has checked", { tags: ["slow"] }, async () => {
   const { data } = (await runSeed(designOf(), "register", 1)).report;
   const tally = new DataTally();
   tally.add(1, "", data);
@@ -154,7 +162,7 @@ test("a safe run claims only what the workload's judge has checked", async () =>
     expect(describeData(each, "en")).toMatch(saying("data-is-safe-for-workload"));
 });
 
-test("a run in which no result was compared is undecided", async () => {
+test("a run in which no result was compared is undecided", { tags: ["slow"] }, async () => {
   const operations = { add: OPERATIONS.add };
   const { report } = await runSeed(designOf({ operations }), "register", 1);
   expect([report.data.state, conclusionOf(report).verdict]).toEqual(["untested", "unknown"]);
@@ -189,7 +197,7 @@ describe("a mistake is named with its line, and the store is not blamed:", () =>
   });
 });
 
-test("a trusted judge blames the store even for a calm client", async () => {
+test("a trusted judge blames the store even for a calm client", { tags: ["slow"] }, async () => {
   const model = { initial: {}, step: () => ({ value: 1 }) };
   expect((await runSeed(designOf({ model, trusted: true }), "register", 1)).report.verdict).toBe("violated");
 });
@@ -214,7 +222,7 @@ test("a design cannot have both a workload and built-in operations", () => {
   );
 });
 
-test("a store may refuse the first change on a used key, also at the end", async () => {
+test("a store may refuse the first change on a used key, also at the end", { tags: ["slow"] }, async () => {
   const workload = defineWorkload({ operations: { acquire: {}, release: {} }, checker: "mutex" });
   const design = defineDesign({
     workload,
@@ -293,32 +301,36 @@ test("if two nodes answer the calm client, a wrong model is named, and a lagging
   expect((await run(2)).failure?.message).toMatch(new RegExp(`waits 3 s after each change.*expects 2.*${HERE}`));
 });
 
-test("a story shows every change that the expected value has, and says which calls overlap", async () => {
-  const design = defineDesign({
-    workload: counterWorkload(1),
-    place: () => onLocalDisks(["node"]),
-    async serve(host) {
-      const counts = new Map<string, number>();
-      return async ({ op, key }) => {
-        const count = counts.get(key) ?? 0;
-        if (op === "read") return { ok: true, value: count };
-        await host.clock.sleep(50 * MILLISECOND);
-        counts.set(key, count + 1);
-        return { ok: true, value: null };
-      };
-    },
-  });
-  const adds = Array.from({ length: 8 }, () => stepOf("add"));
-  const clients = [
-    clientOf("first", [...adds, stepOf("read", 200 * MILLISECOND)]),
-    clientOf("second", [stepOf("add", 20 * MILLISECOND)]),
-  ];
-  const { design: topology, plan } = await runSeed(design, "register", 1, { faults: [], clients });
-  const { text } = await told(plan, "workload-violated", topology);
-  expect(text).toMatch(saying("workload-no-order-expected", { expected: 9 }));
-  expect(text.match(/: add k ✔/g)).toHaveLength(9);
-  expect(text.match(new RegExp(saying("story-overlaps"), "g"))).toHaveLength(2);
-});
+test(
+  "a story shows every change that the expected value has, and says which calls overlap",
+  { tags: ["slow"] },
+  async () => {
+    const design = defineDesign({
+      workload: counterWorkload(1),
+      place: () => onLocalDisks(["node"]),
+      async serve(host) {
+        const counts = new Map<string, number>();
+        return async ({ op, key }) => {
+          const count = counts.get(key) ?? 0;
+          if (op === "read") return { ok: true, value: count };
+          await host.clock.sleep(50 * MILLISECOND);
+          counts.set(key, count + 1);
+          return { ok: true, value: null };
+        };
+      },
+    });
+    const adds = Array.from({ length: 8 }, () => stepOf("add"));
+    const clients = [
+      clientOf("first", [...adds, stepOf("read", 200 * MILLISECOND)]),
+      clientOf("second", [stepOf("add", 20 * MILLISECOND)]),
+    ];
+    const { design: topology, plan } = await runSeed(design, "register", 1, { faults: [], clients });
+    const { text } = await told(plan, "workload-violated", topology);
+    expect(text).toMatch(saying("workload-no-order-expected", { expected: 9 }));
+    expect(text.match(/: add k ✔/g)).toHaveLength(9);
+    expect(text.match(new RegExp(saying("story-overlaps"), "g"))).toHaveLength(2);
+  },
+);
 
 describe("the default final calls", () => {
   /** The only client has ended before the node restarts, so only the final calls can meet what the restart has broken. */

@@ -46,10 +46,14 @@ describe("a later save excuses nothing", () => {
     expect(message).toContain("the library found '', which had not been saved yet");
   });
 
-  test.each(["durable", "whole"] as const)("a safe store may repeat its values (%s)", async (promise) => {
-    const report = await crashTest({ ...settingsThat(ways.syncsAll, [1, 0, 1, 1], 0), promise });
-    expect(report.faults).toBeGreaterThan(40);
-  });
+  test.each(["durable", "whole"] as const)(
+    "a safe store may repeat its values (%s)",
+    { tags: ["slow"] },
+    async (promise) => {
+      const report = await crashTest({ ...settingsThat(ways.syncsAll, [1, 0, 1, 1], 0), promise });
+      expect(report.faults).toBeGreaterThan(40);
+    },
+  );
 });
 
 describe("saves that are under way together", () => {
@@ -130,19 +134,23 @@ describe("random values", () => {
     expect((await crashTest(tokens(ways.syncsAll))).faults).toBeGreaterThan(40);
   });
 
-  test("hide no damage", async () => {
+  test("hide no damage", { tags: ["slow"] }, async () => {
     expect(await messageOf(tokens(ways.ignoresShortWrites))).toMatch(/^after the disk was full, data is damaged/);
   });
 });
 
-test("with the promise whole, a save must not destroy an earlier one that has reached the disk by itself", async () => {
-  const store = { ...settingsThat(ways.syncsNothing, ["old", "new"], ""), promise: "whole" } as const;
-  const message = await messageOf({ ...store, fileSystem: "posix" });
-  expect(message).toContain("'old' had been safe before, but the library found ''");
-  expect(message).toContain("saved 'old'\n       a while later, all of this has reached the disk");
-  // ext4 writes a file before it renames it over another.
-  expect((await crashTest(store)).states).toBeGreaterThan(30);
-});
+test(
+  "with the promise whole, a save must not destroy an earlier one that has reached the disk by itself",
+  { tags: ["slow"] },
+  async () => {
+    const store = { ...settingsThat(ways.syncsNothing, ["old", "new"], ""), promise: "whole" } as const;
+    const message = await messageOf({ ...store, fileSystem: "posix" });
+    expect(message).toContain("'old' had been safe before, but the library found ''");
+    expect(message).toContain("saved 'old'\n       a while later, all of this has reached the disk");
+    // ext4 writes a file before it renames it over another.
+    expect((await crashTest(store)).states).toBeGreaterThan(30);
+  },
+);
 
 describe("a check that could not notice a loss is refused", () => {
   const unsafe = storeThat(ways.syncsNothing);

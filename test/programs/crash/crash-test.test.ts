@@ -57,7 +57,7 @@ describe("a store of one JSON file", () => {
     expect(timeline?.found).toEqual([7, undefined]);
   });
 
-  test("that syncs only the file may lose saved data, but never damages it", async () => {
+  test("that syncs only the file may lose saved data, but never damages it", { tags: ["slow"] }, async () => {
     const store = storeThat(ways.syncsTheFile);
     expect((await failureOf(store)).message).toMatch(/^after a power loss, saved data is lost: 1 had been saved/);
     expect((await failureOf(store)).message).toContain("To fix this, sync the folder after the rename");

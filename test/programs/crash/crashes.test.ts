@@ -94,7 +94,7 @@ test("a single save into an empty folder puts no old data at risk, and the repor
   expect(notes).toEqual([expect.stringContaining("no old data was at risk")]);
 });
 
-test("with the option resume, a log must not append behind a torn record", async () => {
+test("with the option resume, a log must not append behind a torn record", { tags: ["slow"] }, async () => {
   const message = await messageOf({ ...logOf(5_000, false), resume: true });
   expect(message).toContain("check recovers, and the workload runs again");
   expect(message).toContain("'one' had been saved, but the library found");
@@ -132,7 +132,7 @@ describe("the mode of a secret", () => {
     await syncFolder(dirname(path));
   };
 
-  test("survives if the file was created with it", async () => {
+  test("survives if the file was created with it", { tags: ["slow"] }, async () => {
     const report = await crashTest({ ...secret((path, text) => replace(path, text, 0o600)), fileSystem: "posix" });
     expect(report.calls).toBe(10);
   });
@@ -142,11 +142,15 @@ describe("the mode of a secret", () => {
     expect(await messageOf(late)).toMatch(/^after the process was killed, .* others can read it/);
   });
 
-  test("that is set after the sync survives on ext4, which keeps the order; POSIX permits its loss", async () => {
-    const unsynced = secret((path, text) => replace(path, text, 0o644, () => chmod(`${path}.tmp`, 0o600)));
-    expect((await crashTest(unsynced)).calls).toBe(10);
-    expect(await messageOf({ ...unsynced, fileSystem: "posix" })).toContain("db.json: still has the mode 644");
-  });
+  test(
+    "that is set after the sync survives on ext4, which keeps the order; POSIX permits its loss",
+    { tags: ["slow"] },
+    async () => {
+      const unsynced = secret((path, text) => replace(path, text, 0o644, () => chmod(`${path}.tmp`, 0o600)));
+      expect((await crashTest(unsynced)).calls).toBe(10);
+      expect(await messageOf({ ...unsynced, fileSystem: "posix" })).toContain("db.json: still has the mode 644");
+    },
+  );
 });
 
 describe("a sync that only seems to be there", () => {
@@ -196,7 +200,7 @@ describe("a sync that only seems to be there", () => {
   });
 });
 
-test("a library that rewrites its file when it opens it is crashed there too", async () => {
+test("a library that rewrites its file when it opens it is crashed there too", { tags: ["slow"] }, async () => {
   const store = storeThat(ways.syncsAll);
   const tidying =
     (write: (path: string, text: string) => Promise<void>) => async (context: { readonly folder: string }) => {

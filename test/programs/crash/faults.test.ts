@@ -19,14 +19,18 @@ describe("a workload with more calls than faults are tried", () => {
   const values = (count: number): string[] => Array.from({ length: count }, (_, n) => String(n).padEnd(5_000, "."));
   const few = { faults: "only", states: 10 } as const;
 
-  test.each([12, 24])("has each call site struck, also one that a single save of %i uses", async (count) => {
-    const write = (path: string, text: string) =>
-      (text.startsWith('"7.') ? ways.ignoresShortWrites : ways.syncsAll)(path, text);
-    const { only } = await failureOf({ ...settingsThat(write, values(count), ""), ...few });
-    expect(only).toBe("37:short-write");
-  });
+  test.each([12, 24])(
+    "has each call site struck, also one that a single save of %i uses",
+    { tags: ["slow"] },
+    async (count) => {
+      const write = (path: string, text: string) =>
+        (text.startsWith('"7.') ? ways.ignoresShortWrites : ways.syncsAll)(path, text);
+      const { only } = await failureOf({ ...settingsThat(write, values(count), ""), ...few });
+      expect(only).toBe("37:short-write");
+    },
+  );
 
-  test("is told that it got a sample", async () => {
+  test("is told that it got a sample", { tags: ["slow"] }, async () => {
     const { faults, notes } = await crashTest({ ...settingsThat(ways.syncsAll, values(6), ""), ...few });
     expect(notes.join()).toMatch(new RegExp(`^a sample of ${faults - 2} of \\d+ faults was tried`));
   });
@@ -42,7 +46,7 @@ test("a rename that fails must not be replaced by a copy", async () => {
   expect((await failureOf({ ...store, only: "9:full-disk" })).message).toContain("← fails: the disk is full");
 });
 
-test("an error at close means that the data may be gone", async () => {
+test("an error at close means that the data may be gone", { tags: ["slow"] }, async () => {
   const closing = (onError: (error: unknown) => void): CrashTestOptions<number> =>
     storeThat(async (path, text) => {
       const file = await open(`${path}.tmp`, "w");
@@ -73,7 +77,7 @@ test("a later save that empties the store does not excuse one that a fault has w
   expect((await failureOf({ ...store, only: "2:partial-write" })).message).toContain("but the library found []");
 });
 
-test("cleaning up after a failed save counts, although nobody waits for it", async () => {
+test("cleaning up after a failed save counts, although nobody waits for it", { tags: ["slow"] }, async () => {
   const store = storeThat((path, text) =>
     ways.syncsAll(path, text).catch((error: unknown) => {
       void unlink(path).catch(() => undefined);
@@ -140,7 +144,7 @@ describe("a file that cannot be read", () => {
   });
 });
 
-test("a library that tries until there is room comes to an end", async () => {
+test("a library that tries until there is room comes to an end", { tags: ["slow"] }, async () => {
   const write = async (path: string, text: string): Promise<void> => {
     for (;;) {
       try {
@@ -211,6 +215,7 @@ describe("a library that reads its files only when it is opened", () => {
 
   test.each(WORKLOADS)(
     "loses data if it takes a read error for an empty store, and the workload %s",
+    { tags: ["slow"] },
     async (_, next) => {
       const message = await messageOf(storeWith(lenient, next));
       expect(message).toMatch(/^after an I\/O error, saved data is lost: .* as if the first run had saved nothing/);

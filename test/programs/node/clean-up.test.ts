@@ -64,7 +64,7 @@ test.each([
   expect(evaluate(place)).toBe(before);
 });
 
-test("hooks and subscriptions of a program end with its run", async () => {
+test("hooks and subscriptions of a program end with its run", { tags: ["slow"] }, async () => {
   const calls: string[] = [];
   const node = script(`
     const { calls } = require("stream").Writable, note = (name) => () => void calls.push(name);
@@ -85,7 +85,7 @@ test("hooks and subscriptions of a program end with its run", async () => {
   expect(hasSubscribers("traced")).toBe(false);
 });
 
-test("marks and measures of a program end with its run, and earlier ones stay", async () => {
+test("marks and measures of a program end with its run, and earlier ones stay", { tags: ["slow"] }, async () => {
   const { startTime } = performance.mark("of the test");
   const node = script(`
     performance.mark("step");

@@ -69,23 +69,27 @@ test("a refusal names the package that is to blame, and the line that called it"
   expect(message).toContain(`at ${folder}/node_modules/driver/index.js:2\n    at ${folder}/main.mjs:3\n`);
 });
 
-test("no real server is reached: 127.0.0.1 is the simulated machine, and other hosts are refused", async () => {
-  const { port, visitors } = await realServer();
-  const [error] = (await valueIn(() => once(net.connect(port, "127.0.0.1"), "error"))) as [{ code: string }];
-  expect(error.code).toBe("ECONNREFUSED");
-  // For the system, this is the same loopback address. The simulation knows no machine by it.
-  const mapped = "::ffff:127.0.0.1";
-  for (const reach of [
-    () => net.connect(port, mapped),
-    () => fetch(`http://[${mapped}]:${port}/`).catch(() => undefined),
-  ]) {
-    const { message } = await failureOf(valueIn(reach));
-    expect(message).toMatch(
-      /real hosts are out of reach: .* one of test\n +at test\/programs\/node\/escapes.test.ts:\d+/,
-    );
-  }
-  expect(await visitors()).toBe(0);
-});
+test(
+  "no real server is reached: 127.0.0.1 is the simulated machine, and other hosts are refused",
+  { tags: ["slow"] },
+  async () => {
+    const { port, visitors } = await realServer();
+    const [error] = (await valueIn(() => once(net.connect(port, "127.0.0.1"), "error"))) as [{ code: string }];
+    expect(error.code).toBe("ECONNREFUSED");
+    // For the system, this is the same loopback address. The simulation knows no machine by it.
+    const mapped = "::ffff:127.0.0.1";
+    for (const reach of [
+      () => net.connect(port, mapped),
+      () => fetch(`http://[${mapped}]:${port}/`).catch(() => undefined),
+    ]) {
+      const { message } = await failureOf(valueIn(reach));
+      expect(message).toMatch(
+        /real hosts are out of reach: .* one of test\n +at test\/programs\/node\/escapes.test.ts:\d+/,
+      );
+    }
+    expect(await visitors()).toBe(0);
+  },
+);
 
 test("a simulated server takes no real port", async () => {
   const { port, visitors } = await realServer();
@@ -93,7 +97,7 @@ test("a simulated server takes no real port", async () => {
   expect(await visitors()).toBe(0);
 });
 
-test("functions of Node that were kept before the test are stopped too", async () => {
+test("functions of Node that were kept before the test are stopped too", { tags: ["slow"] }, async () => {
   const folder = folderWith({ kept: "old" });
   const [kept, target] = [join(folder, "kept"), join(folder, "target")];
   const [writeFileSync, writeSync, unlinkSync] = [
@@ -162,7 +166,7 @@ test("the first seed runs twice, and a difference is shown although the test pas
   expect(message).toMatch(/^Seed 1 does not repeat[^]*first run: .*run number 1[^]*second run: .*run number 2/);
 });
 
-test("globals are restored after a test, also those that a program has changed", async () => {
+test("globals are restored after a test, also those that a program has changed", { tags: ["slow"] }, async () => {
   const objects = [
     globalThis,
     Date,

@@ -146,7 +146,7 @@ test("the story says that a peer has closed the connection", async () => {
   expect(message).toMatch(/^Seed 1 fails: socket hang up[^]*GET \/\n.* test +sees that a has closed the connection\n/);
 });
 
-test("the loss of a connection is told once, however many writes it fails", async () => {
+test("the loss of a connection is told once, however many writes it fails", { tags: ["slow"] }, async () => {
   const a = script(`require("net").createServer({ pauseOnConnect: true }).listen(7);`);
   const loses = async (sim: Sim) => {
     const socket = net.connect(7, "a").end(Buffer.alloc(20 << 20));

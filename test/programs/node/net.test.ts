@@ -66,7 +66,7 @@ test("hundreds of fetches need nothing real", { tags: ["slow"] }, async () => {
   expect(await valueIn(count, { nodes: { a: script(REGISTER) } })).toBe(260);
 });
 
-test("a server that closes ends its idle connections in the order in which they came", async () => {
+test("a server that closes ends its idle connections in the order in which they came", { tags: ["slow"] }, async () => {
   const a = script(`const server = require("node:http").createServer((_, response) => response.end()).listen(80);
     server.on("connection", (socket) => { const { remotePort } = socket; socket.on("close", () => console.log(remotePort)) });
     setTimeout(() => server.close(), 1000)`);
@@ -105,27 +105,31 @@ test("an idle client learns of a power loss only through keep-alive", async () =
   });
 });
 
-test("a partition and a pause hold a request up until they end, and a reset breaks its connection", async () => {
-  await simulate({ seeds: 2, nodes: { a: script(REGISTER) } }, async (sim) => {
-    const faults = [
-      [() => sim.partition("a", "test"), sim.heal],
-      [() => sim.pause("a"), () => sim.resume("a")],
-    ] as const;
-    for (const [begin, end] of faults) {
-      begin();
-      setTimeout(end, 2000);
-      const start = performance.now();
-      await fetch("http://a/");
-      expect(performance.now() - start).toBeGreaterThan(2000);
-    }
-    const socket = net.connect(80, "a");
-    await once(socket, "connect");
-    sim.resetConnections("test");
-    expect(await errorCode(socket)).toBe("ECONNRESET");
-  });
-});
+test(
+  "a partition and a pause hold a request up until they end, and a reset breaks its connection",
+  { tags: ["slow"] },
+  async () => {
+    await simulate({ seeds: 2, nodes: { a: script(REGISTER) } }, async (sim) => {
+      const faults = [
+        [() => sim.partition("a", "test"), sim.heal],
+        [() => sim.pause("a"), () => sim.resume("a")],
+      ] as const;
+      for (const [begin, end] of faults) {
+        begin();
+        setTimeout(end, 2000);
+        const start = performance.now();
+        await fetch("http://a/");
+        expect(performance.now() - start).toBeGreaterThan(2000);
+      }
+      const socket = net.connect(80, "a");
+      await once(socket, "connect");
+      sim.resetConnections("test");
+      expect(await errorCode(socket)).toBe("ECONNRESET");
+    });
+  },
+);
 
-test("between machines, writes are joined in some seeds and split in others", async () => {
+test("between machines, writes are joined in some seeds and split in others", { tags: ["slow"] }, async () => {
   const a = script(
     `require("node:net").createServer((socket) => socket.on("data", (bytes) => console.log(String(bytes)))).listen(7)`,
   );

@@ -58,7 +58,7 @@ test("compression, hashing, blobs and real files give Node's results", { tags: [
   expect(await outputOf(node)).toEqual(realOutput(node));
 });
 
-test("clocks, chance and the machine depend on the seed alone", async () => {
+test("clocks, chance and the machine depend on the seed alone", { tags: ["slow"] }, async () => {
   const node = script(`
     const crypto = require("node:crypto"), os = require("node:os");
     setTimeout(() => {
@@ -95,22 +95,26 @@ test("timers that were kept before the test run in simulated time too", async ()
   expect(seen).toEqual(["immediate", 0, "interval", 1, "interval", 2, "refreshed", 3]);
 });
 
-test("an immediate that was kept before the test stays simulated, wherever real I/O gets its turn", async () => {
-  const real = { setImmediate };
-  const places = await valueIn(
-    async (sim) => {
-      const seen = new Set<string>();
-      for (let round = 0; round < 500; round++) {
-        real.setImmediate(() => seen.add(process.pid === 1001 ? "simulated" : "real"));
-        await sim.sleep(sim.random.between(1, 3));
-        if (sim.random.chance(1, 2)) await sim.exited("a");
-      }
-      return [...seen];
-    },
-    { nodes: { a: script("") } },
-  );
-  expect(places).toEqual(["simulated"]);
-});
+test(
+  "an immediate that was kept before the test stays simulated, wherever real I/O gets its turn",
+  { tags: ["slow"] },
+  async () => {
+    const real = { setImmediate };
+    const places = await valueIn(
+      async (sim) => {
+        const seen = new Set<string>();
+        for (let round = 0; round < 500; round++) {
+          real.setImmediate(() => seen.add(process.pid === 1001 ? "simulated" : "real"));
+          await sim.sleep(sim.random.between(1, 3));
+          if (sim.random.chance(1, 2)) await sim.exited("a");
+        }
+        return [...seen];
+      },
+      { nodes: { a: script("") } },
+    );
+    expect(places).toEqual(["simulated"]);
+  },
+);
 
 test("vitest's own waiting works in simulated time", async () => {
   await simulate({ seeds: 1, nodes: {} }, async () => {
@@ -118,7 +122,7 @@ test("vitest's own waiting works in simulated time", async () => {
   });
 });
 
-test("a step of one node's clock leaves the others alone", async () => {
+test("a step of one node's clock leaves the others alone", { tags: ["slow"] }, async () => {
   const node = script(`setTimeout(() => console.log(new Date().getUTCFullYear()), 2000)`);
   const years = await valueIn(
     async (sim) => {
@@ -131,7 +135,7 @@ test("a step of one node's clock leaves the others alone", async () => {
   expect(years).toEqual(["2026", "2025"]);
 });
 
-test("a signal reaches its listener, and ends a process that has none", async () => {
+test("a signal reaches its listener, and ends a process that has none", { tags: ["slow"] }, async () => {
   const nodes = {
     a: script(
       `setInterval(() => {}, 1000); process.on("SIGTERM", () => { console.log("bye"); process.exit(); console.log("late") })`,
@@ -179,7 +183,7 @@ test("parseArgs reads the arguments of the program", async () => {
   expect(await outputOf({ ...node, args: ["--port", "81"] })).toEqual(["81"]);
 });
 
-test("a kill keeps all files, and a power loss only what was synced", async () => {
+test("a kill keeps all files, and a power loss only what was synced", { tags: ["slow"] }, async () => {
   const node = script(`
     const fs = require("node:fs");
     console.log(["synced", "unsynced"].map((name) => fs.existsSync(name) && fs.readFileSync(name, "utf8")).join());
@@ -229,10 +233,14 @@ test("each node has the time zone of its variable TZ, and the test keeps its own
   expect([...seen, new Date(0).getTimezoneOffset()]).toEqual([["9"], ["19"], offset, offset]);
 });
 
-test("with crashes ignored, a program that cannot start fails the test unless that asks for its exit code", async () => {
-  const options = { nodes: { a: script(`require("missing")`) }, onCrash: "ignore" } as const;
-  expect(await valueIn((sim) => sim.exited("a"), options)).toBe(1);
-  for (const run of [() => undefined, () => fetch("http://a")]) {
-    expect((await failureOf(valueIn(run, options))).message).toContain("a crashed: Cannot find module 'missing'");
-  }
-});
+test(
+  "with crashes ignored, a program that cannot start fails the test unless that asks for its exit code",
+  { tags: ["slow"] },
+  async () => {
+    const options = { nodes: { a: script(`require("missing")`) }, onCrash: "ignore" } as const;
+    expect(await valueIn((sim) => sim.exited("a"), options)).toBe(1);
+    for (const run of [() => undefined, () => fetch("http://a")]) {
+      expect((await failureOf(valueIn(run, options))).message).toContain("a crashed: Cannot find module 'missing'");
+    }
+  },
+);

@@ -120,17 +120,21 @@ test.for<[string, string, unknown[], string]>([
   expect(await judged.then(() => "valid", String)).toContain(verdict);
 });
 
-test("transactions are judged too, and a history in which nothing succeeded is no pass", async () => {
-  const losesAppend = async (sim: Sim) => {
-    await sim.record({ f: "txn", value: [["append", "x", 1]] }, () => [["append", "x", 1]]);
-    await sim.record({ f: "txn", value: [["r", "x", null]] }, () => [["r", "x", []]]);
-    sim.check("list-append");
-  };
-  expect((await failureOf(valueIn(losesAppend))).message).toContain("breaks the model list-append");
-  const neverAnswered = (sim: Sim) =>
-    sim.record({ f: "read" }, () => fetch("http://test/")).then(() => sim.check("register"));
-  expect((await failureOf(valueIn(neverAnswered))).message).toContain("cannot judge the history");
-});
+test(
+  "transactions are judged too, and a history in which nothing succeeded is no pass",
+  { tags: ["slow"] },
+  async () => {
+    const losesAppend = async (sim: Sim) => {
+      await sim.record({ f: "txn", value: [["append", "x", 1]] }, () => [["append", "x", 1]]);
+      await sim.record({ f: "txn", value: [["r", "x", null]] }, () => [["r", "x", []]]);
+      sim.check("list-append");
+    };
+    expect((await failureOf(valueIn(losesAppend))).message).toContain("breaks the model list-append");
+    const neverAnswered = (sim: Sim) =>
+      sim.record({ f: "read" }, () => fetch("http://test/")).then(() => sim.check("register"));
+    expect((await failureOf(valueIn(neverAnswered))).message).toContain("cannot judge the history");
+  },
+);
 
 test("operations that nothing has judged are no pass", async () => {
   const read = (sim: Sim) => sim.record({ f: "read" }, () => null);
@@ -187,11 +191,15 @@ test("a test that cannot end, or takes too long, fails", { tags: ["slow"] }, asy
   );
 });
 
-test("simulations that are started together run one after the other, also under fake timers", async () => {
-  vi.useFakeTimers();
-  const waits = [1000, 2000].map((time) => valueIn((sim) => sim.sleep(time).then(() => new Date().getUTCSeconds())));
-  expect(await Promise.all(waits).finally(() => vi.useRealTimers())).toEqual([1, 2]);
-});
+test(
+  "simulations that are started together run one after the other, also under fake timers",
+  { tags: ["slow"] },
+  async () => {
+    vi.useFakeTimers();
+    const waits = [1000, 2000].map((time) => valueIn((sim) => sim.sleep(time).then(() => new Date().getUTCSeconds())));
+    expect(await Promise.all(waits).finally(() => vi.useRealTimers())).toEqual([1, 2]);
+  },
+);
 
 test.each([
   [{ node: {} }, "has no option 'node'; did you mean 'nodes'?"],

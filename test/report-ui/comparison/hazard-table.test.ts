@@ -34,7 +34,7 @@ const cellsOf = (part: Drawn | undefined): Drawn[] => part?.all("td").flatMap((t
 const cellAt = (part: Drawn, address: string): Drawn | undefined =>
   cellsOf(part).find(({ attributes }) => attributes.get("data-address") === address);
 
-test("every cell shows its severity, and leads to the story of its run and its harm", () => {
+test("every cell shows its severity, and leads to the story of its run and its harm", { tags: ["slow"] }, () => {
   const { rows } = buildHazardTable(undefined, measurements);
   const expected = rows.flatMap(({ cells }) => cells);
   const table = tableOf();

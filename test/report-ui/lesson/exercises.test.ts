@@ -42,7 +42,7 @@ test("a value that is written until a table appears is in both, and memory answe
   expect(store?.tables.map(({ values }) => values[0]?.outdated)).toEqual([true]);
 });
 
-test("three restarts, each after a write, end in a compaction and keep the value", async () => {
+test("three restarts, each after a write, end in a compaction and keep the value", { tags: ["slow"] }, async () => {
   const { answers, store } = await exercise("compaction-crash", `${"write.x off.primary on.primary ".repeat(3)}read.x`);
   expect(answers.at(-1)).toBe("3");
   expect(store?.tables.filter(({ state }) => state === "live").map(({ level }) => level)).toEqual([1]);

@@ -177,7 +177,7 @@ function isTrueOn(design: string, acts: number): fc.IAsyncProperty<[Play]> {
 const SETTINGS = { endOnFailure: true, unbiased: true };
 
 describe("after random acts, each frame shows the true state of the run, also if it was recorded in parts", () => {
-  test.each(Object.values(MODES).map(([first]) => first))("on %s", async (design) => {
+  test.each(Object.values(MODES).map(([first]) => first))("on %s", { tags: ["slow"] }, async (design) => {
     await fc.assert(isTrueOn(design, 10), { ...SETTINGS, numRuns: 1 });
   });
 
@@ -186,24 +186,28 @@ describe("after random acts, each frame shows the true state of the run, also if
   });
 });
 
-test("a leader that is cut off with a write in its log is drawn truly, until the entry has been replaced", async () => {
-  const deeds: Deed[] = [
-    { kind: "write", key: "x" },
-    { kind: "isolate", host: await firstLeader() },
-    { kind: "write", key: "x" },
-    { kind: "read", key: "y" },
-    { kind: "repair" },
-  ];
-  const acts = deeds.map((deed, place): Act => ({
-    ...deed,
-    at: ([100, 200, 210, 1_500, 2_000][place] ?? 0) * MILLISECOND,
-  }));
-  const watched = await played({ session: { ...THREE_OF_RAFT, acts, until: 2_500 * MILLISECOND }, faults: [] });
-  const film = new Film(watched.run);
-  const cells = film.beats.flatMap((moment) => film.at(moment).nodes.flatMap(({ stores }) => stores[0]?.log ?? []));
-  expect(cells).toContainEqual(expect.objectContaining({ state: "stranded", acknowledged: false }));
-  expect(liesIn(watched)).toEqual([]);
-});
+test(
+  "a leader that is cut off with a write in its log is drawn truly, until the entry has been replaced",
+  { tags: ["slow"] },
+  async () => {
+    const deeds: Deed[] = [
+      { kind: "write", key: "x" },
+      { kind: "isolate", host: await firstLeader() },
+      { kind: "write", key: "x" },
+      { kind: "read", key: "y" },
+      { kind: "repair" },
+    ];
+    const acts = deeds.map((deed, place): Act => ({
+      ...deed,
+      at: ([100, 200, 210, 1_500, 2_000][place] ?? 0) * MILLISECOND,
+    }));
+    const watched = await played({ session: { ...THREE_OF_RAFT, acts, until: 2_500 * MILLISECOND }, faults: [] });
+    const film = new Film(watched.run);
+    const cells = film.beats.flatMap((moment) => film.at(moment).nodes.flatMap(({ stores }) => stores[0]?.log ?? []));
+    expect(cells).toContainEqual(expect.objectContaining({ state: "stranded", acknowledged: false }));
+    expect(liesIn(watched)).toEqual([]);
+  },
+);
 
 const THREE_OF_RAFT: Session = { design: MODES.raft[0], nodes: 3, acts: [], until: 100 * MILLISECOND };
 

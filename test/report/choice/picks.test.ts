@@ -60,7 +60,7 @@ test("the default pick is the choice for the default needs", () => {
   expect(findDefaultPick(picks, undefined)?.measurements.system.needs).toEqual(DEFAULT_SYSTEM.needs);
 });
 
-test.each(languages)("picks and answers have all their figures in %s", (language) => {
+test.each(languages)("picks and answers have all their figures in %s", { tags: ["slow"] }, (language) => {
   const texts = JSON.stringify([
     picks.map((pick) => Object.values<unknown>({ ...pickText(pick, language) })),
     documentAnswers(RACK, language).map(({ answer }) => answer),
@@ -68,8 +68,12 @@ test.each(languages)("picks and answers have all their figures in %s", (language
   expect(texts).not.toMatch(/[{}]|NaN|Infinity| 0 /);
 });
 
-test("the answer to the document names the picks, and the loss of the step that the document advises", () => {
-  const [{ answer }] = documentAnswers(RACK, "en");
-  const [manual, automatic] = ["wal-stream:standby", "raft:read-index"].map((id) => fullName(id, "en"));
-  expect(answer).toBe(`${say("en", "answer-either", { manual, automatic })} ${say("en", "answer-loses-tail")}`);
-});
+test(
+  "the answer to the document names the picks, and the loss of the step that the document advises",
+  { tags: ["slow"] },
+  () => {
+    const [{ answer }] = documentAnswers(RACK, "en");
+    const [manual, automatic] = ["wal-stream:standby", "raft:read-index"].map((id) => fullName(id, "en"));
+    expect(answer).toBe(`${say("en", "answer-either", { manual, automatic })} ${say("en", "answer-loses-tail")}`);
+  },
+);

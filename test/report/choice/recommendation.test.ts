@@ -29,7 +29,7 @@ test("a person who can only wait for the repair is no failover", () => {
   expect(failoverOf({ down: 240 * MINUTE, assumed: 1 })).toBe("none");
 });
 
-test("the next step after a standby is told with what it buys and what it costs", () => {
+test("the next step after a standby is told with what it buys and what it costs", { tags: ["slow"] }, () => {
   const choice = chooseDesign(MAIN_DESIGNS, needing({ writesBackWithin: 60 * MINUTE, minutesAYear: 530 }));
   const price = say("en", "next-price", { work: say("en", "work-automatic"), cost: "210", own: "140" });
   expect(nextStepText(choice, "en")).toMatch(saying("next-buys", { design: "raft:read-index", price }));
@@ -39,23 +39,27 @@ test("the next step after a standby is told with what it buys and what it costs"
 const chooseAmong = (designs: Record<string, Changes>, system?: System) =>
   chooseDesign(MAIN_DESIGNS, measured(designs, system));
 
-test("a gain in throughput has the range of its seeds, and names a simpler mode that matches some of them", () => {
-  const textWith = (rate: number): string => {
-    const all = measured({
-      "raft:read-index": { rate: { rate: 40_000 } },
-      "raft:lease": { rate: { rate } },
-      "sharded:read-index": {},
-    });
-    const values = { rate: [80_000, 52_000, 52_000, 52_000, 80_000, 52_000] };
-    const batches = all.batches.map((batch) =>
-      batch.design === "sharded:read-index" && batch.experiment === "rate" ? { ...batch, values } : batch,
-    );
-    return nextStepText(chooseDesign(MAIN_DESIGNS, { ...all, batches }), "en");
-  };
-  const gains = say("en", "has-throughput", { times: "1.3–2.0" });
-  expect(textWith(52_000)).toMatch(saying("next-buys-matched", { gains, other: "raft:lease", times: "1.3" }));
-  expect(textWith(40_000)).not.toContain("raft:lease");
-});
+test(
+  "a gain in throughput has the range of its seeds, and names a simpler mode that matches some of them",
+  { tags: ["slow"] },
+  () => {
+    const textWith = (rate: number): string => {
+      const all = measured({
+        "raft:read-index": { rate: { rate: 40_000 } },
+        "raft:lease": { rate: { rate } },
+        "sharded:read-index": {},
+      });
+      const values = { rate: [80_000, 52_000, 52_000, 52_000, 80_000, 52_000] };
+      const batches = all.batches.map((batch) =>
+        batch.design === "sharded:read-index" && batch.experiment === "rate" ? { ...batch, values } : batch,
+      );
+      return nextStepText(chooseDesign(MAIN_DESIGNS, { ...all, batches }), "en");
+    };
+    const gains = say("en", "has-throughput", { times: "1.3–2.0" });
+    expect(textWith(52_000)).toMatch(saying("next-buys-matched", { gains, other: "raft:lease", times: "1.3" }));
+    expect(textWith(40_000)).not.toContain("raft:lease");
+  },
+);
 
 test("the largest cause of downtime is told with its own minutes, which need not be most of them", () => {
   const failuresAYear = { ...DEFAULT_SYSTEM.failuresAYear, zone: 4, process: 3, link: 3 };

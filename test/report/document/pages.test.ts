@@ -22,7 +22,7 @@ async function findingsOf(scenario: string, topology: string, seed: number): Pro
   return (await runPlan(plan, { drain: new NodeDrain() })).findings.map(({ kind }) => kind);
 }
 
-test.each(GENERATED_PAGES)("$path is what `faultline claims --pages` writes", ({ path, write }) => {
+test.each(GENERATED_PAGES)("$path is what `faultline claims --pages` writes", { tags: ["slow"] }, ({ path, write }) => {
   expect(read(path)).toBe(write(() => read(path)));
 });
 
@@ -79,7 +79,7 @@ describe("the guide for implementers", () => {
     }
   });
 
-  test("shows replicas that differ for good without log positions", async () => {
+  test("shows replicas that differ for good without log positions", { tags: ["slow"] }, async () => {
     const [, scenario = "", topology = "", seeds] =
       /run (\S+) --design (\S+) --seeds (\d+)/.exec(commands.join("\n")) ?? [];
     const found: string[] = [];

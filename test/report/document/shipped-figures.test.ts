@@ -20,10 +20,14 @@ test("an RTO or RPO stands beside the setting that causes it, in sentences and i
   expect(facts?.text).toMatch(saying("facts-T-wal-stream-use", { async_rpo_zones: rpo }));
 });
 
-test("each throughput and write latency in one rack that a verdict rests on was measured with each cost constant varied", () => {
-  const observations = [...ledger.keys()]
-    .flatMap((id) => judged(id).observations)
-    .filter((each) => isCompared(each) && each.aside !== true && /^(one-rack|many-reads)/.test(each.scenario))
-    .filter(({ measure }) => measure.of === "comparison" && /rate|write-/.test(measure.figure));
-  expect(new Set(observations.map(({ costs }) => costs?.varied))).toEqual(new Set(["each"]));
-});
+test(
+  "each throughput and write latency in one rack that a verdict rests on was measured with each cost constant varied",
+  { tags: ["slow"] },
+  () => {
+    const observations = [...ledger.keys()]
+      .flatMap((id) => judged(id).observations)
+      .filter((each) => isCompared(each) && each.aside !== true && /^(one-rack|many-reads)/.test(each.scenario))
+      .filter(({ measure }) => measure.of === "comparison" && /rate|write-/.test(measure.figure));
+    expect(new Set(observations.map(({ costs }) => costs?.varied))).toEqual(new Set(["each"]));
+  },
+);

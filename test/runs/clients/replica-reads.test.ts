@@ -68,14 +68,18 @@ describe("a design without a survey", () => {
     expect(findings.map(({ kind }) => kind)).toEqual(["no-convergence"]);
   });
 
-  test("does not converge if one replica never gets a change, and the story follows that change", async () => {
-    const { report, story, text } = await told(outage(), "no-convergence", lazy({ repeats: false }));
-    const params = { host: "node-3", value: "nothing", key: "a", other: "node-1", otherValue: '"1"' };
-    expect(report.findings).toMatchObject([{ message: { id: "finding-reads-differ", params } }]);
-    expect(report.data.harms[0]).toMatchObject({ harm: "diverged-replicas", allowed: false });
-    expect(story?.explained).toBe(true);
-    expect(text).toMatch(/node-3/);
-  });
+  test(
+    "does not converge if one replica never gets a change, and the story follows that change",
+    { tags: ["slow"] },
+    async () => {
+      const { report, story, text } = await told(outage(), "no-convergence", lazy({ repeats: false }));
+      const params = { host: "node-3", value: "nothing", key: "a", other: "node-1", otherValue: '"1"' };
+      expect(report.findings).toMatchObject([{ message: { id: "finding-reads-differ", params } }]);
+      expect(report.data.harms[0]).toMatchObject({ harm: "diverged-replicas", allowed: false });
+      expect(story?.explained).toBe(true);
+      expect(text).toMatch(/node-3/);
+    },
+  );
 
   test("has not lost an increment that only one replica lacks", async () => {
     const client = clientDoing("client", [{ op: "increment", key: "n", delta: 2 }], { workload: "counter" });

@@ -119,7 +119,7 @@ describe("a healing", () => {
     });
   });
 
-  test("restores a shared disk's server, its free space and its answers", async () => {
+  test("restores a shared disk's server, its free space and its answers", { tags: ["slow"] }, async () => {
     const disk = { role: "disk", choice: 0 } as const;
     const write = { op: "write", key: "k", value: "v" } as const;
     for (const fault of [
@@ -168,27 +168,31 @@ describe("a healing", () => {
     });
   });
 
-  test("stops the nemesis: later faults, and those that wait for a change, do not strike", async () => {
-    const world = new StruckCluster(single, [
-      planned({ kind: "kill" }, { at: 100 }),
-      planned({ kind: "pause" }, { at: 10, duringWrite: true }),
-      // The fault waits for a change, sees one, and the run is healed before the fault strikes.
-      planned({ kind: "kill" }, { at: 11.9, duringWrite: true }),
-    ]);
-    await world.run(async () => {
-      await world.until(50);
-      world.nemesis.heal(["primary"]);
-      await world.writeUntil(400);
-      expect(world.machine("primary").incarnation).toBe(1);
-    });
-    expect(world.fates).toEqual(["not-due", "not-due", "not-due"]);
-    const late = new StruckCluster(single, [planned({ kind: "kill" }, { at: 11.9, duringWrite: true })]);
-    await late.run(async () => {
-      await late.until(50);
-      late.nemesis.changeInvoked();
-      late.nemesis.heal(["primary"]);
-      await late.until(100);
-    });
-    expect(late.fates).toEqual(["not-due"]);
-  });
+  test(
+    "stops the nemesis: later faults, and those that wait for a change, do not strike",
+    { tags: ["slow"] },
+    async () => {
+      const world = new StruckCluster(single, [
+        planned({ kind: "kill" }, { at: 100 }),
+        planned({ kind: "pause" }, { at: 10, duringWrite: true }),
+        // The fault waits for a change, sees one, and the run is healed before the fault strikes.
+        planned({ kind: "kill" }, { at: 11.9, duringWrite: true }),
+      ]);
+      await world.run(async () => {
+        await world.until(50);
+        world.nemesis.heal(["primary"]);
+        await world.writeUntil(400);
+        expect(world.machine("primary").incarnation).toBe(1);
+      });
+      expect(world.fates).toEqual(["not-due", "not-due", "not-due"]);
+      const late = new StruckCluster(single, [planned({ kind: "kill" }, { at: 11.9, duringWrite: true })]);
+      await late.run(async () => {
+        await late.until(50);
+        late.nemesis.changeInvoked();
+        late.nemesis.heal(["primary"]);
+        await late.until(100);
+      });
+      expect(late.fates).toEqual(["not-due"]);
+    },
+  );
 });

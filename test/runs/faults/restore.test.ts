@@ -28,12 +28,12 @@ async function valueAfter(id: string, faults: readonly PlannedFault[]): Promise<
 }
 
 describe("a node that is restored from a snapshot loses an acknowledged write, which a power loss does not", () => {
-  test.each(["single", "wal-stream:async"])("%s: the primary", async (id) => {
+  test.each(["single", "wal-stream:async"])("%s: the primary", { tags: ["slow"] }, async (id) => {
     expect(await valueAfter(id, [planned(POWER_LOSS, { at: 400 })])).toBe("acknowledged");
     expect(await valueAfter(id, [planned(RESTORE, { at: 400 })])).toBe("older");
   });
 
-  test("Raft: the only follower that has the write helps to elect one that lacks it", async () => {
+  test("Raft: the only follower that has the write helps to elect one that lacks it", { tags: ["slow"] }, async () => {
     const faults = (fault: Fault): PlannedFault[] => [
       planned({ kind: "partition", shape: "isolate" }, { at: 200, lasts: 250, on: { role: "replica", choice: 0 } }),
       planned(fault, { at: 400, on: { role: "replica", choice: 1 } }),

@@ -31,7 +31,7 @@ describe("a fault that waits for a change", () => {
     expect((began?.time ?? 0) - (asked?.time ?? 0)).toBeLessThan(4 * MILLISECOND);
   });
 
-  test("strikes only once, and not before its time", async () => {
+  test("strikes only once, and not before its time", { tags: ["slow"] }, async () => {
     const world = new StruckCluster(single, [planned({ kind: "pause" }, { at: 50, lasts: 10, duringWrite: true })]);
     await world.run(async () => {
       await world.writeUntil(45);

@@ -45,18 +45,22 @@ test("the kind of a message leaves out numbers and keys, and keeps the outcome o
   expect(kinds.filter((kind) => isOfKind(kind, "snapshot: ok"))).toEqual(["snapshot: ok", "snapshot chunk: ok"]);
 });
 
-test("a fault strikes the host at which the n-th message of a kind arrives, with or without a trace", async () => {
-  const plan = planWith(
-    "wal-stream:semi",
-    waiting({ kind: "kill" }, { step: { message: "WAL", edge: "delivered" }, nth: 3, there: true }),
-  );
-  const { report, records, strike } = await traced(plan);
-  const third = records.filter(
-    ({ data }) => data.kind === "message-delivered" && String(data["name"]).startsWith("WAL"),
-  )[2];
-  expect(strike).toMatchObject({ hosts: [third?.host], from: third?.time });
-  expect((await runPlan(plan, { drain: new NodeDrain() })).fingerprint).toBe(report.fingerprint);
-});
+test(
+  "a fault strikes the host at which the n-th message of a kind arrives, with or without a trace",
+  { tags: ["slow"] },
+  async () => {
+    const plan = planWith(
+      "wal-stream:semi",
+      waiting({ kind: "kill" }, { step: { message: "WAL", edge: "delivered" }, nth: 3, there: true }),
+    );
+    const { report, records, strike } = await traced(plan);
+    const third = records.filter(
+      ({ data }) => data.kind === "message-delivered" && String(data["name"]).startsWith("WAL"),
+    )[2];
+    expect(strike).toMatchObject({ hosts: [third?.host], from: third?.time });
+    expect((await runPlan(plan, { drain: new NodeDrain() })).fingerprint).toBe(report.fingerprint);
+  },
+);
 
 test("a fault strikes other hosts some time after a call on a certain file", async () => {
   const step = { call: "fsync", edge: "ends", file: ".log" } as const;

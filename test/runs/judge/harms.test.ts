@@ -55,23 +55,27 @@ describe.each(WORKLOAD_KINDS)("on random histories of workload %s", (workload) =
     fc.assert(fc.property(storeScripts({}), (script) => harmsOf(play(workload, script).operations).length === 0));
   });
 
-  test("there is harm exactly if no order explains the history, and only the promises decide whether it is allowed", () => {
-    const answers = new Set<boolean>();
-    fc.assert(
-      fc.property(storeScripts({ lag: 2, loss: 2 }), (script) => {
-        const { operations } = play(workload, script);
-        const [lax, strict] = [harmsOf(operations), harmsOf(operations, STRICT)];
-        const isOrdered = orderOf(workload, operations).verdict === "valid";
-        answers.add(isOrdered);
-        // The checker of accounts misses a single balance that goes back, since it compares only totals.
-        if (workload !== "bank" || !isOrdered) expect(lax.length === 0).toBe(isOrdered);
-        expect(namesOf(strict)).toEqual(expect.arrayContaining(namesOf(lax)));
-        expect(lax.filter(({ allowed }) => !allowed)).toEqual([]);
-        expect(strict.filter(({ allowed }) => allowed)).toEqual([]);
-      }),
-    );
-    expect(answers.size).toBe(2);
-  });
+  test(
+    "there is harm exactly if no order explains the history, and only the promises decide whether it is allowed",
+    { tags: ["slow"] },
+    () => {
+      const answers = new Set<boolean>();
+      fc.assert(
+        fc.property(storeScripts({ lag: 2, loss: 2 }), (script) => {
+          const { operations } = play(workload, script);
+          const [lax, strict] = [harmsOf(operations), harmsOf(operations, STRICT)];
+          const isOrdered = orderOf(workload, operations).verdict === "valid";
+          answers.add(isOrdered);
+          // The checker of accounts misses a single balance that goes back, since it compares only totals.
+          if (workload !== "bank" || !isOrdered) expect(lax.length === 0).toBe(isOrdered);
+          expect(namesOf(strict)).toEqual(expect.arrayContaining(namesOf(lax)));
+          expect(lax.filter(({ allowed }) => !allowed)).toEqual([]);
+          expect(strict.filter(({ allowed }) => allowed)).toEqual([]);
+        }),
+      );
+      expect(answers.size).toBe(2);
+    },
+  );
 
   test("a store that only lags loses nothing, and the read of the evidence really missed its write", () => {
     let stale = 0;

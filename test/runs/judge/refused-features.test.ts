@@ -17,13 +17,17 @@ function turnReadOnly(askingKey: string, stoppingKey: string): Handler {
   };
 }
 
-test.each(["a", "c"])("a store that turns read-only at a refusal in its write of %s is not blamed", async (key) => {
-  const { report } = await runServer(turnReadOnly(key, key));
-  expect(report).toMatchObject({ verdict: "unknown", findings: [] });
-  expect(report.undecided[0]).toEqual({ id: "unknown-refused-feature", params: { host: "n0", feature: "io_uring" } });
-});
+test.each(["a", "c"])(
+  "a store that turns read-only at a refusal in its write of %s is not blamed",
+  { tags: ["slow"] },
+  async (key) => {
+    const { report } = await runServer(turnReadOnly(key, key));
+    expect(report).toMatchObject({ verdict: "unknown", findings: [] });
+    expect(report.undecided[0]).toEqual({ id: "unknown-refused-feature", params: { host: "n0", feature: "io_uring" } });
+  },
+);
 
-test("a store that has served since a refusal is blamed when it stops later", async () => {
+test("a store that has served since a refusal is blamed when it stops later", { tags: ["slow"] }, async () => {
   const { report } = await runServer(turnReadOnly("a", "e"));
   expect(report.findings.map(({ kind }) => kind)).toContain("no-recovery");
 });
@@ -43,7 +47,7 @@ test("a planted loss is still found after a harmless probe, and its story names 
   expect(story && notesOf(story)).toContainEqual({ id: "story-note-refused", params: { features: "IPv6" } });
 });
 
-test("a first start that fails names what was refused", async () => {
+test("a first start that fails names what was refused", { tags: ["slow"] }, async () => {
   const { refusal } = await runServer(({ listener }) => {
     listener.refused?.("io_uring");
     return "500 ";

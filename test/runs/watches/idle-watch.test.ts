@@ -44,13 +44,13 @@ const chatty = busyWith((host) => {
   socket.close();
 });
 
-test("a cluster that nobody uses sends only heartbeats", async () => {
+test("a cluster that nobody uses sends only heartbeats", { tags: ["slow"] }, async () => {
   expect(await complaints(walStreamSemi)).toEqual([]);
   expect(await complaints(chatty)).toEqual(["leftover-traffic"]);
   expect(await complaints({ ...chatty, idlePackets: () => undefined })).toEqual([]);
 });
 
-test("a cluster that nobody uses leaves its disks alone", async () => {
+test("a cluster that nobody uses leaves its disks alone", { tags: ["slow"] }, async () => {
   expect(await complaints(busyWith((host) => host.fs("local").syncDirectory("/")))).toEqual(["leftover-writes"]);
 });
 

@@ -67,7 +67,7 @@ describe("Raft as written", () => {
     },
   );
 
-  test("violates its promises in the saved cases, while ReadIndex keeps them", async () => {
+  test("violates its promises in the saved cases, while ReadIndex keeps them", { tags: ["slow"] }, async () => {
     const kept = [...keptCases().values()].filter((found) => found.plan.topology === "raft:as-written");
     expect(kept.length).toBe(3);
     for (const found of kept) {

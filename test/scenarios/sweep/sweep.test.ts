@@ -63,7 +63,7 @@ test(
   },
 );
 
-test("a run that held nothing is undecided, although its operator acted", async () => {
+test("a run that held nothing is undecided, although its operator acted", { tags: ["slow"] }, async () => {
   const design = designWith({ faultModel: tolerates("pause") });
   const report = await run(design, (await plansOf(design)).at(-1) as Plan);
   expect(report.faults[0]?.fate).toBe("fired");

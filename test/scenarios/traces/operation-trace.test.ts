@@ -431,7 +431,7 @@ describe("clients that replay a trace", () => {
     ]);
   });
 
-  test("form a scenario that gives the same run for the same seed", async () => {
+  test("form a scenario that gives the same run for the same seed", { tags: ["slow"] }, async () => {
     const scenario = traceScenario("mine", CSV, { clients: 3 });
     expect(scenario.summary).toBe("a recorded trace: 4 operations in 1 s");
     expect(scenario.expectations.get("single")).toEqual({ kind: "holds" });

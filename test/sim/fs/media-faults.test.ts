@@ -83,29 +83,33 @@ describe("bit rot", () => {
     });
   });
 
-  it("can strike a given or a random byte, and disappears when the byte is written again", async () => {
-    const drawn = new Set<number>();
-    for (let seed = 0; seed < 40; seed++) {
-      await onDisk(
-        async (fs, _host, _world, disk) => {
-          expect(disk.media.rot()).toBeUndefined();
-          await writeFile(fs, "/a", text("1234"), true);
-          const found = disk.media.rot();
-          drawn.add(found?.damage.position ?? -1);
-          expect(await readText(fs, "/a")).not.toBe("1234");
-          await writeFile(fs, "/a", text("5678"), true);
-          expect(disk.media.damages()).toEqual([]);
-          expect(disk.media.rot({ path: "/a", position: 9 })).toBeUndefined();
-          // Flipping the same bit twice restores the byte, and the disk must accept that.
-          disk.media.rot({ path: "/a", position: 1, bit: 0 });
-          disk.media.rot({ path: "/a", position: 1, bit: 0 });
-          expect(await readText(fs, "/a")).toBe("5678");
-        },
-        { seed: `rot-${seed}` },
-      );
-    }
-    expect(drawn).toEqual(new Set([0, 1, 2, 3]));
-  });
+  it(
+    "can strike a given or a random byte, and disappears when the byte is written again",
+    { tags: ["slow"] },
+    async () => {
+      const drawn = new Set<number>();
+      for (let seed = 0; seed < 40; seed++) {
+        await onDisk(
+          async (fs, _host, _world, disk) => {
+            expect(disk.media.rot()).toBeUndefined();
+            await writeFile(fs, "/a", text("1234"), true);
+            const found = disk.media.rot();
+            drawn.add(found?.damage.position ?? -1);
+            expect(await readText(fs, "/a")).not.toBe("1234");
+            await writeFile(fs, "/a", text("5678"), true);
+            expect(disk.media.damages()).toEqual([]);
+            expect(disk.media.rot({ path: "/a", position: 9 })).toBeUndefined();
+            // Flipping the same bit twice restores the byte, and the disk must accept that.
+            disk.media.rot({ path: "/a", position: 1, bit: 0 });
+            disk.media.rot({ path: "/a", position: 1, bit: 0 });
+            expect(await readText(fs, "/a")).toBe("5678");
+          },
+          { seed: `rot-${seed}` },
+        );
+      }
+      expect(drawn).toEqual(new Set([0, 1, 2, 3]));
+    },
+  );
 
   it("disappears if the bytes are cut off, and stays on disk under an unsynced write", async () => {
     await onDisk(async (fs, _host, _world, disk) => {
@@ -150,22 +154,26 @@ describe("lost and misdirected writes", () => {
   }
   const at = (content: Uint8Array): (number | undefined)[] => [content[0], content[PAGE], content[2 * PAGE]];
 
-  it("a lost write is acknowledged and synced, and the old data returns when the page cache is cleared", async () => {
-    await overwritten({ kind: "lost-write" }, async (_fs, disk, handle, world) => {
-      expect(await byteAt(handle, PAGE)).toBe(50);
-      expect(world.traced("write-lost")).toMatchObject([{ path: "/f", position: PAGE, length: PAGE }]);
-      expect(disk.media.damages()).toMatchObject([
-        { path: "/f", damage: { kind: "lost-write", position: PAGE, pristine: page(50) } },
-      ]);
-      disk.volume.cache.clear();
-      expect(await byteAt(handle, PAGE)).toBe(2);
-      expect(world.traced("damage-read")).toHaveLength(1);
-      expect(at(onPlatter(disk, "/f"))).toEqual([1, 2, 60]);
-      const [found] = disk.media.damages();
-      expect(found !== undefined && disk.media.repair(found)).toBe(true);
-      expect(at(contentOf(disk, "/f"))).toEqual([1, 50, 60]);
-    });
-  });
+  it(
+    "a lost write is acknowledged and synced, and the old data returns when the page cache is cleared",
+    { tags: ["slow"] },
+    async () => {
+      await overwritten({ kind: "lost-write" }, async (_fs, disk, handle, world) => {
+        expect(await byteAt(handle, PAGE)).toBe(50);
+        expect(world.traced("write-lost")).toMatchObject([{ path: "/f", position: PAGE, length: PAGE }]);
+        expect(disk.media.damages()).toMatchObject([
+          { path: "/f", damage: { kind: "lost-write", position: PAGE, pristine: page(50) } },
+        ]);
+        disk.volume.cache.clear();
+        expect(await byteAt(handle, PAGE)).toBe(2);
+        expect(world.traced("damage-read")).toHaveLength(1);
+        expect(at(onPlatter(disk, "/f"))).toEqual([1, 2, 60]);
+        const [found] = disk.media.damages();
+        expect(found !== undefined && disk.media.repair(found)).toBe(true);
+        expect(at(contentOf(disk, "/f"))).toEqual([1, 50, 60]);
+      });
+    },
+  );
 
   it("a lost write is repaired by any later write to the same page, because the whole cached page is written", async () => {
     await overwritten({ kind: "lost-write" }, async (_fs, disk, handle) => {
@@ -176,7 +184,7 @@ describe("lost and misdirected writes", () => {
     });
   });
 
-  it("a misdirected write damages two places, and the page cache hides both", async () => {
+  it("a misdirected write damages two places, and the page cache hides both", { tags: ["slow"] }, async () => {
     const to = { path: "/other", position: 512 };
     await overwritten({ kind: "misdirected-write", to }, async (fs, disk, handle, world) => {
       expect(await byteAt(handle, PAGE)).toBe(50);
@@ -197,21 +205,25 @@ describe("lost and misdirected writes", () => {
     });
   });
 
-  it("a misdirected write lands in a random place on the disk, but never in the right one", async () => {
-    const places = new Set<string>();
-    for (let seed = 0; seed < 60; seed++) {
-      await overwritten(
-        { kind: "misdirected-write" },
-        async (_fs, _disk, _handle, world) => {
-          const [traced] = world.traced("write-misdirected");
-          places.add(`${String(traced?.["to"])} ${Math.floor(Number(traced?.["toPosition"]) / PAGE)}`);
-          expect([traced?.["to"], traced?.["toPosition"]]).not.toEqual(["/f", PAGE]);
-        },
-        { seed: `stray-${seed}`, sectorBytes: 4096 },
-      );
-    }
-    expect(places).toEqual(new Set(["/f 0", "/f 2", "/other 0"]));
-  });
+  it(
+    "a misdirected write lands in a random place on the disk, but never in the right one",
+    { tags: ["slow"] },
+    async () => {
+      const places = new Set<string>();
+      for (let seed = 0; seed < 60; seed++) {
+        await overwritten(
+          { kind: "misdirected-write" },
+          async (_fs, _disk, _handle, world) => {
+            const [traced] = world.traced("write-misdirected");
+            places.add(`${String(traced?.["to"])} ${Math.floor(Number(traced?.["toPosition"]) / PAGE)}`);
+            expect([traced?.["to"], traced?.["toPosition"]]).not.toEqual(["/f", PAGE]);
+          },
+          { seed: `stray-${seed}`, sectorBytes: 4096 },
+        );
+      }
+      expect(places).toEqual(new Set(["/f 0", "/f 2", "/other 0"]));
+    },
+  );
 
   it("a lost write that was not synced is also missing after a power loss", async () => {
     await onDisk(
@@ -438,7 +450,7 @@ describe("fault rules", () => {
 });
 
 describe("the same faults on a shared disk's server", () => {
-  it("the client completes short transfers without its caller noticing", async () => {
+  it("the client completes short transfers without its caller noticing", { tags: ["slow"] }, async () => {
     await shared(async (fs, disk) => {
       const short = disk.faults.add({ fault: { kind: "short" } });
       const content = Uint8Array.from({ length: 3 * PAGE + 100 }, (_, index) => (index * 7) & 0xff);

@@ -15,6 +15,7 @@ const step = fc.record({
 
 test.each(["strict", "ordered"] as const)(
   "a synced page survives every power loss, and reads do not change (%s)",
+  { tags: ["slow"] },
   (crashModel) => {
     const random = new NamedStream("outcomes");
     const property = fc.property(fc.array(step, { minLength: 4 }), fc.nat(PAGES), (steps, page) => {

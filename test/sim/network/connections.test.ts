@@ -259,7 +259,7 @@ describe("connections", () => {
     expect(await rateOf(1_000_000_000, 1 << 20)).toBeGreaterThan(100_000_000);
   });
 
-  it("begin with a small window, which grows to 3 MiB while the peer reads", async () => {
+  it("begin with a small window, which grows to 3 MiB while the peer reads", { tags: ["slow"] }, async () => {
     const world = new World({ net: { profile: "cross-region" } });
     const arrivals: number[] = [];
     world.host(

@@ -110,7 +110,7 @@ describe("the peer of a node", () => {
     expect(codes).toEqual(["ECONNREFUSED", "ETIMEDOUT"]);
   });
 
-  it("waits for a paused node for any time, and sends until the window is full", async () => {
+  it("waits for a paused node for any time, and sends until the window is full", { tags: ["slow"] }, async () => {
     const world = new World({ net: { connections: { sendBuffer: 2000, receiveWindow: 5000 } } });
     const sender = new Sender();
     let read = 0;

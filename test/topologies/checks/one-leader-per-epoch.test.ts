@@ -40,7 +40,7 @@ test("the invariant is named as not tested, until a leader reports its epoch in 
   expect(listUntested({ ...counts, tested: both }, "en").join()).not.toContain("invariant");
 });
 
-test("an epoch that cannot be compared is refused at the call of report", async () => {
+test("an epoch that cannot be compared is refused at the call of report", { tags: ["slow"] }, async () => {
   const { findings } = await runWith(leadsBriefly([3, "b"]));
   expect(findings[0]?.kind).toBe("node-crashed");
   expect(JSON.stringify(findings[0])).toContain("oneLeaderPerEpoch takes a number or a string as the reported epoch");

@@ -152,7 +152,7 @@ describe("a writer on an object store", () => {
     });
   });
 
-  test("loses nothing with all its disks, although every fourth request fails", async () => {
+  test("loses nothing with all its disks, although every fourth request fails", { tags: ["slow"] }, async () => {
     const world = clusterOf(objectStoreWriter, SMALL, {
       read: MILLISECOND,
       write: MILLISECOND,
@@ -197,25 +197,29 @@ describe("a writer on an object store", () => {
     { kind: "partition", shape: "from-clients" },
     // A hunt found this in repeated-failovers, seed 302476.
     { kind: "held-messages", message: "write: ok", only: "sent" },
-  ])("does not replace a primary that only fails to reach its clients: %o", async (fault) => {
+  ])("does not replace a primary that only fails to reach its clients: %o", { tags: ["slow"] }, async (fault) => {
     expect(await findingsWithStandbyAlone(fault)).toEqual(["no-recovery"]);
   });
 
-  test("deletes old objects but no seal, so a primary that was paused meanwhile is fenced", async () => {
-    const world = clusterOf(objectStoreWriter, SMALL);
-    await world.run(async (client, host) => {
-      await act(world, host, () => world.machine("node-1").pause());
-      await expect(client.write("a", "unanswered")).rejects.toMatchObject({ outcome: "unknown" });
-      for (let turn = 0; turn < 80; turn++) await client.write("a", `${turn}`.padEnd(200, "."));
-      await client.write("a", "last");
-      await act(world, host, () => world.machine("node-1").resume());
-      await host.clock.sleep(3 * SECOND);
-      expect(await client.read("a", { role: "replica", choice: 0, node: "node-1" })).toMatchObject({ value: "last" });
-    });
-    expect(world.count("writer-fenced")).toBe(1);
-    expect([world.keys("log/0/").length, world.keys("log/1/").length]).toEqual([1, 1]);
-    expect(world.keys("log/2/").length).toBeLessThan(40);
-    expect(new Set(world.keys("checkpoint/").filter((key) => key.endsWith("CURRENT"))).size).toBeLessThanOrEqual(3);
-    expect(world.count("checkpoint-published")).toBeGreaterThan(3);
-  });
+  test(
+    "deletes old objects but no seal, so a primary that was paused meanwhile is fenced",
+    { tags: ["slow"] },
+    async () => {
+      const world = clusterOf(objectStoreWriter, SMALL);
+      await world.run(async (client, host) => {
+        await act(world, host, () => world.machine("node-1").pause());
+        await expect(client.write("a", "unanswered")).rejects.toMatchObject({ outcome: "unknown" });
+        for (let turn = 0; turn < 80; turn++) await client.write("a", `${turn}`.padEnd(200, "."));
+        await client.write("a", "last");
+        await act(world, host, () => world.machine("node-1").resume());
+        await host.clock.sleep(3 * SECOND);
+        expect(await client.read("a", { role: "replica", choice: 0, node: "node-1" })).toMatchObject({ value: "last" });
+      });
+      expect(world.count("writer-fenced")).toBe(1);
+      expect([world.keys("log/0/").length, world.keys("log/1/").length]).toEqual([1, 1]);
+      expect(world.keys("log/2/").length).toBeLessThan(40);
+      expect(new Set(world.keys("checkpoint/").filter((key) => key.endsWith("CURRENT"))).size).toBeLessThanOrEqual(3);
+      expect(world.count("checkpoint-published")).toBeGreaterThan(3);
+    },
+  );
 });

@@ -44,9 +44,13 @@ class Shortening extends Checkpoints {
   }
 }
 
-test.each([objectStoreBackup, objectStoreWriter])("$id can always be restored", async (topology) => {
-  expect(await violationsIn(topology)).toEqual([]);
-});
+test.each([objectStoreBackup, objectStoreWriter])(
+  "$id can always be restored",
+  { tags: ["slow"] },
+  async (topology) => {
+    expect(await violationsIn(topology)).toEqual([]);
+  },
+);
 
 test.each(["OS-5", "OS-6"])("the file that %s loses is missed although no node needs it", async (id) => {
   expect(await violationsIn(plantedDesignBugs.get(id)!.topology)).toEqual(["invariant-published-file-missing"]);

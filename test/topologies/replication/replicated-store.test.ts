@@ -114,43 +114,47 @@ describe.each(DISKS)("replicated store on a $name", (provider) => {
     for (const disk of disks.splice(0)) await disk.dispose();
   });
 
-  it("has the right content and digest at every position, however the entries are grouped", async () => {
-    await fc.assert(
-      fc.asyncProperty(
-        fc.array(writes, { maxLength: 30 }),
-        fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 30, maxLength: 30 }),
-        async (entries, portions) => {
-          const disk = provider.create();
-          disks.push(disk);
-          let store = await openStore(await disk.restart());
-          const digests: string[] = [];
-          for (let next = 1; next <= entries.length;) {
-            const until = Math.min(entries.length, next + (portions[next - 1] as number) - 1);
-            // Some entries are passed twice and must be skipped.
-            const from = Math.max(1, next - 2);
-            await store.apply(entries.slice(from - 1, until).map((each, index) => entryOf(1, from + index, each)));
-            expect(store.applied).toEqual({ epoch: 1, lsn: until });
-            await expectConsistent(store, entries);
-            digests[until] = store.digest;
-            if (portions[next] === 5) {
-              await store.close();
-              store = await openStore(await disk.restart());
-              expect([store.applied.lsn, store.digest]).toEqual([until, digests[until]]);
+  it(
+    "has the right content and digest at every position, however the entries are grouped",
+    { tags: ["slow"] },
+    async () => {
+      await fc.assert(
+        fc.asyncProperty(
+          fc.array(writes, { maxLength: 30 }),
+          fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 30, maxLength: 30 }),
+          async (entries, portions) => {
+            const disk = provider.create();
+            disks.push(disk);
+            let store = await openStore(await disk.restart());
+            const digests: string[] = [];
+            for (let next = 1; next <= entries.length;) {
+              const until = Math.min(entries.length, next + (portions[next - 1] as number) - 1);
+              // Some entries are passed twice and must be skipped.
+              const from = Math.max(1, next - 2);
+              await store.apply(entries.slice(from - 1, until).map((each, index) => entryOf(1, from + index, each)));
+              expect(store.applied).toEqual({ epoch: 1, lsn: until });
+              await expectConsistent(store, entries);
+              digests[until] = store.digest;
+              if (portions[next] === 5) {
+                await store.close();
+                store = await openStore(await disk.restart());
+                expect([store.applied.lsn, store.digest]).toEqual([until, digests[until]]);
+              }
+              next = until + 1;
             }
-            next = until + 1;
-          }
-          const other = await openStore(await disk.beside(), TINY, "/other");
-          await other.apply(entries.map((each, index) => entryOf(1, index + 1, each)));
-          expect(other.digest).toBe(store.digest);
-          await other.close();
-          await store.close();
-        },
-      ),
-      { numRuns: provider.name === "memory" ? 60 : 4 },
-    );
-  });
+            const other = await openStore(await disk.beside(), TINY, "/other");
+            await other.apply(entries.map((each, index) => entryOf(1, index + 1, each)));
+            expect(other.digest).toBe(store.digest);
+            await other.close();
+            await store.close();
+          },
+        ),
+        { numRuns: provider.name === "memory" ? 60 : 4 },
+      );
+    },
+  );
 
-  it("creates consistent checkpoints while it applies entries", async () => {
+  it("creates consistent checkpoints while it applies entries", { tags: ["slow"] }, async () => {
     const disk = provider.create();
     disks.push(disk);
     const store = await openStore(await disk.restart());

@@ -61,7 +61,7 @@ describe("each part of the proposal as written", () => {
     });
   });
 
-  test("without the single coordinator, all data is served but no range can move", async () => {
+  test("without the single coordinator, all data is served but no range can move", { tags: ["slow"] }, async () => {
     await new ShardStory(withSwitch("one-coordinator"), { ...THREE_RANGES, copies: 2 }).run(async (story) => {
       const coordinator = leaderOf(story, 0);
       story.machine(coordinator).pause();
@@ -72,7 +72,7 @@ describe("each part of the proposal as written", () => {
     });
   });
 
-  test("all parts together work while nothing fails and nobody reads", async () => {
+  test("all parts together work while nothing fails and nobody reads", { tags: ["slow"] }, async () => {
     await new ShardStory(shardedAsWritten, {}).run(async (story) => {
       for (const key of ["a", "m", "z"]) expect(await story.do({ op: "write", key, value: "1" })).toBe("ok");
     });

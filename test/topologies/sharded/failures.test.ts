@@ -42,20 +42,24 @@ describe("when a group is down", () => {
     });
   });
 
-  test("others release the lock of a vanished client whose change this group would have decided before a move", async () => {
-    const settings = { placement: "ranges", boundaries: "h p", shards: 3, copies: 1 } as const;
-    await new ShardStory(shardedReadIndex, settings, "1", 3).run(async (story) => {
-      const opened = await story.ask(1, { do: "open", after: 0 });
-      const change = { session: opened.ok ? (opened.value as number) : 0, sequence: 1, home: "a" };
-      const origin = { ...change, sequence: 2, received: 1 };
-      const operation = { op: "deposit", keys: ["a", "z"], amount: 1 } as const;
-      const lock = { do: "lock", operation, origin, change, keys: ["z"], epochs: [1] } as const;
-      expect(await story.ask(3, lock)).toMatchObject({ ok: true });
-      expect(await story.change({ change: "move", at: "", target: 2 })).toBe("done");
-      story.machine("node-2").kill();
-      expect(await story.do({ op: "deposit", keys: ["z"], amount: 5 })).toBe("ok");
-    });
-  });
+  test(
+    "others release the lock of a vanished client whose change this group would have decided before a move",
+    { tags: ["slow"] },
+    async () => {
+      const settings = { placement: "ranges", boundaries: "h p", shards: 3, copies: 1 } as const;
+      await new ShardStory(shardedReadIndex, settings, "1", 3).run(async (story) => {
+        const opened = await story.ask(1, { do: "open", after: 0 });
+        const change = { session: opened.ok ? (opened.value as number) : 0, sequence: 1, home: "a" };
+        const origin = { ...change, sequence: 2, received: 1 };
+        const operation = { op: "deposit", keys: ["a", "z"], amount: 1 } as const;
+        const lock = { do: "lock", operation, origin, change, keys: ["z"], epochs: [1] } as const;
+        expect(await story.ask(3, lock)).toMatchObject({ ok: true });
+        expect(await story.change({ change: "move", at: "", target: 2 })).toBe("done");
+        story.machine("node-2").kill();
+        expect(await story.do({ op: "deposit", keys: ["z"], amount: 5 })).toBe("ok");
+      });
+    },
+  );
 
   test("a move to this group is called off, and the old owner serves the range again", { tags: ["slow"] }, async () => {
     await new ShardStory(shardedReadIndex, APART).run(async (story) => {

@@ -53,7 +53,7 @@ test("a hash ring covers all tokens, and one group may own several parts of it",
   expect(new Set(routes.map(({ group }) => group))).toEqual(new Set([1, 2, 3]));
 });
 
-test("one more group takes its own share from a ring, while modulo moves nearly all keys", () => {
+test("one more group takes its own share from a ring, while modulo moves nearly all keys", { tags: ["slow"] }, () => {
   const n = 9;
   expect(moved("modulo", n)).toBeCloseTo(n / (n + 1), 1);
   // Theory: 1 / (n + 1) on average. With 100 points, single cases deviate from it by a tenth.

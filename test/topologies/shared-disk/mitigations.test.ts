@@ -94,7 +94,7 @@ describe("a replica's hard links and leases protect its tables from compaction",
     ["as-written+periodic-pull", false],
     ["as-written+periodic-pull+hard-links", true],
     ["as-written+periodic-pull+leases", true],
-  ])("%s keeps them: %s", async (switches, stays) => {
+  ])("%s keeps them: %s", { tags: ["slow"] }, async (switches, stays) => {
     const settings = { pullPeriod: 1_000 * SECOND };
     const world = new TestCluster(mode(switches), { ...CONFIG, settings });
     await world.run(async (client, host) => {
@@ -158,10 +158,14 @@ describe("a replica learns of changes depending on its mount and its mode", () =
     expect(await readAfter(switches, SECOND)).toBe(value);
   });
 
-  test("after a lost notice, a replica stays outdated unless it also loads the manifest periodically", async () => {
-    expect(await readAfter("as-written+uncached-mount+notices", SECOND, cutOff)).toBe("old");
-    expect(await readAfter("as-written+uncached-mount+notices+periodic-pull", SECOND, cutOff)).toBe("new");
-  });
+  test(
+    "after a lost notice, a replica stays outdated unless it also loads the manifest periodically",
+    { tags: ["slow"] },
+    async () => {
+      expect(await readAfter("as-written+uncached-mount+notices", SECOND, cutOff)).toBe("old");
+      expect(await readAfter("as-written+uncached-mount+notices+periodic-pull", SECOND, cutOff)).toBe("new");
+    },
+  );
 
   test.each([
     ["as-written", null],
@@ -206,7 +210,7 @@ test.each([
   ["careful+no-uncached-mount+unsynced-writes", 8],
   // ...but a mount without caches does.
   ["careful+unsynced-writes", 0],
-])("in %s, a power loss of the primary loses %i of 8 writes", async (switches, lost) => {
+])("in %s, a power loss of the primary loses %i of 8 writes", { tags: ["slow"] }, async (switches, lost) => {
   const world = new TestCluster(mode(switches), { replicas: 1, engine: {} }, "1", CACHED);
   const primary = world.cluster.machines.get("primary");
   const keys = Array.from({ length: 8 }, (_, index) => `k${index}`);

@@ -70,7 +70,7 @@ test("the protocol file is unchanged after encoding and decoding, and damage is 
   );
 });
 
-test("reports and requests are unchanged after encoding and decoding", () => {
+test("reports and requests are unchanged after encoding and decoding", { tags: ["slow"] }, () => {
   const codec = new Codec();
   fc.assert(
     fc.property(status, bootstrap, fc.boolean(), (outcome, wanted, decided) => {

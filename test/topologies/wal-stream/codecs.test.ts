@@ -83,7 +83,7 @@ describe("frames", () => {
     );
   });
 
-  test("are refused if any bit is flipped or their length is wrong", () => {
+  test("are refused if any bit is flipped or their length is wrong", { tags: ["slow"] }, () => {
     const writer = new FrameWriter();
     fc.assert(
       fc.property(messages, fc.nat(), fc.nat(), (message, at, how) => {

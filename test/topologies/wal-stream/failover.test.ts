@@ -6,24 +6,27 @@ import { StreamCaller } from "../../../topologies/wal-stream/control-protocol.ts
 import { Failover } from "../../../topologies/wal-stream/failover.ts";
 import { Story } from "./support/story.ts";
 
-test("semi: the most advanced replica becomes the primary, and the old primary rejoins", async () => {
-  const outcome = await new Story(walStreamSemi).run(async (story) => {
-    await story.write("k", "a");
-    const cut = story.cut(["node-1", "node-3", "client"], ["node-2"]);
-    await story.write("k", "b");
-    story.say("node-1 loses power");
-    story.machine("node-1").powerLoss();
-    story.say("heal");
-    cut.remove();
-    await story.operate("failover", "node-1");
-    await story.write("k", "c");
-    story.say("node-1 comes back");
-    story.machine("node-1").restart();
-    await story.ready();
-    await story.agree();
-    await story.read("k");
-  });
-  expect(outcome).toMatchInlineSnapshot(`
+test(
+  "semi: the most advanced replica becomes the primary, and the old primary rejoins",
+  { tags: ["slow"] },
+  async () => {
+    const outcome = await new Story(walStreamSemi).run(async (story) => {
+      await story.write("k", "a");
+      const cut = story.cut(["node-1", "node-3", "client"], ["node-2"]);
+      await story.write("k", "b");
+      story.say("node-1 loses power");
+      story.machine("node-1").powerLoss();
+      story.say("heal");
+      cut.remove();
+      await story.operate("failover", "node-1");
+      await story.write("k", "c");
+      story.say("node-1 comes back");
+      story.machine("node-1").restart();
+      await story.ready();
+      await story.agree();
+      await story.read("k");
+    });
+    expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     cut node-1 node-3 client | node-2
@@ -45,7 +48,8 @@ test("semi: the most advanced replica becomes the primary, and the old primary r
       node-3 finds node-1 up to date at 2
     read k: ok "b" at 6/2"
   `);
-});
+  },
+);
 
 test("semi: a single replica cannot be promoted, because the other one may have more data", async () => {
   const outcome = await new Story(walStreamSemi).run(async (story) => {
@@ -91,23 +95,26 @@ test("full: any surviving replica has all data", async () => {
 });
 
 // If it showed the entry and was lost, node-3 could be promoted without it.
-test("full: a new primary serves nobody until all nodes have the last entries of the former one", async () => {
-  const outcome = await new Story(walStreamFull).run(async (story) => {
-    await story.write("k", "a");
-    await story.level();
-    const cut = story.cut(["node-1", "node-2"], ["node-3"]);
-    await story.write("k", "b");
-    story.say("node-1 is killed");
-    story.machine("node-1").kill();
-    await story.operate("failover", "node-1");
-    await story.read("k");
-    cut.remove();
-    story.say("node-3 is connected again, and node-1 comes back");
-    story.machine("node-1").restart();
-    await story.ready();
-    await story.read("k");
-  });
-  expect(outcome).toMatchInlineSnapshot(`
+test(
+  "full: a new primary serves nobody until all nodes have the last entries of the former one",
+  { tags: ["slow"] },
+  async () => {
+    const outcome = await new Story(walStreamFull).run(async (story) => {
+      await story.write("k", "a");
+      await story.level();
+      const cut = story.cut(["node-1", "node-2"], ["node-3"]);
+      await story.write("k", "b");
+      story.say("node-1 is killed");
+      story.machine("node-1").kill();
+      await story.operate("failover", "node-1");
+      await story.read("k");
+      cut.remove();
+      story.say("node-3 is connected again, and node-1 comes back");
+      story.machine("node-1").restart();
+      await story.ready();
+      await story.read("k");
+    });
+    expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     cut node-1 node-2 | node-3
@@ -128,38 +135,42 @@ test("full: a new primary serves nobody until all nodes have the last entries of
       node-2 publishes 2
     read k: ok "b" at 5/2"
   `);
-});
+  },
+);
 
 // The last entry of node-2 has a later epoch than that of node-3, but nobody has ever read it.
-test("semi: a primary that has written nothing itself has still shown entries, which a failover keeps", async () => {
-  const outcome = await new Story(walStreamSemi).run(async (story) => {
-    await story.write("k", "a");
-    await story.level();
-    const first = story.cut(["node-1", "client"], ["node-2", "node-3"]);
-    await story.write("k", "b");
-    story.say("node-1 is killed");
-    story.machine("node-1").kill();
-    first.remove();
-    await story.operate("failover", "node-1");
-    await story.ready("node-2");
-    const second = story.cut(["node-2", "client"], ["node-3"]);
-    await story.write("k", "c");
-    story.say("node-2 is killed, node-1 comes back");
-    story.machine("node-2").kill();
-    second.remove();
-    story.machine("node-1").restart();
-    await story.sleep(500);
-    await story.operate("failover", "node-2");
-    await story.ready("node-1");
-    await story.read("k");
-    story.say("node-1 is killed, node-2 comes back");
-    story.machine("node-1").kill();
-    story.machine("node-2").restart();
-    await story.sleep(20);
-    await story.operate("failover", "node-1");
-    await story.read("k");
-  });
-  expect(outcome).toMatchInlineSnapshot(`
+test(
+  "semi: a primary that has written nothing itself has still shown entries, which a failover keeps",
+  { tags: ["slow"] },
+  async () => {
+    const outcome = await new Story(walStreamSemi).run(async (story) => {
+      await story.write("k", "a");
+      await story.level();
+      const first = story.cut(["node-1", "client"], ["node-2", "node-3"]);
+      await story.write("k", "b");
+      story.say("node-1 is killed");
+      story.machine("node-1").kill();
+      first.remove();
+      await story.operate("failover", "node-1");
+      await story.ready("node-2");
+      const second = story.cut(["node-2", "client"], ["node-3"]);
+      await story.write("k", "c");
+      story.say("node-2 is killed, node-1 comes back");
+      story.machine("node-2").kill();
+      second.remove();
+      story.machine("node-1").restart();
+      await story.sleep(500);
+      await story.operate("failover", "node-2");
+      await story.ready("node-1");
+      await story.read("k");
+      story.say("node-1 is killed, node-2 comes back");
+      story.machine("node-1").kill();
+      story.machine("node-2").restart();
+      await story.sleep(20);
+      await story.operate("failover", "node-1");
+      await story.read("k");
+    });
+    expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write k=a: ok at 1/1
     cut node-1 client | node-2 node-3
@@ -199,7 +210,8 @@ test("semi: a primary that has written nothing itself has still shown entries, w
       node-3 finds node-2 up to date at 2
     read k: ok "b" at 12/2"
   `);
-});
+  },
+);
 
 // Over a slow network, it would restart the wait again and again.
 test("full: an operator on call does not promote a primary again that waits for all replicas", async () => {
@@ -369,37 +381,41 @@ test("after two failovers, timelines are distinguished by epoch and not by the l
   `);
 });
 
-test("a replica can be promoted that has joined an epoch, but has not received the entries before it", async () => {
-  const story = new Story(walStreamAsync);
-  await story.run(async () => {
-    await story.write("k", "a");
-    await story.level();
-    story.machine("node-3").kill();
-    for (let round = 0; round < 4; round++) await story.write("k", "v".repeat(100_000));
-    await story.level("node-2");
-    story.machine("node-1").kill();
-    await story.operate("promote", "node-2");
-    story.machine("node-3").restart();
-    while (story.state("node-3")?.fields["epoch"] !== 5) await story.sleep(0.01);
-    story.machine("node-3").powerLoss();
-    story.machine("node-2").kill();
-    story.machine("node-3").restart();
-    await story.sleep(1_000);
-    await story.operate("promote", "node-3");
-    story.machine("node-1").restart();
-    story.machine("node-2").restart();
-    await story.ready();
-    await story.agree();
-  });
-  const begun = story.events("epoch-began").map(({ data: { epoch, after, follows } }) => [epoch, after, follows]);
-  expect(begun).toEqual([
-    [1, 0, 0],
-    [5, 5, 1],
-    [9, 1, 1],
-  ]);
-});
+test(
+  "a replica can be promoted that has joined an epoch, but has not received the entries before it",
+  { tags: ["slow"] },
+  async () => {
+    const story = new Story(walStreamAsync);
+    await story.run(async () => {
+      await story.write("k", "a");
+      await story.level();
+      story.machine("node-3").kill();
+      for (let round = 0; round < 4; round++) await story.write("k", "v".repeat(100_000));
+      await story.level("node-2");
+      story.machine("node-1").kill();
+      await story.operate("promote", "node-2");
+      story.machine("node-3").restart();
+      while (story.state("node-3")?.fields["epoch"] !== 5) await story.sleep(0.01);
+      story.machine("node-3").powerLoss();
+      story.machine("node-2").kill();
+      story.machine("node-3").restart();
+      await story.sleep(1_000);
+      await story.operate("promote", "node-3");
+      story.machine("node-1").restart();
+      story.machine("node-2").restart();
+      await story.ready();
+      await story.agree();
+    });
+    const begun = story.events("epoch-began").map(({ data: { epoch, after, follows } }) => [epoch, after, follows]);
+    expect(begun).toEqual([
+      [1, 0, 0],
+      [5, 5, 1],
+      [9, 1, 1],
+    ]);
+  },
+);
 
-test("a node can be promoted whose rewind was complete before a power loss", async () => {
+test("a node can be promoted whose rewind was complete before a power loss", { tags: ["slow"] }, async () => {
   // With this seed, the power loss undoes what the node has applied since the rewind.
   const story = new Story(walStreamAsync, { seed: "2" });
   await story.run(async () => {
@@ -425,7 +441,7 @@ test("a node can be promoted whose rewind was complete before a power loss", asy
 });
 
 // It was promoted while it still restored the keys that only it had changed, and then removed its own new changes.
-test("a node is promoted only after it has finished a rewind", async () => {
+test("a node is promoted only after it has finished a rewind", { tags: ["slow"] }, async () => {
   // Old values come from the disk, so that it takes long to undo many changes.
   const engine = { writeBufferBytes: 4_096, blockCacheBytes: 0, maxOpenTables: 1 };
   const story = new Story(walStreamAsync, { engine });
@@ -673,28 +689,31 @@ test("two concurrent failovers exclude each other: a node that promised the late
 
 // Found by seed 300028 of failover on wal-stream:async: epoch 4 followed epoch 5, so changes that epoch 5 had
 // acknowledged and then lost with its only disk counted as present.
-test("an operator never reuses a round, even if all nodes that knew of it have lost their disks", async () => {
-  const outcome = await new Story(walStreamAsync).run(async (story) => {
-    const person = new Failover(story.host, story.cluster.config, "async");
-    await story.write("a", "1");
-    await story.level();
-    story.say("node-1 and node-3 are killed");
-    story.machine("node-1").kill();
-    story.machine("node-3").kill();
-    await person.run();
-    await story.write("a", "2");
-    story.say("node-2 is wiped, and all come back");
-    story.machine("node-2").wipe();
-    for (const node of ["node-1", "node-2", "node-3"]) story.machine(node).restart();
-    await story.ready("node-1");
-    await person.run({ without: "node-2" });
-    await story.ready();
-    await story.agree();
-    // The first request only finds that the connection is broken.
-    await story.quietly(() => story.read("a"));
-    await story.read("a");
-  });
-  expect(outcome).toMatchInlineSnapshot(`
+test(
+  "an operator never reuses a round, even if all nodes that knew of it have lost their disks",
+  { tags: ["slow"] },
+  async () => {
+    const outcome = await new Story(walStreamAsync).run(async (story) => {
+      const person = new Failover(story.host, story.cluster.config, "async");
+      await story.write("a", "1");
+      await story.level();
+      story.say("node-1 and node-3 are killed");
+      story.machine("node-1").kill();
+      story.machine("node-3").kill();
+      await person.run();
+      await story.write("a", "2");
+      story.say("node-2 is wiped, and all come back");
+      story.machine("node-2").wipe();
+      for (const node of ["node-1", "node-2", "node-3"]) story.machine(node).restart();
+      await story.ready("node-1");
+      await person.run({ without: "node-2" });
+      await story.ready();
+      await story.agree();
+      // The first request only finds that the connection is broken.
+      await story.quietly(() => story.read("a"));
+      await story.read("a");
+    });
+    expect(outcome).toMatchInlineSnapshot(`
     "  node-1 publishes 1
     write a=1: ok at 1/1
     node-1 and node-3 are killed
@@ -715,7 +734,8 @@ test("an operator never reuses a round, even if all nodes that knew of it have l
       node-1 finds node-2 up to date at 1
     read a: ok "1" at 7/1"
   `);
-});
+  },
+);
 
 test("a node makes promises only for whole rounds", async () => {
   const outcome = await new Story(walStreamSemi).run(async (story) => {

@@ -164,7 +164,7 @@ describe("a mistake in the design is found while an operator replaces the primar
 
   test("none without one", async () => expect(await foundWith({})).toEqual([]));
 
-  test("a replica answers reads that ask the primary", async () => {
+  test("a replica answers reads that ask the primary", { tags: ["slow"] }, async () => {
     const found = await foundWith({
       Reads: class extends Reads {
         override answer(operation: ClientOperation, { fromPrimary: _, ...terms }: RequestTerms): Promise<ClientReply> {
@@ -188,7 +188,7 @@ describe("a mistake in the design is found while an operator replaces the primar
     expect(found).toContain("sound-data-given-up");
   });
 
-  test("steps report success although nothing has happened", async () => {
+  test("steps report success although nothing has happened", { tags: ["slow"] }, async () => {
     const found = await foundWith({
       Failover: class extends Failover {
         override run(): Promise<string> {

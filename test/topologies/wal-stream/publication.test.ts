@@ -211,7 +211,7 @@ test("with a lag limit, an async primary refuses changes while no replica keeps 
   `);
 });
 
-test("changes of different keys run concurrently and share syncs", async () => {
+test("changes of different keys run concurrently and share syncs", { tags: ["slow"] }, async () => {
   const story = new Story(walStreamSemi);
   await story.run(async () => {
     const before = story.host.clock.monotonic();

@@ -152,7 +152,7 @@ describe("all data is copied", () => {
     });
   });
 
-  test("and until it is complete, a failover can use the old data", async () => {
+  test("and until it is complete, a failover can use the old data", { tags: ["slow"] }, async () => {
     const outcome = await new Story(walStreamAsync).run(async (story) => {
       await story.write("k", "a");
       await story.level();
@@ -203,19 +203,23 @@ describe("all data is copied", () => {
     });
   });
 
-  test("as soon as the disk has room for a second copy, and until then, the replica uses its old data", async () => {
-    await new Story(walStreamAsync).run(async (story) => {
-      for (const key of ["a", "b", "c", "d"]) await story.write(key, "v".repeat(20_000));
-      await story.level();
-      story.disk("node-3").setCapacity(story.disk("node-3").volume.usedBytes + 40_000);
-      const resynced = story.operate("resync", "node-3");
-      await story.until(() => story.events("full-sync-failed").length > 1);
-      expect(await story.read("none", { role: "replica", choice: 1 })).toBe("ok at 1/4");
-      story.disk("node-3").setCapacity(2 ** 40);
-      expect(await resynced).toBe("done");
-      await story.agree();
-    });
-  });
+  test(
+    "as soon as the disk has room for a second copy, and until then, the replica uses its old data",
+    { tags: ["slow"] },
+    async () => {
+      await new Story(walStreamAsync).run(async (story) => {
+        for (const key of ["a", "b", "c", "d"]) await story.write(key, "v".repeat(20_000));
+        await story.level();
+        story.disk("node-3").setCapacity(story.disk("node-3").volume.usedBytes + 40_000);
+        const resynced = story.operate("resync", "node-3");
+        await story.until(() => story.events("full-sync-failed").length > 1);
+        expect(await story.read("none", { role: "replica", choice: 1 })).toBe("ok at 1/4");
+        story.disk("node-3").setCapacity(2 ** 40);
+        expect(await resynced).toBe("done");
+        await story.agree();
+      });
+    },
+  );
 
   test("even if that takes longer than a node waits for a silent one", { tags: ["slow"] }, async () => {
     const settings = { copySilence: 250 * MILLISECOND };
@@ -259,7 +263,7 @@ describe("all data is copied", () => {
     });
   });
 
-  test("but not while there is no primary, because a failover needs the old data", async () => {
+  test("but not while there is no primary, because a failover needs the old data", { tags: ["slow"] }, async () => {
     const outcome = await new Story(walStreamSemi).run(async (story) => {
       await story.write("k", "a");
       await story.level();
@@ -308,22 +312,26 @@ describe("all data is copied", () => {
 });
 
 // Found by seed 20261225437 of failover on wal-stream:semi.
-test("a replica that waits for an answer soon notices that its primary has lost power", async () => {
-  const story = new Story(walStreamAsync);
-  await story.run(async () => {
-    await story.write("k", "a");
-    // The primary cannot prepare the copy that node-3 needs.
-    story.disk("node-1").stall();
-    story.machine("node-3").wipe();
-    story.machine("node-3").restart();
-    await story.sleep(500);
-    story.machine("node-1").powerLoss();
-    story.disk("node-1").release();
-    story.machine("node-1").restart();
-    await story.until(() => story.state("node-3")?.ready === true, 4);
-  });
-  expect(story.events("stream-left").map(({ data }) => data["code"])).toContain("ECONNRESET");
-});
+test(
+  "a replica that waits for an answer soon notices that its primary has lost power",
+  { tags: ["slow"] },
+  async () => {
+    const story = new Story(walStreamAsync);
+    await story.run(async () => {
+      await story.write("k", "a");
+      // The primary cannot prepare the copy that node-3 needs.
+      story.disk("node-1").stall();
+      story.machine("node-3").wipe();
+      story.machine("node-3").restart();
+      await story.sleep(500);
+      story.machine("node-1").powerLoss();
+      story.disk("node-1").release();
+      story.machine("node-1").restart();
+      await story.until(() => story.state("node-3")?.ready === true, 4);
+    });
+    expect(story.events("stream-left").map(({ data }) => data["code"])).toContain("ECONNRESET");
+  },
+);
 
 // Found by seed 200625 of failover on wal-stream:semi: the connection broke right after the copy, which was then
 // deleted although it was already in use.

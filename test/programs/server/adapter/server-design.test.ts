@@ -44,10 +44,14 @@ test("the trial outlasts a wrong read, and meanwhile names it rather than a foll
   expect(trial.step).toBeUndefined();
 });
 
-test("no node loses power on a shared disk without a server, whose cache the other nodes use too", async () => {
-  const losesPower = async (posix: boolean) => {
-    const { topology } = await runServer(() => undefined, { disk: "shared", mount: { posix } });
-    return topology.faultModel.within.has("power-loss");
-  };
-  expect([await losesPower(true), await losesPower(false)]).toEqual([false, true]);
-});
+test(
+  "no node loses power on a shared disk without a server, whose cache the other nodes use too",
+  { tags: ["slow"] },
+  async () => {
+    const losesPower = async (posix: boolean) => {
+      const { topology } = await runServer(() => undefined, { disk: "shared", mount: { posix } });
+      return topology.faultModel.within.has("power-loss");
+    };
+    expect([await losesPower(true), await losesPower(false)]).toEqual([false, true]);
+  },
+);

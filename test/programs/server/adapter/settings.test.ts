@@ -26,7 +26,7 @@ test.each([
   expect([...seen]).toEqual([`--snapshot-count=${count},${count},count ${count}`]);
 });
 
-test("if a server fails its trial with a drawn value, the error names that value", async () => {
+test("if a server fails its trial with a drawn value, the error names that value", { tags: ["slow"] }, async () => {
   const { topology, plan } = await runServer(({ given }) => (given.env.COUNT === "1" ? "500 " : undefined), OPTIONS);
   const cluster = { ...plan.cluster, settings: { snapshotCount: 1 } };
   const drawn = { ...plan, cluster, drawnSettings: [{ in: "settings", names: ["snapshotCount"] } as const] };

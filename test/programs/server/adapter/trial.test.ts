@@ -136,15 +136,19 @@ describe("an adapter is neither refused nor warned of if its server", () => {
   });
 });
 
-test("a server that deletes nothing is blamed, and the story has its replies beside the adapter's results", async () => {
-  const run = await runServer(({ method }) => (method === "DELETE" ? "204 " : undefined));
-  expect(run.warned).toEqual([expect.stringMatching(/^change-not-shown delete DELETE .* → 204; GET .* → 200 trial/)]);
-  const story = await tell(run);
-  const deleted = saying("event-client-changed", { op: "delete", key: /\w/, node: /\w+/ });
-  expect(story).toMatch(pattern`${deleted} \(DELETE /\w → 204\)`);
-  const read = saying("event-client-found", { op: "read", key: /\w/, value: /(\w1)/, node: /\w+/ });
-  expect(story).toMatch(pattern`${read} \(GET /\w → 200 \1`);
-});
+test(
+  "a server that deletes nothing is blamed, and the story has its replies beside the adapter's results",
+  { tags: ["slow"] },
+  async () => {
+    const run = await runServer(({ method }) => (method === "DELETE" ? "204 " : undefined));
+    expect(run.warned).toEqual([expect.stringMatching(/^change-not-shown delete DELETE .* → 204; GET .* → 200 trial/)]);
+    const story = await tell(run);
+    const deleted = saying("event-client-changed", { op: "delete", key: /\w/, node: /\w+/ });
+    expect(story).toMatch(pattern`${deleted} \(DELETE /\w → 204\)`);
+    const read = saying("event-client-found", { op: "read", key: /\w/, value: /(\w1)/, node: /\w+/ });
+    expect(story).toMatch(pattern`${read} \(GET /\w → 200 \1`);
+  },
+);
 
 test("many unknown outcomes without a fault get a warning with an example", async () => {
   const { warned, refusal } = await runServer(({ method, key, serve }) =>
@@ -167,26 +171,30 @@ test.each(["~trial-1", "~trial-2", "c"])("a handler's panic at the key %s is a f
   );
 });
 
-test("clients skip the nodes that are not listed, and each call has its own id and each node its files", async () => {
-  const asked = new Set<string>();
-  const ids: number[] = [];
-  const { report } = await runServer(
-    ({ node, given }) => void asked.add(`${node} ${Buffer.from(given.files.get("/data/name")).toString()}`),
-    {
-      nodes: 3,
-      clients: ["n1", "n2"],
-      env: ({ index }) => ({ PORT: index === 0 ? "81" : "80" }),
-      files: ({ id }) => ({ name: `of ${id}` }),
-      read(read, client) {
-        ids.push(client.callId);
-        return elseMissing(read, client);
+test(
+  "clients skip the nodes that are not listed, and each call has its own id and each node its files",
+  { tags: ["slow"] },
+  async () => {
+    const asked = new Set<string>();
+    const ids: number[] = [];
+    const { report } = await runServer(
+      ({ node, given }) => void asked.add(`${node} ${Buffer.from(given.files.get("/data/name")).toString()}`),
+      {
+        nodes: 3,
+        clients: ["n1", "n2"],
+        env: ({ index }) => ({ PORT: index === 0 ? "81" : "80" }),
+        files: ({ id }) => ({ name: `of ${id}` }),
+        read(read, client) {
+          ids.push(client.callId);
+          return elseMissing(read, client);
+        },
       },
-    },
-  );
-  expect(report.verdict).toBe("holds");
-  expect([...asked].sort()).toEqual(["n1 of n1", "n2 of n2"]);
-  expect(ids).toEqual([...new Set(ids)]);
-});
+    );
+    expect(report.verdict).toBe("holds");
+    expect([...asked].sort()).toEqual(["n1 of n1", "n2 of n2"]);
+    expect(ids).toEqual([...new Set(ids)]);
+  },
+);
 
 test("a case keeps the version of its trial, and one of release 1.1.0 has the first", async () => {
   const run = await runServer(failingReads("404 "));

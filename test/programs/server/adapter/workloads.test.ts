@@ -45,12 +45,16 @@ const QUEUE = {
   ack: ({ key, value }: Request, client: ServerClient) => send("DELETE", `/${key}`, value, client),
 };
 
-test("a queue that delivers its head until that is acknowledged is safe, also with short values", async () => {
-  expect(await run("register", lists, QUEUE)).toBe("holds safe");
-  expect(await run("register", lists, { ...QUEUE, shortValues: true })).toBe("holds safe");
-});
+test(
+  "a queue that delivers its head until that is acknowledged is safe, also with short values",
+  { tags: ["slow"] },
+  async () => {
+    expect(await run("register", lists, QUEUE)).toBe("holds safe");
+    expect(await run("register", lists, { ...QUEUE, shortValues: true })).toBe("holds safe");
+  },
+);
 
-test("an adapter's mistakes with a workload are named instead of the server", async () => {
+test("an adapter's mistakes with a workload are named instead of the server", { tags: ["slow"] }, async () => {
   const withReceive = (value: unknown) =>
     run("register", lists, { ...QUEUE, receive: async () => ({ ok: true, value }) });
   expect(await withReceive("v1")).toMatch(/the adapter's 'receive' returned .* must be \{ value, receipt \}/);
@@ -126,13 +130,13 @@ async function askBank(operation: object, { http }: ServerClient) {
   return status === 409 ? { mismatch: true } : { ok: true, value: JSON.parse(text) as unknown };
 }
 
-test("a server can have counters, sets or accounts without any registers", async () => {
+test("a server can have counters, sets or accounts without any registers", { tags: ["slow"] }, async () => {
   expect(await run("counter", lists, COUNTER)).toBe("holds safe");
   expect(await run("set", lists, { ...COUNTER, ...SET })).toBe("holds safe");
   expect(await run("bank", bank, { deposit: askBank, transfer: askBank, "read-accounts": askBank })).toBe("holds safe");
 });
 
-test("the trial names a counter that is not read back", async () => {
+test("the trial names a counter that is not read back", { tags: ["slow"] }, async () => {
   const blind = { ...COUNTER, "read-counter": async () => ({ ok: true, value: 0 }) };
   expect(await run("counter", lists, blind)).toMatch(/'read-counter' gave .* for a counter that was just incremented/);
 });

@@ -79,7 +79,7 @@ test(
   },
 );
 
-test("a store in memory holds only if it is spared crashes", async () => {
+test("a store in memory holds only if it is spared crashes", { tags: ["slow"] }, async () => {
   expect((await run(IN_MEMORY, { disk: "none" })).findings).toEqual([]);
   expect((await run(IN_MEMORY)).verdict).toBe("violated");
 });
@@ -87,7 +87,7 @@ test("a store in memory holds only if it is spared crashes", async () => {
 test.each([
   ["random numbers", "$random_get (i32.const 32) (i32.const 4)"],
   ["clocks", "$clock_time_get (i32.const 0) (i64.const 0) (i32.const 32)"],
-])("%s depend on the seed alone, also in runs side by side", async (_, call) => {
+])("%s depend on the seed alone, also in runs side by side", { tags: ["slow"] }, async (_, call) => {
   const start = `(drop (call ${call})) (call $printNumber (i32.load (i32.const 32))) ${print("\n")}`;
   const [first, again, other] = await Promise.all(
     [1, 1, 2].map(async (seed) => (await run({ start }, {}, seed)).failure?.reason),
@@ -114,7 +114,7 @@ test("a message that is too long for a datagram arrives", SLOW, async () => {
   expect((await run({ request })).traced).toContainEqual({ kind: "program-ended" });
 });
 
-test("the trace has a program's role, its log without echoed messages, and its panic", async () => {
+test("the trace has a program's role, its log without echoed messages, and its panic", { tags: ["slow"] }, async () => {
   const start = send("faultline", { type: "report", role: "leader", epoch: 7 }) + log("Sent {}") + log("opened");
   const { traced, findings } = await run({ start, ...onWrite(`${log("panic: no room\ngoroutine 1")} unreachable`) });
   expect(traced).toContainEqual({ kind: "epoch-began", epoch: 7 });
@@ -143,7 +143,7 @@ test("a program that reads the clock 999 times for each request misses no input"
   expect(new Set(operations.map(({ outcome }) => outcome))).toEqual(new Set(["ok"]));
 });
 
-test("garbage from a program that has answered properly is a finding", async () => {
+test("garbage from a program that has answered properly is a finding", { tags: ["slow"] }, async () => {
   const { verdict, findings } = await run(onWrite(print('{"type":"read_ok","value":,}\n')));
   expect(verdict).toBe("violated");
   expect(findings.find(({ kind }) => kind === "node-crashed")?.message.params["error"]).toBe(

@@ -68,7 +68,7 @@ describe("published bugs of storage engines", () => {
     expect(await printed("ST-22")).toMatch(pattern`${saying("crash-problem-read")}: ${wrong}; ${step}`);
   });
 
-  it("names what a power loss found unsynced, also one after the recovery", async () => {
+  it("names what a power loss found unsynced, also one after the recovery", { tags: ["slow"] }, async () => {
     expect(await printed("ST-3")).toContain("lost: the name MANIFEST-000002");
     expect(await printed("ST-4")).toMatch(saying("crash-unsynced-later", { changes: /.*CURRENT: 0 of 16 bytes/ }));
   });

@@ -424,21 +424,25 @@ describe("requests to a shared disk", () => {
     expect(took).toBeLessThan(0.25);
   });
 
-  it("the server answers a duplicate request from memory, and the client ignores duplicate answers", async () => {
-    const both = new Shared();
-    both.carrier.rule = () => 3;
-    const sample = fc.sample(sequence, { numRuns: 40, seed: 9 });
-    const local: string[][] = [];
-    const shared: string[][] = [];
-    await onDisk(async (fs) => {
-      for (const operations of sample) local.push(await carryOut(fs, operations));
-    });
-    both.node("a", async (fs) => {
-      for (const operations of sample) shared.push(await carryOut(fs, operations));
-    });
-    await both.run();
-    expect(shared).toEqual(local);
-  });
+  it(
+    "the server answers a duplicate request from memory, and the client ignores duplicate answers",
+    { tags: ["slow"] },
+    async () => {
+      const both = new Shared();
+      both.carrier.rule = () => 3;
+      const sample = fc.sample(sequence, { numRuns: 40, seed: 9 });
+      const local: string[][] = [];
+      const shared: string[][] = [];
+      await onDisk(async (fs) => {
+        for (const operations of sample) local.push(await carryOut(fs, operations));
+      });
+      both.node("a", async (fs) => {
+        for (const operations of sample) shared.push(await carryOut(fs, operations));
+      });
+      await both.run();
+      expect(shared).toEqual(local);
+    },
+  );
 
   it("a hard mount waits as long as necessary, and a soft one fails with EIO (nfs(5), soft)", async () => {
     for (const mode of ["hard", "soft"] as const) {

@@ -22,31 +22,35 @@ async function voters(story: RaftStory): Promise<string[]> {
   return story.core(leader).configuration.configuration.voters.map((voter) => voter.replace(/#.*/, ""));
 }
 
-test("an operator grows a cluster from one node to five and shrinks it again without losing data", async () => {
-  const story = new RaftStory(raftReadIndex, ALONE);
-  let written = 0;
-  const put = (): Promise<unknown> => story.quietly(() => story.write(`k${written++ % 7}`, `v${written}`));
-  await story.run(async () => {
-    expect(await voters(story)).toEqual(["node-1"]);
-    await put();
-    for (const node of ["node-2", "node-3", "node-4", "node-5"]) {
-      expect(await story.operate("add-node", node)).toBe("done");
+test(
+  "an operator grows a cluster from one node to five and shrinks it again without losing data",
+  { tags: ["slow"] },
+  async () => {
+    const story = new RaftStory(raftReadIndex, ALONE);
+    let written = 0;
+    const put = (): Promise<unknown> => story.quietly(() => story.write(`k${written++ % 7}`, `v${written}`));
+    await story.run(async () => {
+      expect(await voters(story)).toEqual(["node-1"]);
       await put();
-    }
-    expect(await voters(story)).toHaveLength(5);
-    await story.agree();
-    for (const node of ["node-1", "node-2", "node-4", "node-5"]) {
-      expect(await story.operate("remove-node", node)).toBe("done");
-      await put();
-    }
-    expect(await voters(story)).toEqual(["node-3"]);
-    await story.until(() => story.state("node-1")?.fields["spare"] === true);
-    await story.agree();
-    expect(await story.operate("add-node", "node-1")).toBe("done");
-    expect(await voters(story)).toEqual(["node-1", "node-3"]);
-    for (let key = 0; key < 7; key++) expect(await story.read(`k${key}`)).toMatch(/^ok "v/);
-  });
-});
+      for (const node of ["node-2", "node-3", "node-4", "node-5"]) {
+        expect(await story.operate("add-node", node)).toBe("done");
+        await put();
+      }
+      expect(await voters(story)).toHaveLength(5);
+      await story.agree();
+      for (const node of ["node-1", "node-2", "node-4", "node-5"]) {
+        expect(await story.operate("remove-node", node)).toBe("done");
+        await put();
+      }
+      expect(await voters(story)).toEqual(["node-3"]);
+      await story.until(() => story.state("node-1")?.fields["spare"] === true);
+      await story.agree();
+      expect(await story.operate("add-node", "node-1")).toBe("done");
+      expect(await voters(story)).toEqual(["node-1", "node-3"]);
+      for (let key = 0; key < 7; key++) expect(await story.read(`k${key}`)).toMatch(/^ok "v/);
+    });
+  },
+);
 
 test(
   "a node gets its vote under constant load, although it never has the latest entries",
@@ -106,7 +110,7 @@ test("a node is added, becomes the leader and is removed", async () => {
 });
 
 describe("an impossible change is refused with the reason", () => {
-  test("adding a member again, removing a stranger, or removing the last member", async () => {
+  test("adding a member again, removing a stranger, or removing the last member", { tags: ["slow"] }, async () => {
     await new RaftStory(raftReadIndex, ALONE).run(async (story) => {
       expect(await story.operate("add-node", "node-1")).toBe("failed: already-member");
       expect(await story.operate("remove-node", "node-2")).toBe("failed: no-member");
@@ -115,7 +119,7 @@ describe("an impossible change is refused with the reason", () => {
     });
   });
 
-  test("starting a second change before the first is complete", async () => {
+  test("starting a second change before the first is complete", { tags: ["slow"] }, async () => {
     await new RaftStory(raftReadIndex, ALONE).run(async (story) => {
       // A member that never catches up blocks the next change.
       const added = story.operate("add-node", "node-2");
@@ -128,7 +132,7 @@ describe("an impossible change is refused with the reason", () => {
     });
   });
 
-  test("removing a voter that the others need for a majority", async () => {
+  test("removing a voter that the others need for a majority", { tags: ["slow"] }, async () => {
     await new RaftStory(raftReadIndex).run(async (story) => {
       const [first = "", second = ""] = await story.followers();
       story.machine(first).kill();
@@ -139,7 +143,7 @@ describe("an impossible change is refused with the reason", () => {
     });
   });
 
-  test("replacing a node without a spare", async () => {
+  test("replacing a node without a spare", { tags: ["slow"] }, async () => {
     await new RaftStory(raftReadIndex).run(async (story) => {
       expect(await story.operate("replace-node", "node-2")).toBe("failed: no-spare");
     });
@@ -178,7 +182,7 @@ describe("an impossible change is refused with the reason", () => {
 });
 
 // The refusal to add a second member of the same host looks like success, although the node has no vote yet.
-test("adding a node is not done if it loses its disk before it has a vote", async () => {
+test("adding a node is not done if it loses its disk before it has a vote", { tags: ["slow"] }, async () => {
   await new RaftStory(raftReadIndex, { ...ALONE, replicas: 2 }).run(async (story) => {
     const cut = story.cut(["node-1"], ["node-2"]);
     const added = story.operate("add-node", "node-2");
@@ -192,7 +196,7 @@ test("adding a node is not done if it loses its disk before it has a vote", asyn
   });
 });
 
-test("a lost node is replaced by a spare", async () => {
+test("a lost node is replaced by a spare", { tags: ["slow"] }, async () => {
   await new RaftStory(raftReadIndex, { replicas: 3, settings: { founders: 3 } }).run(async (story) => {
     await story.write("k", "v");
     const [lost = ""] = (await story.followers()).filter((node) => node !== "node-4");
@@ -253,7 +257,7 @@ test("messages from a removed node are dropped, and it can only return as a new 
 });
 
 describe("a planted bug breaks an invariant:", () => {
-  test("members change although too few of the new ones answer", async () => {
+  test("members change although too few of the new ones answer", { tags: ["slow"] }, async () => {
     const rash = planted("rash", {
       core: {
         ChangeConfirmation: class extends ChangeConfirmation {

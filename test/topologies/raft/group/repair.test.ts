@@ -192,7 +192,7 @@ test("an unacknowledged entry on a minority of nodes is replaced by the committe
   `);
 });
 
-test("damage found while a node recovers from a full disk is repaired too", async () => {
+test("damage found while a node recovers from a full disk is repaired too", { tags: ["slow"] }, async () => {
   const story = new RaftStory(raftReadIndex, { settings: { segmentBytes: 256, keptBytes: 512 } });
   await story.run(async () => {
     const [node = ""] = await story.followers();

@@ -172,22 +172,26 @@ describe("a mistake in the design breaks an invariant:", () => {
     );
   }
 
-  test("none without one", async () => expect(await brokenBy({})).toBe("none"));
+  test("none without one", { tags: ["slow"] }, async () => expect(await brokenBy({})).toBe("none"));
 
-  test("a replica counts the age of its data from when it hears from the primary, not from when it asked", async () => {
-    const broken = await brokenBy({
-      NodeData: class extends NodeData {
-        constructor(...[context, progressed, freshness]: ConstructorParameters<typeof NodeData>) {
-          super(context, progressed, freshness);
-          const promise = freshness.promise.bind(freshness);
-          freshness.promise = (_asked, lsn) => promise(context.host.clock.monotonic(), lsn);
-        }
-      },
-    });
-    expect(broken).toMatch("freshness-is-true");
-  });
+  test(
+    "a replica counts the age of its data from when it hears from the primary, not from when it asked",
+    { tags: ["slow"] },
+    async () => {
+      const broken = await brokenBy({
+        NodeData: class extends NodeData {
+          constructor(...[context, progressed, freshness]: ConstructorParameters<typeof NodeData>) {
+            super(context, progressed, freshness);
+            const promise = freshness.promise.bind(freshness);
+            freshness.promise = (_asked, lsn) => promise(context.host.clock.monotonic(), lsn);
+          }
+        },
+      });
+      expect(broken).toMatch("freshness-is-true");
+    },
+  );
 
-  test("a replica that reconnects counts before it has said what it has", async () => {
+  test("a replica that reconnects counts before it has said what it has", { tags: ["slow"] }, async () => {
     const { Acknowledgements } = defaultWalStreamParts;
     const broken = await brokenBy(
       {
@@ -200,26 +204,30 @@ describe("a mistake in the design breaks an invariant:", () => {
     expect(broken).toMatch("acknowledgements-are-true");
   });
 
-  test("a primary that was replaced while it was down leads again, although another node tells it", async () => {
-    const { Founding } = defaultWalStreamParts;
-    const broken = await brokenBy(
-      {
-        Founding: class extends Founding {
-          override async laterEpoch(...args: Parameters<InstanceType<typeof Founding>["laterEpoch"]>) {
-            await super.laterEpoch(...args);
-            return undefined;
-          }
+  test(
+    "a primary that was replaced while it was down leads again, although another node tells it",
+    { tags: ["slow"] },
+    async () => {
+      const { Founding } = defaultWalStreamParts;
+      const broken = await brokenBy(
+        {
+          Founding: class extends Founding {
+            override async laterEpoch(...args: Parameters<InstanceType<typeof Founding>["laterEpoch"]>) {
+              await super.laterEpoch(...args);
+              return undefined;
+            }
+          },
         },
-      },
-      (story) => {
-        story.machine("node-1").kill();
-        void story.operate("failover", "node-1").then(() => story.machine("node-1").restart());
-      },
-    );
-    expect(broken).toMatch("replaced-stay-replaced");
-  });
+        (story) => {
+          story.machine("node-1").kill();
+          void story.operate("failover", "node-1").then(() => story.machine("node-1").restart());
+        },
+      );
+      expect(broken).toMatch("replaced-stay-replaced");
+    },
+  );
 
-  test("the log is trimmed one segment too far", async () => {
+  test("the log is trimmed one segment too far", { tags: ["slow"] }, async () => {
     const broken = await brokenBy({
       Retention: class extends Retention {
         protected override held(kept: number): number {
@@ -230,7 +238,7 @@ describe("a mistake in the design breaks an invariant:", () => {
     expect(broken).toMatch("log-is-kept");
   });
 
-  test("a change does not unlock its keys", async () => {
+  test("a change does not unlock its keys", { tags: ["slow"] }, async () => {
     const broken = await brokenBy({
       Primary: class extends Primary {
         override submit(...[changes, level, answer]: Parameters<InstanceType<typeof Primary>["submit"]>): void {

@@ -162,15 +162,19 @@ describe("when the node that ran alone is lost before the other has caught up", 
   });
 });
 
-test("either disk may be lost while the standby is in step, but not that of a node that runs alone", async () => {
-  await new Pair().run(async (story) => {
-    await story.loseStandby();
-    expect(story.dispensable).toEqual(["node-2"]);
-    story.machine("node-2").restart();
-    await story.runs("node-1", "synchronous");
-    expect(story.dispensable).toEqual(["node-1", "node-2"]);
-  });
-});
+test(
+  "either disk may be lost while the standby is in step, but not that of a node that runs alone",
+  { tags: ["slow"] },
+  async () => {
+    await new Pair().run(async (story) => {
+      await story.loseStandby();
+      expect(story.dispensable).toEqual(["node-2"]);
+      story.machine("node-2").restart();
+      await story.runs("node-1", "synchronous");
+      expect(story.dispensable).toEqual(["node-1", "node-2"]);
+    });
+  },
+);
 
 test("a planned promotion leaves the new primary waiting for its standby", async () => {
   await new Pair().run(async (story) => {
