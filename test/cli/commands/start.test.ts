@@ -43,7 +43,9 @@ describe("faultline start", () => {
     expect(lines[1]).toMatch(pattern`${saying("hazard-reads-replica")} .* ${saying("hazard-reads-primary")}`);
     expect(started.out.match(/^[ \d]\d /gm)?.map(Number)).toEqual([2, 3, 4, 13, 8, 9, 11, 12]);
     expect(started.out).not.toMatch(saying("hazard-provisional"));
-    expect(started.out).toMatch(pattern`${saying("pick-if-automatic")} +${saying("pick-row", { number: 9 })}`);
+    expect(started.out).toMatch(
+      pattern`${saying("pick-if-automatic")} +${saying("pick-row", { design: "Raft", number: 9 })}`,
+    );
     // Each command is on a line of its own, so that users can copy it.
     for (const line of lines.filter((each) => !each.includes("npx ") && !each.includes(folder))) {
       expect(displayWidth(line), line).toBeLessThanOrEqual(100);
