@@ -9,6 +9,18 @@ import { BUNDLED_FOLDERS } from "./tooling/source-folders.js";
 /** The slowest tests take a minute, and must pass on a machine that is ten times overloaded. One that hangs still ends. */
 const TIMEOUT = 1_200_000;
 
+/** Later versions of Node lack some of these options of V8. */
+const NODE_20_OPTIONS = [
+  // Node 20 would spend a fifth of the time on optimising functions, many of which soon end.
+  "--interrupt-budget=400000",
+  // The workers keep every core busy, so threads that collect garbage or compile only take their time.
+  "--initial-old-space-size=500",
+  "--no-parallel-scavenge",
+  "--no-turbo-loop-peeling",
+  // Later test files run the same code again, which V8 would have discarded meanwhile.
+  "--no-flush-bytecode",
+];
+
 /** Watching, coverage and the search for related tests see only the modules that pass through Vite. */
 const isPlainRun = process.argv[2] === "run" && !process.argv.some((word) => /^--(coverage|changed|watch)/.test(word));
 const isShuffled = process.argv.some((word) => word.startsWith("--sequence.shuffle"));
@@ -47,8 +59,7 @@ export default defineConfig({
       "--max-inlined-bytecode-size-cumulative=300",
       "--min-semi-space-size=64",
       "--max-semi-space-size=64",
-      // Node 20 would spend a fifth of the time on optimising functions, many of which soon end. Later versions lack the option.
-      ...(process.versions.node.startsWith("20.") ? ["--interrupt-budget=400000"] : []),
+      ...(process.versions.node.startsWith("20.") ? NODE_20_OPTIONS : []),
       // The option --always-sparkplug would undo what this gains.
       `--import=${new URL("test/support/keep-tick.js", import.meta.url).href}`,
     ],
