@@ -1,7 +1,5 @@
-/** The folders that make a run. */
-const SIMULATED = ["evaluation", "scenarios", "runs", "checkers", "topologies", "engine", "sim", "host"];
-/** The folders that run in a browser too. */
-const PORTABLE = ["report", "explain", "messages", ...SIMULATED];
+import { PORTABLE_FOLDERS as PORTABLE, SIMULATED_FOLDERS as SIMULATED } from "./tooling/source-folders.js";
+
 /** The folders that need Node, lowest first. Each may import from the earlier ones, and from all portable folders. */
 const ON_NODE = ["terminal", "files", "programs", "loading", "hunt", "library", "cli"];
 

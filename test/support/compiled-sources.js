@@ -11,6 +11,7 @@ import { PORTABLE_FOLDERS } from "../../tooling/source-folders.js";
 const root = join(import.meta.dirname, "../..");
 /** loading/code-owner.ts takes what is in dist/ for Faultline's own code. */
 const OUTPUT = join(root, "dist/portable");
+/** @type {import("rolldown/utils").TransformOptions} */
 const OPTIONS = {
   sourcemap: true,
   tsconfig: false,

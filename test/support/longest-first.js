@@ -10,7 +10,8 @@ export class LongestFirst extends BaseSequencer {
    * @param {import("vitest/node").TestSpecification[]} files
    */
   async sort(files) {
-    const isLong = ({ moduleId }) => Number(moduleId.includes("/test/topologies/hazards/"));
-    return (await super.sort(files)).toSorted((one, other) => isLong(other) - isLong(one));
+    const sorted = await super.sort(files);
+    const long = sorted.filter(({ moduleId }) => moduleId.includes("/test/topologies/hazards/"));
+    return [...long, ...sorted.filter((file) => !long.includes(file))];
   }
 }

@@ -266,7 +266,7 @@ describe("list-append checker", () => {
     expect(result.counts).toMatchObject({ "lost-update": 1 });
     expect(result.verdict).toBe("invalid");
     expect(result.violations.at(-1)?.cycle).toHaveLength(2);
-    const { params } = messagesOf(result)[0];
+    const params = messagesOf(result)[0]?.params ?? {};
     expect(params["transactions"]).toMatch(/T7, …$/);
     expect(params["processes"]).toMatch(/^0, 1,/);
     const valid = updates.map((one) => ({ ...one, value: [["append", "x", one.index]] }));

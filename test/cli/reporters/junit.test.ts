@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { parse } from "junit2json";
+import { parse, type TestSuites } from "junit2json";
 import { expect, test } from "vitest";
 import { validateXML } from "xmllint-wasm";
 import { JUnitReporter } from "../../../cli/reporters/junit.ts";
@@ -66,7 +66,7 @@ test("a failure tells its story, in which the user's names stay text", async () 
   const story = { title: { id: "story-title-stale-read", params: {} }, steps, why: down, explained: true };
   const buffer = textTerminal();
   new JUnitReporter(buffer).end(failed, { explained: [{ entry: failed.entries[0], seed: 7, text: "", story }] });
-  const { testsuite } = await parse(buffer.text);
+  const { testsuite } = (await parse(buffer.text)) as TestSuites;
   expect(testsuite[0].testcase[0].failure[0].inner).toMatch(
     pattern`${saying("story-title-stale-read")}\n1\. .*${saying("story-is-down", down.params)}[^]*\nnpx faultline replay .* --seed 7`,
   );

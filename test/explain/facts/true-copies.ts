@@ -123,7 +123,7 @@ export async function expectTrueProtection(story: Story, run: TracedRun): Promis
   await expectTrueLifelines(story, run, [reply.event]);
   if (story.copies.nodes.includes("object-store")) return expectTrueUpload(story, reply);
   const synced = lifelinesAt(story, reply).flatMap(({ host, copy }) => (copy === "synced" ? host : []));
-  const { key, value } = story.copies;
+  const { key, value } = story.copies as CopyRecord;
   const written = { host: reply.host, missed: "story-assignment", key, value };
   const count =
     synced.length === 0

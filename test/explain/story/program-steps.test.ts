@@ -115,7 +115,7 @@ test("after a redirect, a story names the node that answered, and quotes its log
   const [, answering, asked] = pattern`${read} ${saying("answer-reply-relayed", { asked: /(\S+)/ })}`.exec(story);
   expect(answering).not.toBe(asked);
   expect(listLogged(story)).toEqual([`this is ${answering}`]);
-  expect(story).toMatch(saying("story-seen-stale", { host: answering, key: "k", shown: "nothing" }));
+  expect(story).toMatch(saying("story-seen-stale", { host: String(answering), key: "k", shown: "nothing" }));
 });
 
 test.each([false, true])("a write that a fault meets is told from its start (sent again: %s)", (isResent) => {
@@ -142,11 +142,12 @@ test.each([false, true])("a write that a fault meets is told from its start (sen
   const written = { key: "k", value: "v" };
   const sent = say("en", "story-event", { host: "c", event: "event-client-writes", op: "write", ...written });
   const lost = saying("trace-message-dropped", { message: /POST \/copy/, from: "a", to: "b", cause: "rule" });
+  const carries: unknown = expect.stringMatching(
+    saying("story-message-carries", { event: pattern`^a: ${lost}`, ...written }),
+  );
   expect(clues.map((clue) => render(clue.message))).toEqual([
     expect.stringMatching(saying("story-answered-later", { event: pattern`^${sent}`, lasted: 3_000_000 })),
-    ...(isResent
-      ? []
-      : [expect.stringMatching(saying("story-message-carries", { event: pattern`^a: ${lost}`, ...written }))]),
+    ...(isResent ? [] : [carries]),
   ]);
   expect(prove({ ...run, fields: [], reported: undefined }, clues[0].message, records[0])).toEqual([0, 3]);
 });

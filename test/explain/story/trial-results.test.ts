@@ -8,7 +8,7 @@ import { planOf, traceRun } from "./told.ts";
 const RUN = { plan: planOf("primary-crash", "wal-stream:async", 1), report: { fingerprint: "aaaa" } };
 const FINDING: Finding = { kind: "lost-write", host: "node-1", time: 5, message: { id: "lost", params: {} } };
 
-const saveAndRead = (known: KnownTrials): KnownTrials => new Map(JSON.parse(JSON.stringify([...known])));
+const saveAndRead = (known: KnownTrials): KnownTrials => new Map(JSON.parse(JSON.stringify([...known])) as KnownTrials);
 
 test("a result counts only for the same fingerprint, plan and finding", async () => {
   const known: KnownTrials = new Map();
