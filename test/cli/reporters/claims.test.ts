@@ -75,7 +75,9 @@ describe("the list reporter", () => {
     const text = listed(reported(pinned("qualified")));
     expect(text).toMatch(pattern`\n✔ SD-2 +qualified · ${saying("claim-expected", { verdict: "qualified" })}\n`);
     expect(text).toContain("文件可能被主节点删除了");
-    expect(text).toMatch(pattern`· ${saying("outcome-supports")}: [^·]*:\s+50 %\s+\(`);
+    expect(text).toMatch(
+      pattern`· ${saying("outcome-supports")}: [^·]*:\s+${saying("figure-interval", { figure: "50 %" })}`,
+    );
     expect(text).toMatch(
       /replay compaction-race --design shared-disk:as-written --seed 3 --finding \\\n +table-vanished\n/,
     );
