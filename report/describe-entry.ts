@@ -19,10 +19,12 @@ export function expectationText(expectation: Expectation, language: Language = "
 }
 
 /** Says whether an entry went as expected, and what was expected. */
-export function agreementText({ agreement, expectation, counts }: SuiteReportEntry, language: Language): string {
+export function agreementText({ agreement, expectation, counts, data }: SuiteReportEntry, language: Language): string {
   const params = { expectation: expectationText(expectation, language) };
   if (agreement === "met") {
     const hasHeld = expectation.kind === "holds" && counts.verdicts.violated === 0;
+    // Runs that could not show any harm do not show that a promise is kept.
+    if (hasHeld && data?.state === "untested") return say(language, "run-held");
     return say(language, hasHeld ? "run-held-as-expected" : "run-violated-as-expected", params);
   }
   const expected =

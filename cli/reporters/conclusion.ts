@@ -6,6 +6,7 @@ import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts
 import type { Terminal } from "../../terminal/terminal.ts";
 import { ExitCode, exitCodeOf } from "../shell/exit-code.ts";
 import { formatRate } from "../shell/progress.ts";
+import { isMetUntested } from "./test-marks.ts";
 
 /** Returns "Passed", "Failed", "Undecided" or "Interrupted", in its colour. */
 export function nameConclusion(exitCode: number, out: Terminal): string {
@@ -34,11 +35,13 @@ function describeResults(report: SuiteReport, exitCode: number, out: Terminal): 
   const { ended, entries, verdict } = report;
   const isNondeterministic = entries.some(({ nondeterministic }) => nondeterministic.length > 0);
   const awaitsMerge = exitCode === ExitCode.AS_EXPECTED && verdict === "undecided";
+  const untested = exitCode === ExitCode.AS_EXPECTED ? listResults(report).filter(isMetUntested).length : 0;
   return [
     ...(ended === "bail" ? [out.say("run-bailed")] : []),
     ...outOfTimeTexts(report, entries, out.language),
     ...(verdict === "failed" ? [out.say(isNondeterministic ? "run-nondeterministic" : "run-some-not-judged")] : []),
     ...(entries.length > 1 ? [countResults(report, out)] : []),
+    ...(untested > 0 ? [out.say("run-data-untested", { count: untested })] : []),
     ...describeOtherChecks(report, out),
     ...(awaitsMerge ? [out.say("run-merge-decides")] : []),
   ];

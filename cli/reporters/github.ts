@@ -8,7 +8,7 @@ import { OutputError } from "../../files/output-file.ts";
 import { textTerminal, type Terminal } from "../../terminal/terminal.ts";
 import { exitCodeOf } from "../shell/exit-code.ts";
 import { listReasons, nameConclusion } from "./conclusion.ts";
-import { judgeAsTest, TEST_MARKS } from "./test-marks.ts";
+import { judgeClaimAsTest, judgeResultAsTest, TEST_MARKS } from "./test-marks.ts";
 import { againstCommand } from "./against-command.ts";
 import { storyLines } from "../../terminal/print-story.ts";
 import type { ExplainedSeed, Reporter, ReportExtras } from "./reporter.ts";
@@ -104,14 +104,15 @@ export class GitHubReporter implements Reporter {
 
 function annotationsOf(
   report: SuiteReport,
-  { entry, agreement }: EntryResult,
+  result: EntryResult,
   explained: readonly ExplainedSeed[],
   out: Terminal,
 ): Annotation[] {
   const { language, colon } = out;
+  const { entry, agreement } = result;
   const { scenario, topology, problems, nondeterministic } = entry;
   const name = entry.found ? entryTitle(entry, language) : out.say("github-entry", { scenario, topology });
-  const title = `${TEST_MARKS[agreement]} ${name}`;
+  const title = `${TEST_MARKS[judgeResultAsTest(result)]} ${name}`;
   const level = agreement === "undecided" ? "warning" : "error";
   return [
     ...nondeterministic.map(({ seed, fingerprints, divergence }): Annotation => ({
@@ -151,7 +152,7 @@ function annotationsOf(
 /** Returns the problems of a claim's verdict. A shard has none, because claims are judged after merging all shards. */
 function annotationsOfClaim({ shard }: SuiteReport, claim: JudgedClaim, out: Terminal): Annotation[] {
   const { language } = out;
-  const agreement = judgeAsTest(claim);
+  const agreement = judgeClaimAsTest(claim);
   if (shard !== null || agreement === "met") return [];
   const message = [
     claimText(claim, language),
@@ -175,7 +176,7 @@ function claimRows({ claims, shard }: SuiteReport, out: Terminal): string[] {
     ...claims.map((claim) => {
       const figures = claim.observations.map((observation) => describeObservation(observation, language)).join("\n");
       const cells = [claim.id, claimStatement(claim, language), claimText(claim, language), figures];
-      return row([TEST_MARKS[judgeAsTest(claim)], ...cells.map(escapeCell)]);
+      return row([TEST_MARKS[judgeClaimAsTest(claim)], ...cells.map(escapeCell)]);
     }),
     "",
   ];
@@ -193,7 +194,8 @@ function summary(report: SuiteReport, exitCode: number, rest: readonly Annotatio
     "",
     row(["", ...heads]),
     "|---|---|---|---|---|---|---|",
-    ...listResults(report).map(({ entry, agreement }) => {
+    ...listResults(report).map((result) => {
+      const { entry } = result;
       const found = entry.counts.findings.map(({ kind, claim, seeds, smallestSeed: smallest }) => {
         const title = findingTitle(kind, claim, language);
         return out.say("why-finding", { title, seeds: counted("seed", seeds, out.language), smallest });
@@ -206,7 +208,7 @@ function summary(report: SuiteReport, exitCode: number, rest: readonly Annotatio
         found.join("; "),
         testedText(entry.counts, language).join("\n"),
       ];
-      return row([TEST_MARKS[agreement], ...cells.map(escapeCell)]);
+      return row([TEST_MARKS[judgeResultAsTest(result)], ...cells.map(escapeCell)]);
     }),
     "",
     ...claimRows(report, out),

@@ -21,7 +21,7 @@ import {
   outOfTimeTexts,
   worstSeed,
 } from "../../report/describe-entry.ts";
-import { judgeAsTest } from "./test-marks.ts";
+import { judgeClaimAsTest } from "./test-marks.ts";
 import { partFailures, replayOf } from "./wording.ts";
 import { describeFinding, describeKnown } from "../../report/describe-known.ts";
 import { retestTexts } from "../../report/describe-retest.ts";
@@ -175,7 +175,7 @@ function claimCase(claim: JudgedClaim): TestCase {
     classname: "claims",
     name: `${id} ${claimStatement(claim, "en")}`,
     time: 0,
-    outcome: outcomes[judgeAsTest(claim)],
+    outcome: outcomes[judgeClaimAsTest(claim)],
     output: `${message}\n${text}`,
   };
 }

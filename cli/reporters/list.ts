@@ -26,7 +26,7 @@ import {
   untestedTexts,
   worstSeed,
 } from "../../report/describe-entry.ts";
-import { paintMark, TEST_MARKS } from "./test-marks.ts";
+import { judgeResultAsTest, paintMark, TEST_MARKS } from "./test-marks.ts";
 import { nextCommand, replayOf } from "./wording.ts";
 import { retestTexts } from "../../report/describe-retest.ts";
 
@@ -207,7 +207,7 @@ export class ListReporter implements Reporter {
   private headline(entry: SuiteReportEntry, before: readonly Part[], room = this.out.width): string {
     const { out } = this;
     const { data, counts, nondeterministic } = entry;
-    const { agreement } = resultOf(entry);
+    const agreement = judgeResultAsTest(resultOf(entry));
     const state = stateOf(data);
     // Do not paint "safe" green beside a cross or a question mark, nor an expected violation red beside a tick.
     const contradictsMark = agreement === "met" ? state === "broken" : state === "safe";

@@ -19,7 +19,7 @@ import { STANDINGS, standingOf, type JudgedClaim, type JudgedObservation } from 
 import { build } from "../../files/build.ts";
 import { wrap, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { printRows, type Row } from "../shell/rows.ts";
-import { judgeAsTest, paintMark } from "./test-marks.ts";
+import { judgeClaimAsTest, paintMark } from "./test-marks.ts";
 
 /** The column at which the text under a claim's id begins. */
 const INDENT = 10;
@@ -70,7 +70,7 @@ export function printSaved(out: Terminal, claims: readonly Claim[]): void {
  */
 export function printClaims(out: Terminal, { claims }: Pick<SuiteReport, "claims">): void {
   for (const claim of claims) {
-    printVerdict(out, claim, expectedText(claim, out.language), paintMark(out, judgeAsTest(claim)));
+    printVerdict(out, claim, expectedText(claim, out.language), paintMark(out, judgeClaimAsTest(claim)));
     for (const observation of claim.observations) {
       const { aside, outcome } = observation;
       const label = aside === true || outcome === "open" ? "" : out.say(`outcome-${outcome}`) + out.colon;

@@ -215,7 +215,7 @@ describe("a command", () => {
     expect(all.length).toBeGreaterThan(2);
     for (const topology of all) expect(out).toContain(` · ${topology}`);
     // Its clients only write, so nothing could show harm.
-    expect(out).toMatch(pattern`\n✔ chosen-sync · single · ${saying("data-untested")}`);
+    expect(out).toMatch(pattern`\n\? chosen-sync · single · ${saying("data-untested")}`);
     const chosen = await answer("run chosen-sync --seeds 1 --workers 1 --topology single --design raft:lease --json");
     const report = readSuiteReport(JSON.parse(chosen.out));
     expect(report.entries.map(({ topology }) => topology)).toEqual(["single", "raft:lease"]);

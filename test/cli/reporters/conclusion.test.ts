@@ -4,7 +4,7 @@ import { ExitCode, exitCodeOf } from "../../../cli/shell/exit-code.ts";
 import { languages, say, type Language } from "../../../messages/render.ts";
 import type { SuiteReport } from "../../../report/suite-report.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
-import { failing, holding, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
+import { failing, holding, reportOf, shared, single, untested, violating } from "../../report/support/suite-reports.ts";
 import { pattern, saying } from "../../support/saying.ts";
 
 const vanished = violating(1, { kind: "table-vanished", claim: "SD-2" });
@@ -31,6 +31,13 @@ test("a run whose report cannot be written has failed, although its tests passed
   expect(lastLine(passing, ExitCode.INTERNAL)).toMatch(
     pattern`^${saying("results-missed")} · ${saying("run-not-written")}`,
   );
+});
+
+test("a run that passes with untested data says so", () => {
+  expect(lastLine(reportOf([[single, [untested(1)]]]))).toMatch(
+    pattern`^${saying("results-met")} · ${saying("run-data-untested", { count: 1 })}`,
+  );
+  expect(lastLine(passing)).not.toMatch(saying("run-data-untested"));
 });
 
 test("a shard that leaves a question to the merge passes, and says so", () => {

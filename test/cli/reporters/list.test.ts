@@ -5,7 +5,16 @@ import { textTerminal } from "../../../terminal/terminal.ts";
 import type { SeedResult } from "../../../cli/workers/worker-messages.ts";
 import { mergeReports } from "../../../report/merge-reports.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
-import { failing, holding, losing, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
+import {
+  failing,
+  holding,
+  losing,
+  reportOf,
+  shared,
+  single,
+  untested,
+  violating,
+} from "../../report/support/suite-reports.ts";
 import { pattern, saying } from "../../support/saying.ts";
 
 const vanished = { kind: "table-vanished", claim: "SD-2" } as const;
@@ -121,12 +130,21 @@ test("an entry whose seed gave two different runs gets a cross, although it met 
   expect(buffer.text).not.toContain("✔");
 });
 
+test("an entry whose data was untested gets no tick, although it met its expectation", () => {
+  const buffer = textTerminal();
+  const report = reportOf([[single, [untested(1)]]]);
+  new ListReporter(buffer).end(report);
+  expect(report.verdict).toBe("as-expected");
+  expect(buffer.text).toMatch(pattern`\? ${saying("data-untested")} · ${saying("run-held")}\n`);
+  expect(buffer.text).not.toContain("✔");
+});
+
 test("an older report, which has not recorded what happened to the data, is never called safe", () => {
   const buffer = textTerminal();
   const report = reportOf([[single, [holding(1)]]]);
   const older = { ...report, entries: report.entries.map(({ data: _, ...entry }) => entry) };
   new ListReporter(buffer).end(mergeReports([{ name: "older", report: readSuiteReport(older) }]));
-  expect(buffer.text).toMatch(pattern`✔ ${saying("data-unknown")} · ${held}`);
+  expect(buffer.text).toMatch(pattern`\? ${saying("data-unknown")} · ${held}`);
   expect(buffer.text).not.toMatch(saying("data-safe"));
 });
 

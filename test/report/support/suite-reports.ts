@@ -45,6 +45,11 @@ export function losing(seed: number): EntryRun {
   return { ...holding(seed), data: { state: "allowed", harms: [{ harm: "lost-writes", allowed: true }] } };
 }
 
+/** A run that breaks no promise, but could not have shown a loss. */
+export function untested(seed: number): EntryRun {
+  return { ...holding(seed), data: { state: "untested", harms: [], reason: "no-reads" } };
+}
+
 export function failing(seed: number, message: string): EntryRun {
   return { ...holding(seed), data: UNJUDGED, verdict: "failed", fingerprint: "", failure: { message } };
 }
