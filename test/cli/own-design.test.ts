@@ -71,15 +71,23 @@ test("start neither measures a broken design nor recommends another, and offers 
   const design = project(CHAIN.replace("sync: true", "sync: false"));
   const { code, out } = await start(design);
   expect(code).toBe(1);
-  expect(out).toMatch(/Your design[^]*broke\s+a\s+promise[^]*see a violation/);
-  expect(out).not.toMatch(/Measuring|Which replication/);
+  expect(out).toMatch(
+    pattern`${saying("hazard-group-own")}[^]*${saying("start-own-broken")}[^]*${saying("start-next-violation")}`,
+  );
+  expect(out).not.toMatch(saying("start-measuring"));
+  expect(out).not.toMatch(saying("pick-title"));
   expect(out).toContain(`faultline hunt ${design}\n`);
 });
 
 test("start tells what happened to a sound design before it measures it, and then puts it first", SLOW, async () => {
   const { out, err } = await start(project(CHAIN), " --json");
   expect(JSON.parse(out)).toMatchObject({ ended: "complete", measurements: { designs: [{}] } });
-  expect(err).toMatch(/Your design[^]*"wipe"[^]*Measuring[^]*Your design\n.*\n.*\d ms\b[^]*Raft[^]*Which replication/);
+  const heading = saying("hazard-group-own");
+  const outcome = pattern`${heading}[^]*${saying("start-own-no-wipe")}`;
+  // The long path of the design has a line of its own, above its cells and figures.
+  const measured = pattern`${heading}\n.*mine\.ts\n.*\d ms\b`;
+  const others = pattern`${saying("hazard-group-raft")}[^]*${saying("pick-title")}`;
+  expect(err).toMatch(pattern`${outcome}[^]*${saying("start-measuring")}[^]*${measured}[^]*${others}`);
 });
 
 test("the start of a design that uploads whole tables ends, with its throughput measured", SLOW, async () => {
