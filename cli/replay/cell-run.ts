@@ -62,14 +62,10 @@ function noteMovedRow(address: string, report: SuiteReport | undefined, err: Ter
 export function findCell(address: string, report: SuiteReport | undefined): HazardCell & { readonly run: CellRun } {
   const cells = buildHazardTable(report, comparedBy({})).rows.flatMap((row) => row.cells);
   const cell = cells.find((each) => each.address === address.toUpperCase());
-  if (cell?.run === undefined) {
-    const last =
-      cells
-        .slice(-HAZARDS.length)
-        .map((each) => each.address)
-        .sort()
-        .at(-1) ?? "";
-    throw new UsageError(text("error-no-cell", { address, last }));
+  if (cell === undefined) {
+    const lastRow = cells.slice(-HAZARDS.length).map((each) => each.address);
+    throw new UsageError(text("error-no-cell", { address, last: lastRow.sort().at(-1) ?? "" }));
   }
+  if (cell.run === undefined) throw new UsageError(text("error-empty-cell", { address: cell.address }));
   return { ...cell, run: cell.run };
 }
