@@ -12,7 +12,7 @@ import {
 } from "./hazard-table.ts";
 import type { MessageId } from "../messages/english.ts";
 import { say, type Language } from "../messages/render.ts";
-import type { Hazard } from "../scenarios/hazards/all.ts";
+import { HAZARDS, type Hazard } from "../scenarios/hazards/all.ts";
 
 /** A mark says how bad the harm is. */
 export const SEVERITY_MARKS: Readonly<Record<Severity, string>> = {
@@ -129,4 +129,10 @@ export function legendOf({ rows }: HazardTable, language: Language): { severity:
     const id: MessageId = severity === "none" && runs === 1 ? "hazard-legend-none-once" : `hazard-legend-${severity}`;
     return [{ severity, text: say(language, id, { runs }) }];
   });
+}
+
+/** The story of a cell without added harm is about a stale read, which a reader would otherwise blame on the hazard. */
+export function describeOnlyLag({ address, hazard }: HazardCell, language: Language): string {
+  const lag = `${HAZARDS.find(({ id }) => id === "lag")?.letter}${address.slice(1)}`;
+  return say(language, "replay-only-lag", { address, hazard: hazardName(hazard, language), lag });
 }

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { comparedBy } from "../../evaluation/saved/shipped.ts";
 import { buildHazardTable, type CellRun, type HazardCell } from "../../report/hazard-table.ts";
-import { hazardName } from "../../report/hazard-text.ts";
+import { describeOnlyLag } from "../../report/hazard-text.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Harm } from "../../runs/judge/data-outcome.ts";
 import { topologyFound } from "../../loading/found-again.ts";
@@ -36,16 +36,10 @@ export function cellRun(
   const report = path !== undefined || existsSync(place) ? readSavedReport(place) : undefined;
   const cell = findCell(address, report);
   const { run, harm } = cell;
-  if (cell.result === "no-added-harm") noteLag(cell, err);
+  if (cell.result === "no-added-harm")
+    printWrapped(err, labelled(err.say("replay-note"), err.yellow, describeOnlyLag(cell, err.language)));
   noteMovedRow(address, report, err);
   return { ...run, topology: topologyFound(run.topology, place), harm };
-}
-
-/** The story of such a cell is about a stale read, which a reader would otherwise blame on the hazard. */
-function noteLag({ address, hazard }: HazardCell, err: Terminal): void {
-  const lag = `${HAZARDS.find(({ id }) => id === "lag")?.letter}${address.slice(1)}`;
-  const note = err.say("replay-only-lag", { address, hazard: hazardName(hazard, err.language), lag });
-  printWrapped(err, labelled(err.say("replay-note"), err.yellow, note));
 }
 
 /** Says where a user's design is now, if version 1.1.0 gave it this address, which then names another run. */

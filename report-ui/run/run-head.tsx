@@ -4,6 +4,9 @@ import { familyOf } from "../../topologies/family.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { claimsShownBy } from "../../report/document/claim-lead.ts";
 import { documentClaims } from "../../report/document/document-claims.ts";
+import { comparedBy } from "../../evaluation/saved/shipped.ts";
+import { buildHazardTable } from "../../report/hazard-table.ts";
+import { describeOnlyLag } from "../../report/hazard-text.ts";
 import { RUN_SCREENS, type RunScreen } from "../../explain/timeline/moment-code.ts";
 import { planSize } from "../../runs/shrink/items.ts";
 import { severityOfStory } from "../../report/severity.ts";
@@ -66,6 +69,7 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
           <span class="faint">{page.say("told-whole-run")}</span> <DataSentence data={outcome.data} />
         </p>
       )}
+      {screen === "story" && <OnlyLag opened={opened} />}
       {screen === "story" && <ClaimsShown opened={opened} />}
       <div class="run-name" data-design={familyOf(topology)}>
         <span>
@@ -97,6 +101,19 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
   );
 }
 
+/** Says so if this is the run of a cell whose hazard has added no harm. */
+function OnlyLag({ opened: { subject } }: { readonly opened: OpenedRun }) {
+  const page = usePage();
+  const cell = useMemo(() => {
+    if ("plan" in subject) return undefined;
+    const { scenario, topology, seed } = subject;
+    const row = buildHazardTable(page.report, comparedBy({})).rows.find((each) => each.topology === topology);
+    return row?.cells.find(({ run }) => run?.scenario === scenario && run.seed === seed);
+  }, [subject]);
+  if (cell?.result !== "no-added-harm") return null;
+  return <p class="run-note">{capitalise(describeOnlyLag(cell, page.language.value))}</p>;
+}
+
 /** Names the claims of the evaluated document for which this run is the evidence. */
 function ClaimsShown({ opened: { subject, finding } }: { readonly opened: OpenedRun }) {
   const page = usePage();
@@ -107,7 +124,7 @@ function ClaimsShown({ opened: { subject, finding } }: { readonly opened: Opened
   }, [subject, finding]);
   if (items.length === 0) return null;
   return (
-    <p class="run-claims">
+    <p class="run-note">
       {items.map(({ claim, verdict }) => (
         <span key={claim.id}>
           <a href={claimAddress(claim.id)}>
