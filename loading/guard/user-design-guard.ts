@@ -10,7 +10,7 @@ import { lineOfError, listOwnFrames } from "../thrown-at.ts";
 import { ConsoleEvents } from "./console-events.ts";
 import { locateCrash, traceStall } from "./awaits.ts";
 import { locateUnknownFields, tracePromiseReads, warnOfShortSleeps } from "./likely-mistakes.ts";
-import { refuseRealIo } from "./real-io.ts";
+import { prepareRealIo, refuseRealIo } from "./real-io.ts";
 import { SharedStateCheck } from "./shared-state.ts";
 
 /** V8's ten frames may all lie in the engine or in Node, and then an error has no line of the user. */
@@ -60,6 +60,9 @@ export class UserDesignGuard implements DesignGuard, RunSupervisor {
 
   supervise(simulate: SimulateWith, options: SimulatePlanOptions, config: ClusterConfig): Promise<SimulatedRun> {
     return turns.run(async () => {
+      // The check of shared state may reach `fs` through the design's variables. If the functions were replaced only during
+      // the run, it would take that for the design's change, and repeat the run with the unguarded ones.
+      prepareRealIo();
       const inspector = connectInspector();
       const state = (this.state ??= inspector && new SharedStateCheck(inspector, this.design));
       const repeat: SimulateWith = (given) => state?.runAndRestore(() => simulate(given)) ?? simulate(given);

@@ -13,6 +13,8 @@ import { promisify } from "node:util";
 import { gzip, gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 import { replaceMethod } from "../../../loading/guard/replace-method.ts";
+import { replaceFunctions } from "../../../programs/crash/node-fs/replace-functions.ts";
+import { originalOf } from "../../../programs/crash/node-fs/replace.ts";
 import { firstCrash, runDesign, storeWith } from "./support.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-io-"));
@@ -21,7 +23,8 @@ const server = http.createServer((_, response) => response.end()).listen(0, "127
 await once(server, "listening");
 const { port } = server.address() as net.AddressInfo;
 const url = `http://127.0.0.1:${port}`;
-const { writeFileSync: takenEarly } = fs;
+/** An earlier file of this worker may have loaded the crash tests, whose functions then stand in place of Node's. */
+const takenEarly = originalOf(fs.writeFileSync);
 
 afterAll(() => {
   server.close();
@@ -53,6 +56,13 @@ test.each<[string, string, () => unknown]>([
   expect(error).toContain(`simulated code used ${call}`);
   expect(error).toContain(remedy);
   expect(source).toContain(`["${call}"`);
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+test("no write reaches the real disk if the program has loaded the crash tests too", async () => {
+  replaceFunctions();
+  const { error } = await firstCrash(storeWith(() => fs.appendFileSync(file, "x")));
+  expect(error).toContain("simulated code used fs.appendFileSync");
   expect(readdirSync(folder)).toEqual([]);
 });
 
