@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterAll, describe, expect, test, vi } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { assertHolds, planArbitrary, runPlan } from "../../../library/test/index.ts";
 import { say } from "../../../messages/render.ts";
 import { parseCase } from "../../../runs/plans/case.ts";
@@ -11,6 +11,7 @@ import type { Topology } from "../../../topologies/topology.ts";
 import { answer } from "../../cli/support/faultline.ts";
 import { clientDoing, planOf, read, write } from "../../runs/support/scripted.ts";
 import { pattern, saying } from "../../support/saying.ts";
+import forgetfulCopy from "./forgetful-copy.ts";
 import forgetful from "./forgetful.ts";
 
 const WHY = `${say("en", "story-why")}: `;
@@ -60,13 +61,10 @@ describe("assertHolds", () => {
   );
 
   test("also finds that file if the option is called design", { tags: ["slow"] }, async () => {
-    // The file of an object is looked for only once, and other tests have given this one as `topology`.
-    vi.resetModules();
-    const fresh = await import("../../../library/test/index.ts");
     const cases = join(folder, "design");
-    await messageOf(fresh.assertHolds({}, { design: forgetful, cases, tries: 0 }));
+    await messageOf(assertHolds({}, { design: forgetfulCopy, cases, tries: 0 }));
     const saved = parseCase(JSON.parse(readFileSync(join(cases, readdirSync(cases)[0]), "utf8")));
-    expect(saved.plan.topology).toBe("./test/library/test/forgetful.ts");
+    expect(saved.plan.topology).toBe("./test/library/test/forgetful-copy.ts");
   });
 
   test("still tells the story if the plan cannot be saved", { tags: ["slow"] }, async () => {

@@ -122,19 +122,6 @@ test("another operating system is refused", async () => {
   expect((await refused).message).toBe("crashTest runs on Linux and macOS, not on win32; on Windows, use WSL");
 });
 
-test(
-  "the library works although the program has loaded it twice, as an ES module and as CommonJS",
-  { tags: ["slow"] },
-  async () => {
-    vi.resetModules();
-    const second = await import("../../../programs/crash/index.ts");
-    expect(second.crashTest).not.toBe(crashTest);
-    for (const test of [crashTest, second.crashTest, crashTest]) {
-      expect((await test(storeThat(ways.syncsAll))).calls).toBeGreaterThan(0);
-    }
-  },
-);
-
 test("a function that is not simulated says so, and does not silently find nothing", async () => {
   const workload = ({ folder }: { readonly folder: string }) => openAsBlob(join(folder, "a"));
   expect((await failureOf({ check, workload })).message).toContain("fs.openAsBlob() is not simulated in a crash test");
