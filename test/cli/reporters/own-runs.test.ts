@@ -94,6 +94,7 @@ test(
       "untested",
       "untested",
       "untested",
+      "untested",
     ]);
     expect(row?.elsewhere).toMatchObject({ isBroken: true, run: { scenario: "restart", topology: design, seed: 1 } });
     expect(ownDesignsIn(report, SHIPPED["one-rack"])).toEqual([{ id: design, is: "broken" }]);
