@@ -8,26 +8,26 @@
  * @property {boolean} [waits] whether it often waits for a browser or for servers, and so would leave processors of its own idle
  */
 
-/** The unit tests of code that uses Node's own modules. They run under the oldest supported version. */
-const PLATFORM_TESTS = ["host", "terminal", "files", "programs", "loading", "hunt", "library", "cli", "tooling"].map(
-  (folder) => `test/${folder}/`,
-);
+/** @param {readonly string[]} folders */
+const testsOf = (folders) => folders.map((folder) => `test/${folder}/`);
 
-/** These files have a test that the oldest version skips, because it lacks `node:sqlite` and the compile cache. */
-const NEWER_PLATFORM_TESTS = [
-  "test/programs/crash/fresh-process.test.ts",
-  "test/tooling/launcher.test.ts",
-  "test/hunt/unreached-code.test.ts",
-];
+/** The unit tests of code that depends on details of Node's own modules. The first tier runs them on the oldest version. */
+const PLATFORM_TESTS = testsOf(["host", "terminal", "files", "programs", "loading", "tooling"]);
+/** These files among them have a test that the oldest version skips, because it lacks `node:sqlite` and the compile cache. */
+const NEWER_PLATFORM_TESTS = ["test/programs/crash/fresh-process.test.ts", "test/tooling/launcher.test.ts"];
+/** The unit tests that start many commands. The first tier runs them on the fastest version, which has a compile cache. */
+const COMMAND_TESTS = testsOf(["hunt", "library", "cli"]);
 
 /** These few files take most of the time of all unit tests, so their slow tests are left to the second tier. */
 const LONG_TESTS = [
+  "test/evaluation/choice/choose-properties.test.ts",
   "test/evaluation/experiments.test.ts",
   "test/evaluation/performance.test.ts",
   "test/report-ui/challenges/prospects.test.ts",
   "test/report-ui/lesson/sentences.test.ts",
   "test/report-ui/picture/picture.test.ts",
   "test/report-ui/story/story-pictures.test.ts",
+  "test/explain/picture/film.test.ts",
   "test/explain/story/every-story.test.ts",
   "test/explain/story/planted-bugs.test.ts",
   "test/explain/story/planted-shard-bugs.test.ts",
@@ -42,7 +42,7 @@ const LONG_TESTS = [
   "test/topologies/raft/core/planted.test.ts",
   "test/topologies/sharded/moves.test.ts",
 ];
-const LONG_PLATFORM_TESTS = [
+const LONG_COMMAND_TESTS = [
   "test/cli/commands/compare.test.ts",
   "test/cli/commands/start.test.ts",
   "test/cli/own-design.test.ts",
@@ -63,7 +63,7 @@ const SWEPT = ["shared-disk:careful", "wal-stream:semi", "raft:read-index", "sha
 const SWEEP = `faultline run --suite sweep ${SWEPT.map((mode) => `--design ${mode}`).join(" ")}`;
 
 /** Into how many parts each long check is divided. The first tier runs one part, and the second tier runs all. */
-const PARTS = { sweep: 12, labels: 12, suite: 8, determinism: 4 };
+const PARTS = { sweep: 12, labels: 12, suite: 8, determinism: 4, crash: 4, manual: 2 };
 
 /**
  * Returns the number of a part, as an expression for bash. The commit chooses it, so that successive commits cover all
@@ -92,30 +92,36 @@ export const FIRST_TIER = [
   {
     name: "tests",
     commands: [
-      `npm test -- --slow ${exclude([...PLATFORM_TESTS, ...LONG_TESTS])}`,
-      `vitest run --tagsFilter '!slow' ${SHORT_OUTPUT} ${[...LONG_TESTS, ...LONG_PLATFORM_TESTS].join(" ")}`,
-      `vitest run ${SHORT_OUTPUT} ${NEWER_PLATFORM_TESTS.join(" ")}`,
+      `npm test -- --slow ${exclude([...PLATFORM_TESTS, ...COMMAND_TESTS, ...LONG_TESTS])}`,
+      `vitest run --tagsFilter '!slow' ${SHORT_OUTPUT} ${[...LONG_TESTS, ...LONG_COMMAND_TESTS].join(" ")}`,
     ],
   },
   {
-    name: "platform-tests",
+    name: "command-tests",
     commands: [
-      `${THOROUGH} vitest run ${SHORT_OUTPUT} ${PLATFORM_TESTS.join(" ")} ${exclude(LONG_PLATFORM_TESTS)}`,
-      "npm run test:node-versions",
+      `vitest run ${SHORT_OUTPUT} ${[...COMMAND_TESTS, ...NEWER_PLATFORM_TESTS].join(" ")} ${exclude(LONG_COMMAND_TESTS)}`,
     ],
+  },
+  {
+    name: "package",
+    commands: [`node test/package/run.js first-tier --pages ${choosePart(PARTS.manual)}`],
     checksPlatform: true,
   },
-  { name: "package", commands: ["node test/package/run.js first-tier"], checksPlatform: true },
+  {
+    name: "platform-tests",
+    commands: [`vitest run ${SHORT_OUTPUT} ${PLATFORM_TESTS.join(" ")}`, "npm run test:node-versions"],
+    checksPlatform: true,
+  },
+  { name: "wasi", commands: ["node test/wasi/run.js first-tier"], checksPlatform: true },
+  { name: "linux", commands: ["node test/linux/run.js first-tier"], checksPlatform: true },
+  { name: "claims", commands: ["npm run renew -- --check --quick claims"] },
   { name: "suite-ci", commands: [`faultline run --suite ci ${shard("suite")}`] },
   {
     name: "determinism",
     commands: [`npm run test:determinism -- --part ${choosePart(PARTS.determinism)}`],
     checksPlatform: true,
   },
-  { name: "crash", commands: ["faultline crash"] },
-  { name: "wasi", commands: ["node test/wasi/run.js first-tier"], checksPlatform: true },
-  { name: "linux", commands: ["node test/linux/run.js first-tier"], checksPlatform: true },
-  { name: "claims", commands: ["npm run renew -- --check --quick claims"] },
+  { name: "crash", commands: [`node test/crash/run.js ${choosePart(PARTS.crash)}`] },
   { name: "docs", commands: ["npm run renew -- --check docs"] },
   { name: "figures", commands: ["npm run renew -- --check --quick figures"] },
   { name: "sweep", commands: [`${SWEEP} ${shard("sweep")}`] },
@@ -160,7 +166,18 @@ export const SECOND_TIER = [
   {
     name: "platform-tests-newer",
     covers: "the tests of code that uses Node's own modules, on Node 24",
-    commands: [`vitest run ${SHORT_OUTPUT} ${PLATFORM_TESTS.join(" ")} ${exclude(LONG_PLATFORM_TESTS)}`],
+    commands: [`vitest run ${SHORT_OUTPUT} ${PLATFORM_TESTS.join(" ")}`],
+  },
+  {
+    name: "manual-full",
+    covers: "the commands of all pages of the manual",
+    commands: ["node test/package/run.js manual"],
+    checksPlatform: true,
+  },
+  {
+    name: "crash-full",
+    covers: "crashes of the engine in all its workloads, and in random ones",
+    commands: ["faultline crash"],
   },
   {
     name: "suite-ci-full",
@@ -187,8 +204,8 @@ export const SECOND_TIER = [
   },
   {
     name: "platform-tests-full",
-    covers: `${LONG_PLATFORM_TESTS.length} long files of tests of the command line, the hunt and the workloads`,
-    commands: [`${THOROUGH} vitest run ${SHORT_OUTPUT} ${LONG_PLATFORM_TESTS.join(" ")}`],
+    covers: `the tests of the command line, the hunt and the library on the oldest Node, with ${LONG_COMMAND_TESTS.length} long files`,
+    commands: [`vitest run ${SHORT_OUTPUT} ${COMMAND_TESTS.join(" ")}`],
     checksPlatform: true,
   },
   {

@@ -6,13 +6,16 @@
  *
  * `node test/package/run.js [PART...]` runs only some parts: versions of Node, "global", "git", "managers", "init", "crash-test",
  * "node-programs", "fast-check", "stack-traces", "weight", or a page of the manual such as "docs/running.md". "first-tier" and
- * "second-tier" stand for the parts that each tier of the gate runs.
+ * "second-tier" stand for the parts that each tier of the gate runs. With `--pages I/N`, the first tier has the tutorial and
+ * only every N-th of the other pages. "manual" stands for all pages.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseArgs } from "node:util";
 import { listGuides } from "../../tooling/manual/pages.js";
 import { otherNodes } from "../../tooling/programs/other-nodes.js";
+import { takePart } from "../support/part.js";
 import { run } from "../support/run.js";
 import { checkCrashTest } from "./crash-test.js";
 import { checkFastCheck, checkWeight } from "./light-package.js";
@@ -26,6 +29,15 @@ import { checkStackTraces } from "./stack-traces.js";
 import { pack } from "./tools.js";
 
 const root = join(import.meta.dirname, "../..");
+
+const { values, positionals } = parseArgs({
+  options: { pages: { type: "string", default: "1/1" } },
+  allowPositionals: true,
+});
+const guides = listGuides("package");
+const pages = guides.map(({ page }) => page);
+const chosenPages = ["docs/tutorial.md", ...takePart(pages, values.pages)];
+const omittedPages = pages.filter((page) => !chosenPages.includes(page));
 
 const nodes = [process.execPath, ...otherNodes()];
 const folder = mkdtempSync(join(tmpdir(), "faultline-package-"));
@@ -50,14 +62,15 @@ try {
     parts.set(version, (home) => checkNodeVersion(node, version, home, archive));
     if (node !== process.execPath) secondTier.push(version);
   }
-  for (const guide of listGuides("package")) parts.set(guide.page, (home) => followGuide(guide, home, archive));
+  for (const guide of guides) parts.set(guide.page, (home) => followGuide(guide, home, archive));
   parts.set("global", (home) => checkGlobalInstall(home, archive));
 
   const tiers = new Map([
-    ["first-tier", [...parts.keys()].filter((part) => !secondTier.includes(part))],
+    ["first-tier", [...parts.keys()].filter((part) => ![...secondTier, ...omittedPages].includes(part))],
     ["second-tier", secondTier],
+    ["manual", pages],
   ]);
-  const given = process.argv.slice(2).flatMap((word) => tiers.get(word) ?? word);
+  const given = positionals.flatMap((word) => tiers.get(word) ?? word);
   const wanted = given.length > 0 ? given : [...parts.keys()];
   const unknown = wanted.find((part) => !parts.has(part));
   if (unknown !== undefined) throw new Error(`unknown part '${unknown}'; known: ${[...parts.keys()].join(", ")}`);
