@@ -4,7 +4,7 @@ import { callersNow, type Callers } from "./call-site.ts";
 import { SimulatedFileHandle } from "./file-handle.ts";
 import { OPERATIONS } from "./operations.ts";
 import { originalOf, type AnyFunction } from "./replace.ts";
-import { nextTurn, type SimulatedProcess } from "./scope.ts";
+import { nextTurn, outsideOfProcesses, type SimulatedProcess } from "./scope.ts";
 import type { Context, Sequence, Style } from "./sequence.ts";
 
 type Operation = (context: Context, ...args: readonly unknown[]) => unknown;
@@ -92,12 +92,20 @@ function* stepsOf({ simulatedProcess: { disk }, name, style, args, isReal = fals
   if (isReal && name === "read" && style === "promise") {
     // A handle accepts more forms of arguments than the synchronous function.
     const { bytes, position } = transferOf(...(args.slice(1) as [unknown]));
-    return originalOf(fs.readSync)(args[0] as number, bytes, 0, bytes.length, position ?? null);
+    return callNode("readSync", [args[0], bytes, 0, bytes.length, position ?? null]);
   }
-  if (isReal && !LASTING.test(name)) return originalOf(Reflect.get(fs, `${name}Sync`) as AnyFunction)(...args);
+  if (isReal && !LASTING.test(name)) return callNode(`${name}Sync`, args);
   const result = (OPERATIONS[name] as Operation)({ disk, style, isReal }, ...args);
   const isSequence = Object.prototype.toString.call(result) === "[object Generator]";
   return isSequence ? yield* result as Sequence : result;
+}
+
+/**
+ * Calls a function of Node for the real disk. A library such as graceful-fs may have wrapped an earlier replacement of
+ * that function, which would send a call of the process back here without end.
+ */
+function callNode(name: string, args: readonly unknown[]): unknown {
+  return outsideOfProcesses(() => originalOf(Reflect.get(fs, name) as AnyFunction)(...args));
 }
 
 function removalOf(call: Call, path: unknown): Call {

@@ -124,9 +124,15 @@ export function attributeCalls(running: Scope["running"]): void {
   scope.running = running;
 }
 
-/** Runs something whose callbacks must not belong to the calling process, because they outlive it. */
-export function outsideOfProcesses(action: () => void): void {
-  scope.storage.run(undefined, action);
+/** Runs something whose calls and callbacks must not belong to the calling process. */
+export function outsideOfProcesses<T>(action: () => T): T {
+  const { running } = scope;
+  scope.running = undefined;
+  try {
+    return scope.storage.run(undefined, action);
+  } finally {
+    scope.running = running;
+  }
 }
 
 /** Call this after a test. From then on, calls without a context belong to no process. */

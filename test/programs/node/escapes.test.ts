@@ -261,3 +261,13 @@ test("a program may create a resolver, and the delay of its event loop shows a p
     expect(sim.output("a")).toEqual(["2 true true"]);
   });
 });
+
+test("a program reads a real file although a library, as graceful-fs does, has wrapped the functions of the crash tests", async () => {
+  const { closeSync } = fs;
+  fs.closeSync = (fd) => closeSync(fd);
+  onTestFinished(() => void (fs.closeSync = closeSync));
+  const program = script(`const fs = require("node:fs");
+    fs.closeSync(fs.openSync(__filename));
+    console.log("closed");`);
+  expect(await outputOf(program)).toEqual(["closed"]);
+});
