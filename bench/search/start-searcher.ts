@@ -1,7 +1,7 @@
 import { fork } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { build, type Plugin } from "vite";
 import { applyReplacements, type Replacement } from "../flaws/designs.ts";
@@ -21,6 +21,14 @@ export interface Searcher {
 
 const BENCH = resolve("bench");
 
+/** The imports of `searcher.ts` that version 1.3.0 has in another place. */
+const FORMER_PATHS: Readonly<Record<string, string>> = { "hunt/plan-runner.ts": "cases/plan-runner.ts" };
+
+function findSource(checkout: string, file: string): string {
+  const path = join(checkout, file);
+  return existsSync(path) ? path : join(checkout, FORMER_PATHS[file] ?? file);
+}
+
 /** Takes all sources outside `bench/` from a checkout, and changes one of them in memory. */
 function takeSources(checkout: string, change: SourceChange | undefined): Plugin {
   return {
@@ -29,7 +37,7 @@ function takeSources(checkout: string, change: SourceChange | undefined): Plugin
     resolveId(source, importer) {
       if (importer?.startsWith(BENCH) !== true || !source.startsWith(".")) return undefined;
       const path = resolve(dirname(importer), source);
-      return path.startsWith(BENCH) ? path : join(checkout, relative(".", path));
+      return path.startsWith(BENCH) ? path : findSource(checkout, relative(".", path));
     },
     transform(code, id) {
       const isChanged = change !== undefined && id === join(checkout, change.file);
