@@ -1,0 +1,28 @@
+/** The connections of a client that keeps them open between its requests. */
+
+import type { Host } from "../../host/host.ts";
+import { NetworkError } from "../../host/network-error.ts";
+import type { Network } from "../../host/network.ts";
+import { Requests } from "../../host/requests.ts";
+import { MILLISECOND } from "../../host/time.ts";
+import type { Machine } from "../../sim/machine.ts";
+
+/**
+ * Returns a host that sends no request on a connection to an earlier incarnation of a node; see `ClientPlan.keepAlive`.
+ */
+export function keptAlive(host: Host, nodes: ReadonlyMap<string, Machine>, healthChecks: boolean): Host {
+  const pools = new Map<string, Requests>();
+  const request: Network["request"] = (to, bytes, options) => {
+    if (healthChecks && nodes.get(to.host)?.running === false) {
+      const error = new NetworkError("EHOSTUNREACH", "request", `${to.host}:${to.port}`);
+      // Time must pass, or a client that tries again at once would never give up.
+      return host.clock.sleep(MILLISECOND).then(() => Promise.reject(error));
+    }
+    const peer = `${to.host} ${nodes.get(to.host)?.incarnation}`;
+    const pool = pools.get(peer) ?? new Requests(host, host.net);
+    pools.set(peer, pool);
+    return pool.request(to, bytes, options);
+  };
+  const net: unknown = Object.create(host.net, { request: { value: request } });
+  return Object.create(host, { net: { value: net } }) as Host;
+}
