@@ -1,7 +1,12 @@
 /** Turns the new findings of a search into cases: it finds out what each needs, shrinks its run, and saves that. */
 import { OutputError } from "../files/output-file.ts";
 import { compareNeeds, findRarestNeed, type FindingNeed } from "../runs/faults/needs.ts";
-import { hasSameTitle, identityOf, isSameFinding, type FindingIdentity } from "../runs/judge/finding-identity.ts";
+import {
+  hasSameTitle,
+  identityOf,
+  isSameFinding,
+  type FindingIdentity,
+} from "../runs/judge/naming/finding-identity.ts";
 import { compareSeverity } from "../runs/judge/finding-table.ts";
 import type { Case } from "../runs/plans/case.ts";
 import { listNeeds } from "../runs/plans/plan-needs.ts";

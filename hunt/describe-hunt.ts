@@ -9,7 +9,7 @@ import { checkedMessage } from "../messages/english.ts";
 import { fileReplay } from "../explain/replay-command.ts";
 import { listUntested } from "../explain/summarize-tested.ts";
 import { countUntestedRuns, DataTally } from "../runs/results/data-tally.ts";
-import type { FindingIdentity } from "../runs/judge/finding-identity.ts";
+import type { FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
 import { toleratesKind } from "../topologies/fault-model.ts";
 import { realProgramOf } from "../topologies/real-program.ts";
 import { listUnmetAssertions } from "../report/hunt/unmet-assertions.ts";

@@ -3,7 +3,7 @@ import { DATA_MARKS } from "../explain/describe-data.ts";
 import { counted } from "../explain/describe-problem.ts";
 import { shellWord } from "../explain/replay-command.ts";
 import { describeFinding, describeKnown, nameFinding } from "../report/describe-known.ts";
-import { identityOf } from "../runs/judge/finding-identity.ts";
+import { identityOf } from "../runs/judge/naming/finding-identity.ts";
 import { printWrapped, type Terminal } from "../terminal/terminal.ts";
 import type { HuntOutcome, HuntRequest } from "./hunt-design.ts";
 

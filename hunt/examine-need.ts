@@ -1,6 +1,6 @@
 /** Finds out what a finding needs, by running its plan with milder faults. */
 import { compareNeeds, findRarestNeed, NEEDS, type FindingNeed, type Need } from "../runs/faults/needs.ts";
-import { isSameFinding, type FindingIdentity } from "../runs/judge/finding-identity.ts";
+import { isSameFinding, type FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
 import { removeNeed } from "../runs/plans/plan-needs.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { isSlowProgram } from "../runs/program-run.ts";

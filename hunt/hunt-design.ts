@@ -18,7 +18,7 @@ import { startTimer } from "./timer.ts";
 import { saveTrials } from "./saved-trials.ts";
 import { nameFinding } from "../report/describe-known.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
-import type { FindingIdentity } from "../runs/judge/finding-identity.ts";
+import type { FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
 import type { HuntResult } from "./hunt-result.ts";
 import type { KnownCase } from "./known-cases.ts";
 import { KnownFindings } from "./known-findings.ts";

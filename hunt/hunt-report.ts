@@ -18,7 +18,7 @@ import type { Sources } from "../report/changed-source.ts";
 import { ownTopologies } from "../scenarios/own-topologies.ts";
 import { sourcesOf } from "../loading/sources.ts";
 import type { Finding } from "../runs/scenario.ts";
-import { identityOf } from "../runs/judge/finding-identity.ts";
+import { identityOf } from "../runs/judge/naming/finding-identity.ts";
 import { total } from "../runs/results/tested.ts";
 import { summarizeRun } from "./plan-runner.ts";
 

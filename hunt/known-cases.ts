@@ -5,7 +5,7 @@ import { listCases, readDesignOfCase, readFindingOfCase } from "./read-case.ts";
 import { shellWord } from "../explain/replay-command.ts";
 import { fileError } from "../files/read-text-file.ts";
 import { isSameTopology } from "../loading/find-topology.ts";
-import type { FindingIdentity } from "../runs/judge/finding-identity.ts";
+import type { FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
 import { propertiesOf } from "../runs/judge/finding-table.ts";
 import { identityShown } from "../runs/plans/case.ts";
 import { text, UsageError, type Sentence } from "../terminal/usage-error.ts";

@@ -1,6 +1,6 @@
 /** Decides which findings of a run are new to a hunt. */
 import { compareNeeds, findRarestNeed, type Need } from "../runs/faults/needs.ts";
-import { hasSameTitle, isSameFinding, type FindingIdentity } from "../runs/judge/finding-identity.ts";
+import { hasSameTitle, isSameFinding, type FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
 import { compareSeverity, gravestFinding, propertiesOf } from "../runs/judge/finding-table.ts";
 import type { PlanRunner, SearchedRun } from "./plan-runner.ts";
 

@@ -12,7 +12,7 @@ import { isScenarioModule } from "../loading/scenario-word.ts";
 import { placeOfCrash } from "../loading/thrown-at.ts";
 import { callLocatorOf } from "../loading/user-frames.ts";
 import { CASE_SCHEMA, findShown, LATEST_RULES, showsOf, withRules, type Case } from "../runs/plans/case.ts";
-import { identityOf, isSameFinding, type FindingIdentity } from "../runs/judge/finding-identity.ts";
+import { identityOf, isSameFinding, type FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
 import { findRarestNeed, type FindingNeed } from "../runs/faults/needs.ts";
 import type { JudgedHarm } from "../runs/judge/data-outcome.ts";
 import { listNeeds } from "../runs/plans/plan-needs.ts";

@@ -6,7 +6,7 @@ import { countedData } from "../runs/results/data-tally.ts";
 import { collectBlamed } from "../runs/results/blamed-promises.ts";
 import { activationsOf, listPerformedActions } from "../runs/faults/fault-report.ts";
 import type { Need } from "../runs/faults/needs.ts";
-import { identityOf, keyOfIdentity, type FindingIdentity } from "../runs/judge/finding-identity.ts";
+import { identityOf, keyOfIdentity, type FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
 import { PreparedDatabases } from "../runs/load/prepared-database.ts";
 import { listNeeds } from "../runs/plans/plan-needs.ts";
 import type { Plan } from "../runs/plans/plan.ts";

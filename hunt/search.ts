@@ -3,7 +3,7 @@ import { DataTally, type HarmCount } from "../runs/results/data-tally.ts";
 import type { Need } from "../runs/faults/needs.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import type { PlanRunner, SearchedRun } from "./plan-runner.ts";
-import { keyOfIdentity, type FindingIdentity } from "../runs/judge/finding-identity.ts";
+import { keyOfIdentity, type FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
 import { propertiesOf } from "../runs/judge/finding-table.ts";
 import { total } from "../runs/results/tested.ts";
 import { gapsOf } from "../runs/results/gaps.ts";

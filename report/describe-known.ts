@@ -1,8 +1,8 @@
 import { counted, findingTitle } from "../explain/describe-problem.ts";
 import { say, type Language } from "../messages/render.ts";
 import { compareNeeds, type FindingNeed } from "../runs/faults/needs.ts";
-import { namesPlace } from "../runs/judge/crash-stack.ts";
-import type { FindingIdentity } from "../runs/judge/finding-identity.ts";
+import { namesPlace } from "../runs/judge/naming/crash-stack.ts";
+import type { FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
 import { propertiesOf } from "../runs/judge/finding-table.ts";
 import type { NamedFinding } from "./hunt/hunt-schema.ts";
 import type { SuiteReport } from "./suite-report.ts";

@@ -2,7 +2,7 @@ import type { Duration } from "../host/time.ts";
 import type { Plan } from "./plans/plan.ts";
 import type { RunReport } from "./run.ts";
 import type { Finding } from "./scenario.ts";
-import { identityOf, isSameFinding, type FindingIdentity } from "./judge/finding-identity.ts";
+import { identityOf, isSameFinding, type FindingIdentity } from "./judge/naming/finding-identity.ts";
 
 /**
  * Finds the moment at which a failure became likely. The run is repeated up to a moment, and then continued with other

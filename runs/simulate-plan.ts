@@ -17,7 +17,7 @@ import { definitionOf } from "./faults/fault-table.ts";
 import { InvariantWatch } from "./watches/invariant-watch.ts";
 import type { EndedRun } from "./judge/collect-evidence.ts";
 import { OBSERVED_KINDS } from "./judge/judge.ts";
-import { completionsOf } from "./judge/refused-steps.ts";
+import { completionsOf } from "./judge/availability/refused-steps.ts";
 import type { PreparedDatabases, PreparedDisks } from "./load/prepared-database.ts";
 import { MARKED_KINDS } from "./marks.ts";
 import { MEASURED_KINDS } from "./metrics/catalogue.ts";

@@ -2,7 +2,7 @@ import { SIMULATED_MODEL } from "../../checkers/catalogue.ts";
 import { isChange, leftBy } from "../../checkers/registers.ts";
 import { shellWord } from "../../explain/replay-command.ts";
 import { historyOf, type RecordedOperation } from "../../runs/clients/operation-log.ts";
-import { isJudgedByLevel } from "../../runs/judge/isolation.ts";
+import { isJudgedByLevel } from "../../runs/judge/consistency/isolation.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { writeOutput } from "../../files/output-file.ts";
 import type { Terminal } from "../../terminal/terminal.ts";

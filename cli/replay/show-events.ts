@@ -6,7 +6,7 @@ import {
   type SequenceLevel,
   type SequenceSource,
 } from "../../explain/timeline/sequence.ts";
-import { findRowOfStep } from "../../explain/story/step-row.ts";
+import { findRowOfStep } from "../../explain/story/steps/step-row.ts";
 import { formatMoment } from "../../messages/format.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { StoryRows } from "../../terminal/print-story.ts";

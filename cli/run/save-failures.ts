@@ -5,7 +5,7 @@ import { runQuickly } from "../../hunt/plan-runner.ts";
 import { isSameTopology } from "../../loading/find-topology.ts";
 import { scenarioWord, type SuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
-import { identityOf, isSameFinding, type FindingIdentity } from "../../runs/judge/finding-identity.ts";
+import { identityOf, isSameFinding, type FindingIdentity } from "../../runs/judge/naming/finding-identity.ts";
 import { compareSeverity, propertiesOf } from "../../runs/judge/finding-table.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { isForeseen, type Expectation } from "../../runs/scenario.ts";

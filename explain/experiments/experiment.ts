@@ -1,7 +1,7 @@
 /** Repeats a failing run with one thing different, and says whether its finding comes again. */
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import { definitionOf } from "../../runs/faults/fault-table.ts";
-import { identityOf, isSameFinding } from "../../runs/judge/finding-identity.ts";
+import { identityOf, isSameFinding } from "../../runs/judge/naming/finding-identity.ts";
 import { propertiesOf } from "../../runs/judge/finding-table.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunReport } from "../../runs/run.ts";

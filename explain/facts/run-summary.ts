@@ -1,7 +1,7 @@
 import { longestOutageOf } from "../../checkers/availability.ts";
 import { staleReads } from "../../checkers/staleness.ts";
 import { traceOfAnswer } from "../../runs/judge/operation-trace.ts";
-import { registerHistory } from "../../runs/judge/registers.ts";
+import { registerHistory } from "../../runs/judge/consistency/registers.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 

@@ -2,8 +2,8 @@
 
 import type { Duration } from "../../host/time.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
-import { readFlaws } from "../../runs/judge/read-flaws.ts";
-import { registerHistory } from "../../runs/judge/registers.ts";
+import { readFlaws } from "../../runs/judge/consistency/read-flaws.ts";
+import { registerHistory } from "../../runs/judge/consistency/registers.ts";
 import type { RunReport } from "../../runs/run.ts";
 
 export interface StaleRead {

@@ -9,7 +9,7 @@ import { nameWrite } from "./copies/copy-facts.ts";
 import { describeSettings } from "./setting-notes.ts";
 import { chosenSteps, type PlainName, type Story, type StoryStep } from "./story.ts";
 import type { ToldRun } from "./told-run.ts";
-import { describeExt4 } from "./try-ext4.ts";
+import { describeExt4 } from "./reruns/try-ext4.ts";
 
 /**
  * Replaces the names in a story with simple names, as in "Alice writes x = 1". The `Story` object keeps the real names,

@@ -17,8 +17,8 @@ import { FieldHistory } from "../facts/field-history.ts";
 import { findSharedEpoch } from "../facts/leaders.ts";
 import { machinesOf } from "../facts/machines.ts";
 import { findAddedHarm, HAZARD_TOPIC, hazardOf } from "./hazard-topic.ts";
-import { recurrenceIn } from "./needed-faults.ts";
-import { addOwnFiles } from "./own-files.ts";
+import { recurrenceIn } from "./reruns/needed-faults.ts";
+import { addOwnFiles } from "./files/own-files.ts";
 import { listRefusedFeatures } from "./refused-features.ts";
 import { listDrawnSettings } from "./setting-notes.ts";
 import type { Story } from "./story.ts";
@@ -27,8 +27,8 @@ import type { ToldRun } from "./told-run.ts";
 import { breaksPromise, harmShownBy, withEvidence } from "./topic.ts";
 import { recallTrialsOf } from "../experiments/trial-results.ts";
 import { createTrials, type TrialOptions } from "../experiments/trials.ts";
-import { hasStrictFileLoss, tryExt4 } from "./try-ext4.ts";
-import { causesIn, toRemedy, tryRemedy } from "./try-remedy.ts";
+import { hasStrictFileLoss, tryExt4 } from "./reruns/try-ext4.ts";
+import { causesIn, toRemedy, tryRemedy } from "./reruns/try-remedy.ts";
 
 /** A run whose whole trace was kept. */
 export interface TracedRun {

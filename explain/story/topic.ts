@@ -1,5 +1,5 @@
 import type { FoundHarm } from "../../runs/judge/data-outcome.ts";
-import { isNamedAnomaly } from "../../runs/judge/anomaly-name.ts";
+import { isNamedAnomaly } from "../../runs/judge/naming/anomaly-name.ts";
 import { harmOf } from "../../runs/judge/harms.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";

@@ -4,7 +4,7 @@ import { eventField } from "../../runs/events.ts";
 import { baseName } from "../contents/formats/files.ts";
 import type { Pair } from "../contents/stored-pairs.ts";
 import { plainMessage } from "../story/describe-story.ts";
-import { findRowOfStep } from "../story/step-row.ts";
+import { findRowOfStep } from "../story/steps/step-row.ts";
 import { chosenSteps, decisiveStep } from "../story/story.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { nameMessageOf } from "../wording/message-name.ts";

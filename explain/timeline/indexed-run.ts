@@ -8,7 +8,7 @@ import type { StoryRecord } from "../facts/events.ts";
 import { findOutages, findPrimaries, type Lifetime } from "../facts/lifetimes.ts";
 import { isService } from "../wording/message-name.ts";
 import type { SequenceSource } from "./sequence.ts";
-import { findRowOfStep } from "../story/step-row.ts";
+import { findRowOfStep } from "../story/steps/step-row.ts";
 import { findTransmissions, isControlPacket, type Transmission, type Transmissions } from "./transmissions.ts";
 
 /** A recording with the relations between its records that selections of rows need. */

@@ -1,6 +1,6 @@
 import { isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import { findRowOfStep } from "../story/step-row.ts";
+import { findRowOfStep } from "../story/steps/step-row.ts";
 import type { StoryStep } from "../story/story.ts";
 import { countRows } from "./arrange-rows.ts";
 import { preferDisputedObjects } from "./disputed-objects.ts";

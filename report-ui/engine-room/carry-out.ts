@@ -1,7 +1,7 @@
 import type { Drain } from "../../host/drain.ts";
 import { recordRun, type Surroundings } from "../../explain/recording/record-run.ts";
 import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
-import { readRecordedTrials } from "../../explain/story/recorded-trials.ts";
+import { readRecordedTrials } from "../../explain/story/reruns/recorded-trials.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";

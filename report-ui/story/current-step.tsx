@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { plainMessage } from "../../explain/story/describe-story.ts";
 import type { Story, StoryStep } from "../../explain/story/story.ts";
-import { findRowOfStep } from "../../explain/story/step-row.ts";
+import { findRowOfStep } from "../../explain/story/steps/step-row.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { usePage } from "../shell/page.ts";
 

@@ -11,7 +11,7 @@ import { focusOf } from "../../explain/picture/story-focus.ts";
 import type { Recording, RunOutcome } from "../../explain/recording/run-outcome.ts";
 import type { Story, StoryStep } from "../../explain/story/story.ts";
 import { messageOf } from "../../explain/wording/record-message.ts";
-import { findRowOfStep } from "../../explain/story/step-row.ts";
+import { findRowOfStep } from "../../explain/story/steps/step-row.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { severityOfStory } from "../../report/severity.ts";
 import { Picture } from "../picture/picture.tsx";

@@ -4,7 +4,7 @@ import * as v from "valibot";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { natural } from "../../runs/plans/basic-schemas.ts";
 import type { StrikeReport } from "../../runs/faults/fault-report.ts";
-import { findLostWrites } from "../../runs/judge/healed-cluster.ts";
+import { findLostWrites } from "../../runs/judge/durability/healed-cluster.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";

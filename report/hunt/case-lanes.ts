@@ -1,6 +1,6 @@
 /** Arranges the steps of a small case as a sequence of the timeline, with one row for each step. */
 import type { Recording } from "../../explain/recording/run-outcome.ts";
-import { findRowOfStep } from "../../explain/story/step-row.ts";
+import { findRowOfStep } from "../../explain/story/steps/step-row.ts";
 import type { Story, StoryStep } from "../../explain/story/story.ts";
 import { positionOf } from "../../explain/timeline/row-position.ts";
 import { RunSequence } from "../../explain/timeline/run-sequence.ts";

@@ -5,7 +5,7 @@ import { brokenRule, count, findingKind, findingName, message, names, problem, r
 import type { ChecklistResult } from "./checklist-result.ts";
 import type { UnreachedCode } from "./unreached.ts";
 
-/** What tells a finding of a hunt from the others; see runs/judge/finding-identity.ts. */
+/** What tells a finding of a hunt from the others; see runs/judge/naming/finding-identity.ts. */
 export const namedFinding = v.strictObject({
   kind: findingKind,
   name: v.exactOptional(findingName),

@@ -5,8 +5,8 @@
  */
 
 import type { Evidence } from "../judge/evidence.ts";
-import { findDirtyReads, findLostWrites, lostChanges } from "../judge/healed-cluster.ts";
-import { classifyAnswer } from "../judge/repeated-answers.ts";
+import { findDirtyReads, findLostWrites, lostChanges } from "../judge/durability/healed-cluster.ts";
+import { classifyAnswer } from "../judge/durability/repeated-answers.ts";
 import type { RecordedOperation } from "./operation-log.ts";
 import type { SimulatePlanOptions } from "../simulate-plan.ts";
 import { runAfterEnd } from "./after-run.ts";

@@ -2,7 +2,7 @@
 import type { Host } from "../../host/host.ts";
 import { SECOND } from "../../host/time.ts";
 import type { ClusterClient, ReadTarget } from "../../topologies/client-interface.ts";
-import type { RepeatedAnswer } from "../judge/repeated-answers.ts";
+import type { RepeatedAnswer } from "../judge/durability/repeated-answers.ts";
 import { accessesOf } from "../plans/operation-table.ts";
 import type { ClientStep, ClientWorkload } from "../plans/plan.ts";
 import { carryOut } from "./client.ts";

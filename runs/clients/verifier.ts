@@ -1,4 +1,4 @@
-/** The steps with which the verifier ends a run. `runs/judge/end-of-run.ts` judges what it finds. */
+/** The steps with which the verifier ends a run. `runs/judge/availability/end-of-run.ts` judges what it finds. */
 import type { Host } from "../../host/host.ts";
 import type { ClusterClient } from "../../topologies/client-interface.ts";
 import { carryOut } from "./client.ts";

@@ -9,10 +9,10 @@ import type { Plan } from "../plans/plan.ts";
 import { limitOf } from "../recovery-time.ts";
 import type { World } from "../world.ts";
 import type { Evidence } from "./evidence.ts";
-import { loneOutage } from "./lone-outage.ts";
-import type { CheckBudget } from "./order.ts";
-import { undisturbedSteps } from "./refused-steps.ts";
-import { hasInvalidStep } from "./unread-messages.ts";
+import { loneOutage } from "./availability/lone-outage.ts";
+import type { CheckBudget } from "./consistency/order.ts";
+import { undisturbedSteps } from "./availability/refused-steps.ts";
+import { hasInvalidStep } from "./errors/unread-messages.ts";
 
 export interface EndedRun extends Required<Pick<Evidence, "topology" | "completions" | "observed" | "broken">> {
   readonly plan: Plan;

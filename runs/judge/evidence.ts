@@ -7,9 +7,9 @@ import type { Excuse } from "../faults/excuse.ts";
 import type { BrokenInvariant } from "../watches/invariant-watch.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { StuckOperation, Verification } from "../clients/verification.ts";
-import type { LoneOutage } from "./lone-outage.ts";
-import type { CheckBudget } from "./order.ts";
-import type { UndisturbedStep } from "./refused-steps.ts";
+import type { LoneOutage } from "./availability/lone-outage.ts";
+import type { CheckBudget } from "./consistency/order.ts";
+import type { UndisturbedStep } from "./availability/refused-steps.ts";
 
 /** Everything that is known about a run when it is judged. */
 export interface Evidence {

@@ -5,18 +5,18 @@ import type { Operation } from "../../checkers/history.ts";
 import { harmOfDisorder, MISSING_DATA, type ReadFlaw } from "../../checkers/register-flaws.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { Finding } from "../scenario.ts";
-import { allowedRollbacks } from "./bounded-loss.ts";
+import { allowedRollbacks } from "./durability/bounded-loss.ts";
 import { HARMS, type FoundHarm, type Harm } from "./data-outcome.ts";
 import type { Evidence } from "./evidence.ts";
-import { findFailedReads } from "./failed-reads.ts";
+import { findFailedReads } from "./availability/failed-reads.ts";
 import { findingOf } from "./findings.ts";
-import { divergedReplicas, findLostWrites, lostChanges, undoneReads } from "./healed-cluster.ts";
-import { isJudgedByLevel } from "./isolation.ts";
-import { findOfflineKeys } from "./offline.ts";
+import { divergedReplicas, findLostWrites, lostChanges, undoneReads } from "./durability/healed-cluster.ts";
+import { isJudgedByLevel } from "./consistency/isolation.ts";
+import { findOfflineKeys } from "./availability/offline.ts";
 import { isBinding } from "./promise-status.ts";
-import { readFlaws } from "./read-flaws.ts";
-import { refusedRead } from "./refused-reads.ts";
-import { describeChange } from "./registers.ts";
+import { readFlaws } from "./consistency/read-flaws.ts";
+import { refusedRead } from "./availability/refused-reads.ts";
+import { describeChange } from "./consistency/registers.ts";
 import { propertiesOf, UNORDERED } from "./finding-table.ts";
 
 /** A loss counts as total only if this many keys from before the faults are gone. Fewer may be just the newest. */

@@ -2,10 +2,10 @@ import type { ModePromise } from "../../topologies/promises.ts";
 import { isEvent } from "../events.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { PromiseCount, PromiseStatus } from "../results/tested.ts";
-import { testsLossBound } from "./bounded-loss.ts";
+import { testsLossBound } from "./durability/bounded-loss.ts";
 import type { Evidence } from "./evidence.ts";
-import { isJudgedByLevel, resolveLevel } from "./isolation.ts";
-import { attemptsAfterTakeover } from "./lone-outage.ts";
+import { isJudgedByLevel, resolveLevel } from "./consistency/isolation.ts";
+import { attemptsAfterTakeover } from "./availability/lone-outage.ts";
 import { definitionOfOperation } from "../plans/operation-table.ts";
 import type { WorkloadJudgement } from "../workloads/workload-judgement.ts";
 

@@ -1,6 +1,6 @@
 import { foreignValues } from "../../checkers/values.ts";
 import { CONFLICT_CODES } from "../../topologies/conflict.ts";
-import { doubtful } from "../judge/registers.ts";
+import { doubtful } from "../judge/consistency/registers.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { MetricGroup } from "./metric.ts";
 

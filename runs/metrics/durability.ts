@@ -1,5 +1,10 @@
 import { withUnreadableAsMissing } from "../judge/harms.ts";
-import { findDirtyReads, findLostElements, findLostWrites, hasUnprovenLoss } from "../judge/healed-cluster.ts";
+import {
+  findDirtyReads,
+  findLostElements,
+  findLostWrites,
+  hasUnprovenLoss,
+} from "../judge/durability/healed-cluster.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { MetricGroup } from "./metric.ts";
 

@@ -1,6 +1,6 @@
 import type { FaultReport } from "../faults/fault-report.ts";
 import { requestsOf } from "../load/requests.ts";
-import { registerHistory } from "../judge/registers.ts";
+import { registerHistory } from "../judge/consistency/registers.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import { Distribution, DistributionError, type DistributionData } from "./distribution.ts";
 import { METRIC_GROUPS } from "./catalogue.ts";

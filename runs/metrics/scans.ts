@@ -1,4 +1,4 @@
-import { classifyScans } from "../judge/registers.ts";
+import { classifyScans } from "../judge/consistency/registers.ts";
 import type { MetricGroup } from "./metric.ts";
 
 /** Compares answered scans with the order of writes: one value for each run. */

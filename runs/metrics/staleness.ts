@@ -1,5 +1,5 @@
 import { staleReads } from "../../checkers/staleness.ts";
-import { doubtful } from "../judge/registers.ts";
+import { doubtful } from "../judge/consistency/registers.ts";
 import type { MetricGroup } from "./metric.ts";
 
 /**

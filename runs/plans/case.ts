@@ -12,8 +12,13 @@ import {
 } from "../scenario.ts";
 import { NEEDS, type FindingNeed } from "../faults/needs.ts";
 import { natural } from "./basic-schemas.ts";
-import { MAX_NAME_LENGTH } from "../judge/crash-stack.ts";
-import { identityOf, isSameFinding, MAX_DETAIL_LENGTH, type FindingIdentity } from "../judge/finding-identity.ts";
+import { MAX_NAME_LENGTH } from "../judge/naming/crash-stack.ts";
+import {
+  identityOf,
+  isSameFinding,
+  MAX_DETAIL_LENGTH,
+  type FindingIdentity,
+} from "../judge/naming/finding-identity.ts";
 
 /** Format version of {@link Case}. */
 export const CASE_SCHEMA = 1;

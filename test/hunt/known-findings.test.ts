@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { SearchedRun } from "../../hunt/plan-runner.ts";
 import { KnownFindings } from "../../hunt/known-findings.ts";
 import type { Need } from "../../runs/faults/needs.ts";
-import type { FindingIdentity } from "../../runs/judge/finding-identity.ts";
+import type { FindingIdentity } from "../../runs/judge/naming/finding-identity.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 
 const BAD_LOG = { kind: "node-crashed", detail: "Error: the log is damaged" } as const;

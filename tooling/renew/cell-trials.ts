@@ -1,6 +1,6 @@
 import { SHIPPED } from "../../evaluation/saved/shipped.ts";
 import { recordRun } from "../../explain/recording/record-run.ts";
-import type { CellTrials } from "../../explain/story/recorded-trials.ts";
+import type { CellTrials } from "../../explain/story/reruns/recorded-trials.ts";
 import type { KnownTrials } from "../../explain/experiments/trial-results.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { planOf } from "../../report-ui/engine-room/carry-out.ts";

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { SIMULATED_FOLDERS } from "../source-folders.js";
 import { digestOfFiles, loadProduct, readText, replaceFile, ROOT, SOURCE_READMES } from "./step.js";
 
-/** @typedef {import("../../explain/story/recorded-trials.ts").CellTrials} CellTrials */
+/** @typedef {import("../../explain/story/reruns/recorded-trials.ts").CellTrials} CellTrials */
 
-const RECORDED = "explain/story/recorded-trials.json";
+const RECORDED = "explain/story/reruns/recorded-trials.json";
 
 /** Names the cells that an unfinished renewal has done, and the sources that it did them with. */
 const PROGRESS = "out/renew/trials.json";

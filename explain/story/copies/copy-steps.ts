@@ -7,7 +7,7 @@ import { chainBehind } from "../../facts/cause-chain.ts";
 import { clueAt, eventAt, storyMessage, Weight, type Clue } from "../clues.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { resumesEpoch } from "../../facts/leaders.ts";
-import { findStoppedMessages, stoppedClue } from "../stopped-messages.ts";
+import { findStoppedMessages, stoppedClue } from "../steps/stopped-messages.ts";
 import { isService } from "../../wording/message-name.ts";
 import type { ToldRun } from "../told-run.ts";
 import { isReplicated, nameWrite } from "./copy-facts.ts";

@@ -1,5 +1,5 @@
 import { withoutServices } from "../../wording/message-name.ts";
-import { leads } from "../follow-roles.ts";
+import { leads } from "../steps/follow-roles.ts";
 import { anyOf, TAKEOVER, type Proofs } from "./evidence.ts";
 
 /** Proves why the loss of one machine or disk stopped the writes or destroyed the data. */

@@ -2,8 +2,8 @@ import type { TraceValue } from "../../../host/trace.ts";
 import { statesTheSame } from "../../../messages/shown-values.ts";
 import { printable } from "../../../messages/printable.ts";
 import { fieldOf, type FieldChange, type StatePath } from "../../facts/field-history.ts";
-import { observationsOf } from "../follow-contradiction.ts";
-import { describeAbsence, shortPath, textOf } from "../state-steps.ts";
+import { observationsOf } from "../trails/follow-contradiction.ts";
+import { describeAbsence, shortPath, textOf } from "../steps/state-steps.ts";
 import { joins } from "./events.ts";
 import type { Evidence, Proofs } from "./evidence.ts";
 

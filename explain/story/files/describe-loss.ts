@@ -17,7 +17,7 @@ import {
 } from "../../facts/file-calls.ts";
 import { isDown } from "../../facts/outages.ts";
 import { clueAt, Weight, type Clue } from "../clues.ts";
-import { tellLosses } from "../lost-files.ts";
+import { tellLosses } from "./lost-files.ts";
 import type { ToldRun } from "../told-run.ts";
 import { findOwnCall, findReliance, type Reliance, type UndoneCall } from "./find-reliance.ts";
 import {

@@ -4,7 +4,7 @@
  */
 import { is, type StoryRecord } from "../../facts/events.ts";
 import type { Clue } from "../clues.ts";
-import type { StoryFaults } from "../needed-faults.ts";
+import type { StoryFaults } from "../reruns/needed-faults.ts";
 import type { ToldRun } from "../told-run.ts";
 import { listFailedDiskCalls } from "./disk-calls.ts";
 import { listFailedNodeCalls } from "./node-calls.ts";

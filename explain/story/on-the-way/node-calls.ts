@@ -8,7 +8,7 @@ import { writtenBy } from "../../facts/observations.ts";
 import { isRoutineMessage } from "../../wording/message-name.ts";
 import { eventAt, storyMessage, Weight } from "../clues.ts";
 import { quote } from "../describe-arrival.ts";
-import { findBearing, stoppedClue } from "../stopped-messages.ts";
+import { findBearing, stoppedClue } from "../steps/stopped-messages.ts";
 import type { ToldRun } from "../told-run.ts";
 import { countRepetitions, groupRecords, type Occurrence, type Way } from "./occurrence.ts";
 import { isOn } from "./operations.ts";

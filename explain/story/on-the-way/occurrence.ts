@@ -2,7 +2,7 @@ import type { Message } from "../../../host/text/message.ts";
 import type { StoredKind } from "../../../topologies/stored-values.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import { storyMessage, type Clue } from "../clues.ts";
-import type { StoryFaults } from "../needed-faults.ts";
+import type { StoryFaults } from "../reruns/needed-faults.ts";
 import type { Scope } from "./scope.ts";
 
 /** The part of a run that a story covers. */

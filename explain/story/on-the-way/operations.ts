@@ -9,7 +9,7 @@ import { writtenBy } from "../../facts/observations.ts";
 import { quoteReply } from "../answering-node.ts";
 import { endOf, eventAt, storyMessage, Weight, type Clue } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";
-import { operationClue } from "../value-clues.ts";
+import { operationClue } from "../steps/value-clues.ts";
 import type { Occurrence, Way } from "./occurrence.ts";
 import { countClientOperations } from "./scope.ts";
 

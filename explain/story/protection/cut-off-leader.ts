@@ -1,7 +1,7 @@
 /** Tells an unacknowledged write from the trace alone, for a compiled program, which has no record of copies. */
 import { clueAt, endOf, faultClues, storyMessage, Weight } from "../clues.ts";
 import type { StoryRecord } from "../../facts/events.ts";
-import { findStoppedMessages } from "../stopped-messages.ts";
+import { findStoppedMessages } from "../steps/stopped-messages.ts";
 import type { Protection, SafeRun } from "./protection.ts";
 import { findOvertakenWrites } from "./requests.ts";
 

@@ -4,7 +4,7 @@ import { stillLeads, takeoversIn } from "../../facts/leaders.ts";
 import { ancestorsOf, includes, replicaOf } from "../../facts/lineage.ts";
 import { observationsOf } from "../../facts/observations.ts";
 import { isOutage } from "../../facts/outages.ts";
-import { holdingClue, operationClue, valueOfVersion } from "../value-clues.ts";
+import { holdingClue, operationClue, valueOfVersion } from "../steps/value-clues.ts";
 import type { Protection, SafeRun } from "./protection.ts";
 import { requestsOf, type ReceivedRequest } from "./requests.ts";
 

@@ -7,8 +7,8 @@ import { takeoversIn } from "../../facts/leaders.ts";
 import { includes, replicaOf, type Lineage, type Version } from "../../facts/lineage.ts";
 import { effectsOf, isAt, observationsOf } from "../../facts/observations.ts";
 import { isDown, isOutage } from "../../facts/outages.ts";
-import { arrivalsOf, commandsIn } from "../shard-steps.ts";
-import { holdingClue, operationClue, valueOfVersion } from "../value-clues.ts";
+import { arrivalsOf, commandsIn } from "../steps/shard-steps.ts";
+import { holdingClue, operationClue, valueOfVersion } from "../steps/value-clues.ts";
 import { MAX_TRIED, type Protection, type ReadFilter, type SafeRun } from "./protection.ts";
 
 /** Follows an acknowledged write through what could have lost it, to a read that returned it. */

@@ -1,13 +1,13 @@
 /** Chooses the change whose replication explains a finding. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import { explainSum } from "../../../runs/judge/wrong-sum.ts";
+import { explainSum } from "../../../runs/judge/naming/wrong-sum.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import { quoteReply } from "../answering-node.ts";
 import { endOf, Weight, type Trail } from "../clues.ts";
-import { listOrigins, valueReadBy } from "../old-read.ts";
-import { operationClue } from "../value-clues.ts";
+import { listOrigins, valueReadBy } from "../trails/old-read.ts";
+import { operationClue } from "../steps/value-clues.ts";
 import type { Account } from "./account.ts";
 import { Carriers } from "./carriers.ts";
 import type { Cluster } from "./cluster.ts";

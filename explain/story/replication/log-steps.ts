@@ -3,7 +3,7 @@ import { MILLISECOND } from "../../../host/time.ts";
 import { printable } from "../../../messages/printable.ts";
 import { is, type StoryRecord } from "../../facts/events.ts";
 import { Weight, type Clue } from "../clues.ts";
-import { patternOf } from "../program-steps.ts";
+import { patternOf } from "../steps/program-steps.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { Cluster } from "./cluster.ts";
 

@@ -6,7 +6,7 @@ import { sendingOf } from "../../facts/exchanges.ts";
 import { findStepDown, reignAt, type Reign } from "../../facts/reigns.ts";
 import { Weight } from "../clues.ts";
 import { describeGivingUp, showPath } from "../files/stored-change.ts";
-import { listOrigins } from "../old-read.ts";
+import { listOrigins } from "../trails/old-read.ts";
 import type { Account, Part } from "./account.ts";
 import { tellReturn, type Return } from "./aftermath.ts";
 import { tellRead } from "./answered-read.ts";

@@ -1,6 +1,6 @@
 /** Shows what is recorded about a wrong sum that cannot be put down to one increment, as when nodes exchange only sums. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import { explainSum } from "../../../runs/judge/wrong-sum.ts";
+import { explainSum } from "../../../runs/judge/naming/wrong-sum.ts";
 import { accessesOf } from "../../../runs/plans/operation-table.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";

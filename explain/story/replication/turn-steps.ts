@@ -3,7 +3,7 @@ import type { Message } from "../../../host/text/message.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { findStepDown, reignAt, type Reign } from "../../facts/reigns.ts";
 import { eventAt, Weight, type Clue } from "../clues.ts";
-import type { StoryFaults } from "../needed-faults.ts";
+import type { StoryFaults } from "../reruns/needed-faults.ts";
 import type { Cluster } from "./cluster.ts";
 import { nameLeader, phrase, stepAt } from "./words.ts";
 

@@ -3,7 +3,7 @@ import type { TraceKind } from "../../../runs/events.ts";
 import type { IdAfter } from "../../../messages/english.ts";
 import { clueAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
 import { is, isFromCache, recordsIn, type StoryRecord } from "../../facts/events.ts";
-import type { StoredMiss } from "../miss.ts";
+import type { StoredMiss } from "../trails/miss.ts";
 
 /** The events in which a replica of a shared disk looks at the primary's files. */
 const LOOKS: ReadonlySet<string> = new Set<TraceKind>(["manifest-read", "epoch-followed"]);

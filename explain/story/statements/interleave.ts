@@ -4,7 +4,7 @@ import type { MicroOperation } from "../../../checkers/transactions/micro-operat
 import type { Message } from "../../../host/text/message.ts";
 import { checkedMessage } from "../../../messages/english.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import { listSteps, type Dependency } from "../../../runs/judge/dependencies.ts";
+import { listSteps, type Dependency } from "../../../runs/judge/naming/dependencies.ts";
 import { is, type StoryRecord } from "../../facts/events.ts";
 import { endOf } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";

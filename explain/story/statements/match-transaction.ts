@@ -4,7 +4,7 @@
  */
 import { describeValue } from "../../../checkers/support/describe-value.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import { listSteps } from "../../../runs/judge/dependencies.ts";
+import { listSteps } from "../../../runs/judge/naming/dependencies.ts";
 import { keysOf } from "../on-the-way/operations.ts";
 import { hasWritten, isWrite, mentions, spanOf, type Statement, type Transaction } from "./transaction.ts";
 

@@ -1,6 +1,6 @@
 /** Chooses the few transactions whose statements a story shows. A run may have hundreds. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import { listDependencies, type Dependency } from "../../../runs/judge/dependencies.ts";
+import { listDependencies, type Dependency } from "../../../runs/judge/naming/dependencies.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { is, recordsIn } from "../../facts/events.ts";
 import { isOn, keysOf } from "../on-the-way/operations.ts";

@@ -7,7 +7,7 @@ import type { Thread } from "./process.ts";
 /**
  * Remembers a refused feature until the program has shown that it can do without it. A crash before that may be our gap and
  * not its bug. The thread that ends the program need not be the refused one, which may have passed its error on.
- * runs/judge/refused-features.ts deals with a program that lives on for longer.
+ * runs/judge/errors/refused-features.ts deals with a program that lives on for longer.
  */
 export class Refusals {
   private readonly kernel: LinuxKernel;

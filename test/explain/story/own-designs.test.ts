@@ -10,7 +10,7 @@ import { prove } from "../../../explain/story/evidence/prove.ts";
 import { Lineage } from "../../../explain/facts/lineage.ts";
 import { timeInStory, type Story } from "../../../explain/story/story.ts";
 import { storyOfRun } from "../../../explain/story/story-of-run.ts";
-import { originClue } from "../../../explain/story/value-clues.ts";
+import { originClue } from "../../../explain/story/steps/value-clues.ts";
 import { messageOf } from "../../../explain/wording/record-message.ts";
 import { NodeCaller } from "../../../topologies/cluster-client.ts";
 import { completeTopology, type Design, type OperationHandler } from "../../../topologies/design.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import type { Evidence } from "../../../runs/judge/evidence.ts";
-import { lostChanges } from "../../../runs/judge/healed-cluster.ts";
+import { lostChanges } from "../../../runs/judge/durability/healed-cluster.ts";
 import { valueLabel, type Plan, type PlannedOperation } from "../../../runs/plans/plan.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";

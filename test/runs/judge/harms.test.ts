@@ -5,7 +5,7 @@ import { SECOND } from "../../../host/time.ts";
 import type { FoundHarm } from "../../../runs/judge/data-outcome.ts";
 import type { Evidence } from "../../../runs/judge/evidence.ts";
 import { judge } from "../../../runs/judge/judge.ts";
-import { orderOf } from "../../../runs/judge/order.ts";
+import { orderOf } from "../../../runs/judge/consistency/order.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { WORKLOAD_KINDS } from "../../../runs/plans/plan.ts";
 import type { ModePromise } from "../../../topologies/promises.ts";

@@ -10,7 +10,7 @@ import type { Fault } from "../../../runs/faults/fault.ts";
 import type { FaultReport } from "../../../runs/faults/fault-report.ts";
 import { judge } from "../../../runs/judge/judge.ts";
 import { calmSteps } from "../../../scenarios/calm-steps.ts";
-import { completionsOf, undisturbedSteps } from "../../../runs/judge/refused-steps.ts";
+import { completionsOf, undisturbedSteps } from "../../../runs/judge/availability/refused-steps.ts";
 import { paddedValue, valueLabel, type Plan } from "../../../runs/plans/plan.ts";
 import { buildWorld } from "../../../runs/world.ts";
 import type { Scenario } from "../../../runs/scenario.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseRecord } from "../../../../programs/server/assertions/parse-record.ts";
 import { RecordSplitter } from "../../../../programs/server/assertions/record-splitter.ts";
-import { MAX_DETAIL_LENGTH } from "../../../../runs/judge/finding-identity.ts";
+import { MAX_DETAIL_LENGTH } from "../../../../runs/judge/naming/finding-identity.ts";
 import { lineOf } from "./records.ts";
 
 test.each([

@@ -6,7 +6,7 @@ import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { say } from "../../../../messages/render.ts";
 import { ASSERTION_FILE } from "../../../../programs/program.ts";
 import { RunAssertions } from "../../../../programs/server/assertions/run-assertions.ts";
-import { identityOf } from "../../../../runs/judge/finding-identity.ts";
+import { identityOf } from "../../../../runs/judge/naming/finding-identity.ts";
 import { textOf } from "../../../explain/story/told.ts";
 import { runServer } from "../adapter/fake-server.ts";
 import { lineOf } from "./records.ts";

@@ -1,0 +1,78 @@
+import type { Message } from "../../../host/text/message.ts";
+import type { StrikeReport } from "../../../runs/faults/fault-report.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
+import { FILE_LOSSES } from "../../../sim/fs/disk-events.ts";
+import { withMountedPaths } from "../../wording/mounted-path.ts";
+import { messageOf } from "../../wording/record-message.ts";
+import { storyMessage, Weight, type Clue } from "../clues.ts";
+import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
+import { replacesDisk } from "../../facts/outages.ts";
+import type { ToldRun } from "../told-run.ts";
+
+const MAX_DISKS = 3;
+const MAX_LOSSES = 5;
+
+/** Returns what the files of a machine lost at the time of a record, the gravest kind of loss first. */
+export function lossesAt(run: Pick<ToldRun, "trace">, { host, time }: StoryRecord): StoryRecord[] {
+  const own = recordsIn(run, time, time).filter((record) => record.host === host);
+  return FILE_LOSSES.flatMap((kind) => own.filter((record) => is(record, kind)));
+}
+
+/**
+ * Says what files lost in the power losses that a finding needs, in one step for each disk. A machine that
+ * was still down at the marked step has not read its files again, so what they lost cannot matter. Nor can the
+ * losses of a disk whose whole content is replaced.
+ *
+ * @param isRelevant selects the losses that may be named
+ */
+export function lostFileClues(
+  run: ToldRun,
+  strikes: readonly StrikeReport[],
+  at: StoryRecord | undefined,
+  isRelevant: (loss: StoryRecord) => boolean,
+): Clue[] {
+  const past = recordsIn(run, 0, at?.time ?? 0);
+  const starts = past.filter((record) => is(record, "host-started", "disk-server-restarted"));
+  const replaced = past.filter(replacesDisk);
+  const crashes = past
+    .filter((crash) => is(crash, "disk-crashed"))
+    .filter(({ host, time }) =>
+      strikes.some(({ hosts, from, to }) => hosts.includes(host) && from <= time && time <= to),
+    )
+    .filter((crash) => starts.some(({ host, index }) => host === crash.host && index > crash.index))
+    .filter((crash) => !replaced.some(({ host, time }) => host === crash.host && time === crash.time))
+    .map((crash) => lossesAt(run, crash).filter(isRelevant))
+    .filter((losses) => losses.length > 0);
+  return crashes
+    .toReversed()
+    .slice(0, MAX_DISKS)
+    .map((losses) => {
+      const record = losses[0] as StoryRecord;
+      const listed = losses.slice(0, MAX_LOSSES);
+      const count = lossesAt(run, record).length - listed.length;
+      return { record, weight: Weight.ESSENTIAL, message: tellLosses(run, record.host, listed, count) };
+    });
+}
+
+/** Whether a damaged file held the key of a write: unsynced, or in what was synced since that write began. */
+export function hasHeldKey(run: ToldRun, loss: StoryRecord, { key = "", invoked }: RecordedOperation): boolean {
+  return recordsIn(run, invoked, loss.time)
+    .filter(({ host, data }) => host === loss.host && data.inode === loss.data.inode)
+    .map((record) => run.contentOf(record))
+    .some((content) => (content?.unsyncedKeys ?? content?.keys)?.includes(key) === true);
+}
+
+/** @param count how many further losses the crash had */
+export function tellLosses(run: ToldRun, host: string, listed: readonly StoryRecord[], count = 0): Message {
+  const parts = listed.map((loss) =>
+    storyMessage("loss", { lossRecord: loss.index }, { event: describeLoss(run, loss) }),
+  );
+  if (count > 0) parts.push(storyMessage("losses-more", { count, listed: listed.length }));
+  const losses = parts.reduceRight((rest, first) => storyMessage("losses-list", {}, { first, rest }));
+  return storyMessage("losses", { host }, { losses });
+}
+
+/** Describes a loss. A compiled program gets its own paths. */
+export function describeLoss({ mountPoint }: Pick<ToldRun, "mountPoint">, loss: StoryRecord): Message {
+  return messageOf(mountPoint === undefined ? loss.data : withMountedPaths(loss.data, mountPoint));
+}

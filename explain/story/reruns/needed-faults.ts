@@ -1,0 +1,323 @@
+import { printable } from "../../../messages/printable.ts";
+import type { StruckMessage } from "../../../runs/faults/effect.ts";
+import type { FaultReport, StrikeReport } from "../../../runs/faults/fault-report.ts";
+import { definitionOf } from "../../../runs/faults/fault-table.ts";
+import { cutsLink, partitionRules } from "../../../runs/faults/network-faults.ts";
+import { programOfFault } from "../../../runs/faults/program-faults.ts";
+import { propertiesOf } from "../../../runs/judge/finding-table.ts";
+import type { RunReport } from "../../../runs/run.ts";
+import type { Finding } from "../../../runs/scenario.ts";
+import type { FaultKind } from "../../../topologies/fault-model.ts";
+import { clueAt, eventAt, storyMessage, Weight, type Clue } from "../clues.ts";
+import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
+import { isDown } from "../../facts/outages.ts";
+import { scopeOf } from "../on-the-way/scope.ts";
+import { findSides } from "../partition-sides.ts";
+import { describeDisturbedReply } from "../statements/disturbed-reply.ts";
+import type { Interleaving } from "../statements/interleaving.ts";
+import type { Story } from "../story.ts";
+import type { ToldRun } from "../told-run.ts";
+import { harmShownBy, withEvidence } from "../topic.ts";
+
+type Struck = FaultReport & { readonly strike: StrikeReport };
+
+type RecursWith = (faults: readonly Struck[]) => ReturnType<ToldRun["recursWith"]>;
+
+/** The faults of a run, by what they mean for its story. */
+export interface StoryFaults {
+  readonly summary: NonNullable<Story["faults"]>;
+  /** Those that struck before the finding. */
+  readonly struck: readonly Struck[];
+  /** Those of them that no further run has ruled out. */
+  readonly needed: readonly Struck[];
+  readonly shown: readonly Struck[];
+  /** The steps of the most telling faults, which go before the steps of their effects. */
+  readonly clues: readonly Clue[];
+  /** The steps of all shown faults. */
+  readonly allClues: readonly Clue[];
+  /** Whether a message was lost to a partition that the story omits. A reader would blame another fault for it. */
+  readonly isOfOmittedFault: (clue: Pick<Clue, "record">) => boolean;
+}
+
+/**
+ * How many faults go before the other steps. After an incomplete search ("untried"), some of the faults may not matter,
+ * so fewer do.
+ */
+const MAX_LEADING = { tried: 5, untried: 3 };
+
+/** A short run with more faults than this has probably not been shrunk. */
+const MAX_SHRUNK = 8;
+
+/** Real servers may rightly assume that these do not occur, so a story that needs one says how to exclude it. */
+const EXCLUDABLE: readonly FaultKind[] = ["short-transfer", "clock-skew", "clock-drift", "clock-step"];
+
+const UNTIMED: readonly FaultKind[] = ["clock-step", "kill-process"];
+
+/**
+ * Removes all faults, and then each one once, and keeps those without which the finding does not come again.
+ *
+ * @param isExplained whether the clues show the whole cause, so that faults which may not matter would only distract
+ */
+export async function neededFaults(
+  run: ToldRun,
+  finding: Finding,
+  clues: readonly Clue[],
+  isExplained = false,
+): Promise<StoryFaults> {
+  const end = Math.max(finding.time, ...clues.map(({ record }) => record.time));
+  const struck = run.faults.filter((fault): fault is Struck => (fault.strike?.from ?? Infinity) <= end);
+  const recursWith = rememberRuns(run, finding);
+  const calm = struck.length === 0 ? "same" : await recursWith([]);
+  // If similar findings occur without faults, a fault that ended before the story's first step is no suspect: it has
+  // only changed which operation fails.
+  const times = clues.filter(({ weight }) => weight >= Weight.IMPORTANT).map(({ record }) => record.time);
+  const suspects = struck.filter(({ strike }) => calm !== "alike" || strike.to >= Math.min(...times));
+  const nearestFirst = suspects.toReversed().sort((a, b) => distance(a, clues, end) - distance(b, clues, end));
+  // If an experiment has shown that the only fault matters, the run without it is not needed.
+  let [kept, complete] = [calm === "same" ? [] : struck, calm !== undefined || (isExplained && struck.length === 1)];
+  for (const fault of nearestFirst.toReversed()) {
+    if (kept.length <= 1) break;
+    const others = kept.filter((each) => each !== fault);
+    const recurs = await recursWith(others);
+    if (recurs === "same") kept = others;
+    complete &&= recurs !== undefined;
+  }
+  const needed = nearestFirst.filter((each) => kept.includes(each));
+  // Of many faults, these mostly shift the timing, and they last so long that they would be nearer than the cause.
+  const isMinor = ({ strike, planned: { fault } }: Struck): boolean =>
+    strike.messages !== undefined ||
+    fault.kind.startsWith("clock-") ||
+    (run.machines.nodes.length === 1 && definitionOf(fault.kind).strikes === "network");
+  const showsAll = complete || (scopeOf(run) === "all" && needed.length <= MAX_SHRUNK);
+  const major = needed.filter((fault) => !isMinor(fault));
+  const likely = showsAll || major.length === 0 ? [...major, ...needed.filter(isMinor)] : major;
+  // Any crash since the story's first step may have lost the data, and the first one of its kind is the most likely.
+  const crashes = needed
+    .filter(({ planned, strike }) => definitionOf(planned.fault.kind).crash === true && strike.to >= Math.min(...times))
+    .sort((a, b) => a.strike.from - b.strike.from);
+  const firsts = crashes.map(({ planned }) => crashes.find((each) => each.planned.fault.kind === planned.fault.kind));
+  const nearest = showsAll || !isExplained ? likely.slice(0, MAX_LEADING[complete ? "tried" : "untried"]) : [];
+  const leading = [...new Set([...nearest, ...crashes.filter((crash) => firsts.includes(crash))])];
+  const shown = [...new Set([...leading, ...(showsAll ? likely : crashes)])];
+  const excludable = run.isCompiled ? await findExcludable(kept, recursWith) : [];
+  const hazard = struck.filter((fault) => fault === run.hazardFault && !shown.includes(fault));
+  const isHazardNeedless = calm !== "same" && hazard.some((fault) => !kept.includes(fault));
+  const summary = {
+    needed: needed.length,
+    shown: shown.length,
+    complete,
+    alikeWithout: calm === "alike",
+    ...(calm === "same" && struck.length > 0 && { needless: true as const }),
+    ...(isHazardNeedless && { needlessHazard: true as const }),
+    ...(excludable.length > 0 && { excludable }),
+  };
+  const cluesOf = (fault: Struck): Clue[] =>
+    faultClue(run, fault, hostsToName(fault, shown), leading.includes(fault) ? Weight.ESSENTIAL : Weight.IMPORTANT);
+  const ofHazard = hazard.flatMap((fault) => faultClue(run, fault, fault.strike.hosts, Weight.ESSENTIAL));
+  return {
+    summary,
+    struck,
+    needed,
+    shown,
+    clues: [...ofHazard, ...leading.flatMap(cluesOf)],
+    allClues: [...ofHazard, ...shown.flatMap(cluesOf)],
+    isOfOmittedFault: ({ record }) => isLostTo(run, record, struck) && !isLostTo(run, record, shown),
+  };
+}
+
+/** Returns a function that runs the plan with some of its faults, but never twice with the same ones. */
+function rememberRuns(run: ToldRun, finding: Finding): RecursWith {
+  const known = new Map<string, ReturnType<RecursWith>>();
+  return (faults) => {
+    const key = faults.map((fault) => run.faults.indexOf(fault)).join();
+    const result = known.get(key) ?? run.recursWith(faults, finding);
+    known.set(key, result);
+    return result;
+  };
+}
+
+/** Returns the kinds of {@link EXCLUDABLE} without which a further run has no such finding. */
+async function findExcludable(faults: readonly Struck[], recursWith: RecursWith): Promise<FaultKind[]> {
+  const excludable: FaultKind[] = [];
+  for (const kind of EXCLUDABLE) {
+    const others = faults.filter(({ planned }) => planned.fault.kind !== kind);
+    if (others.length < faults.length && (await recursWith(others)) === "no") excludable.push(kind);
+  }
+  return excludable;
+}
+
+/**
+ * Where no further runs could tell which faults matter, shows only those faults of single messages that struck while
+ * some statements ran. The others were chosen for being near the finding, which may be the last read of the run.
+ */
+export function focusFaults(run: ToldRun, faults: StoryFaults, { rows }: Interleaving): StoryFaults {
+  const { summary, needed } = faults;
+  if (summary.complete) return faults;
+  const [start, end] = [rows[0]?.time ?? 0, rows.at(-1)?.time ?? Infinity];
+  const ofMessages = needed.flatMap((fault) =>
+    messageClue(run, fault, fault.strike.messages ?? [], Weight.ESSENTIAL).map((clue) => ({ fault, clue })),
+  );
+  const during = ofMessages.filter(({ fault, clue }) => clue.record.time <= end && fault.strike.to >= start);
+  const shown = [
+    ...during.map(({ fault }) => fault),
+    ...faults.shown.filter(({ strike }) => strike.messages === undefined),
+  ];
+  const replaceMessages = (clues: readonly Clue[]): Clue[] => [
+    ...during.map(({ clue }) => clue),
+    ...clues.filter(({ record }) => !ofMessages.some(({ clue }) => clue.record === record)),
+  ];
+  return {
+    ...faults,
+    summary: { ...summary, shown: shown.length },
+    shown,
+    clues: replaceMessages(faults.clues),
+    allClues: replaceMessages(faults.allClues),
+  };
+}
+
+/** Shows these of the needed faults instead. It advises excluding a kind only if further runs have shown it to matter. */
+export function showOnly(run: ToldRun, faults: StoryFaults, shown: readonly Struck[]): StoryFaults {
+  const { excludable, ...summary } = faults.summary;
+  const clues = shown.flatMap((fault) => faultClue(run, fault, hostsToName(fault, shown), Weight.ESSENTIAL));
+  const advice = summary.complete && excludable && { excludable };
+  return { ...faults, summary: { ...summary, shown: shown.length, ...advice }, shown, clues, allClues: clues };
+}
+
+/** Whether a record is the loss of a message on a link that one of the faults had cut. */
+function isLostTo({ machines }: ToldRun, record: StoryRecord, faults: readonly Struck[]): boolean {
+  if (!is(record, "message-dropped") || record.data.cause !== "rule") return false;
+  const { time, data } = record;
+  const hosts = { servers: [...machines.nodes, ...machines.disks], clients: machines.clients };
+  return faults.some(
+    ({ planned: { fault }, strike }) =>
+      fault.kind === "partition" &&
+      strike.from <= time &&
+      time <= strike.to &&
+      cutsLink(partitionRules(fault.shape, strike.hosts, hosts), data.from, data.to),
+  );
+}
+
+/** Returns the time from a fault to the nearest step. Steps on other machines count as further away than any on its own. */
+function distance({ strike: { hosts, from, to }, fate }: Struck, clues: readonly Clue[], end: number): number {
+  const gaps = clues.map(({ record: { host, time, data } }) => {
+    const isHit = fate === "fired" && time >= from && hosts.some((each) => each === host || each === data.node);
+    return Math.max(0, from - time, time - to) + (isHit ? 0 : end);
+  });
+  return Math.min(2 * end, ...gaps);
+}
+
+/** A machine that two crashes strike at once goes down only once, so only the step of the narrower crash names it. */
+function hostsToName({ planned: { fault }, strike }: Struck, shown: readonly Struck[]): readonly string[] {
+  if (definitionOf(fault.kind).crash !== true) return strike.hosts;
+  const named = shown
+    .filter((other) => other.planned.fault.kind === fault.kind && other.strike.from === strike.from)
+    .flatMap(({ strike: { hosts } }) => (hosts.length < strike.hosts.length ? hosts : []));
+  const rest = strike.hosts.filter((host) => !named.includes(host));
+  return rest.length > 0 ? rest : strike.hosts;
+}
+
+function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[], weight: number): Clue[] {
+  const { fault } = struck.planned;
+  const { from, to, messages } = struck.strike;
+  if (messages !== undefined) return messageClue(run, struck, messages, weight);
+  const own = recordsIn(run, from, to).filter(({ host }) => hosts.includes(host));
+  // Show a crash by the record in which the machine goes down. It says more, and may be later than the fault's start.
+  // That of an upgrade or a graceful stop would hide when and why the shutdown began.
+  const { crash, shutsDown } = definitionOf(fault.kind);
+  const downs = crash === true && shutsDown !== true ? own.filter(isDown) : [];
+  const first = downs.filter(({ time }) => time === downs[0]?.time);
+  const down = hosts.every((host) => first.some((each) => each.host === host)) ? first.at(-1) : undefined;
+  const record = down ?? findBeginningOf(run, struck, hosts);
+  if (record === undefined) return [];
+  const params = { place: run.faults.indexOf(struck), lasted: to - record.time };
+  const detail =
+    "shape" in fault ? fault.shape : "action" in fault ? fault.action : "message" in fault && fault.message;
+  let event = eventAt(record, hosts);
+  const sides = findSides(run.machines, struck);
+  if (sides !== undefined) event = storyMessage("fault-sides", { place: params.place, ...sides }, { event });
+  // Leave out the shape "between" if the partition names only one host, which has no link to itself.
+  else if (detail && (detail !== "between" || hosts.length > 1))
+    event = storyMessage("fault-with", { place: params.place, detail }, { event });
+  // State the duration only if the effect ends with the fault. Another fault may keep a machine down for longer or
+  // bring it back sooner, a supervisor may start a killed program again, and a step of a clock is never undone.
+  const startOf = (host: string) =>
+    own.find((each) => each.host === host && each.index > record.index && is(each, "host-started"));
+  const endsThen = down ? hosts.every((host) => startOf(host)?.time === to) : !UNTIMED.includes(fault.kind);
+  if (params.lasted > 0 && to < Infinity && endsThen)
+    event = storyMessage(down ? "fault-down" : "fault-lasts", params, { event });
+  const exit = shutsDown === true ? own.find((each) => is(each, "program-exited", "stop-overdue")) : undefined;
+  const end = "program" in fault ? own.find((each) => is(each, "program-ended", "program-not-restarted")) : undefined;
+  return [{ record, weight, message: event }, ...clueAt(exit ?? end, Weight.IMPORTANT)];
+}
+
+function findBeginningOf(run: ToldRun, { planned: { fault }, strike }: Struck, hosts = strike.hosts) {
+  return recordsIn(run, strike.from, strike.to).find(
+    (each) =>
+      is(each, "fault-began") &&
+      hosts.includes(each.host) &&
+      each.data.fault === fault.kind &&
+      each.data.program === programOfFault(fault),
+  );
+}
+
+/**
+ * Returns the sentence which says that the nearest shown fault of a single program has spared the rest of its node. The
+ * steps of the other programs would otherwise look like those of a node that is down or paused.
+ */
+export function describeStruckProgram(run: ToldRun, { shown }: StoryFaults): Clue | undefined {
+  const struck = shown.find(({ planned }) => "program" in planned.fault);
+  const record = struck && findBeginningOf(run, struck);
+  if (record === undefined) return undefined;
+  const { host, data } = record;
+  const id = data.fault === "kill-process" ? "why-program-killed" : "why-program-paused";
+  const message = storyMessage(id, { host, program: printable(String(data.program)) });
+  return { record, weight: Weight.ESSENTIAL, message };
+}
+
+/** Shows the first message that a fault has lost, delayed or repeated, and counts the others. */
+function messageClue(
+  run: ToldRun,
+  struck: Struck,
+  [first, ...others]: readonly StruckMessage[],
+  weight: number,
+): Clue[] {
+  const record = recordsIn(run, struck.strike.from, Infinity).find(
+    (each) => is(each, "message-delayed", "message-repeated", "message-dropped") && each.data.number === first?.packet,
+  );
+  if (first === undefined || record === undefined) return [];
+  const event = describeDisturbedReply(run, record) ?? eventAt(record);
+  const params = { place: run.faults.indexOf(struck), count: others.length };
+  const message = others.length === 0 ? event : storyMessage("more-messages", params, { event });
+  return [{ record, weight, message }];
+}
+
+/** Whether another run has the same finding: on the same node, and at the same operation if it has one. */
+export function recurrenceIn(other: RunReport, report: RunReport, finding: Finding): "same" | "alike" | "no" {
+  // A fault is aimed at a role. If it strikes another node now, it may stand in for the one that was removed.
+  const hosts = new Map(report.faults.map(({ planned, strike }) => [planned, strike?.hosts.join()]));
+  if (other.faults.some(({ planned, strike }) => strike && strike.hosts.join() !== hosts.get(planned))) return "no";
+  const wanted = identityOf(report, finding);
+  const alike = findingsAlike(other, finding);
+  if (alike.some((each) => identityOf(other, withEvidence(each, harmShownBy(other, each))) === wanted)) return "same";
+  return alike.length > 0 ? "alike" : "no";
+}
+
+/** Returns the findings of another run that are of the same kind as this one, and come from the same check. */
+export function findingsAlike(other: RunReport, finding: Finding): Finding[] {
+  return [...other.findings, ...other.data.harms.map(({ evidence }) => evidence.finding)].filter(
+    (each) => each.kind === finding.kind && nameCheck(each) === nameCheck(finding),
+  );
+}
+
+/** Returns the invariant, assertion or anomaly of a finding. The error of a crash is text, on which no story may depend. */
+function nameCheck({ kind, message }: Finding): unknown {
+  const { distinguishedBy } = propertiesOf(kind);
+  return distinguishedBy === undefined || distinguishedBy === "error" ? undefined : message.params[distinguishedBy];
+}
+
+function identityOf({ operations }: RunReport, { host, operation = -1 }: Finding): string {
+  const { process, op, key, by, node } = operations[operation] ?? {};
+  // The verifier repeats its reads until they succeed, so their number says nothing.
+  const turn = by === "client" && operations.slice(0, operation).filter((each) => each.process === process).length;
+  return op === undefined ? host : [process, op, key, turn, node].join();
+}

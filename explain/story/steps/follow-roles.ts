@@ -1,0 +1,52 @@
+import { storyMessage, Weight, type Clue } from "../clues.ts";
+import type { FieldChange } from "../../facts/field-history.ts";
+import { isLeading, isTakeover } from "../../facts/leaders.ts";
+import type { ToldRun } from "../told-run.ts";
+
+export const leads = ({ after }: FieldChange): boolean => isLeading(after);
+
+/** Returns the last changes of role between the first step and the marked one, including restarts into the same role. */
+export function roleClues({ trace }: ToldRun, fields: readonly FieldChange[], clues: readonly Clue[]): Clue[] {
+  const steps = clues.filter(({ weight }) => weight >= Weight.IMPORTANT).map(({ record }) => record);
+  const from = Math.min(...steps.map(({ event }) => event));
+  const to = clues.find(({ wrong }) => wrong)?.record.event ?? 0;
+  // A node with several groups has a role in each, and it is no conflict if two such nodes lead.
+  const ofGroups = trace.records.filter((each) => isTakeover(each) && each.data.group !== undefined);
+  if (ofGroups.length > 0)
+    return ofGroups
+      .filter(({ event, data }) => event > from && event <= to && steps.some((each) => each.data.group === data.group))
+      .slice(-2)
+      .flatMap((record) => (steps.includes(record) ? [] : { record, weight: Weight.IMPORTANT }));
+  const all = fields.filter(({ path, event }) => path === "role" && event <= to);
+  const held = all.filter(({ after }) => after !== undefined && after !== "none");
+  const formerOf = ({ host, event }: FieldChange) => held.findLast((each) => each.host === host && each.event < event);
+  const changes = held.filter((change) => change.event >= from && formerOf(change) !== undefined);
+  const others = changes.filter((change) => !leads(change) && steps.some(({ host }) => host === change.host));
+  return [...changes.filter(leads).slice(-2), ...others.slice(-3)].flatMap((change): Clue | [] => {
+    const { host, event, after } = change;
+    const since = formerOf(change)?.event ?? 0;
+    const now = new Map(all.filter((each) => each.event <= event).map((each) => [each.host, each]));
+    const rival = leads(change)
+      ? [...now.values()].find((each) => each.host !== host && each.after === after)
+      : undefined;
+    const until = all.find((each) => each.host === host && each.event > event)?.event ?? Infinity;
+    const isTold = steps.some(
+      (each) => isTakeover(each) && each.host === host && each.event > since && each.event < until,
+    );
+    const own = trace.records.filter((each) => each.event === event);
+    const record = own.find(isTakeover) ?? own.at(-1) ?? trace.records.find((each) => each.event > event);
+    if (record === undefined || (leads(change) && isTold && rival === undefined)) return [];
+    const wasDown = all.some((each) => each.host === host && each.event > since && each.event < event && !each.after);
+    // A program that reports no role counts as a replica. Without a leader, that word would describe nothing in it.
+    const back = after === "replica" && !all.some(leads) ? "role-restarted" : "role-back";
+    const role = storyMessage(wasDown ? back : "role-taken", {
+      host,
+      role: String(after),
+      kernelEvent: event,
+      since,
+    });
+    const message = rival ? storyMessage("role-shared", { ...role.params, host: rival.host }, { taken: role }) : role;
+    const clue = { record, host, time: change.time, message, weight: Weight.IMPORTANT };
+    return leads(change) ? { ...clue, weight: Weight.ESSENTIAL, act: change } : clue;
+  });
+}

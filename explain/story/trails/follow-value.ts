@@ -1,0 +1,365 @@
+import { NOTHING } from "../../../runs/describe-stored.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
+import type { Finding } from "../../../runs/scenario.ts";
+import { clueAt, endOf, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
+import { listFacts, listSenders, stateCause } from "../copies/copy-facts.ts";
+import { copyClues, listTurns } from "../copies/copy-steps.ts";
+import { exchangeOf, followCopies, type MissedWrite } from "../copies/follow-copies.ts";
+import { recordsIn, type StoryRecord } from "../../facts/events.ts";
+import { ancestorsOf, includes, lineagesOf, type Lineage, type Version } from "../../facts/lineage.ts";
+import { followMiss } from "./missed-change.ts";
+import { effectsOf, isAt, observationsOf, type QualifiedKey } from "../../facts/observations.ts";
+import { findOldRead, listOrigins, valueReadBy } from "./old-read.ts";
+import type { ToldRun } from "../told-run.ts";
+import { changeClues, commandsIn } from "../steps/shard-steps.ts";
+import { originClue, operationClue, storeClue, valueOfVersion } from "../steps/value-clues.ts";
+
+/** The version of a key that an operation has read. */
+interface Sight {
+  readonly read: RecordedOperation;
+  readonly at: StoryRecord;
+  readonly lineage: Lineage;
+  readonly version: Version;
+}
+
+/** A change that a read should have included, and the operation that proves it. */
+interface Lack extends Sight {
+  readonly change: RecordedOperation;
+  /**
+   * The read that showed the change: an earlier one, or this same read at another key. Undefined if the acknowledgement
+   * of the change is the proof.
+   */
+  readonly witness?: Sight;
+}
+
+/**
+ * Follows the values that the operations of a finding have read back to where they went wrong. It does not depend on what
+ * the checker has called the anomaly: a wrong value lacks a change, has one twice, or has one that was refused.
+ */
+export async function followValue(run: ToldRun, finding: Finding): Promise<Trail> {
+  const proof = [finding.operation ?? [], ...(finding.related ?? [])].flat().flatMap((at) => run.operations[at] ?? []);
+  const lineageOf = lineagesOf(run);
+  const sightsOf = (read: RecordedOperation): Sight[] =>
+    observationsOf(read).flatMap((seen) => {
+      const [lineage, at] = [lineageOf(seen), endOf(run, read)];
+      const version = lineage.versionSeen(read, seen);
+      return version === undefined || at === undefined ? [] : { read, at, lineage, version };
+    });
+  // Without the stores, a read of nothing would seem to lack every write, even if it has returned a deletion.
+  const sights = proof
+    .filter(({ op }) => !run.isCompiled || op !== "read" || finding.kind === "session-broken")
+    .flatMap(sightsOf);
+  const reads = (place: QualifiedKey): Sight[] =>
+    run.operations.filter((each) => observationsOf(each).some((seen) => isAt(seen, place))).flatMap(sightsOf);
+  if (finding.kind === "dirty-read") {
+    const trail = await explainDirtyRead(run, sights, reads);
+    if (trail !== undefined) return trail;
+  }
+  const surplus = sights.flatMap((sight) => surplusIn(run, sight) ?? [])[0];
+  const torn = sights.flatMap((sight) => tornIn(sight, sights));
+  // A session may read old data as long as it never goes back, so no other stale read can stand in for the finding's.
+  const isOfSession = finding.kind === "session-broken";
+  const suspects = sights.filter(({ read }) => !isOfSession || read === proof[0]);
+  const missing = suspects.flatMap((sight) => missingIn(sight, sights));
+  const isProven = ({ change, witness }: Lack): boolean => proof.includes(change) || witness !== undefined;
+  const named = finding.kind === "wrong-total" ? torn[0] : (missing.find(isProven) ?? torn[0]);
+  const lack = named ?? (surplus === undefined ? missing[0] : undefined);
+  // A change that was carried out twice overwrites those in between, which then look lost.
+  if (surplus !== undefined && (lack === undefined || surplus.keys?.includes(lack.lineage.place.key) === true))
+    return surplus;
+  if (lack !== undefined) return followLack(run, lack);
+  // A checker may name any of the reads that contradict each other, so look at all that have the same promise.
+  const [others] = sights.flatMap(({ read, lineage }) => {
+    const alike = reads(lineage.place).filter(
+      (each) => each.lineage === lineage && each.read.role === read.role && each.read.fresh === read.fresh,
+    );
+    const distance = (each: Sight): number => Math.abs(each.read.completed - read.completed);
+    return alike.flatMap((each) => missingIn(each, alike)).sort((a, b) => distance(a) - distance(b));
+  });
+  if (others !== undefined && !isOfSession) return followLack(run, others);
+  // A session's log positions can prove that a read had to include a change, even if the two overlap in time.
+  const [overtaken] = suspects.flatMap((sight) => {
+    const change = proof.find((each) => sight.lineage.changes.includes(each) && !includes(sight.version, each));
+    return change === undefined || change === sight.read || sight.read.op === "txn" ? [] : { ...sight, change };
+  });
+  if (overtaken !== undefined && isOfSession) {
+    const trail = await followLack(run, overtaken);
+    const earlier = proof.slice(1).filter(({ readOnly }) => readOnly);
+    return {
+      ...trail,
+      clues: [...earlier.flatMap((read) => operationClue(run, read, Weight.ESSENTIAL)), ...trail.clues],
+    };
+  }
+  return explainOverlap(run, proof, sights) ?? explainRefusedWrite(run, proof) ?? explainOldRead(run, proof);
+}
+
+/** Recognizes by the history alone that a read has returned the value of a write that was reported as failed. */
+function explainRefusedWrite(run: ToldRun, [read]: readonly RecordedOperation[]): Trail | undefined {
+  const [seen] = read?.op === "read" ? observationsOf(read) : [];
+  const at = read && endOf(run, read);
+  if (read === undefined || seen === undefined || at === undefined || seen.value === NOTHING) return undefined;
+  const [write, rival] = run.operations.filter(
+    (each) =>
+      each.invoked <= read.completed &&
+      effectsOf(each).some((effect) => isAt(effect, seen) && effect.explains("", seen.value)),
+  );
+  if (write?.op !== "write" || write.outcome !== "fail" || rival !== undefined) return undefined;
+  const params = { key: seen.key, shown: seen.value, code: write.error ?? "", operation: write.index };
+  return {
+    clues: [...proofClues(run, [read, write]), ...operationClue(run, write, Weight.ESSENTIAL, write.invoked)],
+    why: storyMessage("why-refused-but-read", { ...params, answerRecord: at.index }),
+    keys: [seen.key],
+  };
+}
+
+/** Tells an outdated read by the history alone. Without one, it shows the operations of the finding and what they read. */
+async function explainOldRead(run: ToldRun, proof: readonly RecordedOperation[]): Promise<Trail> {
+  // An acknowledged deletion says nothing about why a later write is missing.
+  const originOf = (read: RecordedOperation): RecordedOperation[] =>
+    listOrigins(run.operations, read)
+      .slice(-1)
+      .filter(({ op, outcome }) => op !== "delete" || outcome === "info");
+  const old = findOldRead(run.operations, proof);
+  if (old === undefined) {
+    const unsure = proof.flatMap(originOf).filter(({ outcome }) => outcome === "info");
+    return { clues: proofClues(run, [...proof, ...unsure]), why: undefined };
+  }
+  const { read, write, witness } = old;
+  const params = {
+    key: read.key ?? "",
+    host: read.node ?? "",
+    shown: valueReadBy(read) ?? "",
+    operation: write.index,
+    answerRecord: endOf(run, read)?.index ?? -1,
+  };
+  const earlier = witness && { value: valueReadBy(witness) ?? "", witnessRecord: endOf(run, witness)?.index ?? -1 };
+  const trail = await countCopies(run, old);
+  return {
+    why: undefined,
+    ...trail,
+    clues: [...proofClues(run, [read, write, witness ?? [], originOf(read)].flat()), ...(trail?.clues ?? [])],
+    seen: earlier
+      ? storyMessage("seen-older", { ...params, ...earlier })
+      : storyMessage("seen-stale", { ...params, age: read.invoked - write.completed }),
+    keys: [params.key],
+  };
+}
+
+/** Explains a missed write by which nodes had a copy. If some copies are unknown, it names no cause. */
+async function countCopies(run: ToldRun, missed: MissedWrite): Promise<Trail | undefined> {
+  const followed = await followCopies(run, missed);
+  if (followed === undefined) return undefined;
+  if (followed === "unknown") {
+    const { by, laterValues = [] } = missed.read;
+    const answer = exchangeOf(run, missed.read);
+    // That a node asked nobody would suggest a lag, which does not explain a change that is still missing at the end.
+    const isLasting = by === "verifier" && laterValues.length === 0;
+    const senders = answer === undefined || isLasting ? [] : listSenders(run, answer);
+    return { clues: [], why: undefined, facts: senders };
+  }
+  const facts = listFacts(run, followed);
+  return {
+    clues: copyClues(run, followed),
+    why: stateCause(followed),
+    facts,
+    copies: followed.record,
+    turns: listTurns(followed),
+  };
+}
+
+/** Returns the operations of a finding as they are. */
+function proofClues(run: ToldRun, proof: readonly RecordedOperation[]): Clue[] {
+  const clues = proof.flatMap((operation) => operationClue(run, operation, Weight.ESSENTIAL));
+  return clues.map((clue, at) => ({ ...clue, wrong: at === 0 }));
+}
+
+async function followLack(run: ToldRun, { read, at, lineage, version, change, witness }: Lack): Promise<Trail> {
+  const isTorn = witness?.read === read;
+  const miss = { lineage, change, host: read.node ?? "", shown: version, at, since: read.invoked };
+  const stored = lineage.versionBy(change);
+  const { key } = lineage.place;
+  const about = {
+    ...lineage.place,
+    host: miss.host,
+    shown: valueOfVersion(lineage, version),
+    operation: change.index,
+    answerRecord: at.index,
+  };
+  const other = isTorn ? witness.lineage.versionBy(change) : undefined;
+  const weight = witness === undefined ? Weight.ESSENTIAL : Weight.HELPFUL;
+  const clues = [
+    { record: at, weight: Weight.ESSENTIAL, wrong: true },
+    ...originClue(run, witness?.lineage ?? lineage, change, weight, at.time),
+    ...(isTorn ? storeClue(witness.lineage, other, Weight.ESSENTIAL) : []),
+    ...(witness === undefined || isTorn ? [] : [{ record: witness.at, weight: Weight.ESSENTIAL }]),
+  ];
+  if (isTorn && stored === undefined) {
+    const steps = changeClues(commandsIn(run.trace.records), [other?.record]);
+    const params = { ...about, other: witness.lineage.place.key, otherRecord: other?.record?.index ?? -1 };
+    return { clues: [...clues, ...steps], why: storyMessage("why-half-stored", params), keys: [key, params.other] };
+  }
+  const keys = [...new Set([key, witness?.lineage.place.key ?? key])];
+  const isKept = lineage.versions.some((each) => each.parent === stored) || lineage.versions.at(-1) === stored;
+  if (isTorn && stored?.parent === version && isKept && (stored.record?.time ?? 0) >= read.invoked) {
+    const first = {
+      value: valueOfVersion(lineage, stored),
+      writer: stored.record?.host ?? "",
+      storeRecord: stored.record?.index ?? -1,
+    };
+    const params = { ...about, ...first, other: witness.lineage.place.key };
+    return {
+      clues: [...clues, ...storeClue(lineage, stored, Weight.ESSENTIAL)],
+      why: storyMessage("why-torn", params),
+      keys,
+    };
+  }
+  // On a shared disk there is only one copy, and what matters is which of its files a node has read.
+  const counted = lineage.isShared
+    ? undefined
+    : await countCopies(run, { read, write: change, witness: witness?.read });
+  const trail = counted ?? followMiss(run, miss);
+  // The write whose value the read has returned instead.
+  const former =
+    version.operation === undefined ? [] : originClue(run, lineage, version.operation, Weight.HELPFUL, at.time);
+  const earlier = witness && {
+    ...about,
+    value: valueOfVersion(witness.lineage, witness.version),
+    witnessRecord: witness.at.index,
+  };
+  const seen =
+    change.outcome === "ok" && change.completed <= read.invoked
+      ? storyMessage("seen-stale", { ...about, age: read.invoked - change.completed })
+      : isTorn || earlier === undefined
+        ? undefined
+        : storyMessage("seen-older", earlier);
+  return { ...trail, clues: [...clues, ...former, ...trail.clues], seen, keys };
+}
+
+/** Returns the changes that a read lacks, although they were acknowledged or shown to another read before it began. */
+function missingIn(sight: Sight, others: readonly Sight[]): Lack[] {
+  const { read, lineage, version } = sight;
+  const earlier = others.filter((other) => other.lineage === lineage && other.read.completed <= read.invoked);
+  return lineage.changes.flatMap((change) => {
+    if (change === read || includes(version, change) || isOverwritten(change, sight)) return [];
+    if (change.outcome === "ok" && change.completed <= read.invoked) return { ...sight, change };
+    const witness = earlier.findLast((other) => includes(other.version, change));
+    if (witness === undefined) return [];
+    // A read of a register shows only the last write. If this read lacks that write too, follow it instead.
+    const shown = lineage.place.space === "register" ? witness.version.operation : undefined;
+    const isLacking =
+      shown !== undefined && shown !== read && !includes(version, shown) && !isOverwritten(shown, sight);
+    return { ...sight, change: isLacking ? shown : change, witness };
+  });
+}
+
+/** Whether a read of a register may lack a change, because the write that it returned may have overwritten it. */
+function isOverwritten(change: RecordedOperation, { lineage, version }: Sight): boolean {
+  const own = lineage.versionBy(change);
+  // If a replica has replaced the returned version with this change, the change is the newer of the two.
+  if (lineage.holdings.some((each) => each.before === version && each.version === own)) return false;
+  if (lineage.place.space !== "register" || (own !== undefined && ancestorsOf(own).includes(version))) return false;
+  return version.operation !== undefined && version.operation.completed >= change.invoked;
+}
+
+/** Returns the changes of several keys that a read includes for one of them and lacks for this one. */
+function tornIn(sight: Sight, sights: readonly Sight[]): Lack[] {
+  const siblings = sights.filter((other) => other.read === sight.read && other !== sight);
+  return sight.lineage.changes.flatMap((change) => {
+    if (effectsOf(change).length < 2 || includes(sight.version, change)) return [];
+    const witness = siblings.find(({ version }) => includes(version, change));
+    return witness === undefined ? [] : { ...sight, change, witness };
+  });
+}
+
+/** Finds a change that a read includes twice, or although its client was told that it had failed. */
+function surplusIn(run: ToldRun, { at, lineage, version }: Sight): Trail | undefined {
+  const { space, key } = lineage.place;
+  const line = ancestorsOf(version);
+  // Of a register, only the last write shows.
+  for (const each of space === "register" ? [version] : line) {
+    const { operation, record } = each;
+    if (operation === undefined || record === undefined) continue;
+    const first = ancestorsOf(each).findLast((other) => other.operation === operation);
+    // Only a counter or a list shows a change twice. A register's value may be stored again for any reason.
+    const isTwice = first !== each && space !== "register";
+    if (!isTwice && operation.outcome !== "fail") continue;
+    const params = {
+      space,
+      key,
+      host: record.host,
+      code: operation.error ?? "",
+      value: valueOfVersion(lineage, each),
+      operation: operation.index,
+      storeRecord: record.index,
+      firstRecord: first?.record?.index ?? -1,
+    };
+    const between = first === each || each.parent === first ? [] : storeClue(lineage, each.parent, Weight.IMPORTANT);
+    // A client that tries again ends with another refusal than that of the request which was stored.
+    const refusal = recordsIn(run, record.time, operation.returned?.time ?? 0).find(
+      ({ host, data }) =>
+        host === record.host && data.kind === "message-sent" && data.outcome === "refused" && data.aboutKey === key,
+    );
+    return {
+      clues: [
+        { record: at, weight: Weight.ESSENTIAL, wrong: true },
+        ...clueAt(refusal, Weight.ESSENTIAL).map((clue) => ({ ...clue, act: refusal })),
+        ...originClue(run, lineage, operation, Weight.ESSENTIAL, at.time),
+        ...storeClue(lineage, first, Weight.ESSENTIAL),
+        ...storeClue(lineage, each, Weight.ESSENTIAL),
+        ...between,
+        ...changeClues(commandsIn(run.trace.records), [first?.record, record]),
+      ],
+      why: storyMessage(isTwice ? "why-twice" : "why-refused-but-stored", params),
+      keys: [key],
+    };
+  }
+  return undefined;
+}
+
+/** Explains why the value that a read returned is missing in the last read of its key. */
+async function explainDirtyRead(
+  run: ToldRun,
+  [sight]: readonly Sight[],
+  reads: (place: QualifiedKey) => Sight[],
+): Promise<Trail | undefined> {
+  const change = sight?.version.operation;
+  if (sight === undefined || change === undefined) return undefined;
+  const last = reads(sight.lineage.place).findLast(({ lineage }) => lineage === sight.lineage);
+  if (last === undefined || includes(last.version, change)) return undefined;
+  const trail = await followLack(run, { ...last, change, witness: sight });
+  const clues = trail.clues.map((clue) => ({ ...clue, wrong: clue.record === sight.at && !clue.observed }));
+  return { ...trail, clues };
+}
+
+/** Explains transactions of which each has missed a change of another while both were running. */
+function explainOverlap(
+  run: ToldRun,
+  proof: readonly RecordedOperation[],
+  sights: readonly Sight[],
+): Trail | undefined {
+  const misses = sights.flatMap((sight) => {
+    const { read, lineage, version } = sight;
+    if (read.op !== "txn") return [];
+    const change = proof.find((each) => each !== read && lineage.changes.includes(each) && !includes(version, each));
+    const stored = change && lineage.versionBy(change);
+    return stored?.record !== undefined && stored.record.time <= read.completed ? { ...sight, stored } : [];
+  });
+  const [first] = misses;
+  if (first === undefined) return undefined;
+  const { at, lineage, version, stored } = first;
+  const params = {
+    client: at.host,
+    ...lineage.place,
+    shown: valueOfVersion(lineage, version),
+    answerRecord: at.index,
+    storeRecord: stored.record?.index ?? -1,
+  };
+  return {
+    clues: [
+      ...proofClues(run, proof),
+      ...misses.flatMap((miss) => storeClue(miss.lineage, miss.stored, Weight.IMPORTANT)),
+    ],
+    why: storyMessage("why-changed-meanwhile", { ...params, value: valueOfVersion(lineage, stored) }),
+    keys: [...new Set(misses.map((miss) => miss.lineage.place.key))],
+  };
+}

@@ -1,0 +1,113 @@
+import { clueAt, storyMessage, Weight, type Trail } from "../clues.ts";
+import { namesKey, recordsIn, type StoryRecord } from "../../facts/events.ts";
+import { includes, replicaOf } from "../../facts/lineage.ts";
+import type { StoredMiss } from "./miss.ts";
+import { arrivalsOf, commandsIn, moveClues } from "../steps/shard-steps.ts";
+import { holdingClue } from "../steps/value-clues.ts";
+
+/** Explains a miss by the moves of its key between groups: one left the change behind, or a former owner answered. */
+export function missedInMove(miss: StoredMiss): Trail | undefined {
+  const { run, lineage, first, at } = miss;
+  if (replicaOf(first).group === undefined) return undefined;
+  const commands = commandsIn(recordsIn(run, 0, at.time));
+  const arrivals = arrivalsOf(commands, lineage.place.key);
+  for (const arrival of arrivals) {
+    const trail = explainLossInMove(miss, commands, arrival);
+    if (trail !== undefined) return trail;
+  }
+  return explainFormerOwner(miss, commands, arrivals);
+}
+
+function explainLossInMove(
+  miss: StoredMiss,
+  commands: readonly StoryRecord[],
+  arrival: StoryRecord,
+): Trail | undefined {
+  const { lineage, change, first, params } = miss;
+  const { group: other, procedure } = arrival.data;
+  const steps = commands.filter(({ data }) => data.procedure === procedure);
+  const group = steps.find(({ data }) => data.kind === "shard-track")?.data.group;
+  const left = steps.find(({ data }) => data.kind === "shard-hand-over" && data.group === group);
+  const past = lineage.holdings.filter(({ record }) => record.index < (left?.index ?? Infinity));
+  const source = past.findLast((each) => each.group === group && each.host === (left ?? first).host);
+  if (source === undefined || !past.some((each) => each.group === group && includes(each.version, change)))
+    return undefined;
+  // The group had lost the change by itself before it moved the key.
+  if (source.record.index > first.index && !includes(source.version, change)) return undefined;
+  const begun = steps[0]?.index ?? 0;
+  const received = lineage.holdings.filter(
+    ({ host, group: own, record }) => host === arrival.host && own === other && record.index > begun,
+  );
+  const copy = received.findLast(
+    ({ how, record }) => how === "copied" && record.index < Math.min(miss.at.index, nextMove(commands, arrival)),
+  );
+  if (copy !== undefined && includes(copy.version, change)) return undefined;
+  const isOverwritten = copy !== undefined && includes(copy.before, change);
+  return {
+    clues: [
+      ...holdingClue(lineage, copy, Weight.ESSENTIAL),
+      ...holdingClue(
+        lineage,
+        isOverwritten ? received.findLast((each) => each.version === copy.before) : undefined,
+        Weight.ESSENTIAL,
+      ),
+      { record: arrival, weight: Weight.IMPORTANT },
+      ...moveClues(commands, arrival),
+    ],
+    why: storyMessage("why-copy-missing", {
+      ...params,
+      group: String(group),
+      other: String(other),
+      arrivalRecord: arrival.index,
+    }),
+  };
+}
+
+/** Returns the index of the record at which a group next begins to receive a range. */
+function nextMove(commands: readonly StoryRecord[], { index, data }: StoryRecord): number {
+  const isNext = (command: StoryRecord): boolean =>
+    command.index > index && command.data.kind === "shard-expect" && command.data.group === data.group;
+  return commands.find(isNext)?.index ?? Infinity;
+}
+
+function explainFormerOwner(
+  { run, lineage, first, host, shown, since, at, params }: StoredMiss,
+  commands: readonly StoryRecord[],
+  arrivals: readonly StoryRecord[],
+): Trail | undefined {
+  const { key } = lineage.place;
+  const arrival = arrivals.at(-1);
+  const owner = arrival?.data.group ?? replicaOf(first).group;
+  const served = recordsIn(run, since, at.time).findLast(
+    (each) =>
+      each.host === host && each.data.decision === "read" && each.data.outcome === "served" && namesKey(each, key),
+  );
+  const asked = Number(served?.data.group);
+  if (Number.isNaN(asked) || asked === owner) return undefined;
+  const gone = commands.findLast(
+    ({ data }) =>
+      data.kind === "shard-hand-over" &&
+      data.group === asked &&
+      data.owner !== data.group &&
+      arrivals.some((each) => each.data.procedure === data.procedure),
+  );
+  const cleared = lineage.holdings.findLast(
+    (each) => each.host === host && each.group === asked && each.record.index < at.index,
+  );
+  return {
+    clues: [
+      ...clueAt(served, Weight.ESSENTIAL),
+      ...clueAt(gone ?? arrival, Weight.ESSENTIAL),
+      ...holdingClue(
+        lineage,
+        cleared?.version === shown && cleared.how === "cleared" ? cleared : undefined,
+        Weight.IMPORTANT,
+      ),
+    ],
+    why: storyMessage(gone === undefined ? "why-other-group" : "why-old-owner", {
+      ...params,
+      group: String(owner),
+      other: asked,
+    }),
+  };
+}

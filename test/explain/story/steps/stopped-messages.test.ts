@@ -1,0 +1,72 @@
+import { expect, test } from "vitest";
+import { listSenders } from "../../../../explain/story/copies/copy-facts.ts";
+import type { Exchange } from "../../../../explain/facts/exchanges.ts";
+import { isHeard, type StoryRecord } from "../../../../explain/facts/events.ts";
+import { stoppedClue } from "../../../../explain/story/steps/stopped-messages.ts";
+import type { ToldRun } from "../../../../explain/story/told-run.ts";
+import { render } from "../../../../messages/render.ts";
+import { saying } from "../../../support/saying.ts";
+import { firstRun, listIds, plainPlansOf, plansOf, toldWithContents } from "../told.ts";
+
+const carrying = (value: string | null) => ({ keys: ["x"], writes: [{ key: "x", value }] });
+
+/** Returns the step that is chosen from lost messages with these contents. */
+function stepFor(contents: readonly unknown[], value: string | null | undefined, isCompiled = false): string {
+  const lost = { kind: "message-dropped", from: "a", to: "b", packet: "data", cause: "loss" };
+  const records: unknown = contents.map((_, index) => ({ index, host: "b", data: { ...lost, name: `m${index}` } }));
+  const run: unknown = { isCompiled, contentOf: ({ index }: StoryRecord) => contents[index] };
+  return render(stoppedClue(run as ToldRun, records as StoryRecord[], { key: "x", value })[0].message);
+}
+
+test.each([
+  ["story-message-carries", { event: /m2 .*/, key: "x", value: "1" }, "1", [carrying("0"), undefined, carrying("1")]],
+  ["story-message-carries-deletion", { key: "x" }, null, [carrying(null)]],
+  ["story-message-names-key", { event: /m1 .*/, key: "x" }, undefined, [{}, carrying("+5")]],
+  ["story-message-lacks", {}, "1", [carrying("0")]],
+  ["story-maybe-unrelated", { event: /m1 .*/ }, "1", [{}, { gaps: ["undecoded"] }]],
+] as const)("the step for a lost message is %s", (id, params, value, contents) => {
+  expect(stepFor(contents, value)).toMatch(saying(id, params));
+});
+
+test("no message of a compiled program is said to lack a write", () => {
+  expect(stepFor([{}], "1", true)).toMatch(saying("story-maybe-unrelated"));
+});
+
+test(
+  "the story of a write that raft:as-written lost in a partition has no doubt about its messages",
+  { tags: ["slow"] },
+  async () => {
+    const run = await firstRun(plainPlansOf("primary-partition", "raft:as-written"), { kind: "lost-writes" });
+    const { story } = await toldWithContents(run);
+    const lost = story.steps.map(({ message }) => message).filter(({ id }) => id.startsWith("story-message-"));
+    expect(lost.map((message) => render(message))).toContainEqual(
+      expect.stringMatching(saying("trace-message-dropped", { cause: "rule" })),
+    );
+    expect(listIds(story)).not.toContain("story-maybe-unrelated");
+  },
+);
+
+test("a message that a restarted machine answers with a reset is not heard", { tags: ["slow"] }, async () => {
+  const findRefused = (records: readonly StoryRecord[]) =>
+    records.filter(({ data, event, index }) => {
+      const next = records[index + 1];
+      return data.packet === "data" && data.to === next?.host && next.event === event && next.data.packet === "rst";
+    });
+  const { trace } = await firstRun(plansOf("primary-crash", "raft:read-index"), {
+    kind: null,
+    where: (run) => findRefused(run.trace.records as StoryRecord[]).length > 0,
+  });
+  expect(findRefused(trace.records as StoryRecord[]).filter(isHeard)).toEqual([]);
+});
+
+test.each([
+  ["data", "story-copies-heard", { senders: "b" }],
+  ["datagram", "story-copies-heard", { senders: "b" }],
+  ["rst", "story-copies-heard-nobody", {}],
+  ["syn", "story-copies-heard-nobody", {}],
+])("a node that gets a packet of the kind %s is told with %s", (packet, id, params) => {
+  const records = [{ host: "a", data: { kind: "message-delivered", from: "b", packet } }];
+  const run: unknown = { trace: { records }, machines: { nodes: ["a", "b"], disks: [] } };
+  const read: unknown = { node: "a", arrival: { index: 0 }, reply: { index: 1 } };
+  expect(listSenders(run as ToldRun, read as Exchange)[0]).toMatchObject({ id, params });
+});
