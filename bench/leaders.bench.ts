@@ -1,7 +1,7 @@
 /** Measures what balancing leaders costs the sharded cluster in latency and outage, by turning it off on the same seeds. */
 import { EXPERIMENTS } from "../evaluation/experiments.ts";
 import { isStandardSystem, STANDARD_NAMES, STANDARD_SYSTEMS } from "../evaluation/standard-systems.ts";
-import { planOf, quantileOf, type Trial } from "../evaluation/trial.ts";
+import { planOf, quantileOf, type Conditions } from "../evaluation/experiment.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
 import { isEvent } from "../runs/events.ts";
@@ -22,11 +22,11 @@ const WATCHED: Duration = 6 * SECOND;
 const databases = new PreparedDatabases();
 
 /** Returns a plan in which a machine is down until others lead its groups. It measures the writes after its return. */
-function planReturn(trial: Trial): Plan {
-  const { timeouts, machines } = trial.system;
+function planReturn(conditions: Conditions): Plan {
+  const { timeouts, machines } = conditions.system;
   const lasts = 4 * timeouts.detection;
   const back = SECOND + lasts;
-  const plan = planOf(trial, "return-of-machine", {
+  const plan = planOf(conditions, "return-of-machine", {
     rate: 4 * machines.shards,
     // Every client must have found the new leaders before the machine returns.
     changes: [{ from: back - 2 * SECOND, rate: WRITE_RATE * machines.shards }],
@@ -38,13 +38,13 @@ function planReturn(trial: Trial): Plan {
   return { ...plan, faults: [{ at: SECOND, lasts, duringWrite: false, on, fault: { kind: "power-loss" } }] };
 }
 
-async function measure(trial: Trial): Promise<Map<string, number>> {
+async function measure(conditions: Conditions): Promise<Map<string, number>> {
   const run = async (plan: Plan, more = {}) =>
     (await runPlanOn(topology, plan, { drain: new NodeDrain(), databases, answersOnly: true, ...more })).metrics;
-  const rest = EXPERIMENTS.rest.values(await run(EXPERIMENTS.rest.plan(trial)), trial);
-  const failure = EXPERIMENTS.machine.values(await run(EXPERIMENTS.machine.plan(trial)), trial);
+  const rest = EXPERIMENTS.rest.values(await run(EXPERIMENTS.rest.plan(conditions)), conditions);
+  const failure = EXPERIMENTS.machine.values(await run(EXPERIMENTS.machine.plan(conditions)), conditions);
   const trace = new RetainedTrace();
-  const returned = await run(planReturn(trial), { trace });
+  const returned = await run(planReturn(conditions), { trace });
   const inMilliseconds = (time: number | null | undefined): number => (time ?? NaN) / MILLISECOND;
   return new Map([
     ["median write at rest, ms", inMilliseconds(rest["writeP50"])],

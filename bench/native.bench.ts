@@ -78,7 +78,7 @@ function describeTiming({ seconds, succeeded, struck }: Timing, runs: number): s
   return `${(runs / seconds).toFixed(2)} runs per processor second; ${succeeded} operations succeeded, ${struck} faults struck`;
 }
 
-/** The time includes the start of the command, the trial of the adapter, and all processes of the server. */
+/** The time includes the start of the command, the adapter check, and all processes of the server. */
 function huntPostgres(seed: string, wanted: string): void {
   if (!existsSync(POSTGRES.program)) refuse(`${POSTGRES.program} is missing; install the package postgresql-15`);
   const folder = mkdtempSync(join(tmpdir(), "faultline-native-"));

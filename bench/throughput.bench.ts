@@ -56,13 +56,13 @@ for (const name of options.system) {
     if (!experiment.appliesTo(topology, system)) continue;
     const run = async (plan: Plan) =>
       (await runPlanOn(topology, plan, { drain: new NodeDrain(), answersOnly: true })).metrics;
-    const trial = { system, topology, size: "quick", seed } as const;
-    const estimate = Number(experiment.values(await run(experiment.plan(trial)), trial)["rate"]);
+    const conditions = { system, topology, size: "quick", seed } as const;
+    const estimate = Number(experiment.values(await run(experiment.plan(conditions)), conditions)["rate"]);
     const stated = concurrencyOf(topology, SHIPPED[name], readFrom === "primary" ? "highest-rate" : "replica-rate");
     const inFlight = requests ?? stated ?? refuse(`${design} has no stated concurrency; give one with --requests`);
     const before = processorSeconds();
-    const plan = steadyPlan(fullSpeedPlan(trial, readFrom, inFlight), inFlight);
-    const rate = rateOf(await run(plan), trial, UNREDUCED);
+    const plan = steadyPlan(fullSpeedPlan(conditions, readFrom, inFlight), inFlight);
+    const rate = rateOf(await run(plan), conditions, UNREDUCED);
     const agrees = Math.abs(estimate / rate - 1) <= TOLERANCE;
     if (!agrees) process.exitCode = 1;
     console.log(

@@ -15,8 +15,8 @@ import { MessageError, text, UsageError, wordsOf } from "../terminal/usage-error
 
 const HELP_WORDS: ReadonlySet<string> = new Set(["help", "--help", "-h"]);
 const VERSION_WORDS: ReadonlySet<string> = new Set(["version", "--version", "-v"]);
-/** The trial of a fast server fails within this time, and its error says more than the warning. */
-const TRIAL_WARNING_DELAY_MS = 5000;
+/** The adapter check of a fast server fails within this time, and its error says more than the warning. */
+const ADAPTER_CHECK_WARNING_DELAY_MS = 5000;
 
 /** Runs the command that the arguments name, and prints errors in one line. @returns the exit code */
 export async function runCommand(words: readonly string[], context: Omit<CommandContext, "commands">): Promise<number> {
@@ -35,7 +35,8 @@ export async function runCommand(words: readonly string[], context: Omit<Command
         err.write(`${err.say(id, params)}\n`);
       };
       // This warning comes from inside a run, where strict mode would make the timer crash the user's node.
-      if (warning.kind === "trial-repeats") withoutStrictMode(() => setTimeout(print, TRIAL_WARNING_DELAY_MS).unref());
+      if (warning.kind === "adapter-check-repeats")
+        withoutStrictMode(() => setTimeout(print, ADAPTER_CHECK_WARNING_DELAY_MS).unref());
       else print();
     });
     if (name !== undefined && VERSION_WORDS.has(name)) {

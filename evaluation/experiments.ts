@@ -2,15 +2,15 @@
  * The experiments that all figures come from. Each is one run of one design on a system. `figures/` turns the values of
  * many seeds into figures with intervals, and `choice/` recommends a design by them.
  *
- *     const trial = { system: DEFAULT_SYSTEM, topology, size: "quick", seed: 1 };
- *     const { metrics } = await runPlan(EXPERIMENTS.load.plan(trial), { drain, databases, answersOnly: true });
- *     EXPERIMENTS.load.values(metrics, trial); // { writeP50: 212_000, ... }
+ *     const conditions = { system: DEFAULT_SYSTEM, topology, size: "quick", seed: 1 };
+ *     const { metrics } = await runPlan(EXPERIMENTS.load.plan(conditions), { drain, databases, answersOnly: true });
+ *     EXPERIMENTS.load.values(metrics, conditions); // { writeP50: 212_000, ... }
  */
 
 import { failureExperiment } from "./failures.ts";
 import { atRest, replicaAge, throughput, underLoad } from "./performance.ts";
 import { FAILURE_KINDS, type FailureKind } from "./system.ts";
-import type { Experiment, Runs, Trial } from "./trial.ts";
+import type { Experiment, Runs, Conditions } from "./experiment.ts";
 
 export const EXPERIMENT_IDS = ["rest", "load", "rate", "replicaLoad", "replicaRate", "age", ...FAILURE_KINDS] as const;
 
@@ -36,10 +36,14 @@ export const EXPERIMENTS: Readonly<Record<ExperimentId, Experiment>> = {
  * Returns the runs of one seed. `isChecked` adds the runs of the experiment's `check`. They take several times as long,
  * so built-in designs get them only in tests.
  */
-export function* runsOf(id: ExperimentId, trial: Trial, { isChecked }: { readonly isChecked: boolean }): Runs {
+export function* runsOf(
+  id: ExperimentId,
+  conditions: Conditions,
+  { isChecked }: { readonly isChecked: boolean },
+): Runs {
   const experiment = EXPERIMENTS[id];
-  const values = experiment.values(yield experiment.plan(trial), trial);
-  return isChecked && experiment.check !== undefined ? yield* experiment.check(values, trial) : values;
+  const values = experiment.values(yield experiment.plan(conditions), conditions);
+  return isChecked && experiment.check !== undefined ? yield* experiment.check(values, conditions) : values;
 }
 
 /** The experiments whose values the cost constants can change. Microseconds do not matter beside a timeout or a lag. */

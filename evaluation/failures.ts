@@ -38,8 +38,8 @@ import {
   sumOf,
   type Experiment,
   type SeedValues,
-  type Trial,
-} from "./trial.ts";
+  type Conditions,
+} from "./experiment.ts";
 
 /**
  * Each seed injects the failure at a different offset within this window, because failure detectors run periodically.
@@ -122,13 +122,16 @@ export function failureExperiment(kind: FailureKind): Experiment {
     seeds: (topology) =>
       kind === "machine" || (kind === "disk" && lossBoundOf(topology) !== undefined) ? "all" : "few",
     appliesTo: (topology, system) => canStrike(kind, topology, system),
-    plan: (trial) => planWith(trial, kind),
-    values: (metrics, trial) => ({ ...outageIn(metrics, trial, kind), ...lossesIn(metrics, trial, kind) }),
+    plan: (conditions) => planWith(conditions, kind),
+    values: (metrics, conditions) => ({
+      ...outageIn(metrics, conditions, kind),
+      ...lossesIn(metrics, conditions, kind),
+    }),
   };
 }
 
-function planWith(trial: Trial, kind: FailureKind): Plan {
-  const { system, topology, seed } = trial;
+function planWith(conditions: Conditions, kind: FailureKind): Plan {
+  const { system, topology, seed } = conditions;
   // Durations are multiples of the clients' timeout. Rates grow with the number of shards, because a failure stops only
   // some shards.
   const unit = retryOf(topology, system);
@@ -140,7 +143,7 @@ function planWith(trial: Trial, kind: FailureKind): Plan {
   const timeout = failoverTimeoutOf(topology, system)?.value ?? 0;
   const at = unit + busy + Math.round(spread(seed, 373) * Math.max(SPREAD, timeout));
   const watched = isSurvivable(kind, system) ? Math.max(WATCHED * unit, WATCHED_TIMEOUTS * timeout) : 2 * unit;
-  const plan = planOf(trial, `failure-of-${kind}`, {
+  const plan = planOf(conditions, `failure-of-${kind}`, {
     rate: perUnit(4),
     changes: [
       // Clients open their sessions before the failure, like those of a service that has been running for long.
@@ -164,19 +167,19 @@ function planWith(trial: Trial, kind: FailureKind): Plan {
   });
   return {
     ...plan,
-    faults: faultsOf(trial, kind, at),
+    faults: faultsOf(conditions, kind, at),
     // Inject the failure even if it is outside the design's fault model.
     unbounded: true,
-    ...(isAttended(trial, kind) ? { onCall: { reaction: REACTION } } : {}),
+    ...(isAttended(conditions, kind) ? { onCall: { reaction: REACTION } } : {}),
     healing: { after: at + watched + 5 * unit, core: 0 },
   };
 }
 
-function faultsOf(trial: Trial, kind: FailureKind, at: Duration): PlannedFault[] {
-  const { system, topology } = trial;
+function faultsOf(conditions: Conditions, kind: FailureKind, at: Duration): PlannedFault[] {
+  const { system, topology } = conditions;
   const { fault, on } = FAILURES[kind];
   const failure = { at, lasts: repairOf(kind, system), duringWrite: false };
-  const lag = lagOf(trial, kind);
+  const lag = lagOf(conditions, kind);
   const cut: Fault = { kind: "partition", shape: "from-nodes" };
   const before =
     lag === 0 ? [] : [{ at: at - lag, lasts: lag + MILLISECOND, duringWrite: false, on: PRIMARY, fault: cut }];
@@ -201,7 +204,7 @@ function faultsOf(trial: Trial, kind: FailureKind, at: Duration): PlannedFault[]
 }
 
 /**
- * A user's design need not have the role "disk", and may have both kinds of disks. So the trial names each disk itself.
+ * A user's design need not have the role "disk", and may have both kinds of disks. So the plan names each disk itself.
  */
 function isOwn({ id }: Topology): boolean {
   return ownTopologies.named(id) !== undefined;
@@ -226,7 +229,7 @@ function spread(seed: number, step: number): number {
  * measurement includes the worst case. A partition spares the packets that are on their way, so it begins a one-way
  * delay before the replicas are to receive their last one.
  */
-function lagOf({ seed, topology, system }: Trial, kind: FailureKind): Duration {
+function lagOf({ seed, topology, system }: Conditions, kind: FailureKind): Duration {
   if (FAILURES[kind].lags !== true || machinesOf(topology, system) === 1) return 0;
   const share = 1 - spread(Math.abs(seed - 1), 619);
   return Math.round(share * system.replication.lag + system.roundTrip["node-node"] / 2);
@@ -244,30 +247,30 @@ function busyRateOf(system: System): number {
  * Whether an operator is called. That happens only if the design has a procedure for one, and the operator reacts
  * before the repair ends.
  */
-function isAttended({ topology, system }: Trial, kind: FailureKind): boolean {
+function isAttended({ topology, system }: Conditions, kind: FailureKind): boolean {
   return topology.onCall !== undefined && system.repair.person < repairOf(kind, system);
 }
 
-function outageIn(metrics: RunMetrics, trial: Trial, kind: FailureKind): SeedValues {
-  const { repair } = trial.system;
+function outageIn(metrics: RunMetrics, conditions: Conditions, kind: FailureKind): SeedValues {
+  const { repair } = conditions.system;
   const back = quantileOf(metrics, "write-return-time", 1);
   // A design that has waited for a new disk, or for a person, must then download its data.
-  const restore = kind === "disk" ? restoreTimeOf(trial.topology, trial.system) : 0;
-  if (back === undefined) return { down: repairOf(kind, trial.system) + restore, person: 0, assumed: 1 };
+  const restore = kind === "disk" ? restoreTimeOf(conditions.topology, conditions.system) : 0;
+  if (back === undefined) return { down: repairOf(kind, conditions.system) + restore, person: 0, assumed: 1 };
   // A design that needs no person for this failure is back before the person reacts.
-  const helped = isAttended(trial, kind) && back >= REACTION;
+  const helped = isAttended(conditions, kind) && back >= REACTION;
   return { down: helped ? back - REACTION + repair.person + restore : back, person: Number(helped), assumed: 0 };
 }
 
-function lossesIn(metrics: RunMetrics, trial: Trial, kind: FailureKind): SeedValues {
+function lossesIn(metrics: RunMetrics, conditions: Conditions, kind: FailureKind): SeedValues {
   if (quantileOf(metrics, "lost-writes", 1) === undefined) return { lost: null, lostTime: null, everything: null };
   const old = sumOf(metrics, "lost-old-values");
   const lost = sumOf(metrics, "lost-writes") - old;
-  const factor = Math.max(1, writeRateOf(trial.system) / busyRateOf(trial.system));
+  const factor = Math.max(1, writeRateOf(conditions.system) / busyRateOf(conditions.system));
   return {
     lost: Math.round(lost * factor),
     // The metric counts back from the partition that precedes the failure, so add the length of the partition.
-    lostTime: lost === 0 ? 0 : lagOf(trial, kind) + (quantileOf(metrics, "lost-time", 1) ?? 0),
+    lostTime: lost === 0 ? 0 : lagOf(conditions, kind) + (quantileOf(metrics, "lost-time", 1) ?? 0),
     everything: Number(old > 0),
   };
 }

@@ -26,8 +26,8 @@ import {
   type Runs,
   type SeedValues,
   type TimedLoad,
-  type Trial,
-} from "./trial.ts";
+  type Conditions,
+} from "./experiment.ts";
 import { reducedWindowOf } from "./windows.ts";
 
 /** A rate at which requests hardly ever overlap, and enough requests for a median. */
@@ -96,7 +96,7 @@ export function loadReductionOf({ load, machines }: System): Reduction {
 export const atRest: Experiment = {
   seeds: () => "all",
   appliesTo: () => true,
-  plan: (trial) => planOf(trial, "latency-at-rest", steadyLoad(trial, REST.rate, REST.operations)),
+  plan: (conditions) => planOf(conditions, "latency-at-rest", steadyLoad(conditions, REST.rate, REST.operations)),
   values: medians,
 };
 
@@ -107,23 +107,24 @@ type ReadFrom = NonNullable<Load["readFrom"]>;
  * operation, and those of {@link objectRequestsOf}.
  */
 export function underLoad(readFrom: ReadFrom): Experiment {
-  const loadOf = (trial: Trial): TimedLoad => {
-    const { system, topology, size } = trial;
+  const loadOf = (conditions: Conditions): TimedLoad => {
+    const { system, topology, size } = conditions;
     const rate = Math.ceil(system.load.rate / loadReductionOf(system).cores / multipleOf(topology, system));
     const ofStore = usesObjectStore(topology) ? Math.min(MAX_OPERATIONS, Math.ceil((rate * STORE_TIME) / SECOND)) : 0;
     const operations = Math.max(scaleOf(system, size).operations, tailOperationsOf(system), ofStore);
-    return { ...steadyLoad(trial, rate, operations), readFrom };
+    return { ...steadyLoad(conditions, rate, operations), readFrom };
   };
   return {
     ...readingFrom(readFrom),
     seeds: (_topology, system) => (readFrom === "primary" && tailOperationsOf(system) <= LONG_RUN ? "all" : "few"),
-    plan: (trial) => planOf(trial, `latency-reading-${readFrom}`, loadOf(trial), loadReductionOf(trial.system)),
-    values: (metrics, trial) => ({
+    plan: (conditions) =>
+      planOf(conditions, `latency-reading-${readFrom}`, loadOf(conditions), loadReductionOf(conditions.system)),
+    values: (metrics, conditions) => ({
       ...medians(metrics),
       writeP99: p99Of(metrics, "load-write-latency") ?? null,
       readP99: p99Of(metrics, "load-read-latency") ?? null,
-      traffic: trafficOf(metrics, loadOf(trial)),
-      ...objectRequestsOf(metrics, trial),
+      traffic: trafficOf(metrics, loadOf(conditions)),
+      ...objectRequestsOf(metrics, conditions),
     }),
   };
 }
@@ -139,7 +140,7 @@ function trafficOf(metrics: RunMetrics, load: Load): number {
 }
 
 /** Returns the values `objectWrites` and `objectReads` of a design with an object store: its requests in an hour. */
-function objectRequestsOf(metrics: RunMetrics, { topology }: Trial): SeedValues {
+function objectRequestsOf(metrics: RunMetrics, { topology }: Conditions): SeedValues {
   if (!usesObjectStore(topology)) return {};
   // A saturated load lasts until its operations are done, which is much longer than its planned time.
   const time = sumOf(metrics, "load-answer-gap") * sumOf(metrics, "load-answered") || sumOf(metrics, "load-time");
@@ -149,21 +150,21 @@ function objectRequestsOf(metrics: RunMetrics, { topology }: Trial): SeedValues 
 
 /** Operations per second of a saturated cluster. Values: rate, traffic, and those of {@link objectRequestsOf}. */
 export function throughput(readFrom: ReadFrom): Experiment {
-  const loadOf = (trial: Trial): TimedLoad => {
-    const inFlight = clusterInFlightOf(trial);
-    const operations = Math.max(scaleOf(trial.system, trial.size).operations, 8 * inFlight);
-    return { ...saturatingLoad(trial, inFlight, operations), readFrom };
+  const loadOf = (conditions: Conditions): TimedLoad => {
+    const inFlight = clusterInFlightOf(conditions);
+    const operations = Math.max(scaleOf(conditions.system, conditions.size).operations, 8 * inFlight);
+    return { ...saturatingLoad(conditions, inFlight, operations), readFrom };
   };
   return {
     ...readingFrom(readFrom),
     seeds: () => (readFrom === "primary" ? "all" : "few"),
-    plan: (trial) => saturatingPlan(trial, loadOf(trial), saturationOf(trial)),
-    values: (metrics, trial) => ({
-      rate: rateOf(metrics, trial, saturationOf(trial)),
-      traffic: trafficOf(metrics, loadOf(trial)),
-      ...objectRequestsOf(metrics, trial),
+    plan: (conditions) => saturatingPlan(conditions, loadOf(conditions), saturationOf(conditions)),
+    values: (metrics, conditions) => ({
+      rate: rateOf(metrics, conditions, saturationOf(conditions)),
+      traffic: trafficOf(metrics, loadOf(conditions)),
+      ...objectRequestsOf(metrics, conditions),
     }),
-    check: (values, trial) => checkAtFullSpeed(values, trial, readFrom),
+    check: (values, conditions) => checkAtFullSpeed(values, conditions, readFrom),
   };
 }
 
@@ -172,12 +173,16 @@ export function throughput(readFrom: ReadFrom): Experiment {
  * the estimate is too high if requests wait for them one after another. This function runs full-speed machines with
  * more and more requests in flight, until the throughput reaches the estimate or stops growing.
  */
-function* checkAtFullSpeed(estimate: SeedValues, trial: Trial, readFrom: ReadFrom): Runs {
-  const offered = MAX_RATE * multipleOf(trial.topology, trial.system);
+function* checkAtFullSpeed(estimate: SeedValues, conditions: Conditions, readFrom: ReadFrom): Runs {
+  const offered = MAX_RATE * multipleOf(conditions.topology, conditions.system);
   const expected = Math.min(offered, estimate["rate"] ?? 0);
   let before = 0;
   for (const { times, minGrowth } of CHECKS) {
-    const rate = rateOf(yield fullSpeedPlan(trial, readFrom, times * clusterInFlightOf(trial)), trial, UNREDUCED);
+    const rate = rateOf(
+      yield fullSpeedPlan(conditions, readFrom, times * clusterInFlightOf(conditions)),
+      conditions,
+      UNREDUCED,
+    );
     if (rate >= CONFIRMING_SHARE * expected) break;
     if (rate <= minGrowth * before) return { ...estimate, rate: Math.max(rate, before) };
     before = rate;
@@ -186,35 +191,39 @@ function* checkAtFullSpeed(estimate: SeedValues, trial: Trial, readFrom: ReadFro
 }
 
 /** Returns a plan that keeps a number of requests in progress on the system's own machines. */
-export function fullSpeedPlan(trial: Trial, readFrom: ReadFrom, inFlight: number): Plan {
+export function fullSpeedPlan(conditions: Conditions, readFrom: ReadFrom, inFlight: number): Plan {
   // A run shorter than that of the estimate would have colder caches.
-  const load = saturatingLoad(trial, inFlight, scaleOf(trial.system, trial.size).operations + 4 * inFlight);
-  const plan = saturatingPlan(trial, { ...load, readFrom }, UNREDUCED);
+  const load = saturatingLoad(
+    conditions,
+    inFlight,
+    scaleOf(conditions.system, conditions.size).operations + 4 * inFlight,
+  );
+  const plan = saturatingPlan(conditions, { ...load, readFrom }, UNREDUCED);
   // At full speed, the flushes of a scale model's small write buffer would be the limit.
   const { writeBufferBytes, level1Bytes } = DEFAULT_OPTIONS;
   return { ...plan, cluster: { ...plan.cluster, engine: { ...plan.cluster.engine, writeBufferBytes, level1Bytes } } };
 }
 
 /** All operations are due at once, and wait for their turn. None may time out, so a longer queue gets more time. */
-function saturatingLoad(trial: Trial, inFlight: number, operations: number): TimedLoad {
-  const retry = 20 * retryOf(trial.topology, trial.system) * (inFlight / clusterInFlightOf(trial));
-  return { ...steadyLoad(trial, MAX_RATE, operations), inFlight, retry: Math.min(MAX_RETRY, retry) };
+function saturatingLoad(conditions: Conditions, inFlight: number, operations: number): TimedLoad {
+  const retry = 20 * retryOf(conditions.topology, conditions.system) * (inFlight / clusterInFlightOf(conditions));
+  return { ...steadyLoad(conditions, MAX_RATE, operations), inFlight, retry: Math.min(MAX_RETRY, retry) };
 }
 
-function saturatingPlan(trial: Trial, load: TimedLoad, reduction: Reduction): Plan {
+function saturatingPlan(conditions: Conditions, load: TimedLoad, reduction: Reduction): Plan {
   // Requests queue far longer than under the system's load, and must not look like a failure.
-  const system = { ...withLongerWaits(trial.system, reduction), timeouts: PATIENT };
-  const hasStore = usesObjectStore(trial.topology);
+  const system = { ...withLongerWaits(conditions.system, reduction), timeouts: PATIENT };
+  const hasStore = usesObjectStore(conditions.topology);
   // Uploads are slowed down with the machines, and would never end within the usual timeout.
   const uploads = hasStore ? { storeTimeout: MAX_RETRY } : {};
-  const window = reducedWindowOf(trial.system, reduction, system.roundTrip["node-node"]);
-  const settings = { ...window, ...trial.settings, ...uploads };
-  const plan = planOf({ ...trial, system, settings }, `throughput-reading-${load.readFrom}`, load, reduction);
+  const window = reducedWindowOf(conditions.system, reduction, system.roundTrip["node-node"]);
+  const settings = { ...window, ...conditions.settings, ...uploads };
+  const plan = planOf({ ...conditions, system, settings }, `throughput-reading-${load.readFrom}`, load, reduction);
   // The client that users' designs have for the store gives up after a fixed time, and would repeat a slowed upload for
   // ever. So their store keeps its bandwidth. If that makes the estimate too high, checkAtFullSpeed corrects it.
-  const store = hasStore && isOwnDesign(trial.topology.id) ? { objectStore: objectStoreOf(system) } : {};
+  const store = hasStore && isOwnDesign(conditions.topology.id) ? { objectStore: objectStoreOf(system) } : {};
   // The bandwidth of a link follows from its real round trip, not from the longer one.
-  const { bandwidth } = linkProfile(hardwareOf(trial.system, reduction).network);
+  const { bandwidth } = linkProfile(hardwareOf(conditions.system, reduction).network);
   return { ...plan, ...store, network: { ...linkOf(system.roundTrip["node-node"]), bandwidth } };
 }
 
@@ -241,12 +250,12 @@ function withLongerWaits(system: System, { cores, speed }: Reduction): System {
 }
 
 /** Returns the operations per second of the whole system, given a saturated run on machines with this reduction. */
-export function rateOf(metrics: RunMetrics, { topology, system }: Trial, { cores, speed }: Reduction): number {
+export function rateOf(metrics: RunMetrics, { topology, system }: Conditions, { cores, speed }: Reduction): number {
   const gap = quantileOf(metrics, "load-answer-gap", 1) ?? Infinity;
   return Math.round((multipleOf(topology, system) * cores * speed * SECOND) / gap);
 }
 
-function clusterInFlightOf({ topology, system }: Trial): number {
+function clusterInFlightOf({ topology, system }: Conditions): number {
   return inFlightOf(system) * Math.min(MAX_SIMULATED_MACHINES, primariesOf(topology, system));
 }
 
@@ -263,7 +272,7 @@ function inFlightOf(system: System): number {
  * Returns how much weaker the machines are on which throughput is measured. Real ones would need thousands of requests
  * in progress to be busy while others wait for a slow disk or a distant replica.
  */
-function saturationOf({ topology, system, size }: Trial): Reduction {
+function saturationOf({ topology, system, size }: Conditions): Reduction {
   const { machines, roundTrip } = system;
   const cores = Math.min(2, machines.cores);
   const waiting = roundTrip["client-primary"] + roundTrip["node-node"] + storageTimeOf(topology, system, "p50");
@@ -277,9 +286,9 @@ function saturationOf({ topology, system, size }: Trial): Reduction {
 export const replicaAge: Experiment = {
   seeds: () => "all",
   appliesTo: (topology, system) => replicasOf(topology, system) > 0,
-  plan: (trial) =>
-    planOf(trial, "age-of-replica-reads", {
-      ...steadyLoad(trial, AGE.rate, 2 * TAIL_OPERATIONS),
+  plan: (conditions) =>
+    planOf(conditions, "age-of-replica-reads", {
+      ...steadyLoad(conditions, AGE.rate, 2 * TAIL_OPERATIONS),
       reads: 0.5,
       keys: AGE.keys,
       readFrom: "replica",
@@ -294,7 +303,7 @@ export const replicaAge: Experiment = {
  * Returns a load with a number of measured operations. It begins at a low rate, until each client has written to and
  * read from each shard, and then takes a moment at its full rate to fill the queues.
  */
-function steadyLoad({ system, topology }: Trial, rate: number, operations: number): TimedLoad {
+function steadyLoad({ system, topology }: Conditions, rate: number, operations: number): TimedLoad {
   const requests = LOAD_CLIENTS.length * 12 * shardsOf(topology, system);
   const connecting: Duration = Math.max(6 * slowRequestOf(topology, system), Math.round((requests * SECOND) / rate));
   const duration = Math.max(MILLISECOND, Math.round((operations * SECOND) / rate));

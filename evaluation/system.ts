@@ -259,7 +259,7 @@ export function measuredPart(system: System): System {
 }
 
 /** Whether designs are put through the same runs on two systems. */
-export function isSameTrial(one: System, other: System): boolean {
+export function isMeasuredAlike(one: System, other: System): boolean {
   return areEqual(measuredPart(one), measuredPart(other));
 }
 

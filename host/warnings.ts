@@ -18,8 +18,8 @@ export interface Warning {
     | "no-restart"
     | "loopback-only"
     | "unknown-outcomes"
-    | "trial-repeats"
-    | "trial-sql-error"
+    | "adapter-check-repeats"
+    | "adapter-check-sql-error"
     | "change-not-shown"
     | "shared-epoch"
     | "late-import";

@@ -78,9 +78,9 @@ export function printHunt(out: Terminal, outcome: HuntOutcome, verbose = false):
 
 /** Returns the number of lines that would be left for a story if its finding were the only one. */
 function measureRoom(out: Terminal, outcome: HuntOutcome, found: NewFinding): number {
-  const others = countLines(out.language, (trial) => {
-    printFound(trial, found, false);
-    printEnding(trial, { ...outcome, findings: [found], known: [] }, false);
+  const others = countLines(out.language, (counter) => {
+    printFound(counter, found, false);
+    printEnding(counter, { ...outcome, findings: [found], known: [] }, false);
   });
   return MAX_LINES - COMMAND_LINES - others;
 }

@@ -12,10 +12,10 @@ import type { Topology } from "../topologies/topology.ts";
 import type { ChecklistProgress } from "./checklist-progress.ts";
 import { avoidNeeds } from "./avoid-needs.ts";
 import { CaseCollector, knownAs, type SavedFinding } from "./case-collector.ts";
-import { startTrials, tellFailure, type Shrinking } from "./make-case.ts";
+import { startReruns, tellFailure, type Shrinking } from "./make-case.ts";
 import { addNeeds, type PlanRunner } from "./plan-runner.ts";
 import { startTimer } from "./timer.ts";
-import { saveTrials } from "./saved-trials.ts";
+import { saveReruns } from "./saved-reruns.ts";
 import { nameFinding } from "../report/describe-known.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
 import type { FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
@@ -195,7 +195,7 @@ async function findCases(
 async function tellCase(saved: SavedFinding, { design, word, interrupted, onCase }: HuntRequest): Promise<FoundCase> {
   let recorded: RunOutcome | undefined;
   const keep = onCase && isOwnDesign(word) ? (outcome: RunOutcome) => void (recorded = outcome) : undefined;
-  const known = startTrials(design);
+  const known = startReruns(design);
   let story: Story | undefined;
   try {
     interrupted?.throwIfAborted();
@@ -203,7 +203,7 @@ async function tellCase(saved: SavedFinding, { design, word, interrupted, onCase
   } catch (error) {
     if (interrupted?.aborted !== true) throw error;
   }
-  if (typeof saved.file === "string") saveTrials(saved.file, known);
+  if (typeof saved.file === "string") saveReruns(saved.file, known);
   const found = { ...saved, story: interrupted?.aborted === true ? undefined : story };
   onCase?.(found, recorded);
   return found;

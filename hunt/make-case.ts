@@ -5,8 +5,8 @@ import { outcomeOf } from "../explain/recording/record-run.ts";
 import type { RunOutcome } from "../explain/recording/run-outcome.ts";
 import { storyOfRun } from "../explain/story/story-of-run.ts";
 import type { Story } from "../explain/story/story.ts";
-import type { KnownTrials } from "../explain/experiments/trial-results.ts";
-import type { TrialOptions } from "../explain/experiments/trials.ts";
+import type { KnownReruns } from "../explain/experiments/rerun-results.ts";
+import type { RerunOptions } from "../explain/experiments/reruns.ts";
 import { build } from "../files/build.ts";
 import { isScenarioModule } from "../loading/scenario-word.ts";
 import { placeOfCrash } from "../loading/thrown-at.ts";
@@ -153,7 +153,7 @@ export function caseOfRun(run: CaseRun): Case {
 }
 
 /** Returns the map in which a story collects what is saved beside a case. The runs of a model are too quick for that. */
-export function startTrials(design: Topology): KnownTrials | undefined {
+export function startReruns(design: Topology): KnownReruns | undefined {
   return realProgramOf(design) && new Map();
 }
 
@@ -167,7 +167,7 @@ function findAgain({ findings }: RunReport, finding: Finding): Finding | undefin
  * @param onRecorded gets all that a page shows of the run, which saves the page a run of its own
  */
 export async function tellFailure(
-  failing: Pick<FailingRun, "design" | "plan" | "finding"> & Pick<TrialOptions, "known">,
+  failing: Pick<FailingRun, "design" | "plan" | "finding"> & Pick<RerunOptions, "known">,
   onEvent?: () => void,
   onRecorded?: (outcome: RunOutcome) => void,
 ): Promise<Story | undefined> {

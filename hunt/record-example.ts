@@ -32,7 +32,7 @@ export async function recordExample(design: Topology, plan: Plan): Promise<PageR
     onProgress: () => undefined,
     locateCall: callLocatorOf(plan.topology),
     // An example is no finding, so the hunt spends no further runs on its story.
-    trials: { searchEvents: 0 },
+    reruns: { searchEvents: 0 },
   });
   return toPageRun(outcome);
 }

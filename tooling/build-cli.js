@@ -69,8 +69,8 @@ export async function buildCommandLine({ forPackage }) {
  * @returns {Promise<import("vite").Plugin>}
  */
 async function planChunks(build) {
-  const trial = await bundle(build, { write: false, sourcemap: false, license: false }, []);
-  const { output } = /** @type {import("rolldown").RolldownOutput} */ (trial);
+  const unwritten = await bundle(build, { write: false, sourcemap: false, license: false }, []);
+  const { output } = /** @type {import("rolldown").RolldownOutput} */ (unwritten);
   const chunks = output.filter((part) => part.type === "chunk");
   const names = mergeChunks(chunks, root);
   const groups = [{ name: (/** @type {string} */ id) => names.get(id) ?? null }];

@@ -130,7 +130,7 @@ export const FIRST_TIER = [
   {
     name: "page",
     commands: [
-      "npm run renew -- --check start trials films readme pictures",
+      "npm run renew -- --check start reruns films readme pictures",
       `npm run test:browser -- ${START}`,
       `node test/browser/labels.js --every ${PARTS.labels} --from ${chooseNumber(PARTS.labels)}`,
     ],

@@ -13,7 +13,7 @@ import { wholeNumber } from "../../terminal/arguments.ts";
 import { saveCase, type CaseDestination } from "../../hunt/case-file.ts";
 import { ExitCode } from "../shell/exit-code.ts";
 import { NondeterminismError } from "../run/check-determinism.ts";
-import { saveTrials } from "../../hunt/saved-trials.ts";
+import { saveReruns } from "../../hunt/saved-reruns.ts";
 import { caseSubject, planSubject } from "../inputs/read-case.ts";
 import { counted, titleOfFinding } from "../../explain/describe-problem.ts";
 import { TRACE_RUN_FORM } from "../../loading/trace-options.ts";
@@ -73,7 +73,7 @@ export const shrink = defineCommand({
     if (context.interrupted.aborted) return ExitCode.INTERRUPTED;
     out.write("\n");
     await replayPlan(saved, { against }, context);
-    saveTrials(file, saved.trials);
+    saveReruns(file, saved.reruns);
     out.write(`\n${out.say("console-replay")}\n  ${out.cyan(fileReplay(file))}\n`);
     return ExitCode.AS_EXPECTED;
   },

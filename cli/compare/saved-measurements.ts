@@ -2,7 +2,7 @@ import { existsSync, renameSync } from "node:fs";
 import * as v from "valibot";
 import { noMeasurements, parseMeasurements, type Measurements } from "../../evaluation/saved/measurements.ts";
 import type { Size } from "../../evaluation/scale.ts";
-import { isSameTrial, type System } from "../../evaluation/system.ts";
+import { isMeasuredAlike, type System } from "../../evaluation/system.ts";
 import { writeOutput } from "../../files/output-file.ts";
 import { parseJsonFile } from "../../files/parse-json-file.ts";
 import { fileError, readTextFile } from "../../files/read-text-file.ts";
@@ -44,7 +44,7 @@ export type OpenMeasurements = Measurements & { readonly size: Size };
  */
 export function openMeasurements(path: string, system: System, size: Size, err: Terminal): OpenMeasurements {
   const saved = findMeasurements(path);
-  if (saved?.size === size && isSameTrial(saved.system, system)) return { ...saved, system, size };
+  if (saved?.size === size && isMeasuredAlike(saved.system, system)) return { ...saved, system, size };
   if (saved !== undefined) {
     let number = 1;
     while (existsSync(`${path}.${number}`)) number++;

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { loadCase } from "../../hunt/read-case.ts";
-import { readTrials } from "../../hunt/saved-trials.ts";
+import { readReruns } from "../../hunt/saved-reruns.ts";
 import { readTextFile } from "../../files/read-text-file.ts";
 import { isDataFile, looksLikePlan, looksLikeTrace } from "../../loading/scenario-word.ts";
 import { expectationOf, type Case } from "../../runs/plans/case.ts";
@@ -60,7 +60,7 @@ export function caseSubject(path: string, found: Case): FileSubject {
     expectation: expectationOf(found, scenarios),
     isSaved: true,
     shows: found.shows,
-    ...(found.program !== undefined && { trials: readTrials(path) }),
+    ...(found.program !== undefined && { reruns: readReruns(path) }),
     program: found.program,
     libraries: found.libraries,
     folders: found.folders,

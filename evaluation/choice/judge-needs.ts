@@ -8,7 +8,7 @@ import type { Figure } from "../figures/figures.ts";
 import { restoreTimeOf } from "../object-store.ts";
 import { seedsOf, type Measurements } from "../saved/measurements.ts";
 import { consistencyOf, type FailureKind } from "../system.ts";
-import type { SeedValues } from "../trial.ts";
+import type { SeedValues } from "../experiment.ts";
 import {
   acknowledgesInOneZone,
   boundsAgeByClock,

@@ -3,7 +3,7 @@
 import { isOwnDesign } from "../../topologies/family.ts";
 import { SHIPPED } from "../saved/shipped.ts";
 import { STANDARD_NAMES, STANDARD_SYSTEMS, type StandardSystem } from "../standard-systems.ts";
-import { isSameTrial, type System } from "../system.ts";
+import { isMeasuredAlike, type System } from "../system.ts";
 import { chooseDesign, isRuledOut, type Choice } from "./choose.ts";
 import { doubtsOf, isBeyond, type Candidate } from "./judgements.ts";
 import { withLoad } from "./other-load.ts";
@@ -46,6 +46,6 @@ function isLarger(standard: System, own: System): boolean {
     standard.machines.count > own.machines.count &&
     standard.machines.zones >= own.machines.zones &&
     standard.roundTrip["node-node"] >= own.roundTrip["node-node"] &&
-    isSameTrial(resized, standard)
+    isMeasuredAlike(resized, standard)
   );
 }

@@ -3,7 +3,7 @@
 import { seedsOf, type Factor, type Measurements } from "../saved/measurements.ts";
 import { BY_SHARE_OF_READS } from "../saved/shipped.ts";
 import { MAIN_DESIGNS, STANDARD_SYSTEMS } from "../standard-systems.ts";
-import { isSameTrial } from "../system.ts";
+import { isMeasuredAlike } from "../system.ts";
 import { around, type RateExperiment } from "./load-ratios.ts";
 
 /** The time that one operation of a saturated cluster takes with a share of reads. */
@@ -25,7 +25,7 @@ export function estimateRateFactor(
     return points.length === 0 ? [] : [timeAt(points, measured) / timeAt(points, asked)];
   };
   const [own] = factorOf(design);
-  const isStandard = Object.values(STANDARD_SYSTEMS).some((standard) => isSameTrial(standard, system));
+  const isStandard = Object.values(STANDARD_SYSTEMS).some((standard) => isMeasuredAlike(standard, system));
   if (own !== undefined && isStandard) return around(own);
   // A user's design or hardware may have any bottleneck that a built-in design has.
   const value = own ?? 1;

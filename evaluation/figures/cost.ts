@@ -4,7 +4,7 @@ import { usesObjectStore } from "../../topologies/uses-object-store.ts";
 import { copiesOf, machinesOf } from "../deployment.ts";
 import { unmeasuredCheckpointsOf } from "../object-store.ts";
 import type { System } from "../system.ts";
-import type { SeedValues } from "../trial.ts";
+import type { SeedValues } from "../experiment.ts";
 
 const GIGABYTE = 1_000_000_000;
 /** A year has 8,766 hours. */

@@ -4,7 +4,7 @@ import { exposureOf, frequencyOf } from "../deployment.ts";
 import type { ExperimentId } from "../experiments.ts";
 import { seedsOf, type Measurements } from "../saved/measurements.ts";
 import type { FailureKind } from "../system.ts";
-import type { SeedValues } from "../trial.ts";
+import type { SeedValues } from "../experiment.ts";
 import { monthlyCost } from "./cost.ts";
 
 export type Unit = "per-second" | "ns" | "minutes" | "count" | "money";

@@ -14,7 +14,7 @@ import { repairOf, repairSettingOf } from "../failures.ts";
 import { seedsOf, type MeasuredSeed, type Measurements } from "../saved/measurements.ts";
 import { FAILURE_KINDS, type FailureKind, type System } from "../system.ts";
 import { failoverTimeoutOf, type Setting } from "../timeouts.ts";
-import { slowRequestOf } from "../trial.ts";
+import { slowRequestOf } from "../experiment.ts";
 import { DEFINITIONS, rtoOf, type Definition, type FigureId, type Unit } from "./definitions.ts";
 
 /**

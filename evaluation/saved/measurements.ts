@@ -6,7 +6,7 @@ import { EXPERIMENT_IDS, type ExperimentId } from "../experiments.ts";
 import { SIZES, type Size } from "../scale.ts";
 import { systemSchema } from "../system-schema.ts";
 import type { System } from "../system.ts";
-import type { SeedValues } from "../trial.ts";
+import type { SeedValues } from "../experiment.ts";
 import { outlineSchema, type Outline } from "./outline.ts";
 
 /**

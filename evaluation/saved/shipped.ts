@@ -3,7 +3,7 @@ import { usesObjectStore } from "../../topologies/uses-object-store.ts";
 import { chooseDesign } from "../choice/choose.ts";
 import { isSharded, machinesOf } from "../deployment.ts";
 import { MAIN_DESIGNS, STANDARD_SYSTEMS, type StandardSystem } from "../standard-systems.ts";
-import { isSameTrial, type System } from "../system.ts";
+import { isMeasuredAlike, type System } from "../system.ts";
 import { hasSystemLoad, seriesOf } from "../wanted-runs.ts";
 import twoMachines from "./many-reads-2-machines.json" with { type: "json" };
 import fiveMachines from "./many-reads-5-machines.json" with { type: "json" };
@@ -78,7 +78,7 @@ export const BY_SHARE_OF_READS: readonly Measurements[] = [
 /** Returns the system on which the runs of a series were made. Only a plan for that system repeats one of them. */
 export function systemOfRuns({ system, batches }: Measurements, series: Series): System {
   const isBorrowed = batches.some((batch) => BORROWED.has(batch) && isSameSeries(batch, series));
-  return isBorrowed && !isSameTrial(system, zones.system) ? zones.system : system;
+  return isBorrowed && !isMeasuredAlike(system, zones.system) ? zones.system : system;
 }
 
 /** Returns the runs of the designs that use only one of the machines of "one-rack". */
@@ -130,7 +130,7 @@ export function lighterRunsOf({ system, batches }: Measurements): Pick<Measureme
 export function withShipped(own: Measurements | undefined): Measurements {
   if (own === undefined || own.size === "burst") return SHIPPED["one-rack"];
   const shipped = Object.values(SHIPPED).find(
-    ({ system, size }) => size === own.size && isSameTrial(system, own.system),
+    ({ system, size }) => size === own.size && isMeasuredAlike(system, own.system),
   );
   if (shipped === undefined)
     return chooseDesign(MAIN_DESIGNS, own).unmeasured.every(mayBeMissing) ? own : SHIPPED["one-rack"];

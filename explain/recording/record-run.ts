@@ -16,7 +16,7 @@ import type { Story } from "../story/story.ts";
 import { storyOfRun } from "../story/story-of-run.ts";
 import { HAZARD_TOPIC } from "../story/hazard-topic.ts";
 import { findingNamed } from "../story/topic.ts";
-import type { TrialOptions } from "../experiments/trials.ts";
+import type { RerunOptions } from "../experiments/reruns.ts";
 import type { OutcomeFinding, RunOutcome, RunPhase } from "./run-outcome.ts";
 import { RunRecorder } from "../facts/run-recorder.ts";
 
@@ -38,7 +38,7 @@ export interface Surroundings {
   /** The design to run. Default: the one that the plan names. */
   readonly design?: Topology;
   /** Limits or replaces the further runs that a story needs. */
-  readonly trials?: Pick<TrialOptions, "searchEvents" | "known">;
+  readonly reruns?: Pick<RerunOptions, "searchEvents" | "known">;
 }
 
 /**
@@ -155,7 +155,7 @@ async function run(plan: Plan, recorded: boolean, around: Surroundings): Promise
     const finding = chosenFinding(plan, report, topic);
     const traced = { topology, plan, report, trace, thrownAt: placeOfCrash?.(crashes, finding) };
     return storyOfRun(traced, topic === HAZARD_TOPIC ? topic : finding, {
-      ...around.trials,
+      ...around.reruns,
       drain,
       onEvent: () => {
         around.onEvent?.();

@@ -25,8 +25,8 @@ import type { Story } from "./story.ts";
 import { tellFinding, tellIllustration, tellProtection } from "./tell.ts";
 import type { ToldRun } from "./told-run.ts";
 import { breaksPromise, harmShownBy, withEvidence } from "./topic.ts";
-import { recallTrialsOf } from "../experiments/trial-results.ts";
-import { createTrials, type TrialOptions } from "../experiments/trials.ts";
+import { recallRerunsOf } from "../experiments/rerun-results.ts";
+import { createReruns, type RerunOptions } from "../experiments/reruns.ts";
 import { hasStrictFileLoss, tryExt4 } from "./reruns/try-ext4.ts";
 import { causesIn, toRemedy, tryRemedy } from "./reruns/try-remedy.ts";
 
@@ -54,7 +54,7 @@ export type StoryTopic = Finding | typeof HAZARD_TOPIC | undefined;
 export async function storyOfRun(
   traced: TracedRun,
   chosen: StoryTopic,
-  runner: TrialOptions,
+  runner: RerunOptions,
 ): Promise<Story | undefined> {
   const run = toldRunOf(traced, runner);
   const story = await (chosen === HAZARD_TOPIC ? tellHazard(run, traced, runner) : tell(run, traced, chosen, runner));
@@ -62,7 +62,7 @@ export async function storyOfRun(
 }
 
 /** Tells of the harm that the run's hazard added to lag, or else of how the hazard happened without further harm. */
-async function tellHazard(run: ToldRun, traced: TracedRun, runner: TrialOptions): Promise<Story | undefined> {
+async function tellHazard(run: ToldRun, traced: TracedRun, runner: RerunOptions): Promise<Story | undefined> {
   const { plan, report } = traced;
   const hazard = hazardOf(plan);
   const added = hazard && findAddedHarm(report, hazard);
@@ -79,7 +79,7 @@ async function tell(
   run: ToldRun,
   { topology, plan, report, trace }: TracedRun,
   chosen: Finding | undefined,
-  runner: TrialOptions,
+  runner: RerunOptions,
 ) {
   const shown = chosen === undefined ? scenarios.get(plan.scenario)?.illustrate?.(trace) : undefined;
   if (shown !== undefined) return tellIllustration(run, shown);
@@ -89,7 +89,7 @@ async function tell(
   const harm = harmShownBy(report, finding);
   const proven = withEvidence(finding, harm);
   const settings = listDrawnSettings(plan, topology);
-  const recall = recallTrialsOf(runner.known, { plan, report, program: realProgramOf(topology) }, proven);
+  const recall = recallRerunsOf(runner.known, { plan, report, program: realProgramOf(topology) }, proven);
   const recursWith: ToldRun["recursWith"] = (kept, wanted) =>
     recall(`faults [${kept.map((fault) => run.faults.indexOf(fault)).join()}]`, () => run.recursWith(kept, wanted));
   const experiment: ToldRun["experiment"] = async (tried, ...subject) =>
@@ -107,15 +107,15 @@ async function tell(
   return { ...story, ext4, remedy: cure && toRemedy(cure, plan) };
 }
 
-export function toldRunOf(traced: TracedRun, runner: TrialOptions): ToldRun {
+export function toldRunOf(traced: TracedRun, runner: RerunOptions): ToldRun {
   const { topology, plan, report, trace } = traced;
   const machines = machinesOf(topology, plan);
   const program = realProgramOf(topology);
   let contents: ContentIndex | undefined;
   const clusterFaults = machines.nodes.length > 1 ? plan.faults.length : undefined;
-  const { runChanged, runExperiment, isScarce } = createTrials(topology, report.events, runner, clusterFaults);
+  const { runChanged, runExperiment, isScarce } = createReruns(topology, report.events, runner, clusterFaults);
   // Whether the loss of a file needs the strict POSIX disk is worth more than whether it needs the power loss.
-  const savesTrialForExt4 = isScarce && hasStrictFileLoss(trace as StoryTrace);
+  const savesRerunForExt4 = isScarce && hasStrictFileLoss(trace as StoryTrace);
   return {
     trace: trace as StoryTrace,
     thrownAt: traced.thrownAt,
@@ -149,7 +149,7 @@ export function toldRunOf(traced: TracedRun, runner: TrialOptions): ToldRun {
       return again;
     },
     async recursWith(kept, finding) {
-      if (savesTrialForExt4) return undefined;
+      if (savesRerunForExt4) return undefined;
       const again = await runChanged({ ...plan, faults: kept.map(({ planned }) => planned) });
       return again && recurrenceIn(again, report, finding);
     },
@@ -161,7 +161,7 @@ export function toldRunOf(traced: TracedRun, runner: TrialOptions): ToldRun {
   };
 }
 
-async function fieldsUntil({ topology, plan, trace }: TracedRun, last: number, runner: TrialOptions, only?: "roles") {
+async function fieldsUntil({ topology, plan, trace }: TracedRun, last: number, runner: RerunOptions, only?: "roles") {
   const recorded = trace instanceof RunRecorder && (trace.fields.only ?? only) === only ? trace.fields.changes : [];
   if (recorded.length > 0)
     return recorded.filter((change) => change.event <= last && (only === undefined || change.path === "role"));

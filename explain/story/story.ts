@@ -74,12 +74,12 @@ export interface Remedy {
   /** A remedy is offered only if the same plan keeps that mode's promises, and no longer has the harm. */
   readonly holds: true;
   readonly cures: true;
-  /** States the outcome of the trial. It may also name a mode that holds only because it promises less. */
+  /** States the outcome of the rerun. It may also name a mode that holds only because it promises less. */
   readonly result: Message;
 }
 
 /** What came of repeating on ext4 a plan in which files lost something on the strict POSIX disk. */
-export interface Ext4Trial {
+export interface Ext4Rerun {
   readonly runs: number;
   /** Whether one of these runs had a finding of the same kind. */
   readonly recurs: boolean;
@@ -149,7 +149,7 @@ export interface Story {
   readonly isOfCluster?: true;
   /** Present if two servers have led one epoch, and the story is about another finding. */
   readonly sharedEpoch?: SharedEpoch & { readonly isForbidden: boolean };
-  readonly ext4?: Ext4Trial | undefined;
+  readonly ext4?: Ext4Rerun | undefined;
   /** The settings that were drawn for the run, if the story is about a finding or a harm. Default none. */
   readonly settings?: readonly StorySetting[];
   /** Present if its servers began from prepared disks, and the story is about a finding or a harm. */

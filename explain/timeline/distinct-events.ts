@@ -3,7 +3,7 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import type { ContentValue } from "../contents/contents.ts";
 import { EventSelection } from "./event-selection.ts";
 import type { IndexedRun } from "./indexed-run.ts";
-import { omitTrial } from "./server-rows.ts";
+import { omitAdapterCheck } from "./server-rows.ts";
 import { isOpeningPacket, type Transmission } from "./transmissions.ts";
 
 /** These events change something each time that they happen. */
@@ -26,7 +26,7 @@ interface Utterance {
  * receiver does something new because of it, or if it is the reaction to something new.
  */
 export function selectDistinct(run: IndexedRun, scope?: (record: TraceRecord) => boolean): EventSelection {
-  const records = omitTrial(run, scope === undefined ? run.records : run.records.filter(scope));
+  const records = omitAdapterCheck(run, scope === undefined ? run.records : run.records.filter(scope));
   const utterances = listUtterances(run, records);
   const repeats = findRepeats(utterances.filter(({ said }) => said !== null));
   const selection = new EventSelection(run);

@@ -3,7 +3,7 @@ import { isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 
-const TRIAL_EVENTS =
+const ADAPTER_CHECK_EVENTS =
   /^(message-|connection-|server-|client-note$|program-(erred|reported-error)$|file-(written|synced)$)/;
 const HTTP_VERSION = /^HTTP\/1\.[01] | HTTP\/1\.[01]$/;
 /** The headers that libraries add by themselves. Any other may carry a server's data, such as a term. */
@@ -12,14 +12,14 @@ const ROUTINE_HEADER =
 const END_OF_HEAD = "\r\n\r\n";
 
 /**
- * Leaves out the messages and file writes before the first operation or fault, most of which are the adapter's trial.
+ * Leaves out the messages and file writes before the first operation or fault, most of which are the adapter check.
  * If the records end before that, the start is what their reader wants to see.
  */
-export function omitTrial(run: IndexedRun, records: readonly TraceRecord[]): readonly TraceRecord[] {
+export function omitAdapterCheck(run: IndexedRun, records: readonly TraceRecord[]): readonly TraceRecord[] {
   if (!run.hasAdapter) return records;
   const beginning = run.records.findIndex(({ data }) => isEvent(data, "client-invoked", "fault-began"));
   if (records.every(({ index }) => index < beginning)) return records;
-  return records.filter(({ index, data }) => index >= beginning || !TRIAL_EVENTS.test(data.kind));
+  return records.filter(({ index, data }) => index >= beginning || !ADAPTER_CHECK_EVENTS.test(data.kind));
 }
 
 /** Returns what an HTTP message says beyond its name and the routine headers. Any other text is returned as it is. */

@@ -11,7 +11,7 @@ const PAGE = 4096;
 /** Allocators align memory to at least this, in bytes, so only multiples of it have to be tried. */
 const ALIGNMENT_STEP = 8;
 
-const ALIGNMENT_TRIALS = PAGE / ALIGNMENT_STEP;
+const ALIGNMENT_ATTEMPTS = PAGE / ALIGNMENT_STEP;
 
 type Transfer = (
   fd: number,
@@ -263,7 +263,7 @@ class DirectBuffer {
   /** Bytes. */
   readonly capacity: number;
   private readonly memory: Uint8Array;
-  private trial = 0;
+  private attempt = 0;
 
   constructor(capacity: number) {
     this.capacity = capacity;
@@ -273,13 +273,13 @@ class DirectBuffer {
   /** Returns the first `length` bytes at the offset that is being tried. */
   view(length: number): Uint8Array {
     // First guess: the allocator maps large blocks in whole pages and puts a header of 16 bytes in front.
-    const start = (PAGE - 16 + this.trial * ALIGNMENT_STEP) % PAGE;
+    const start = (PAGE - 16 + this.attempt * ALIGNMENT_STEP) % PAGE;
     return this.memory.subarray(start, start + length);
   }
 
   /** Moves to the next offset. Returns false when all were tried; the first is next then. */
   next(): boolean {
-    this.trial = (this.trial + 1) % ALIGNMENT_TRIALS;
-    return this.trial !== 0;
+    this.attempt = (this.attempt + 1) % ALIGNMENT_ATTEMPTS;
+    return this.attempt !== 0;
   }
 }

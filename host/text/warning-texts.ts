@@ -28,9 +28,9 @@ export const warningTexts = {
     "warning: {where} has had no fault, but reads in the adapter check did not show an acknowledged '{key}' ({known}); if the server is right, correct the adapter or the client program (docs/servers.md)",
   "warning-no-restart":
     "warning: {where} did not serve again after a kill of all nodes ({known}), so each run repeats its first start. This may be a bug of the server, or a 'setup' that cannot be repeated. {key}: false in the adapter turns this attempt off (docs/databases.md)",
-  "warning-trial-repeats":
+  "warning-adapter-check-repeats":
     "warning: {where} has not passed the adapter check yet, because the call of '{key}' keeps failing ({known}); Faultline repeats the call for up to 30 simulated seconds (docs/servers.md)",
-  "warning-trial-sql-error":
+  "warning-adapter-check-sql-error":
     "warning: {where} got an SQL error during a call of '{key}' that failed in the adapter check ({known}); Faultline repeats the call, but the same error may cause a finding later (docs/databases.md)",
   "warning-unknown-outcomes":
     "warning: {where} has had no fault, but many calls of '{key}' gave no result ({known}). Faultline can check little about such calls, so give a result whenever the server's reply is clear (docs/servers.md)",

@@ -1,9 +1,9 @@
 import { statSync } from "node:fs";
 import { runOnThisThread, runQuickly, thisThread } from "../../hunt/plan-runner.ts";
 import { listCases, loadCase } from "../../hunt/read-case.ts";
-import type { KnownTrials } from "../../explain/experiments/trial-results.ts";
+import type { KnownReruns } from "../../explain/experiments/rerun-results.ts";
 import { tellFailure } from "../../hunt/make-case.ts";
-import { readTrials } from "../../hunt/saved-trials.ts";
+import { readReruns } from "../../hunt/saved-reruns.ts";
 import { problemText } from "../../explain/describe-problem.ts";
 import { shellWord } from "../../explain/replay-command.ts";
 import { problemsOfCase, retestCase } from "../../hunt/retest-case.ts";
@@ -69,7 +69,7 @@ async function testCase(file: string, other: string | undefined, variants: numbe
   const hasFailed = isUnexpected(deciding.run, HOLDS);
   const remarks = retest === undefined ? [] : describeRetest(retest, hasFailed, "en");
   if (hasFailed) {
-    const story = await tellRun(design, deciding.plan, saved, readTrials(file));
+    const story = await tellRun(design, deciding.plan, saved, readReruns(file));
     return [`${file} fails`, ...remarks, story, `Replay it: ${replayOf(file, plan, retest)}`].join("\n");
   }
   const problems = [...problemsOfCase(subject, deciding.run), ...(retest?.problems ?? [])];
@@ -78,7 +78,7 @@ async function testCase(file: string, other: string | undefined, variants: numbe
   return { file, variants: retest?.variants ?? 0, searched: retest?.search?.runs ?? 0, remarks };
 }
 
-async function tellRun(design: Topology, plan: Plan, saved: Case | undefined, known: KnownTrials): Promise<string> {
+async function tellRun(design: Topology, plan: Plan, saved: Case | undefined, known: KnownReruns): Promise<string> {
   const report = await runQuickly(design, plan);
   if (report.failure !== undefined) return `The run could not be judged: ${report.failure.message}`;
   const finding = (saved && findShown(report.findings, saved.shows)) ?? gravestFinding(report.findings);

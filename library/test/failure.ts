@@ -1,10 +1,10 @@
 /** Words the failure of a test, and saves its case. */
 import { join } from "node:path";
 import { saveCase } from "../../hunt/case-file.ts";
-import { shrinkFailure, startTrials, tellFailure, toCase, type FailingRun } from "../../hunt/make-case.ts";
+import { shrinkFailure, startReruns, tellFailure, toCase, type FailingRun } from "../../hunt/make-case.ts";
 import { runOnThisThread } from "../../hunt/plan-runner.ts";
-import { saveTrials } from "../../hunt/saved-trials.ts";
-import type { KnownTrials } from "../../explain/experiments/trial-results.ts";
+import { saveReruns } from "../../hunt/saved-reruns.ts";
+import type { KnownReruns } from "../../explain/experiments/rerun-results.ts";
 import { fileReplay } from "../../explain/replay-command.ts";
 import { OutputError } from "../../files/output-file.ts";
 import { wordFor } from "../../loading/subjects.ts";
@@ -51,7 +51,7 @@ export async function describeFailure(failed: FailedTest, options: FailureOption
   const after = planSize(small.plan);
   out.write(`${head}${after < before ? `, shrunk from ${before} operations and faults to ${after}` : ""}\n`);
   printDataOfRun(out, small.report);
-  const known = startTrials(small.design);
+  const known = startReruns(small.design);
   const story = await tellFailure({ ...small, known });
   if (story !== undefined) printStory(out, story);
   return () => `${out.text}\n${saveForReplay(small, options, known)}`;
@@ -78,12 +78,12 @@ function headOf({ scenario, topology, seed }: Plan): string {
 function saveForReplay(
   failing: FailingRun,
   { cases: folder = DEFAULT_CASES }: FailureOptions,
-  known?: KnownTrials,
+  known?: KnownReruns,
 ): string {
   const design = wordFor(failing.plan.topology) === undefined ? ` --design ${UNKNOWN_FILE}` : "";
   try {
     const file = saveCase(toCase(failing), { folder });
-    saveTrials(file, known);
+    saveReruns(file, known);
     return `Replay it: ${fileReplay(file)}${design}`;
   } catch (error) {
     if (error instanceof OutputError) return `The plan could not be saved: ${error.message}`;

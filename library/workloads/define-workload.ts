@@ -16,7 +16,7 @@ import { judgeByModel } from "./judge-by-model.ts";
 /** The cost of a search grows exponentially with the changes of a key, whereas a check can follow any number. */
 const CHANGES_PER_KEY = { searched: [6, 12], checked: [16, 64, Infinity] };
 /** How many arguments of each operation are drawn at once, so that their mistakes show before any run. */
-const TRIAL_DRAWS = 20;
+const SAMPLE_DRAWS = 20;
 
 type Rules<Options> = Readonly<Record<keyof Options, readonly [v.GenericSchema, string]>>;
 
@@ -103,7 +103,7 @@ function compileOperation(name: string, definition: OperationDefinition, defined
   const { draw, shrink } = compileArguments(name, given, definedAt);
   const drawSome = (): string => {
     const random = new NamedStream("trial");
-    return JSON.stringify(Array.from({ length: TRIAL_DRAWS }, (_, place) => draw(sourcesOf(random, `v${place}`))));
+    return JSON.stringify(Array.from({ length: SAMPLE_DRAWS }, (_, place) => draw(sourcesOf(random, `v${place}`))));
   };
   try {
     if (callWorkload("drawing", () => drawSome() !== drawSome()))

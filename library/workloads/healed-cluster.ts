@@ -3,7 +3,7 @@ import type { Duration } from "../../host/time.ts";
 import type { Arguments } from "../../topologies/custom-operation.ts";
 import type { WorkloadCall, WorkloadClient } from "../../topologies/workload.ts";
 
-/** Whether this key got the first call of the run. A trial that is too long to make on every key is made on this one. */
+/** Whether this key got the first call of the run. A test that is too long to make on every key is made on this one. */
 export function isFirstUsed(client: WorkloadClient): boolean {
   return client.history()[0]?.index === 0;
 }

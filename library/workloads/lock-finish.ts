@@ -9,7 +9,7 @@ import { GRACE_PERIODS } from "./ready-made.ts";
 const PAUSE: Duration = 2500 * MILLISECOND;
 /** A release must show its effect within this share of the lease. Later, the end of the lease could be what frees the lock. */
 const SHARE_OF_LEASE = 3 / 4;
-/** How many releases a trial makes. The second has more, because only some releases may lack their effect. */
+/** How many releases a test makes. The second has more, because only some releases may lack their effect. */
 const RELEASES = { first: 2, second: 12 };
 
 /** The judge reads the result from the last call. If that is a refused `acquire`, the lock should have been free. */

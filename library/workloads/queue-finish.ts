@@ -7,7 +7,7 @@ import { GRACE_PERIODS } from "./ready-made.ts";
 
 /** Retries may have stored many copies of a message. A drain gives up after more deliveries than these allow. */
 const DELIVERIES = { perPlannedCall: 4, further: 100 };
-/** How many new messages a trial sends. The second has more, because only some acknowledgements may lack their effect. */
+/** How many new messages a test sends. The second has more, because only some acknowledgements may lack their effect. */
 const MESSAGES = { first: 3, second: 12 };
 /** A message that was not removed has come again after this many times of redelivery, even if its timer is a little late. */
 const DUE_PERIODS = 1.25;
@@ -26,13 +26,13 @@ export async function finishQueue(client: WorkloadClient, redelivery: Duration):
   const drained = await drain(client, redelivery);
   if (drained === "lacking") return true;
   if (drained === "slow" && !(await redeliversInTime(client, redelivery))) return true;
-  // A trial waits for a redelivery, and a run has no time for that on each of its keys.
+  // A test waits for a redelivery, and a run has no time for that on each of its keys.
   const hasTime = GRACE_PERIODS * redelivery < client.within;
   if (drained !== "endless" && !isFirstUsed(client) && !(hasTime && isDrawn(client))) return true;
 
   const due = Math.ceil(DUE_PERIODS * redelivery);
   const long = Math.max(due, client.within);
-  // An `ack` may only have hidden its message for longer. Idle time costs processor time, so few trials wait that out.
+  // An `ack` may only have hidden its message for longer. Idle time costs processor time, so few tests wait that out.
   const usual = hasTime && !client.random.chance(1, 4) ? GRACE_PERIODS * redelivery : long;
   if (!(await returnsAfterAck(client, redelivery, MESSAGES.first, usual))) return true;
   // One return may be a copy from a retry, or be due to a late failover or to a node that lags. All that ends in time.

@@ -67,7 +67,7 @@ export class ApplicationRoles {
   }
 
   /**
-   * Call this when a node gets a change of the adapter's trial, and the returned function if that succeeds. An application
+   * Call this when a node gets a change of the adapter check, and the returned function if that succeeds. An application
    * may write a log file, so a node counts as a store only if it also takes such a change without asking another node.
    */
   watchChange(node: string): () => void {

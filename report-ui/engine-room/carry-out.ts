@@ -1,7 +1,7 @@
 import type { Drain } from "../../host/drain.ts";
 import { recordRun, type Surroundings } from "../../explain/recording/record-run.ts";
 import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
-import { readRecordedTrials } from "../../explain/story/reruns/recorded-trials.ts";
+import { readRecordedReruns } from "../../explain/story/reruns/recorded-reruns.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";
@@ -25,8 +25,8 @@ export class UnknownScenarioError extends Error {
  */
 export async function carryOut({ subject, wanted, finding }: ToEngineRoom, around: Surroundings): Promise<RunOutcome> {
   const plan = await planOf(subject, around.drain);
-  const withTrials = { ...around, trials: { known: readRecordedTrials() } };
-  return (await recordRun(plan, wanted === "recording" ? wanted : "verdict", withTrials, finding)).outcome;
+  const withReruns = { ...around, reruns: { known: readRecordedReruns() } };
+  return (await recordRun(plan, wanted === "recording" ? wanted : "verdict", withReruns, finding)).outcome;
 }
 
 /** @throws UnknownScenarioError @throws PlanShapeError for an invalid draft */

@@ -5,7 +5,7 @@ import { exposureOf, frequencyOf, machinesOf, multipleOf } from "../../evaluatio
 import { EXPERIMENT_IDS, EXPERIMENTS, type ExperimentId } from "../../evaluation/experiments.ts";
 import { MAIN_DESIGNS, STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
 import { DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
-import { P99_VALUES, quantileOf } from "../../evaluation/trial.ts";
+import { P99_VALUES, quantileOf } from "../../evaluation/experiment.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../host/time.ts";
 import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
@@ -28,10 +28,10 @@ async function measure(
   system = SMALL,
   { seed = 1, ...more }: Partial<RunPlanOptions> & { seed?: number } = {},
 ) {
-  const trial = { system, topology: named(design), size: "quick", seed } as const;
+  const conditions = { system, topology: named(design), size: "quick", seed } as const;
   const options = { drain: new NodeDrain(), databases, answersOnly: true, ...more };
-  const { metrics } = await runPlanOn(trial.topology, EXPERIMENTS[id].plan(trial), options);
-  return EXPERIMENTS[id].values(metrics, trial);
+  const { metrics } = await runPlanOn(conditions.topology, EXPERIMENTS[id].plan(conditions), options);
+  return EXPERIMENTS[id].values(metrics, conditions);
 }
 
 describe("a system", () => {
@@ -133,11 +133,11 @@ describe("a system", () => {
 
   test("with hardly any writes has found Raft's leader before the first that counts", async () => {
     const system = { ...SMALL, load: { ...SMALL.load, reads: 0.995, rate: 20_000 } };
-    const trial = { system, topology: named("raft:lease"), size: "quick", seed: 1 } as const;
+    const conditions = { system, topology: named("raft:lease"), size: "quick", seed: 1 } as const;
     const options = { drain: new NodeDrain(), databases, answersOnly: true };
-    const { metrics } = await runPlanOn(trial.topology, EXPERIMENTS.load.plan(trial), options);
+    const { metrics } = await runPlanOn(conditions.topology, EXPERIMENTS.load.plan(conditions), options);
     expect(quantileOf(metrics, "load-write-latency", 1)).toBeLessThan(5 * MILLISECOND);
-    expect(EXPERIMENTS.load.values(metrics, trial)).toMatchObject({
+    expect(EXPERIMENTS.load.values(metrics, conditions)).toMatchObject({
       writeP99: null,
       readP99: expect.any(Number) as number,
     });

@@ -56,8 +56,10 @@ describe("the object store of a system file", () => {
 
   test("prolongs the outage after a lost disk by the download of the data", () => {
     const { system } = readSystem({ load: { keys: "1G", bytes: 850 } });
-    const trial = { system, topology: BACKUP, size: "quick", seed: 1 } as const;
-    const downs = [EXPERIMENTS.disk, EXPERIMENTS.machine].map((experiment) => experiment.values([], trial)["down"]);
+    const conditions = { system, topology: BACKUP, size: "quick", seed: 1 } as const;
+    const downs = [EXPERIMENTS.disk, EXPERIMENTS.machine].map(
+      (experiment) => experiment.values([], conditions)["down"],
+    );
     // Eight tables of 2 MiB arrive every 53.5 ms, which makes 313 MB a second.
     expect(downs.map((down) => Math.round((down! - 240 * MINUTE) / SECOND))).toEqual([2_713, 0]);
   });

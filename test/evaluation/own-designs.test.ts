@@ -65,14 +65,14 @@ function backedUp(id: string, fields: Partial<Design> = {}): Topology {
 
 describe("a design with a disk of its own and a shared one", () => {
   const topology = backedUp("./backed-up.mjs");
-  const trial = { system: DEFAULT_SYSTEM, topology, size: "quick", seed: 1 } as const;
+  const conditions = { system: DEFAULT_SYSTEM, topology, size: "quick", seed: 1 } as const;
   const run = async (kind: FailureKind) => {
-    const { faults, metrics } = await runPlan(EXPERIMENTS[kind].plan(trial), {
+    const { faults, metrics } = await runPlan(EXPERIMENTS[kind].plan(conditions), {
       drain: new NodeDrain(),
       answersOnly: true,
     });
     const wiped = faults.flatMap(({ planned, strike }) => (planned.fault.kind === "wipe" ? (strike?.hosts ?? []) : []));
-    return { wiped, values: EXPERIMENTS[kind].values(metrics, trial) };
+    return { wiped, values: EXPERIMENTS[kind].values(metrics, conditions) };
   };
 
   test("loses the writes since its last backup with its own disk, but not all data", { tags: ["slow"] }, async () => {

@@ -18,13 +18,13 @@ import { named } from "./support/measured.ts";
 
 /** Returns the throughput of a design, and what the weaker machines alone would have given. */
 async function measure(topology: Topology, system: System) {
-  const trial = { system, topology, size: "quick", seed: 1 } as const;
-  const runs = runsOf("rate", trial, { isChecked: true });
+  const conditions = { system, topology, size: "quick", seed: 1 } as const;
+  const runs = runsOf("rate", conditions, { isChecked: true });
   let estimate: number | undefined;
   let step = runs.next();
   while (step.done !== true) {
     const { metrics } = await runPlanOn(topology, parsePlan(step.value), { drain: new NodeDrain(), answersOnly: true });
-    estimate ??= Number(EXPERIMENTS.rate.values(metrics, trial)["rate"]);
+    estimate ??= Number(EXPERIMENTS.rate.values(metrics, conditions)["rate"]);
     step = runs.next(metrics);
   }
   return { rate: Number(step.value["rate"]), estimate };
@@ -101,10 +101,10 @@ describe("throughput", () => {
 
   test("of Raft rises with distance, as at full speed, because more entries share each message", async () => {
     const estimateOn = async (system: System): Promise<number> => {
-      const trial = { system, topology: named("raft:read-index"), size: "quick", seed: 1 } as const;
+      const conditions = { system, topology: named("raft:read-index"), size: "quick", seed: 1 } as const;
       const options = { drain: new NodeDrain(), answersOnly: true };
-      const { metrics } = await runPlanOn(trial.topology, EXPERIMENTS.rate.plan(trial), options);
-      return Number(EXPERIMENTS.rate.values(metrics, trial)["rate"]);
+      const { metrics } = await runPlanOn(conditions.topology, EXPERIMENTS.rate.plan(conditions), options);
+      return Number(EXPERIMENTS.rate.values(metrics, conditions)["rate"]);
     };
     expect(await estimateOn(REGIONS)).toBeGreaterThan(1.1 * (await estimateOn(ZONES)));
   });

@@ -32,8 +32,8 @@ test.each([
 /** Returns Raft's window of messages in the run that estimates the throughput, and in a run at full speed. */
 function windowsAt(ms: number): number[] {
   const { system } = readSystem({ roundTrip: { "node-node": `${ms}ms` } });
-  const trial = { system, topology: named("sharded:read-index"), size: "quick", seed: 1 } as const;
-  const plans = [EXPERIMENTS.rate.plan(trial), fullSpeedPlan(trial, "primary", 1_000)];
+  const conditions = { system, topology: named("sharded:read-index"), size: "quick", seed: 1 } as const;
+  const plans = [EXPERIMENTS.rate.plan(conditions), fullSpeedPlan(conditions, "primary", 1_000)];
   return plans.map(({ cluster }) => raftSettingsOf(cluster, {}).maxInflightAppends);
 }
 

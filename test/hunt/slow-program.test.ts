@@ -108,7 +108,7 @@ test("a hunt says to build a program again before its repair is checked", async 
   expect(out.text).not.toContain("--against HEAD");
 });
 
-test("the need and the story of a finding cost a slow program few runs, and a replay repeats none of its trials", async () => {
+test("the need and the story of a finding cost a slow program few runs, and a replay repeats none of its reruns", async () => {
   const { outcome, totals, total } = await huntStore(UNSYNCED, 20);
   expect(outcome.findings[0].story.faults.needed).toBeGreaterThan(1);
   expect(outcome.findings[0].need).toEqual({ needs: "power-loss" });

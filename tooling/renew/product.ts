@@ -14,7 +14,7 @@ export { FAILURE_KINDS } from "../../evaluation/system.ts";
 export { NodeDrain } from "../../host/nodejs/drain.ts";
 export { recordFilms } from "../../report-ui/film/record-films.ts";
 export { GENERATED_PAGES } from "../../report/document/pages.ts";
-export { listHarmedCells, runTrials } from "./cell-trials.ts";
+export { listHarmedCells, rerunCell } from "./cell-reruns.ts";
 export { digestClaims, type ClaimDigests } from "./claim-digests.ts";
 export { renewSeeds } from "./seeds.ts";
 

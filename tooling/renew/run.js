@@ -14,7 +14,7 @@ import { readme } from "./readme.js";
 import { snapshots } from "./snapshots.js";
 import { start } from "./start.js";
 import { digestOfFiles, readState, RenewError, updateState } from "./step.js";
-import { trials } from "./trials.js";
+import { reruns } from "./reruns.js";
 import { tutorial } from "./tutorial.js";
 
 /** Later steps show what earlier ones have measured. */
@@ -26,7 +26,7 @@ const STEPS = new Map(
     tutorial,
     docs,
     start,
-    trials,
+    reruns,
     films,
     readme,
     pictures,

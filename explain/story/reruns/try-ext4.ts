@@ -6,7 +6,7 @@ import { storyMessage } from "../clues.ts";
 import { is, type StoryTrace } from "../../facts/events.ts";
 import { lossesAt } from "../files/lost-files.ts";
 import { findingsAlike } from "./needed-faults.ts";
-import type { Ext4Trial, Story } from "../story.ts";
+import type { Ext4Rerun, Story } from "../story.ts";
 import type { ToldRun } from "../told-run.ts";
 
 /** Chance decides what a power loss leaves, so one run without the finding says little. */
@@ -24,7 +24,7 @@ export async function tryExt4(
   plan: Plan,
   story: Story,
   finding: Finding,
-): Promise<Ext4Trial | undefined> {
+): Promise<Ext4Rerun | undefined> {
   const { records } = run.trace;
   const shown = story.steps.flatMap(({ record }) => records[record] ?? []).filter((each) => is(each, ...FILE_LOSSES));
   if (shown[0] === undefined || !hasStrictFileLoss(run.trace)) return undefined;
@@ -49,7 +49,7 @@ export async function tryExt4(
 }
 
 /** Runs without the finding may be luck, so the disk is only blamed for a loss that ext4 rules out. */
-export function describeExt4({ runs, recurs, posixOnlyLoss, failsOtherwise }: Ext4Trial): Message {
+export function describeExt4({ runs, recurs, posixOnlyLoss, failsOtherwise }: Ext4Rerun): Message {
   if (recurs) return storyMessage("note-ext4-too");
   if (failsOtherwise === true) return storyMessage("note-ext4-otherwise");
   const tried = storyMessage(runs === 0 ? "note-ext4-untried" : "note-ext4-tried", { runs });

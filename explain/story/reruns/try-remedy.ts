@@ -46,16 +46,16 @@ export async function tryRemedy(
     if (topology === undefined) continue;
     const changed = repair.readsPrimary && withPrimaryReads(plan);
     const report = await runOn(topology, changed ?? plan, runner);
-    const trial = report && judgeRemedy(repair, report, harm);
-    if (trial?.cures !== true) {
-      if (changed === undefined) weaker ??= trial?.result;
+    const judged = report && judgeRemedy(repair, report, harm);
+    if (judged?.cures !== true) {
+      if (changed === undefined) weaker ??= judged?.result;
       continue;
     }
     if (changed !== undefined) return { ...repair, result: storyMessage("remedy-read-primary-cures") };
     // Unless the mode promises linearizable reads, its replica may have been up to date only by luck.
     if (harm === "stale-reads" && !promisesNewest(topology, read)) continue;
-    if (weaker === undefined) return { ...repair, result: trial.result };
-    return { ...repair, result: storyMessage("remedy-both", {}, { cure: trial.result, weaker }) };
+    if (weaker === undefined) return { ...repair, result: judged.result };
+    return { ...repair, result: storyMessage("remedy-both", {}, { cure: judged.result, weaker }) };
   }
   return undefined;
 }

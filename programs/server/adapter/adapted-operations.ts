@@ -1,4 +1,4 @@
-/** The part of the table of operations that adapters need: what each method returns, and how the trial tests it. */
+/** The part of the table of operations that adapters need: what each method returns, and how the adapter check tests it. */
 import * as v from "valibot";
 import { toClientOperation } from "../../../runs/plans/operation-table.ts";
 import { drawOperation, sourcesOf } from "../../../runs/workloads/fit-plan.ts";
@@ -11,15 +11,17 @@ import type { Workload, WorkloadOperation } from "../../../topologies/workload.t
 import { STEPS } from "../maelstrom/protocol.ts";
 import type { AdaptedOperation, AdapterResult } from "./adapter.ts";
 
+// The keys, values and streams of the adapter check say "trial". Another word would change the fingerprints of saved cases.
+
 /** It has the characters of a scenario's keys and sorts after them, so that few scans meet it. */
-export const TRIAL_KEY = "~trial-0";
+export const CHECK_KEY = "~trial-0";
 const MISSING_KEY = "~trial-1";
 /** Many queue servers allow only letters and digits in a name. */
-const CUSTOM_TRIAL_KEY = "trial0";
+const CUSTOM_CHECK_KEY = "trial0";
 /** It has the characters of a scenario's values. */
 const VALUE = "trial|12|...";
 
-export interface TrialStep {
+export interface CheckStep {
   readonly operation: ClientOperation;
   /** What the operation is about, in words that follow "for". */
   readonly subject: string;
@@ -36,10 +38,10 @@ export interface MethodDefinition {
   readonly claimsData: (value: unknown) => boolean;
   /** The code of the refusal that `{ mismatch: true }` stands for. Default "mismatch". */
   readonly mismatch?: string;
-  /** Whether the trial shows all ways in which a server tells it that a key is missing. Default false. */
+  /** Whether the adapter check shows all ways in which a server tells it that a key is missing. Default false. */
   readonly meetsMissingKey?: boolean;
   /** Every node tries these, and some of their requests arrive late, so no step may change what another expects. */
-  readonly trial: readonly TrialStep[];
+  readonly checkSteps: readonly CheckStep[];
 }
 
 export type MethodTable = ReadonlyMap<string, MethodDefinition>;
@@ -50,24 +52,24 @@ const DONE = { ok: true } as const;
 const whole = v.pipe(v.number(), v.safeInteger());
 const isPositive = (value: unknown): boolean => typeof value === "number" && value > 0;
 
-export const READ_BACK: TrialStep = {
-  operation: { op: "read", key: TRIAL_KEY },
+export const READ_BACK: CheckStep = {
+  operation: { op: "read", key: CHECK_KEY },
   subject: "a key that was just written",
   expected: { ok: true, value: VALUE },
 };
 
-/** In the order of the trial. Keys of different kinds are different keys, so all kinds use the same name in it. */
+/** In the order of the adapter check. Keys of different kinds are different keys, so all kinds use the same name in it. */
 const METHODS: Readonly<Record<AdaptedOperation, MethodDefinition>> = {
   write: {
     value: undefined,
     claimsData: always,
-    trial: [{ operation: { op: "write", key: TRIAL_KEY, value: VALUE }, subject: "a new key", expected: DONE }],
+    checkSteps: [{ operation: { op: "write", key: CHECK_KEY, value: VALUE }, subject: "a new key", expected: DONE }],
   },
   read: {
     value: [v.nullable(v.string()), "a string, or null for a missing key"],
     claimsData: (value) => typeof value === "string",
     meetsMissingKey: true,
-    trial: [
+    checkSteps: [
       READ_BACK,
       { operation: { op: "read", key: MISSING_KEY }, subject: "a missing key", expected: { ok: true, value: null } },
     ],
@@ -75,10 +77,10 @@ const METHODS: Readonly<Record<AdaptedOperation, MethodDefinition>> = {
   cas: {
     value: undefined,
     claimsData: always,
-    trial: [
-      { operation: { op: "cas", key: TRIAL_KEY, from: VALUE, to: VALUE }, subject: "the right value", expected: DONE },
+    checkSteps: [
+      { operation: { op: "cas", key: CHECK_KEY, from: VALUE, to: VALUE }, subject: "the right value", expected: DONE },
       {
-        operation: { op: "cas", key: TRIAL_KEY, from: "other", to: VALUE },
+        operation: { op: "cas", key: CHECK_KEY, from: "other", to: VALUE },
         subject: "a wrong value",
         expected: { mismatch: true },
       },
@@ -88,23 +90,23 @@ const METHODS: Readonly<Record<AdaptedOperation, MethodDefinition>> = {
     value: undefined,
     claimsData: never,
     meetsMissingKey: true,
-    trial: [{ operation: { op: "delete", key: MISSING_KEY }, subject: "a missing key", expected: DONE }],
+    checkSteps: [{ operation: { op: "delete", key: MISSING_KEY }, subject: "a missing key", expected: DONE }],
   },
   scan: {
     value: [v.nullable(v.array(v.strictTuple([v.string(), v.string()])), []), "a list of [key, value]"],
     claimsData: never,
-    trial: [
+    checkSteps: [
       {
-        operation: { op: "scan", from: TRIAL_KEY, limit: 1 },
+        operation: { op: "scan", from: CHECK_KEY, limit: 1 },
         subject: "one key",
-        expected: { ok: true, value: [[TRIAL_KEY, VALUE]] },
+        expected: { ok: true, value: [[CHECK_KEY, VALUE]] },
       },
     ],
   },
   txn: {
     value: [STEPS, 'the steps, with a list of numbers in each step "r"'],
     claimsData: never,
-    trial: [
+    checkSteps: [
       {
         operation: { op: "txn", steps: [["r", MISSING_KEY]] },
         subject: "an empty list",
@@ -115,16 +117,16 @@ const METHODS: Readonly<Record<AdaptedOperation, MethodDefinition>> = {
   increment: {
     value: undefined,
     claimsData: always,
-    trial: [
-      { operation: { op: "increment", key: TRIAL_KEY, delta: 1 }, subject: newOfItsKind("counter"), expected: DONE },
+    checkSteps: [
+      { operation: { op: "increment", key: CHECK_KEY, delta: 1 }, subject: newOfItsKind("counter"), expected: DONE },
     ],
   },
   "read-counter": {
     value: [v.nullable(whole, 0), "a whole number"],
     claimsData: isPositive,
-    trial: [
+    checkSteps: [
       {
-        operation: { op: "read-counter", key: TRIAL_KEY },
+        operation: { op: "read-counter", key: CHECK_KEY },
         subject: "a counter that was just incremented",
         expected: { ok: true, value: 1 },
         fits: (reply) => reply.ok && isPositive(reply.value),
@@ -139,14 +141,16 @@ const METHODS: Readonly<Record<AdaptedOperation, MethodDefinition>> = {
   add: {
     value: undefined,
     claimsData: always,
-    trial: [{ operation: { op: "add", key: TRIAL_KEY, element: 7 }, subject: newOfItsKind("set"), expected: DONE }],
+    checkSteps: [
+      { operation: { op: "add", key: CHECK_KEY, element: 7 }, subject: newOfItsKind("set"), expected: DONE },
+    ],
   },
   "read-set": {
     value: [v.nullable(v.array(whole), []), "a list of whole numbers"],
     claimsData: (value) => Array.isArray(value) && value.length > 0,
-    trial: [
+    checkSteps: [
       {
-        operation: { op: "read-set", key: TRIAL_KEY },
+        operation: { op: "read-set", key: CHECK_KEY },
         subject: "a set that has just got an element",
         expected: { ok: true, value: [7] },
       },
@@ -156,9 +160,9 @@ const METHODS: Readonly<Record<AdaptedOperation, MethodDefinition>> = {
   deposit: {
     value: undefined,
     claimsData: always,
-    trial: [
+    checkSteps: [
       {
-        operation: { op: "deposit", keys: [TRIAL_KEY], amount: 1000 },
+        operation: { op: "deposit", keys: [CHECK_KEY], amount: 1000 },
         subject: newOfItsKind("account"),
         expected: DONE,
       },
@@ -167,12 +171,12 @@ const METHODS: Readonly<Record<AdaptedOperation, MethodDefinition>> = {
   "read-accounts": {
     value: [v.record(v.string(), whole), "an object with a whole number for each account"],
     claimsData: never,
-    trial: [
+    checkSteps: [
       {
-        operation: { op: "read-accounts", keys: [TRIAL_KEY] },
+        operation: { op: "read-accounts", keys: [CHECK_KEY] },
         subject: "an account that has just got a deposit",
-        expected: { ok: true, value: { [TRIAL_KEY]: 1000 } },
-        fits: (reply) => reply.ok && isPositive(Reflect.get(reply.value as object, TRIAL_KEY)),
+        expected: { ok: true, value: { [CHECK_KEY]: 1000 } },
+        fits: (reply) => reply.ok && isPositive(Reflect.get(reply.value as object, CHECK_KEY)),
       },
       {
         operation: { op: "read-accounts", keys: [MISSING_KEY] },
@@ -185,14 +189,14 @@ const METHODS: Readonly<Record<AdaptedOperation, MethodDefinition>> = {
     value: undefined,
     claimsData: always,
     mismatch: "overdrawn",
-    trial: [
+    checkSteps: [
       {
-        operation: { op: "transfer", from: TRIAL_KEY, to: "~trial-payee", amount: 1 },
+        operation: { op: "transfer", from: CHECK_KEY, to: "~trial-payee", amount: 1 },
         subject: "an amount that the account has",
         expected: DONE,
       },
       {
-        operation: { op: "transfer", from: MISSING_KEY, to: TRIAL_KEY, amount: 1 },
+        operation: { op: "transfer", from: MISSING_KEY, to: CHECK_KEY, amount: 1 },
         subject: "an empty account",
         expected: { mismatch: true },
         fits: (reply) => !reply.ok && reply.code === "overdrawn",
@@ -218,21 +222,27 @@ export function methodsOfWorkload({ operations, probe }: Workload): MethodTable 
   return new Map(ordered.map((operation) => [operation.name, methodOf(operation, operation === probe)]));
 }
 
-/** The trial only asks for a proper result. Whether the results fit together is left to runs/workloads/calm-trial.ts. */
+/**
+ * The adapter check only asks for a proper result. Whether the results fit together is left to
+ * runs/workloads/calm-repetition.ts.
+ */
 function methodOf(operation: WorkloadOperation, isProbe: boolean): MethodDefinition {
   const { name, answer, run, weight, readOnly } = operation;
   const schema = v.custom((value) => findNonJson(value) === undefined && (answer?.fits(value) ?? true));
   const method = { value: [schema, answer?.expected ?? "JSON data"], claimsData: never } as const;
   // The arguments of these operations come from earlier answers.
-  if (!isProbe && (run !== undefined || weight === 0)) return { ...method, trial: [] };
+  if (!isProbe && (run !== undefined || weight === 0)) return { ...method, checkSteps: [] };
   const drawn = drawOperation(
     operation,
-    CUSTOM_TRIAL_KEY,
+    CUSTOM_CHECK_KEY,
     sourcesOf(new NamedStream(`trial/${name}`), `trial-${name}`),
   );
   // The data may rule out a change other than the probe.
   const mayFail = !isProbe && !readOnly;
   const fits = (reply: ClientReply): boolean =>
     reply.ok || (mayFail && reply.outcome === "failed" && reply.code !== "unavailable" && reply.code !== CONFLICT);
-  return { ...method, trial: [{ operation: toClientOperation(drawn), subject: "a first call", expected: DONE, fits }] };
+  return {
+    ...method,
+    checkSteps: [{ operation: toClientOperation(drawn), subject: "a first call", expected: DONE, fits }],
+  };
 }

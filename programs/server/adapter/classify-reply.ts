@@ -19,7 +19,7 @@ export const ALREADY_ABORTED = "sql-25P02";
 /** These classes of SQLSTATEs say something about the data: a bad value, a constraint, or a procedure's own error. */
 const DATA_STATE = /^(22|23|P0)/;
 
-/** An error with which a server has said nothing about the data, unless the trial shows that it means "missing". */
+/** An error with which a server has said nothing about the data, unless the adapter check shows that it means "missing". */
 export interface ServerError {
   /** The status, the SQLSTATE, or the first word of an error in Redis's protocol. */
   readonly name: string;

@@ -17,16 +17,16 @@ import { needsOperator } from "./operator/operator-options.ts";
 import { ServerOperator } from "./operator/server-operator.ts";
 import { ServerNode } from "./server-node.ts";
 import { ShortValues } from "./short-values.ts";
-import { CHANGED_KEYS } from "./trial-changes.ts";
-import { AdapterTrial } from "./trial.ts";
+import { CHANGED_KEYS } from "./check-of-changes.ts";
+import { AdapterCheck } from "./adapter-check.ts";
 import type { BoundMethods, FoundMethods } from "./adapter-methods.ts";
 import { UnknownOutcomes } from "./unknown-outcomes.ts";
-import { READ_BACK, TRIAL_KEY } from "./adapted-operations.ts";
+import { READ_BACK, CHECK_KEY } from "./adapted-operations.ts";
 
 /** What a run that begins from prepared disks takes over from their set-up. */
 interface SavedMemory {
   readonly configurations: ReadonlyMap<string, SavedConfiguration>;
-  readonly changes: AdapterTrial["changes"];
+  readonly changes: AdapterCheck["changes"];
   readonly meaningfulErrors: readonly string[];
 }
 
@@ -39,14 +39,14 @@ export class ServerCluster extends ProgramCluster {
   readonly readsLines: boolean;
   readonly settingValues: SettingsOfRun;
   readonly keepsConnections: boolean;
-  readonly trial: AdapterTrial;
-  /** The keys that the trial of this run may write. */
-  readonly trialKeys: readonly string[];
+  readonly adapterCheck: AdapterCheck;
+  /** The keys that the adapter check of this run may write. */
+  readonly checkKeys: readonly string[];
   readonly unknownOutcomes = new UnknownOutcomes();
   readonly shortValues: ShortValues | undefined;
   /** The nodes that have completed their first start of this run. */
   readonly started = new Set<string>();
-  /** Whether the run has begun from prepared disks, whose set-up has passed the trial. */
+  /** Whether the run has begun from prepared disks, whose set-up has passed the adapter check. */
   beganPrepared = false;
   readonly configurations: ReadonlyMap<string, NodeConfiguration>;
   readonly epochLeaders: EpochLeaders;
@@ -61,7 +61,7 @@ export class ServerCluster extends ProgramCluster {
     adapter: StartOptions,
     { methods, readsLines }: FoundMethods,
     settingValues: SettingsOfRun,
-    { trial: trialVersion, keepsConnections = false }: ClusterConfig,
+    { trial: checkVersion, keepsConnections = false }: ClusterConfig,
   ) {
     super(settings);
     this.adapter = adapter;
@@ -76,10 +76,10 @@ export class ServerCluster extends ProgramCluster {
     this.operator = needsOperator(this.adapter) ? new ServerOperator(this) : undefined;
     const client = resolveClientProgram(adapter);
     this.clients = client && new ClientPrograms(this, client);
-    this.trial = new AdapterTrial(methods);
-    // The further changes of the trial are those of registers.
-    if (trialVersion === 1 || this.trial.stepOfJoin !== READ_BACK) this.trial.changes = "skipped";
-    this.trialKeys = trialVersion === 1 ? [TRIAL_KEY] : [TRIAL_KEY, ...CHANGED_KEYS];
+    this.adapterCheck = new AdapterCheck(methods);
+    // The further changes of the adapter check are those of registers.
+    if (checkVersion === 1 || this.adapterCheck.stepOfJoin !== READ_BACK) this.adapterCheck.changes = "skipped";
+    this.checkKeys = checkVersion === 1 ? [CHECK_KEY] : [CHECK_KEY, ...CHANGED_KEYS];
     this.shortValues = adapter.shortValues === true ? new ShortValues() : undefined;
   }
 
@@ -100,18 +100,18 @@ export class ServerCluster extends ProgramCluster {
     const [operation, pauses] = splitPauses(request);
     if (!this.methods.has(operation.op)) return failed("unsupported", `the adapter has no '${operation.op}'`);
     if (operation.op !== "scan" || isFlattened(operation)) return execute(operation, pauses);
-    // No client has written the trial's keys, so no client may see them. Further pairs take their places.
-    const { trialKeys } = this;
-    const reply = await execute({ ...operation, limit: operation.limit + trialKeys.length }, pauses);
+    // No client has written the adapter check's keys, so no client may see them. Further pairs take their places.
+    const { checkKeys } = this;
+    const reply = await execute({ ...operation, limit: operation.limit + checkKeys.length }, pauses);
     if (!reply.ok) return reply;
     const pairs = reply.value as readonly (readonly [string, string])[];
-    const count = Math.max(operation.limit, pairs.length - trialKeys.length);
-    return { ...reply, value: pairs.filter(([key]) => !trialKeys.includes(key)).slice(0, count) };
+    const count = Math.max(operation.limit, pairs.length - checkKeys.length);
+    return { ...reply, value: pairs.filter(([key]) => !checkKeys.includes(key)).slice(0, count) };
   }
 
   saveMemory(): SavedMemory | undefined {
     if (this.hasShownBug) return undefined;
-    const { changes, meaningfulErrors } = this.trial;
+    const { changes, meaningfulErrors } = this.adapterCheck;
     const configurations = new Map([...this.configurations].map(([node, each]) => [node, each.save()]));
     return { configurations, changes, meaningfulErrors: [...meaningfulErrors] };
   }
@@ -119,8 +119,8 @@ export class ServerCluster extends ProgramCluster {
   restoreMemory({ configurations, changes, meaningfulErrors }: SavedMemory): void {
     this.beganPrepared = true;
     for (const [node, saved] of configurations) this.configurations.get(node)?.restore(saved);
-    this.trial.changes = changes;
-    for (const name of meaningfulErrors) this.trial.meaningfulErrors.add(name);
+    this.adapterCheck.changes = changes;
+    for (const name of meaningfulErrors) this.adapterCheck.meaningfulErrors.add(name);
   }
 
   traceHangs(isRunning: (node: string) => boolean): void {

@@ -29,11 +29,11 @@ import { findStatementError } from "./postgres.ts";
 import { prepareDisk } from "./prepare-disk.ts";
 import type { ServerCluster } from "./server-cluster.ts";
 import { evaluateOption, listStaleFiles } from "./start-options.ts";
-import { TrialOfChanges } from "./trial-changes.ts";
-import { describeReply, isExpected } from "./trial.ts";
+import { CheckOfChanges } from "./check-of-changes.ts";
+import { describeReply, isExpected } from "./adapter-check.ts";
 import type { MethodDefinition } from "./adapted-operations.ts";
 
-/** The time for each stage of a first start: to listen, to be set up, and to pass the trial. */
+/** The time for each stage of a first start: to listen, to be set up, and to pass the adapter check. */
 const STAGE_TIMEOUT = 30 * SECOND;
 /** A slow server may need minutes of real time for that, so a step is named once it has failed for this long. */
 const WARN_AFTER = 5 * SECOND;
@@ -137,12 +137,12 @@ export class ServerNode extends ProgramNode<ServerCluster> {
   }
 
   /**
-   * A fault on any node may keep this one from starting, because servers wait for each other. Once the trial makes its
+   * A fault on any node may keep this one from starting, because servers wait for each other. Once the adapter check makes its
    * further changes, the arguments have proved right, and a crash is the server's bug. So is a crash on prepared disks.
    */
   protected override isUntested(): boolean {
-    const { beganPrepared, hasFaultStruck, trial } = this.shared;
-    return super.isUntested() && !beganPrepared && !hasFaultStruck() && trial.changes !== "begun";
+    const { beganPrepared, hasFaultStruck, adapterCheck } = this.shared;
+    return super.isUntested() && !beganPrepared && !hasFaultStruck() && adapterCheck.changes !== "begun";
   }
 
   private async start(): Promise<void> {
@@ -181,8 +181,8 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     // Prepared disks lack what `setup` has changed only in the memory of a server.
     if (isFirst) await this.setUp(node);
     if (isFirst && isAsked) {
-      await this.passTrial();
-      if (this.shared.trial.writer === id) await this.tryChanges();
+      await this.passAdapterCheck();
+      if (this.shared.adapterCheck.writer === id) await this.tryChanges();
       if (previous !== undefined) await this.awaitJoin();
     }
     if (this.process.ports.includes(CLIENT_PORT))
@@ -257,28 +257,29 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     );
   }
 
-  private async passTrial(): Promise<void> {
+  private async passAdapterCheck(): Promise<void> {
     const { shared } = this;
-    const { trial } = shared;
+    const { adapterCheck } = shared;
     // After a fault, a wrong result may be the store's. Then it is enough that the cluster has formed.
     const isCutShort = (): boolean => shared.hasShownBug || (!this.isUntested() && shared.hasTakenChange);
-    for (let current = trial.step; current !== undefined && !isCutShort(); current = trial.step) {
+    for (let current = adapterCheck.step; current !== undefined && !isCutShort(); current = adapterCheck.step) {
       const step = current;
       const noteFailure = this.watchStep(step.operation.op);
       await this.completeStage(
         async () => {
           // The nodes take turns, because each further call at the same time would start a process.
-          while (trial.step === step && shared.clients?.isInTrialCall === true) await this.host.clock.sleep(TURN_POLL);
-          if (trial.step !== step) return true;
+          while (adapterCheck.step === step && shared.clients?.isInCheckCall === true)
+            await this.host.clock.sleep(TURN_POLL);
+          if (adapterCheck.step !== step) return true;
           let sqlError: string | undefined;
           this.onReply = (bytes) => void (sqlError ??= findStatementError(bytes));
-          const { reply, call } = await this.executeForTrial(step.operation);
+          const { reply, call } = await this.executeForCheck(step.operation);
           this.onReply = undefined;
-          trial.judge(step, this.host.name, reply, call);
-          if (trial.step === step) noteFailure(call, sqlError);
-          return trial.step !== step || isCutShort();
+          adapterCheck.judge(step, this.host.name, reply, call);
+          if (adapterCheck.step === step) noteFailure(call, sqlError);
+          return adapterCheck.step !== step || isCutShort();
         },
-        () => trial.problem as Error,
+        () => adapterCheck.problem as Error,
       );
     }
   }
@@ -292,33 +293,33 @@ export class ServerNode extends ProgramNode<ServerCluster> {
       const about = { where: this.program.name, key: method };
       // A request may fail while the database starts, but an error of a statement will come again.
       if (sqlError !== undefined)
-        warnings.add({ ...about, kind: "trial-sql-error", known: [call.describe(), excerpt(sqlError)] });
+        warnings.add({ ...about, kind: "adapter-check-sql-error", known: [call.describe(), excerpt(sqlError)] });
       else if (clock.monotonic() >= deadline)
-        warnings.add({ ...about, kind: "trial-repeats", known: [call.describe()] });
+        warnings.add({ ...about, kind: "adapter-check-repeats", known: [call.describe()] });
     };
   }
 
   private async tryChanges(): Promise<void> {
     const { shared } = this;
-    const { trial, methods } = shared;
-    if (trial.changes !== "not-begun") return;
+    const { adapterCheck, methods } = shared;
+    if (adapterCheck.changes !== "not-begun") return;
     const isDisturbed = (): boolean => shared.hasShownBug || shared.hasFaultStruck() || this.host.incarnation > 1;
-    trial.changes = "begun";
-    await new TrialOfChanges({
+    adapterCheck.changes = "begun";
+    await new CheckOfChanges({
       operations: [...methods.keys()],
       isDisturbed,
-      execute: (operation) => this.executeForTrial(operation),
+      execute: (operation) => this.executeForCheck(operation),
       retry: (attempt) => this.retry(attempt, GRACE),
-      learnError: (call) => trial.learnError(call),
+      learnError: (call) => adapterCheck.learnError(call),
       warn: (kind, key, exchange) => warnings.add({ kind, where: this.program.name, key, known: [exchange] }),
     }).run();
-    if (!isDisturbed()) trial.changes = "done";
+    if (!isDisturbed()) adapterCheck.changes = "done";
   }
 
   /** Many servers listen before they join. A node that returns what the first node has stored has joined. */
   private async awaitJoin(): Promise<void> {
-    const step = this.shared.trial.stepOfJoin;
-    await this.retry(async () => isExpected(step, (await this.executeForTrial(step.operation, GRACE)).reply), GRACE);
+    const step = this.shared.adapterCheck.stepOfJoin;
+    await this.retry(async () => isExpected(step, (await this.executeForCheck(step.operation, GRACE)).reply), GRACE);
   }
 
   /** Repeats an attempt until it succeeds. There is no timeout after a fault, which may delay a start indefinitely. */
@@ -343,9 +344,9 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     return true;
   }
 
-  private async executeForTrial(operation: ClientOperation, timeout = REQUEST_TIMEOUT): Promise<Exchange> {
+  private async executeForCheck(operation: ClientOperation, timeout = REQUEST_TIMEOUT): Promise<Exchange> {
     const { clients } = this.shared;
-    if (clients !== undefined) return clients.executeForTrial(this.host, operation);
+    if (clients !== undefined) return clients.executeForCheck(this.host, operation);
     const call = this.createOperationCall(timeout);
     const watch = this.watchReply(operation.op, call);
     const reply = await this.execute(operation, call);
@@ -353,7 +354,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     return { reply, call };
   }
 
-  /** @param askedBy the machine of the client; undefined for an operation of the trial */
+  /** @param askedBy the machine of the client; undefined for an operation of the adapter check */
   private async execute(
     operation: ClientOperation,
     call: AdapterCall | LineCall,
@@ -364,8 +365,8 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     const { op } = operation;
     const method = methods.get(op) as BoundMethod;
     const noteReply = this.shared.watchOperation(this.host.name, operation, this.host.recorder);
-    const isTrialChange = askedBy === undefined && !isReadOnly(operation);
-    const noteChange = isTrialChange ? this.shared.roles.watchChange(this.host.name) : undefined;
+    const isCheckChange = askedBy === undefined && !isReadOnly(operation);
+    const noteChange = isCheckChange ? this.shared.roles.watchChange(this.host.name) : undefined;
     const given = { ...(shortValues?.shorten(operation) ?? operation) };
     this.silentSince ??= this.host.clock.monotonic();
     const result = await (call instanceof LineCall
@@ -388,8 +389,8 @@ export class ServerNode extends ProgramNode<ServerCluster> {
   }
 
   private checkReply(op: string, method: MethodDefinition, reply: ClientReply, call: CallRecord): void {
-    const { trial, unknownOutcomes, hasFaultStruck } = this.shared;
-    if (trial.isErrorTakenForAnswer(method, reply, call))
+    const { adapterCheck, unknownOutcomes, hasFaultStruck } = this.shared;
+    if (adapterCheck.isErrorTakenForAnswer(method, reply, call))
       throw blameAdapter(
         op,
         `took an error for an answer: it gave ${describeReply(reply)} (${call.describe()}); return nothing for such a reply, or { unavailable: text }`,

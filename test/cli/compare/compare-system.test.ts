@@ -9,7 +9,7 @@ import type { measureInto } from "../../../cli/compare/measure-designs.ts";
 import { readSystemFile } from "../../../cli/compare/system-file.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
 import { SYSTEM_FIELDS, valueOfField, withValue } from "../../../evaluation/choice/system-fields.ts";
-import { DEFAULT_SYSTEM, isSameTrial } from "../../../evaluation/system.ts";
+import { DEFAULT_SYSTEM, isMeasuredAlike } from "../../../evaluation/system.ts";
 import { MILLISECOND, MINUTE } from "../../../host/time.ts";
 import { say, type Language } from "../../../messages/render.ts";
 import { measured, named } from "../../evaluation/support/measured.ts";
@@ -132,7 +132,7 @@ describe("faultline compare --system", () => {
   test("needs no new runs if only needs, prices or frequencies of failures change", () => {
     for (const field of SYSTEM_FIELDS) {
       const changed = withValue(DEFAULT_SYSTEM, field, valueOfField(DEFAULT_SYSTEM, field) + 1);
-      expect(isSameTrial(changed, DEFAULT_SYSTEM), field.path).toBe(
+      expect(isMeasuredAlike(changed, DEFAULT_SYSTEM), field.path).toBe(
         /^(?:needs|prices|failuresAYear|replication.bandwidth)/.test(field.path),
       );
     }

@@ -4,7 +4,7 @@ import type { FigureId } from "../../../evaluation/figures/definitions.ts";
 import { compareFigures, figureOf, type Figure } from "../../../evaluation/figures/figures.ts";
 import { noMeasurements, parseMeasurements, seedsOf, withSeed } from "../../../evaluation/saved/measurements.ts";
 import { DEFAULT_SYSTEM, type FailureKind } from "../../../evaluation/system.ts";
-import type { SeedValues } from "../../../evaluation/trial.ts";
+import type { SeedValues } from "../../../evaluation/experiment.ts";
 import type { ExperimentId } from "../../../evaluation/experiments.ts";
 import { MINUTE, SECOND } from "../../../host/time.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";

@@ -8,7 +8,7 @@ import { parseMeasurements, seedsOf, withSeed } from "../../../evaluation/saved/
 import { packedText, unpack } from "../../../evaluation/saved/packed.ts";
 import { comparedBy, SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { MAIN_DESIGNS, STANDARD_NAMES, STANDARD_SYSTEMS } from "../../../evaluation/standard-systems.ts";
-import { DEFAULT_SYSTEM, isSameTrial } from "../../../evaluation/system.ts";
+import { DEFAULT_SYSTEM, isMeasuredAlike } from "../../../evaluation/system.ts";
 import { failoverTimeoutOf } from "../../../evaluation/timeouts.ts";
 import { hasSystemLoad, isOverloaded, seedCountOf, seriesOf } from "../../../evaluation/wanted-runs.ts";
 import { SECOND } from "../../../host/time.ts";
@@ -68,7 +68,7 @@ test.each([1, 2])("measurements of version %i open with the settings that they w
   expect(["raft:lease", "wal-stream:semi:supervised"].map(timeoutOf)).toEqual([0.4 * SECOND, 30 * SECOND]);
   expect(old.system.costs).toEqual(DEFAULT_SYSTEM.costs);
   expect(figureOf("highest-rate", named("single"), old)?.value).toBeGreaterThan(0);
-  expect(isSameTrial(old.system, DEFAULT_SYSTEM)).toBe(false);
+  expect(isMeasuredAlike(old.system, DEFAULT_SYSTEM)).toBe(false);
 });
 
 test("a user's measurements of a standard system stand beside the shipped ones of other designs", () => {

@@ -2,7 +2,7 @@ import { SINGLE_VARIATIONS, type Variation } from "../../../evaluation/costs.ts"
 import { EXPERIMENT_IDS, EXPERIMENTS, type ExperimentId } from "../../../evaluation/experiments.ts";
 import { noMeasurements, withSeed, type Measurements } from "../../../evaluation/saved/measurements.ts";
 import { DEFAULT_SYSTEM, type System } from "../../../evaluation/system.ts";
-import type { SeedValues } from "../../../evaluation/trial.ts";
+import type { SeedValues } from "../../../evaluation/experiment.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
 import type { Topology } from "../../../topologies/topology.ts";

@@ -4,15 +4,15 @@ import { shortenHttp } from "../../../explain/timeline/server-rows.ts";
 import { say } from "../../../messages/render.ts";
 import { ScriptedRun, sentencesOf } from "./scripted-run.ts";
 
-const REQUEST = { kind: "server-asked", request: "PUT /trial", text: "PUT /trial" };
+const REQUEST = { kind: "server-asked", request: "PUT /check", text: "PUT /check" };
 
-test("the trial of an adapter has rows only if nothing follows it, or if they are asked for", () => {
+test("the adapter check has rows only if nothing follows it, or if they are asked for", () => {
   const script = new ScriptedRun();
   script.trace("a", { kind: "program-logged", line: "listening" });
   script.trace("a", REQUEST);
   const start = [
     `a ${say("en", "event-program-logged", { line: "listening" })}`,
-    `a ${say("en", "event-server-asked", { text: "PUT /trial" })}`,
+    `a ${say("en", "event-server-asked", { text: "PUT /check" })}`,
   ];
   expect(sentencesOf(script.finish(), { level: "distinct" })).toEqual(start);
   const first = script.trace("c", { kind: "client-invoked", op: "read", key: "k" });

@@ -1,5 +1,5 @@
 /**
- * Replays a case that Faultline saved for a Go server at commit 26b1bfdd. Its fingerprint changes with the trial, the
+ * Replays a case that Faultline saved for a Go server at commit 26b1bfdd. Its fingerprint changes with the adapter check, the
  * adapter's requests, the calls on files and sockets, and the overlay, and users' saved cases may then lose their findings.
  * Keep the old behaviour for old cases, as `trial` in a plan does, or say in docs/compatibility.md that they change.
  */

@@ -11,7 +11,7 @@ import type { ShardMapStore } from "./shard-map-store.ts";
 /** In this many rounds in a row, a group must have had the same leader, and a node must have been able to take over. */
 const STEADY_ROUNDS = 3;
 /** A transfer has failed if another node leads the group within this many rounds. */
-const TRIAL_ROUNDS = 120;
+const PROBATION_ROUNDS = 120;
 /** A node gets no group for this many rounds after a failed transfer, and for twice as many after each further one. */
 const MIN_BACKOFF_ROUNDS = 20;
 const MAX_BACKOFF_ROUNDS = 640;
@@ -39,21 +39,21 @@ export class LeaderBalancer {
   /** The leaders of the last rounds, oldest first. */
   private recent: (readonly GroupLeader[])[] = [];
   /** The last transfer of each group, until it has failed or has lasted. */
-  private readonly trials = new Map<number, { readonly to: string; readonly until: number }>();
+  private readonly probations = new Map<number, { readonly to: string; readonly until: number }>();
   private readonly backoffs = new Map<string, { readonly rounds: number; readonly until: number }>();
 
   advise(reports: NodeReports): LeaderMove[] {
     this.round++;
     const leaders = findLeaders(reports);
     this.recent = [...this.recent, leaders].slice(-STEADY_ROUNDS);
-    for (const leader of leaders) this.judgeTrial(leader);
+    for (const leader of leaders) this.judgeProbation(leader);
     const moves = planLeaderMoves(
       leaders.map((leader) => ({
         ...leader,
         successors: leader.successors.filter((node) => this.isSteady(leader, node) && !this.isBackedOff(node)),
       })),
     );
-    for (const { group, to } of moves) this.trials.set(group, { to, until: this.round + TRIAL_ROUNDS });
+    for (const { group, to } of moves) this.probations.set(group, { to, until: this.round + PROBATION_ROUNDS });
     return moves;
   }
 
@@ -67,19 +67,19 @@ export class LeaderBalancer {
     return this.round < (this.backoffs.get(node)?.until ?? 0);
   }
 
-  private judgeTrial({ group, node }: GroupLeader): void {
-    const trial = this.trials.get(group);
-    if (trial === undefined || (node === trial.to && this.round < trial.until)) return;
-    this.trials.delete(group);
+  private judgeProbation({ group, node }: GroupLeader): void {
+    const probation = this.probations.get(group);
+    if (probation === undefined || (node === probation.to && this.round < probation.until)) return;
+    this.probations.delete(group);
     // A node that fails loses all its groups, which must count as one failure.
-    if (this.isBackedOff(trial.to)) return;
-    if (node === trial.to) {
+    if (this.isBackedOff(probation.to)) return;
+    if (node === probation.to) {
       this.backoffs.delete(node);
       return;
     }
-    const doubled = 2 * (this.backoffs.get(trial.to)?.rounds ?? 0);
+    const doubled = 2 * (this.backoffs.get(probation.to)?.rounds ?? 0);
     const rounds = Math.min(MAX_BACKOFF_ROUNDS, Math.max(MIN_BACKOFF_ROUNDS, doubled));
-    this.backoffs.set(trial.to, { rounds, until: this.round + rounds });
+    this.backoffs.set(probation.to, { rounds, until: this.round + rounds });
   }
 }
 

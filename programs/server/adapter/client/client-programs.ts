@@ -17,7 +17,7 @@ import { OwnErrors } from "./own-errors.ts";
 import { ProcessPool, RunProcesses } from "./process-pool.ts";
 import { blameClient, ProgramCall } from "./program-call.ts";
 
-/** No promise may be shared between two machines, so a node looks this often whether its call of the trial is done. */
+/** No promise may be shared between two machines, so a node looks this often whether its call of the adapter check is done. */
 const POLL = MILLISECOND;
 
 interface ConnectedMachine {
@@ -36,8 +36,8 @@ export class ClientPrograms implements ProgramClients {
   private readonly ownErrors = new OwnErrors();
   private readonly connected = new Map<string, ConnectedMachine>();
   private machines: readonly ClientMachine[] = [];
-  /** The machine of each call of the trial that is under way. */
-  private readonly trialCalls = new Map<object, ClientMachine>();
+  /** The machine of each call of the adapter check that is under way. */
+  private readonly checkCalls = new Map<object, ClientMachine>();
   private lastId = 0;
 
   constructor(cluster: ServerCluster, settings: ClientSettings) {
@@ -46,8 +46,8 @@ export class ClientPrograms implements ProgramClients {
     this.timeout = settings.timeout;
   }
 
-  get isInTrialCall(): boolean {
-    return [...this.trialCalls.values()].some(({ running }) => running);
+  get isInCheckCall(): boolean {
+    return [...this.checkCalls.values()].some(({ running }) => running);
   }
 
   useMachines(machines: readonly ClientMachine[]): void {
@@ -75,20 +75,20 @@ export class ClientPrograms implements ProgramClients {
   }
 
   /** Uses the machine of the first client, which then begins its work with a process that runs already. */
-  async executeForTrial(node: Host, operation: ClientOperation): Promise<Exchange> {
+  async executeForCheck(node: Host, operation: ClientOperation): Promise<Exchange> {
     for (;;) {
       const machine = this.machines.find(({ running }) => running);
       const connected = machine && this.connected.get(machine.name);
       const done: Exchange[] = [];
       if (machine !== undefined && connected !== undefined) {
-        this.trialCalls.set(done, machine);
+        this.checkCalls.set(done, machine);
         connected.host.spawn("trial", async () => {
           done.push(await this.execute(connected, node.name, operation, this.timeout));
-          this.trialCalls.delete(done);
+          this.checkCalls.delete(done);
         });
       }
       do await node.clock.sleep(POLL);
-      while (done.length === 0 && this.trialCalls.get(done)?.running === true);
+      while (done.length === 0 && this.checkCalls.get(done)?.running === true);
       if (done[0] !== undefined) return done[0];
     }
   }

@@ -102,12 +102,12 @@ test("a file whose name belongs to an older file again is not called gone, and n
 });
 
 test("runs on ext4 without the finding do not clear a design, and another finding there counts", () => {
-  const trial = { runs: 1, recurs: false, posixOnlyLoss: false };
-  expect(describeExt4(trial)).toMatchObject({
+  const rerun = { runs: 1, recurs: false, posixOnlyLoss: false };
+  expect(describeExt4(rerun)).toMatchObject({
     id: "story-note-posix-open",
     params: { tried: "story-note-ext4-tried" },
   });
-  expect(describeExt4({ ...trial, failsOtherwise: true }).id).toBe("story-note-ext4-otherwise");
+  expect(describeExt4({ ...rerun, failsOtherwise: true }).id).toBe("story-note-ext4-otherwise");
 });
 
 /** A node acknowledges a write whatever its disk has answered. */

@@ -348,7 +348,7 @@ test("a request that fails with status 500 has its SQL error in the story, and i
     },
   });
   expect(added.slice(0, 1)).toMatchObject([
-    { kind: "trial-sql-error", known: [expect.any(String), expect.stringContaining("22023")] },
+    { kind: "adapter-check-sql-error", known: [expect.any(String), expect.stringContaining("22023")] },
   ]);
 });
 

@@ -8,8 +8,8 @@ import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../../host/time.ts";
 import { queueWorkload } from "../../../../library/workloads/index.ts";
 import { checkedTopology } from "../../../../loading/load-topology.ts";
-import { CHANGED_KEYS } from "../../../../programs/server/adapter/trial-changes.ts";
-import { TRIAL_KEY } from "../../../../programs/server/adapter/adapted-operations.ts";
+import { CHANGED_KEYS } from "../../../../programs/server/adapter/check-of-changes.ts";
+import { CHECK_KEY } from "../../../../programs/server/adapter/adapted-operations.ts";
 import { serverDesign, type ClientProgramOptions, type ServerOptions } from "../../../../programs/server/index.ts";
 import { CLIENT_SLOTS } from "../../../../programs/server/run-programs.ts";
 import type { Fault, PlannedFault } from "../../../../runs/faults/fault.ts";
@@ -74,7 +74,7 @@ async function runWith(design: ReturnType<typeof designWith>, clients?: ClientPl
   return { ...result, records: trace.records, own, starts, outcomes: own.map(({ outcome }) => outcome) };
 }
 
-const TRIAL_KEYS = [TRIAL_KEY, ...CHANGED_KEYS];
+const CHECK_KEYS = [CHECK_KEY, ...CHANGED_KEYS];
 const write = (key: string): PlannedOperation => ({ op: "write", key, value: "v", bytes: 8 });
 const read = (key: string): PlannedOperation => ({ op: "read", key });
 
@@ -115,7 +115,7 @@ test.each([
   { when: "after the reply", code: `{ await ask(server, "PUT", key, value); throw new TypeError("no such field"); }` },
   { when: "uncaught", code: `await new Promise(() => setTimeout(() => { throw new TypeError("no such field"); }))` },
 ])("an exception in every change after the adapter check is named, and is no finding: $when", async ({ code }) => {
-  const source = clientSource(`if (op === "write" && !${JSON.stringify(TRIAL_KEYS)}.includes(key)) ${code}`);
+  const source = clientSource(`if (op === "write" && !${JSON.stringify(CHECK_KEYS)}.includes(key)) ${code}`);
   const { verdict, findings, failure } = await runWith(designWith(source));
   expect([verdict, findings]).toEqual(["failed", []]);
   expect(JSON.stringify(failure)).toMatch(/client program client\.cjs .*no such field/);
@@ -125,9 +125,9 @@ test.each([
   { how: "an error", save: "response.writeHead(500).end()" },
   { how: "a closed connection", save: "request.socket.destroy()" },
 ])("a server that answers every change after the adapter check with $how is to blame", async ({ save }) => {
-  const isTrial = `${JSON.stringify(TRIAL_KEYS)}.includes(key.slice(1))`;
+  const isCheckKey = `${JSON.stringify(CHECK_KEYS)}.includes(key.slice(1))`;
   const folder = folderWith({
-    "store.cjs": storeSource({ save: `if (${isTrial}) answer(); else ${save};` }),
+    "store.cjs": storeSource({ save: `if (${isCheckKey}) answer(); else ${save};` }),
     "client.cjs": clientSource(
       `if (op === "write" && (await ask(server, "PUT", key, value)) === null) throw new Error("500")`,
     ),

@@ -67,7 +67,7 @@ test("an adapter reads the values of a server that compresses them", { tags: ["s
   expect([verdict, failure]).toEqual(["holds", undefined]);
 });
 
-test("the trial of a server that sends damaged bodies says so", { tags: ["slow"] }, async () => {
+test("the adapter check of a server that sends damaged bodies says so", { tags: ["slow"] }, async () => {
   const { failure } = await run(storeWith("String"));
   expect(failure?.message).toContain('with Content-Encoding "gzip", is damaged');
 });

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import type { AdapterCall } from "../../../../programs/server/adapter/adapter-call.ts";
-import { AdapterTrial } from "../../../../programs/server/adapter/trial.ts";
+import { AdapterCheck } from "../../../../programs/server/adapter/adapter-check.ts";
 import { serverDesign, type ServerOptions } from "../../../../programs/server/index.ts";
 import type { ClientReply } from "../../../../topologies/protocol.ts";
 import { failed } from "../../../../topologies/refusal.ts";
@@ -32,16 +32,17 @@ test.each<[object, string | RegExp]>([
   expect(() => serverDesign(assemble(join(folder, "store.wasm"), storeSource({})), adapter)).toThrow(words);
 });
 
-test("the trial outlasts a wrong read, and meanwhile names it rather than a follower's refusal", () => {
-  const trial = new AdapterTrial(builtInMethods(["read", "write"]));
+test("the adapter check outlasts a wrong read, and meanwhile names it rather than a follower's refusal", () => {
+  const adapterCheck = new AdapterCheck(builtInMethods(["read", "write"]));
   const call = { blame: (_: string, deed: string) => new Error(deed), describe: () => "GET /k → 200" } as AdapterCall;
-  const answer = (reply: ClientReply): void => trial.step && trial.judge(trial.step, "n0", reply, call);
+  const answer = (reply: ClientReply): void =>
+    adapterCheck.step && adapterCheck.judge(adapterCheck.step, "n0", reply, call);
   for (const reply of [found(null), found("old"), failed("unavailable", "")]) answer(reply);
-  expect(trial.problem?.message).toMatch(/"old" \} instead of .* just written.*GET \/k → 200/);
+  expect(adapterCheck.problem?.message).toMatch(/"old" \} instead of .* just written.*GET \/k → 200/);
   answer(found("trial|12|..."));
-  expect(trial.step?.subject).toBe("a missing key");
+  expect(adapterCheck.step?.subject).toBe("a missing key");
   answer(found(null));
-  expect(trial.step).toBeUndefined();
+  expect(adapterCheck.step).toBeUndefined();
 });
 
 test(

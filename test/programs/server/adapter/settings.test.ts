@@ -26,10 +26,14 @@ test.each([
   expect([...seen]).toEqual([`--snapshot-count=${count},${count},count ${count}`]);
 });
 
-test("if a server fails its trial with a drawn value, the error names that value", { tags: ["slow"] }, async () => {
-  const { topology, plan } = await runServer(({ given }) => (given.env.COUNT === "1" ? "500 " : undefined), OPTIONS);
-  const cluster = { ...plan.cluster, settings: { snapshotCount: 1 } };
-  const drawn = { ...plan, cluster, drawnSettings: [{ in: "settings", names: ["snapshotCount"] } as const] };
-  const { failure } = await runPlanOn(topology, drawn, { drain: new NodeDrain() });
-  expect(failure?.message).toMatch(/\(randomly chosen settings: snapshotCount = 1\)$/);
-});
+test(
+  "if a server fails its adapter check with a drawn value, the error names that value",
+  { tags: ["slow"] },
+  async () => {
+    const { topology, plan } = await runServer(({ given }) => (given.env.COUNT === "1" ? "500 " : undefined), OPTIONS);
+    const cluster = { ...plan.cluster, settings: { snapshotCount: 1 } };
+    const drawn = { ...plan, cluster, drawnSettings: [{ in: "settings", names: ["snapshotCount"] } as const] };
+    const { failure } = await runPlanOn(topology, drawn, { drain: new NodeDrain() });
+    expect(failure?.message).toMatch(/\(randomly chosen settings: snapshotCount = 1\)$/);
+  },
+);

@@ -136,7 +136,7 @@ test("a server can have counters, sets or accounts without any registers", { tag
   expect(await run("bank", bank, { deposit: askBank, transfer: askBank, "read-accounts": askBank })).toBe("holds safe");
 });
 
-test("the trial names a counter that is not read back", { tags: ["slow"] }, async () => {
+test("the adapter check names a counter that is not read back", { tags: ["slow"] }, async () => {
   const blind = { ...COUNTER, "read-counter": async () => ({ ok: true, value: 0 }) };
   expect(await run("counter", lists, blind)).toMatch(/'read-counter' gave .* for a counter that was just incremented/);
 });

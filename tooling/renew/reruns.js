@@ -1,28 +1,28 @@
-/** What the trials for the story of each cell of the table find, so that the page and `replay` need not run them. */
+/** What the reruns for the story of each cell of the table find, so that the page and `replay` need not run them. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { SIMULATED_FOLDERS } from "../source-folders.js";
 import { digestOfFiles, loadProduct, readText, replaceFile, ROOT, SOURCE_READMES } from "./step.js";
 
-/** @typedef {import("../../explain/story/reruns/recorded-trials.ts").CellTrials} CellTrials */
+/** @typedef {import("../../explain/story/reruns/recorded-reruns.ts").CellReruns} CellReruns */
 
-const RECORDED = "explain/story/reruns/recorded-trials.json";
+const RECORDED = "explain/story/reruns/recorded-reruns.json";
 
 /** Names the cells that an unfinished renewal has done, and the sources that it did them with. */
-const PROGRESS = "out/renew/trials.json";
+const PROGRESS = "out/renew/reruns.json";
 
 const FILES = [...SIMULATED_FOLDERS, "explain", "report/hazard-table.ts", "report/recorded-hazards.json"];
 const READMES = [...SOURCE_READMES, "explain/README.md"];
 
-/** The gate repeats the trials of this many cells. Results for a run that has changed are not used, so they mislead nobody. */
+/** The gate repeats the reruns of this many cells. Results for a run that has changed are not used, so they mislead nobody. */
 const SAMPLE_SIZE = 3;
 
-/** @returns {readonly CellTrials[]} */
+/** @returns {readonly CellReruns[]} */
 function readRecorded() {
   return JSON.parse(readText(RECORDED));
 }
 
-/** @param {readonly CellTrials[]} all @param {string} address */
+/** @param {readonly CellReruns[]} all @param {string} address */
 function formatCell(all, address) {
   return all.filter(({ cell }) => cell === address).map((each) => JSON.stringify(each));
 }
@@ -34,18 +34,18 @@ function readDone(sources) {
 }
 
 /** @type {import("./step.js").Step} */
-export const trials = {
+export const reruns = {
   files: FILES,
   ignored: READMES,
 
   async renew() {
-    const { listHarmedCells, runTrials } = await loadProduct();
+    const { listHarmedCells, rerunCell } = await loadProduct();
     const sources = digestOfFiles({ files: FILES, ignored: [...READMES, RECORDED] });
     const cells = listHarmedCells();
     const done = readDone(sources);
     const renewed = [];
     for (const cell of cells.filter(({ address }) => !done.includes(address))) {
-      const [before, found] = [readRecorded(), await runTrials(cell)];
+      const [before, found] = [readRecorded(), await rerunCell(cell)];
       const lines = cells.flatMap(({ address }) => formatCell(address === cell.address ? found : before, address));
       replaceFile(RECORDED, `[\n${lines.join(",\n")}\n]\n`);
       done.push(cell.address);
@@ -56,18 +56,18 @@ export const trials = {
   },
 
   async check() {
-    const { listHarmedCells, runTrials } = await loadProduct();
+    const { listHarmedCells, rerunCell } = await loadProduct();
     const [recorded, cells] = [readRecorded(), listHarmedCells()];
     const outdated = new Set(cells.filter(({ address }) => formatCell(recorded, address).length === 0));
     const distance = Math.ceil(cells.length / SAMPLE_SIZE);
     for (const cell of cells.filter((_, place) => place % distance === distance >> 1)) {
-      if (differ(recorded, await runTrials(cell), cell.address)) outdated.add(cell);
+      if (differ(recorded, await rerunCell(cell), cell.address)) outdated.add(cell);
     }
-    return [...outdated].map(({ address }) => `the trials of cell ${address} in ${RECORDED} are out of date`);
+    return [...outdated].map(({ address }) => `the reruns of cell ${address} in ${RECORDED} are out of date`);
   },
 };
 
-/** @param {readonly CellTrials[]} one @param {readonly CellTrials[]} other @param {string} address */
+/** @param {readonly CellReruns[]} one @param {readonly CellReruns[]} other @param {string} address */
 function differ(one, other, address) {
   return formatCell(one, address).join() !== formatCell(other, address).join();
 }

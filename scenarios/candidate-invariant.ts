@@ -10,7 +10,7 @@ import type { Topology } from "../topologies/topology.ts";
 const READY_MADE = { oneLeaderPerEpoch, oneEntryPerIndex };
 
 /** Watches runs like an invariant, but only notes the result, so that no run fails or ends because of it. */
-export class InvariantTrial implements StepInvariant {
+export class CandidateInvariant implements StepInvariant {
   readonly name: string;
   private readonly invariant: StepInvariant;
   private readonly watches: StepWatch[] = [];
@@ -46,12 +46,12 @@ export class InvariantTrial implements StepInvariant {
   }
 }
 
-/** Returns a trial of each ready-made invariant that a design lacks. Only users' designs define `failover`. */
-export function trialsFor(design: Topology): InvariantTrial[] {
+/** Returns a candidate for each ready-made invariant that a design lacks. Only users' designs define `failover`. */
+export function listCandidateInvariants(design: Topology): CandidateInvariant[] {
   const { failover, invariants } = design;
   // The design of a program has no option for invariants.
   if (failover === undefined || realProgramOf(design) !== undefined) return [];
   return Object.entries(READY_MADE)
     .filter(([, { name }]) => !invariants.some((own) => own.name === name))
-    .map(([exported, invariant]) => new InvariantTrial(exported, invariant));
+    .map(([exported, invariant]) => new CandidateInvariant(exported, invariant));
 }

@@ -4,24 +4,24 @@ import { isSlowProgram } from "../../runs/program-run.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../../runs/run.ts";
 import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import type { KnownTrials } from "./trial-results.ts";
+import type { KnownReruns } from "./rerun-results.ts";
 
-type RunTrial = (changed: Plan) => Promise<RunReport | undefined>;
+type Rerun = (changed: Plan) => Promise<RunReport | undefined>;
 
-export interface TrialOptions extends Pick<RunPlanOptions, "drain" | "databases"> {
+export interface RerunOptions extends Pick<RunPlanOptions, "drain" | "databases"> {
   /** Called for each event of the further runs. */
   readonly onEvent?: () => void;
   /** Limits the search for the faults that matter. It counts events, so that a story is the same on every machine. */
   readonly searchEvents?: number;
-  /** The results of earlier trials, which are not repeated. Those of new trials are added to it. */
-  readonly known?: KnownTrials | undefined;
+  /** The results of earlier reruns, which are not repeated. Those of new reruns are added to it. */
+  readonly known?: KnownReruns | undefined;
 }
 
 /** Each resolves with undefined if its run needs more than its budget. */
-interface Trials {
-  readonly runChanged: RunTrial;
+interface Reruns {
+  readonly runChanged: Rerun;
   /** Their number is limited, so each may take as many events as the search for faults, beyond twice the story's own. */
-  readonly runExperiment: RunTrial;
+  readonly runExperiment: Rerun;
   /** Whether `runChanged` may be called only once. */
   readonly isScarce: boolean;
 }
@@ -30,7 +30,7 @@ const SEARCH_EVENTS = 200_000;
 /** The most further runs for the story of a real program. Experiments come first, and take at most seven. */
 const PROGRAM_RUNS = 8;
 /** How many of those a slow program gets for its faults and for ext4. */
-const SLOW_PROGRAM_TRIALS = 1;
+const SLOW_PROGRAM_RERUNS = 1;
 
 /** A cluster of servers for Node is quick enough to try each of so many faults. */
 const FEW_FAULTS = 4;
@@ -39,17 +39,17 @@ const FEW_FAULTS = 4;
  * @param events the number of events of the story's own run
  * @param clusterFaults the number of its faults, if it has several nodes
  */
-export function createTrials(
+export function createReruns(
   topology: Topology,
   events: number,
-  options: TrialOptions,
+  options: RerunOptions,
   clusterFaults = Infinity,
-): Trials {
+): Reruns {
   const isProgram = realProgramOf(topology) !== undefined;
   const triesEach = realProgramOf(topology)?.isScript === true && clusterFaults <= FEW_FAULTS;
   let eventsLeft = options.searchEvents ?? SEARCH_EVENTS;
   const isScarce = isSlowProgram(topology) && !triesEach;
-  let trialsLeft = isScarce ? SLOW_PROGRAM_TRIALS : Infinity;
+  let rerunsLeft = isScarce ? SLOW_PROGRAM_RERUNS : Infinity;
   let runsLeft = isProgram ? PROGRAM_RUNS : Infinity;
   const run = (changed: Plan, maxEvents: number): Promise<RunReport> => {
     runsLeft--;
@@ -64,11 +64,11 @@ export function createTrials(
   return {
     isScarce,
     async runChanged(changed) {
-      if (eventsLeft < events || trialsLeft === 0 || runsLeft <= 0) return undefined;
+      if (eventsLeft < events || rerunsLeft === 0 || runsLeft <= 0) return undefined;
       const maxEvents = eventsLeft;
       const again = await run(changed, maxEvents);
       eventsLeft -= again.events;
-      trialsLeft--;
+      rerunsLeft--;
       return again.events >= maxEvents ? undefined : again;
     },
     async runExperiment(changed) {

@@ -2,35 +2,35 @@ import { CONFLICT } from "../../../topologies/conflict.ts";
 import { previewValue } from "../../../topologies/preview-value.ts";
 import type { ClientReply } from "../../../topologies/protocol.ts";
 import type { CallRecord } from "./call-record.ts";
-import { READ_BACK, type MethodDefinition, type MethodTable, type TrialStep } from "./adapted-operations.ts";
+import { READ_BACK, type MethodDefinition, type MethodTable, type CheckStep } from "./adapted-operations.ts";
 
 /**
  * The operations with which each run begins, before its clients and faults. A step is repeated until one node gives the
- * expected result, so neither an election nor a stale read fails the trial. A mistake in the adapter does.
+ * expected result, so neither an election nor a stale read fails the adapter check. A mistake in the adapter does.
  */
-export class AdapterTrial {
+export class AdapterCheck {
   /** The latest wrong result of the current step, as the error that ends the run if no attempt succeeds. */
   problem: Error | undefined;
-  /** The node that has acknowledged the first write. It makes the trial's further changes, in trial-changes.ts. */
+  /** The node that has acknowledged the first write. It makes the adapter check's further changes, in check-of-changes.ts. */
   writer: string | undefined;
   changes: "skipped" | "not-begun" | "begun" | "done" = "not-begun";
   /** A step that a node passes only once it has joined the others. */
-  readonly stepOfJoin: TrialStep;
+  readonly stepOfJoin: CheckStep;
   /** The errors with which the server has answered rightly, as some do for a missing key. */
   readonly meaningfulErrors = new Set<string>();
-  private readonly remaining: TrialStep[];
+  private readonly remaining: CheckStep[];
 
   constructor(methods: MethodTable) {
-    this.remaining = [...methods.values()].flatMap(({ trial }) => trial);
-    this.stepOfJoin = this.remaining.includes(READ_BACK) ? READ_BACK : (this.remaining[0] as TrialStep);
+    this.remaining = [...methods.values()].flatMap(({ checkSteps }) => checkSteps);
+    this.stepOfJoin = this.remaining.includes(READ_BACK) ? READ_BACK : (this.remaining[0] as CheckStep);
   }
 
-  /** Undefined once the trial is passed. */
-  get step(): TrialStep | undefined {
+  /** Undefined once the adapter check is passed. */
+  get step(): CheckStep | undefined {
     return this.remaining[0];
   }
 
-  judge(step: TrialStep, node: string, reply: ClientReply, call: CallRecord): void {
+  judge(step: CheckStep, node: string, reply: ClientReply, call: CallRecord): void {
     if (step !== this.step) return;
     if (isExpected(step, reply)) {
       this.writer ??= node;
@@ -58,12 +58,12 @@ export class AdapterTrial {
   ): boolean {
     if (serverError === undefined || hasAnswer || this.meaningfulErrors.has(serverError.name)) return false;
     if (!reply.ok && !isMismatch(reply)) return false;
-    // The whole trial shows all ways in which a server says that a key is missing, but not all results of other methods.
+    // The whole check shows all ways in which a server says that a key is missing, but not all results of other methods.
     return serverError.isBusy || (this.changes === "done" && meetsMissingKey);
   }
 }
 
-export function isExpected({ expected, fits }: TrialStep, reply: ClientReply): boolean {
+export function isExpected({ expected, fits }: CheckStep, reply: ClientReply): boolean {
   if (fits !== undefined) return fits(reply);
   if (!("ok" in expected)) return !reply.ok && reply.code === "mismatch";
   return reply.ok && JSON.stringify(reply.value) === JSON.stringify(expected.value ?? null);

@@ -3,9 +3,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { saveCase } from "../../hunt/case-file.ts";
-import { startTrials, tellFailure, toCase } from "../../hunt/make-case.ts";
+import { startReruns, tellFailure, toCase } from "../../hunt/make-case.ts";
 import { runQuickly } from "../../hunt/plan-runner.ts";
-import { readTrials, saveTrials } from "../../hunt/saved-trials.ts";
+import { readReruns, saveReruns } from "../../hunt/saved-reruns.ts";
 import { checkedTopology } from "../../loading/load-topology.ts";
 import { parseCase } from "../../runs/plans/case.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";
@@ -19,16 +19,16 @@ test("the story of a saved case repeats no experiment, unless their file is dama
   const plan = parsePlan(readJson("test/explain/transcripts/servers/unsynced-rename.json"));
   const report = await runQuickly(design, plan);
   const failing = { design, designWord: "./other/path.mjs", plan, report, finding: report.findings[0] };
-  const known = startTrials(design);
+  const known = startReruns(design);
   const first = await tellFailure({ ...failing, known });
   const file = saveCase(toCase(failing), { file: join(folderWith({}), "case.json") });
-  saveTrials(file, known);
+  saveReruns(file, known);
 
   const tellAgain = async () => {
     let runs = 0;
     const countRun = (events?: number): void => void (runs += Number(events === 1));
     const story = await tellFailure(
-      { ...failing, plan: parseCase(readJson(file)).plan, known: readTrials(file) },
+      { ...failing, plan: parseCase(readJson(file)).plan, known: readReruns(file) },
       countRun,
     );
     return { why: story.why, ext4: story.ext4, runs };

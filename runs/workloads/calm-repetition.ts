@@ -51,7 +51,7 @@ export async function tryCalmly(
   run: Judged,
   carryOut: (design: Topology, calm: Plan) => Promise<Judged>,
 ): Promise<string | undefined> {
-  const calm = planCalmTrial(topology, plan, run);
+  const calm = planCalmRepetition(topology, plan, run);
   if (calm === undefined) return undefined;
   const prompt = findDisagreement(await carryOut(topology, calm));
   if (prompt === undefined) return undefined;
@@ -82,7 +82,7 @@ function withPauses(topology: Topology): Topology {
 }
 
 /** Returns undefined if a run has no finding that code of the user other than the store may have caused. */
-function planCalmTrial(design: Topology, plan: Plan, run: Judged): Plan | undefined {
+function planCalmRepetition(design: Topology, plan: Plan, run: Judged): Plan | undefined {
   const { workload } = design;
   if (workload === undefined || workload.trusted) return undefined;
   if (workload.suspect === undefined && realProgramOf(design) === undefined) return undefined;
@@ -98,11 +98,11 @@ function planCalmTrial(design: Topology, plan: Plan, run: Judged): Plan | undefi
 }
 
 /** Returns undefined unless calls that came one after the other contradict the workload. */
-function findDisagreement(trial: Judged): Disagreement | undefined {
-  return listContradictions(trial)
+function findDisagreement(calm: Judged): Disagreement | undefined {
+  return listContradictions(calm)
     .map(([finding, culprit]) => ({
       finding,
-      calls: trial.operations.filter(({ key, index }) => key === culprit.key && index <= culprit.index),
+      calls: calm.operations.filter(({ key, index }) => key === culprit.key && index <= culprit.index),
     }))
     .find(({ calls }) =>
       calls.every(({ outcome, start }, at) => outcome !== "info" && start > (calls[at - 1]?.end ?? -1)),

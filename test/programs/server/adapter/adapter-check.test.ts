@@ -196,7 +196,7 @@ test(
   },
 );
 
-test("a case keeps the version of its trial, and one of release 1.1.0 has the first", async () => {
+test("a case keeps the version of its adapter check, and one of release 1.1.0 has the first", async () => {
   const run = await runServer(failingReads("404 "));
   const saved = toCase({ ...run, design: run.topology, designWord: "./fake.mjs", finding: run.report.findings[0] });
   expect(parseCase(saved).plan.cluster).toMatchObject({ trial: 2, timeWait: true, nativeRules: 2 });
@@ -207,9 +207,9 @@ test("a case keeps the version of its trial, and one of release 1.1.0 has the fi
   expect([...keys].filter((key) => key.startsWith("~trial"))).toEqual(["~trial-0", "~trial-1"]);
 });
 
-test("a step that keeps failing is named long before the trial gives up", async () => {
+test("a step that keeps failing is named long before the adapter check gives up", async () => {
   let attempts = 0;
   const { warned, refusal } = await runServer(() => (++attempts <= 40 ? "400 bad key" : undefined));
-  expect(warned).toEqual([expect.stringMatching(/^trial-repeats write PUT \/~trial-0 .* → 400 bad key$/)]);
+  expect(warned).toEqual([expect.stringMatching(/^adapter-check-repeats write PUT \/~trial-0 .* → 400 bad key$/)]);
   expect(refusal).toBeUndefined();
 });

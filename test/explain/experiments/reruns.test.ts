@@ -1,7 +1,7 @@
 // @module-tag slow
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { createTrials } from "../../../explain/experiments/trials.ts";
+import { createReruns } from "../../../explain/experiments/reruns.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
 import { wasiDesign } from "../../../programs/server/maelstrom/index.ts";
@@ -10,14 +10,14 @@ import { folderWith } from "../../programs/node/support/programs.ts";
 import { assemble, storeSource } from "../../programs/wasi/programs.ts";
 import { planOf } from "../../runs/support/scripted.ts";
 
-test("the experiments and the other trials of a quick program are at most eight together", async () => {
+test("the experiments and the other reruns of a quick program are at most eight together", async () => {
   // A program runs on a thread, which needs the bundle.
   await bundled();
   const program = assemble(join(folderWith({}), "store.wasm"), storeSource({}));
   const design = checkedTopology("store", wasiDesign(program, { nodes: 1, operations: ["read", "write"] }));
   const plan = planOf([], { topology: design.id });
-  const { runChanged, runExperiment } = createTrials(design, 1, { drain: new NodeDrain() });
+  const { runChanged, runExperiment } = createReruns(design, 1, { drain: new NodeDrain() });
   for (let run = 0; run < 6; run++) await runExperiment(plan);
-  const trials = [await runChanged(plan), await runChanged(plan), await runChanged(plan)];
-  expect(trials.map((report) => report !== undefined)).toEqual([true, true, false]);
+  const reruns = [await runChanged(plan), await runChanged(plan), await runChanged(plan)];
+  expect(reruns.map((report) => report !== undefined)).toEqual([true, true, false]);
 });

@@ -1,12 +1,12 @@
 /**
- * The second part of the trial, which writes a long value, overwrites it and deletes it. A correct server may refuse each
- * of these, and a wrong result may be the server's bug, which the checkers must report. So the adapter is blamed only if
- * the server's replies contradict it.
+ * The second part of the adapter check, which writes a long value, overwrites it and deletes it. A correct server may
+ * refuse each of these, and a wrong result may be the server's bug, which the checkers must report. So the adapter is
+ * blamed only if the server's replies contradict it.
  */
 import type { ClientOperation } from "../../../topologies/operation.ts";
 import { ProgramStopped } from "../../program.ts";
 import type { CallRecord, Exchange } from "./call-record.ts";
-import { describeReply } from "./trial.ts";
+import { describeReply } from "./adapter-check.ts";
 
 /**
  * Only one node uses these keys, and it makes one call at a time. A single odd result may come from an election, so a
@@ -33,7 +33,7 @@ const CHANGES: readonly Change[] = [
 ];
 
 /** The node that makes the changes. */
-export interface TrialNode {
+export interface CheckNode {
   readonly operations: readonly string[];
   readonly execute: (operation: ClientOperation) => Promise<Exchange>;
   /** Repeats an attempt for a while, and returns whether it has succeeded. */
@@ -54,13 +54,13 @@ function blame(call: CallRecord, method: string, deed: string): Complaint {
   };
 }
 
-export class TrialOfChanges {
-  private readonly node: TrialNode;
+export class CheckOfChanges {
+  private readonly node: CheckNode;
   /** The keys that had a value when they were last read. */
   private readonly present = new Set<string>();
   private values = 0;
 
-  constructor(node: TrialNode) {
+  constructor(node: CheckNode) {
     this.node = node;
   }
 

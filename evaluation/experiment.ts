@@ -12,8 +12,8 @@ import { storageTimeOf } from "./object-store.ts";
 import { engineOf, scaleOf, type Size } from "./scale.ts";
 import type { System } from "./system.ts";
 
-/** One measurement of a design: everything that it depends on. */
-export interface Trial {
+/** Everything that one measurement of a design depends on. */
+export interface Conditions {
   readonly system: System;
   readonly topology: Topology;
   readonly size: Size;
@@ -40,10 +40,10 @@ export interface Experiment {
   seeds(topology: Topology, system: System): "all" | "few";
   /** Whether it means anything for a design. */
   appliesTo(topology: Topology, system: System): boolean;
-  plan(trial: Trial): Plan;
-  values(metrics: RunMetrics, trial: Trial): SeedValues;
+  plan(conditions: Conditions): Plan;
+  values(metrics: RunMetrics, conditions: Conditions): SeedValues;
   /** Corrects values that rest on an assumption about the design, by further runs. */
-  check?(values: SeedValues, trial: Trial): Runs;
+  check?(values: SeedValues, conditions: Conditions): Runs;
 }
 
 /** A generator that yields plans, receives the metrics of each plan's run, and returns the values of the seed. */
@@ -72,9 +72,9 @@ export function retryOf(topology: Topology, system: System): Duration {
   return Math.max(SECOND, Math.ceil((12 * slowRequestOf(topology, system)) / MILLISECOND) * MILLISECOND);
 }
 
-/** Returns a plan with a load on the system of a trial, without faults. */
+/** Returns a plan with a load under the given conditions, without faults. */
 export function planOf(
-  { system, topology, size, seed, settings }: Trial,
+  { system, topology, size, seed, settings }: Conditions,
   name: string,
   load: TimedLoad,
   reduction?: Reduction,

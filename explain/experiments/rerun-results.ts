@@ -5,16 +5,16 @@ import type { Finding } from "../../runs/scenario.ts";
 import { Fingerprint } from "../../sim/fingerprint.ts";
 import type { CompiledProgram } from "../../topologies/compiled-program.ts";
 
-/** The results of one story's trials, by their names. They are saved as JSON, so null stands for undefined. */
-export type TrialResults = Record<string, unknown>;
+/** The results of one story's reruns, by their names. They are saved as JSON, so null stands for undefined. */
+export type RerunResults = Record<string, unknown>;
 
 /** The results for several stories. A key names the run, its fingerprint, its plan and its finding. */
-export type KnownTrials = Map<string, TrialResults>;
+export type KnownReruns = Map<string, RerunResults>;
 
-/** Returns the known result of a trial, or else runs the trial and keeps its result. */
-export type RecallTrial = <Result>(
+/** Returns the known result of a rerun, or else makes the rerun and keeps its result. */
+export type RecallRerun = <Result>(
   name: string,
-  trial: () => Promise<Result | undefined>,
+  rerun: () => Promise<Result | undefined>,
 ) => Promise<Result | undefined>;
 
 interface TriedRun {
@@ -24,13 +24,13 @@ interface TriedRun {
   readonly program?: Pick<CompiledProgram, "hash" | "libraries" | "others" | "hashFolders"> | undefined;
 }
 
-/** Returns the function through which the story of a finding runs its trials. Without `known`, it always runs them. */
-export function recallTrialsOf(
-  known: KnownTrials | undefined,
+/** Returns the function through which the story of a finding makes its reruns. Without `known`, it always makes them. */
+export function recallRerunsOf(
+  known: KnownReruns | undefined,
   { plan, report, program }: TriedRun,
   { kind, host, time, operation }: Finding,
-): RecallTrial {
-  if (known === undefined) return (_, trial) => trial();
+): RecallRerun {
+  if (known === undefined) return (_, rerun) => rerun();
   // Two plans may give the same run and still differ without a fault, or on another design.
   const subject = new Fingerprint();
   // A saved case has the fields of its plan in another order, and the path of its design depends on the working folder.
@@ -51,8 +51,8 @@ export function recallTrialsOf(
   );
   const results = known.get(key) ?? {};
   known.set(key, results);
-  return async <Result>(name: string, trial: () => Promise<Result | undefined>) => {
-    if (!(name in results)) results[name] = (await trial()) ?? null;
+  return async <Result>(name: string, rerun: () => Promise<Result | undefined>) => {
+    if (!(name in results)) results[name] = (await rerun()) ?? null;
     return (results[name] as Result | null) ?? undefined;
   };
 }

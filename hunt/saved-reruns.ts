@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import * as v from "valibot";
 import { EXPERIMENT_OUTCOMES } from "../explain/experiments/experiment.ts";
-import type { KnownTrials } from "../explain/experiments/trial-results.ts";
+import type { KnownReruns } from "../explain/experiments/rerun-results.ts";
 import { OutputError, writeOutput } from "../files/output-file.ts";
 import { natural } from "../runs/plans/basic-schemas.ts";
 
@@ -30,7 +30,7 @@ function pathBeside(caseFile: string): string {
 }
 
 /** Returns none if the file is missing or damaged, because the story can repeat its runs. */
-export function readTrials(caseFile: string): KnownTrials {
+export function readReruns(caseFile: string): KnownReruns {
   try {
     const { stories } = v.parse(fileSchema, JSON.parse(readFileSync(pathBeside(caseFile), "utf8")));
     return new Map(Object.entries(stories));
@@ -40,7 +40,7 @@ export function readTrials(caseFile: string): KnownTrials {
 }
 
 /** Writes nothing if no run was repeated. The case works without the file, so a failure to write it is no error. */
-export function saveTrials(caseFile: string, known: KnownTrials = new Map()): void {
+export function saveReruns(caseFile: string, known: KnownReruns = new Map()): void {
   if ([...known.values()].flatMap((results) => Object.values(results)).every((result) => result === null)) return;
   const content = { schema: SCHEMA, stories: Object.fromEntries(known) };
   try {
