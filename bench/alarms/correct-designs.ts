@@ -5,7 +5,7 @@ import { join, resolve } from "node:path";
 import { addDebianModules } from "../../test/wasi/go-modules.js";
 import { stepsOf } from "../../tooling/manual/steps.js";
 import { provideCompilers } from "../../tooling/programs/compilers.js";
-import { preparePostgres } from "../native/postgresql.ts";
+import { preparePostgres } from "./postgresql.ts";
 
 /** Builds a design in an empty folder, and returns its path for a command that runs there. */
 type BuildDesign = (folder: string) => string;
