@@ -16,8 +16,8 @@ import { wrap, printWrapped, type Terminal } from "../terminal/terminal.ts";
 /** The maximum width of the left column. Longer commands and options get a line of their own. */
 const WIDEST_WORDS = 30;
 
-/** What most people need, in the order in which they need it. */
-const MAIN_COMMANDS = ["start", "init", "hunt", "list", "run", "replay", "check"] as const;
+/** What most people need, in the order in which they need it. The help and the manual put these first. */
+export const MAIN_COMMANDS = ["start", "init", "hunt", "list", "run", "replay", "check"] as const;
 
 /** All other commands, which the help only names. */
 const GROUPS: readonly (readonly [MessageId, readonly string[]])[] = [

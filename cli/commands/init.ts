@@ -11,7 +11,13 @@ import {
 } from "node:fs";
 import { dirname, isAbsolute, join, relative, sep } from "node:path";
 import { OutputError } from "../../files/output-file.ts";
-import { adaptToProgram, PROGRAM_TEMPLATES, type ProgramTemplate } from "../project/program-templates.ts";
+import {
+  adaptToProgram,
+  CLIENT_TEMPLATES,
+  PROGRAM_TEMPLATES,
+  SERVER_TEMPLATES,
+  type ProgramTemplate,
+} from "../project/program-templates.ts";
 import { foldersUp } from "../../files/folders-up.ts";
 import { NPM, PNPM } from "../project/package-managers.ts";
 import { projectOf, type Project } from "../project/project-of.ts";
@@ -27,9 +33,10 @@ import { shellWord } from "../../explain/replay-command.ts";
 
 /** Both this file and the bundle lie two folders below the package's root. */
 const TEMPLATES = new URL("../../cli/project/templates/", import.meta.url);
-const DESIGNS = new Map(
+const MODELS = new Map(
   readdirSync(new URL("designs/", TEMPLATES)).map((file) => [file.replace(/\.ts$/, ""), `designs/${file}`]),
 ).set("quorum", "../../../examples/quorum/quorum.ts");
+const DESIGNS = new Map(MODELS);
 for (const name of PROGRAM_TEMPLATES.keys()) DESIGNS.set(name, `${name}/design.mjs`);
 
 interface NewFile {
@@ -47,12 +54,17 @@ export const init = defineCommand({
       usage: "[FOLDER]",
       help: "help-init",
       options: {
-        template: { value: "NAME", help: "help-init-template", params: { names: [...DESIGNS.keys()].join(", ") } },
+        template: { value: "NAME", help: "help-init-template" },
         typescript: { help: "help-init-typescript" },
       },
     },
   ],
   maxWords: 1,
+  notes: [
+    { help: "help-init-models", params: listNames(MODELS) },
+    { help: "help-init-servers", params: listNames(SERVER_TEMPLATES) },
+    { help: "help-init-clients", params: listNames(CLIENT_TEMPLATES) },
+  ],
 
   run({ words: [folder = "."], values: { template = "chain", typescript } }, { out }) {
     const project = projectOf(folder);
@@ -74,6 +86,10 @@ export const init = defineCommand({
     return Promise.resolve(ExitCode.AS_EXPECTED);
   },
 });
+
+function listNames(templates: ReadonlyMap<string, unknown>): { names: string } {
+  return { names: [...templates.keys()].join(", ") };
+}
 
 /** @param design the name of the file to which the template `source` is written */
 function filesFor(project: Project, source: string, design: string, program: ProgramTemplate | undefined): NewFile[] {

@@ -139,16 +139,24 @@ const PYTHON_CLIENT: ProgramTemplate = {
   isSlow: true,
 };
 
-/** Each has a folder of its name among the templates, with its `design.mjs`. */
-export const PROGRAM_TEMPLATES: ReadonlyMap<string, ProgramTemplate> = new Map([
+export const SERVER_TEMPLATES: ReadonlyMap<string, ProgramTemplate> = new Map([
   ["node-server", NODE_SERVER],
   ["go-server", GO_SERVER],
   ["go", GO_MAELSTROM],
   ["rust-server", RUST_SERVER],
   ["python-server", PYTHON_SERVER],
   ["java-server", JAVA_SERVER],
+]);
+
+export const CLIENT_TEMPLATES: ReadonlyMap<string, ProgramTemplate> = new Map([
   ["node-client", NODE_CLIENT],
   ["python-client", PYTHON_CLIENT],
+]);
+
+/** Each has a folder of its name among the templates, with its `design.mjs`. */
+export const PROGRAM_TEMPLATES: ReadonlyMap<string, ProgramTemplate> = new Map([
+  ...SERVER_TEMPLATES,
+  ...CLIENT_TEMPLATES,
 ]);
 
 /** Fits a common template to a project whose store is a program. Its workflow must build that program. */

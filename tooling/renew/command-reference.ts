@@ -1,7 +1,7 @@
 /** Generates docs/commands.md from the declarations of the commands, with the same texts as `faultline help`. */
 import { posix } from "node:path";
 import { commands } from "../../cli/commands/all.ts";
-import { descriptionOf, summaryOf } from "../../cli/print-help.ts";
+import { descriptionOf, MAIN_COMMANDS, summaryOf } from "../../cli/print-help.ts";
 import type { Command } from "../../cli/shell/command.ts";
 import {
   allOptions,
@@ -13,8 +13,6 @@ import {
 } from "../../terminal/syntax.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 
-/** The commands that the READMEs, templates and guides lead a new user to. */
-const ESSENTIALS = ["start", "init", "build", "hunt", "replay", "run", "compare"];
 const MAX_EXAMPLES = 2;
 /** An option that has the same description in this many commands is described only once. */
 const MIN_SHARING_COMMANDS = 3;
@@ -26,12 +24,12 @@ const english = textTerminal("en");
 /** @param manual the text of each page of docs/ by its path; the examples are taken from these pages */
 export async function commandReference(manual: ReadonlyMap<string, string>): Promise<string> {
   const all = await Promise.all([...commands.values()].map((load) => load()));
-  const essentials = ESSENTIALS.map((name) => {
+  const main = MAIN_COMMANDS.map((name) => {
     const command = all.find((each) => each.name === name);
-    if (command === undefined) throw new Error(`ESSENTIALS: there is no command ${name}`);
+    if (command === undefined) throw new Error(`MAIN_COMMANDS: there is no command ${name}`);
     return command;
   });
-  const others = all.filter((command) => !essentials.includes(command));
+  const others = all.filter((command) => !main.includes(command));
   const common = findCommonOptions(all);
   const linkTo = ({ name }: Command): string => `[\`${name}\`](#${name})`;
   const blocks = [
@@ -42,7 +40,7 @@ export async function commandReference(manual: ReadonlyMap<string, string>): Pro
     "<!-- prettier-ignore-start -->",
     ...table(
       "command",
-      essentials.map((command) => [linkTo(command), summaryOf(english, command)]),
+      main.map((command) => [linkTo(command), summaryOf(english, command)]),
     ),
     `The other commands are ${others.map(linkTo).join(", ")}.`,
     "Words in capitals stand for your own values, square brackets mark what is optional, and `...` marks what can be\n" +
@@ -53,7 +51,7 @@ export async function commandReference(manual: ReadonlyMap<string, string>): Pro
       ["`--help`", "print the forms and options of the command"],
     ]),
     ...table("option of several commands", common.map(optionRow)),
-    ...[...essentials, ...others].flatMap((command) => [...sectionOf(command, common), ...examplesOf(command, manual)]),
+    ...[...main, ...others].flatMap((command) => [...sectionOf(command, common), ...examplesOf(command, manual)]),
     "<!-- prettier-ignore-end -->",
   ];
   return `${blocks.join("\n\n")}\n`;
