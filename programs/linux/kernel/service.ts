@@ -18,9 +18,10 @@ export class Service {
   /** Set when the node's main process has ended, and none has taken its place. */
   ending: Ending | undefined;
   private readonly kernel: LinuxKernel;
+  /** Undefined while a start script has left several processes behind, any of which may become the server. */
   private main: Process | undefined;
   private firstProgram: StartedProgram | undefined;
-  /** Whether the first process has ended, so that the main process is a guess. */
+  /** Whether the first process has ended, so that the main process follows from the server. */
   private isDetached = false;
   /** The oldest process of the program that has last listened on the adapter's port. It stays here after its end. */
   private server: Process | undefined;
@@ -53,7 +54,7 @@ export class Service {
   }
 
   isSupervisor(process: Process): boolean {
-    return process === this.main || this.listServerAndStarters().includes(process);
+    return process === this.main || listWithStarters(this.server).includes(process);
   }
 
   /** Call this when the current process listens on a port of TCP. */
@@ -77,6 +78,7 @@ export class Service {
       this.survivors = processes.living;
     }
     if (process === this.main) return this.endMain(process, status);
+    if (this.ending === undefined) this.main ??= this.findHeir();
     if (isIn(CRASHING, status & 0x7f)) return panics.reportCrash(process, status);
     // A script may give up with an exception when a fault has taken away the program that it needs.
     if ((status & 0x7f) !== 0 || programs.isStruck) return;
@@ -93,30 +95,34 @@ export class Service {
   private askToStop(name: StopSignalName): void {
     this.isAskedToStop = true;
     this.kernel.panics.exceptions.forgetOutput();
-    if (this.main !== undefined) this.kernel.signals.send(this.main, createSignalFrom(INIT, SIGNAL[name]));
+    for (const process of this.main === undefined ? this.listCandidates() : [this.main])
+      this.kernel.signals.send(process, createSignalFrom(INIT, SIGNAL[name]));
   }
 
   /** A start script may exit with 0 and leave a daemon behind. A fault that kills it leaves its server running too. */
   private endMain(process: Process, status: number): void {
     this.isDetached = true;
-    this.main = status === 0 || this.kernel.programs.isKilled(process) ? this.findHeir() : undefined;
-    if (this.main !== undefined) return;
+    const mayGoOn = status === 0 || this.kernel.programs.isKilled(process);
+    this.main = mayGoOn ? this.findHeir() : undefined;
+    if (this.main !== undefined || (mayGoOn && this.listCandidates().length > 0)) return;
     // Many scripts do not pass on the status of their server.
     this.ending = this.describeEnding(status === 0 && this.hasServerFailed ? (this.server as Process) : process);
   }
 
-  /** Finds the next main process. A helper that outlives the server, such as Erlang's epmd, must not be taken for it. */
+  /**
+   * Finds the next main process: the server, or the oldest living process that has started it. While there is none, only a
+   * process that has started all candidates is certain to be that. Any other may be a helper, whose end is no crash.
+   */
   private findHeir(): Process | undefined {
-    const { living } = this.kernel.processes;
-    if (this.server === undefined) return living[0];
-    const top = this.listServerAndStarters().findLast(({ status }) => status === undefined);
-    return top ?? living.find((process) => !this.survivors.includes(process));
+    const top = listWithStarters(this.server).findLast(({ status }) => status === undefined);
+    if (top !== undefined) return top;
+    const [oldest, ...others] = this.listCandidates();
+    return oldest && others.every((other) => listWithStarters(other).includes(oldest)) ? oldest : undefined;
   }
 
-  private listServerAndStarters(): Process[] {
-    const line: Process[] = [];
-    for (let process = this.server; process !== undefined; process = process.creator) line.push(process);
-    return line;
+  /** Lists the processes that may yet listen. A helper that outlives the server, such as Erlang's epmd, is none of them. */
+  private listCandidates(): Process[] {
+    return this.kernel.processes.living.filter((process) => !this.survivors.includes(process));
   }
 
   private describeEnding(process: Process): Ending {
@@ -132,4 +138,11 @@ export class Service {
     const frames = status === 0 || stack === undefined ? [] : nameFrames(process, stack);
     return { ...how, frames, ...(signal === 0 && panics.exceptions.findFatal(status >> 8, this.isAskedToStop)) };
   }
+}
+
+/** Lists a process, the one that has forked it, and so on up to the node's first. Any of them may have ended. */
+function listWithStarters(youngest: Process | undefined): Process[] {
+  const line: Process[] = [];
+  for (let process = youngest; process !== undefined; process = process.creator) line.push(process);
+  return line;
 }

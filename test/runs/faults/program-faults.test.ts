@@ -161,6 +161,16 @@ describe("without a fault", () => {
     expect(summarize(await run(designUnder(starterOfDaemons)))).toMatchObject({ verdict: "holds", ends: [] });
   });
 
+  test("a helper that fails after its script has exited, and before the server listens, is no crash", async () => {
+    const helper: Script = function* (thread) {
+      yield* thread.sleep(10 * MILLISECOND);
+      yield* exitWith3(thread);
+    };
+    const store: Script = (thread) => thread.sleep(20 * MILLISECOND);
+    const design = designScriptedStore({ start: chooseByName({ scripted: starterOfDaemons, helper, store }) });
+    expect(summarize(await run(design))).toEqual({ verdict: "holds", served: [true, true, true], ends: [] });
+  });
+
   test.each([
     ["a script that exits with 0", createScript(0)],
     ["daemons", starterOfDaemons],

@@ -48,6 +48,42 @@ test("a daemon lives on as an orphan after its first process has exited", async 
   expect(parentId).toBe(1);
 });
 
+test("a daemon's failure ends its node, although its workers live on", async () => {
+  const world = new LinuxWorld();
+  const { endings } = world.addNode([
+    function* (first) {
+      yield* first.fork(function* (daemon) {
+        yield* daemon.fork(sleepLong);
+        yield* daemon.sleep(SECOND);
+        yield* daemon.call("exit_group", 7);
+      });
+      yield* first.sleep(MILLISECOND);
+    },
+  ]);
+  await world.run();
+  expect(endings).toMatchObject([{ status: 7 }]);
+});
+
+test("of several daemons that do not listen yet, each gets a signal from outside, and the last ends the node", async () => {
+  const world = new LinuxWorld();
+  const exitOnSignal = (status: number): Script =>
+    function* (daemon) {
+      yield* daemon.handle(SIGNAL.SIGTERM, function* (handler) {
+        yield* handler.sleep(status * MILLISECOND);
+        yield* handler.call("exit_group", status);
+      });
+      yield* sleepLong(daemon);
+    };
+  const { machine, endings } = world.addNode([
+    function* (first) {
+      for (const status of [3, 7]) yield* first.fork(exitOnSignal(status));
+    },
+  ]);
+  world.simulation.at(SECOND, () => machine.requestStop());
+  await world.run();
+  expect(endings).toMatchObject([{ status: 7 }]);
+});
+
 test("a child that has asked for it gets a signal when its parent ends", async () => {
   const world = new LinuxWorld();
   const { endings } = world.addNode([
