@@ -5,8 +5,9 @@ export const MAX_THREADS = 1024;
 export const MAX_RESIDENT_GIB = 1;
 export const MAX_BUSY_SECONDS = 3;
 
+/** For each node. PostgreSQL starts a process for each connection, and accepts 100 of them by default. */
+export const MAX_PROCESSES = 256;
 /** For each node. */
-export const MAX_PROCESSES = 32;
 export const MAX_MAPPED_FILES = 4096;
 
 /** For one mapping, and for the size of its file. */

@@ -127,9 +127,16 @@ test("the crash of a forked process is reported, although the program goes on", 
   expect(errors).toEqual(["SIGABRT in a forked process"]);
 });
 
-test("a program that forks without end is stopped", async () => {
+test("a server may have a process for each of a hundred connections", () =>
+  runScript(function* (parent) {
+    const ids = new Set();
+    for (let connection = 0; connection < 100; connection++) ids.add(yield* parent.fork(sleepLong));
+    expect(ids.size).toBe(100);
+  }));
+
+test("a program that forks without end is stopped", { tags: ["slow"] }, async () => {
   const run = runScript(function* (parent) {
     for (;;) yield* parent.fork(sleepLong);
   });
-  await expect(run).rejects.toThrow("started more than 32 processes");
+  await expect(run).rejects.toThrow("started more than 256 processes");
 });
