@@ -1,7 +1,5 @@
 import { fieldsOf } from "../../../host/message-name.ts";
-import { MILLISECOND, MINUTE, SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
-import { warnings } from "../../../host/warnings.ts";
-import { REQUEST_TIMEOUT } from "../../../topologies/cluster-client.ts";
+import { MINUTE, SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
 import type { ProgramControl } from "../../../topologies/compiled-program.ts";
 import { trace, type CommonEvent } from "../../../topologies/events.ts";
 import { isReadOnly, type ClientOperation } from "../../../topologies/operation.ts";
@@ -10,42 +8,31 @@ import { CLIENT_PORT, type ClientReply } from "../../../topologies/protocol.ts";
 import { failed } from "../../../topologies/refusal.ts";
 import { ProgramStopped, type ProgramArguments } from "../../program.ts";
 import type { GracefulStop } from "../graceful-stop.ts";
-import { excerpt } from "../maelstrom/protocol.ts";
 import type { Stream } from "../program-log.ts";
 import { ProgramNode } from "../program-node.ts";
-import { describeWaits, keepRepeated, listFailureEvents, listWaitEvents } from "../program-waits.ts";
+import { keepRepeated, listFailureEvents, listWaitEvents } from "../program-waits.ts";
 import type { BoundMethod } from "./adapter-methods.ts";
 import { AdapterCall } from "./adapter-call.ts";
 import { decodeResult } from "./adapter-result.ts";
 import type { StartingNode } from "./adapter.ts";
 import { blameAdapter, callOption } from "./blame-adapter.ts";
-import type { CallRecord, Exchange } from "./call-record.ts";
+import type { CallRecord } from "./call-record.ts";
 import { ConnectionPool } from "./connection-pool.ts";
 import { takesInput } from "./input/input-options.ts";
 import { LineCall, OperationLines } from "./input/operation-lines.ts";
 import { blameStrayOutput, StandardStreams } from "./input/standard-streams.ts";
 import type { NodeConfiguration } from "./node-configuration.ts";
-import { findStatementError } from "./postgres.ts";
 import { prepareDisk } from "./prepare-disk.ts";
 import type { ServerCluster } from "./server-cluster.ts";
 import { evaluateOption, listStaleFiles } from "./start-options.ts";
-import { CheckOfChanges } from "./check-of-changes.ts";
-import { describeReply, isExpected } from "./adapter-check.ts";
+import { StartStages } from "./start-stages.ts";
+import { describeReply } from "./adapter-check.ts";
 import type { MethodDefinition } from "./adapted-operations.ts";
 
-/** The time for each stage of a first start: to listen, to be set up, and to pass the adapter check. */
-const STAGE_TIMEOUT = 30 * SECOND;
-/** A slow server may need minutes of real time for that, so a step is named once it has failed for this long. */
-const WARN_AFTER = 5 * SECOND;
-/** How long the cluster waits for a node that may rightly never answer, such as a follower or a standby. */
-const GRACE = 2 * SECOND;
 /** Clients give up much earlier. This timeout only frees the connections of a server that never answers. */
 const OPERATION_TIMEOUT = MINUTE;
 /** A program that has made its node wait for less time at the end of a run may only be slow. */
 const HANG = 5 * SECOND;
-const FIRST_RETRY = MILLISECOND;
-const LONGEST_RETRY = 200 * MILLISECOND;
-const TURN_POLL = 10 * MILLISECOND;
 
 /** One incarnation of a node that runs an ordinary server, and the adapter that passes it the operations of clients. */
 export class ServerNode extends ProgramNode<ServerCluster> {
@@ -136,18 +123,23 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     return ` (check the adapter's 'args'; the disk is at ${this.shared.settings.mountPoint})`;
   }
 
-  /**
-   * A fault on any node may keep this one from starting, because servers wait for each other. Once the adapter check makes its
-   * further changes, the arguments have proved right, and a crash is the server's bug. So is a crash on prepared disks.
-   */
+  /** Once the adapter check makes its further changes, the arguments have proved right, and a crash is the server's bug. */
   protected override isUntested(): boolean {
-    const { beganPrepared, hasFaultStruck, adapterCheck } = this.shared;
-    return super.isUntested() && !beganPrepared && !hasFaultStruck() && adapterCheck.changes !== "begun";
+    return this.isUndisturbed() && this.shared.adapterCheck.changes !== "begun";
+  }
+
+  /**
+   * Whether the node is in a first start from an empty disk, and no fault has struck. A fault on any node may keep this one
+   * from starting, because servers wait for each other.
+   */
+  private isUndisturbed(): boolean {
+    return super.isUntested() && !this.shared.beganPrepared && !this.shared.hasFaultStruck();
   }
 
   private async start(): Promise<void> {
     const { adapter, settings, started, beganPrepared } = this.shared;
     const { configuration } = this;
+    const stages = this.createStages();
     const id = this.host.name;
     const isFirst = !started.has(id);
     const node: StartingNode = {
@@ -162,28 +154,28 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     const port = adapter.port === "stdin" ? undefined : evaluateOption("port", adapter.port, node, isAsked);
     configuration.port = port;
     const previous = adapter.joins === true && !beganPrepared ? node.ids[node.index - 1] : undefined;
-    if (previous !== undefined) await this.retry(() => started.has(previous));
+    if (previous !== undefined) await stages.retry(() => started.has(previous));
     const mayStart = (): boolean => this.shared.operator?.hasStopped(id) !== true;
     if (!mayStart()) {
       trace(this.host, { kind: "start-withheld" });
-      await this.retry(mayStart);
+      await stages.retry(mayStart);
     }
     const stale = listStaleFiles(adapter, node, settings.mountPoint);
     if (stale.length > 0 || configuration.unwritten.size > 0)
-      await this.retry(() => prepareDisk(this.host.fs(settings.mount), stale, configuration.unwritten));
+      await stages.retry(() => prepareDisk(this.host.fs(settings.mount), stale, configuration.unwritten));
     const stopFollowing = isAsked && this.host.recorder !== undefined ? this.process.followWaits?.() : undefined;
     this.startProgram({ ...configuration.createArguments(node), serverPort: port });
     if (isAsked) this.notListening = { port, since: this.host.clock.monotonic() };
-    if (this.streams !== undefined) await this.awaitReader(this.streams);
-    else await (isAsked ? this.awaitListener(port as number) : this.retry(() => this.process.ports.length > 0, GRACE));
+    if (this.streams !== undefined) await stages.awaitReader(this.streams);
+    else await (isAsked ? stages.awaitListener(port as number) : stages.awaitAnyListener());
     this.notListening = undefined;
     stopFollowing?.();
     // Prepared disks lack what `setup` has changed only in the memory of a server.
-    if (isFirst) await this.setUp(node);
+    if (isFirst) await stages.setUp(node);
     if (isFirst && isAsked) {
-      await this.passAdapterCheck();
-      if (this.shared.adapterCheck.writer === id) await this.tryChanges();
-      if (previous !== undefined) await this.awaitJoin();
+      await stages.passAdapterCheck();
+      if (this.shared.adapterCheck.writer === id) await stages.tryChanges();
+      if (previous !== undefined) await stages.awaitJoin();
     }
     if (this.process.ports.includes(CLIENT_PORT))
       throw new ProgramStopped(`listens on port ${CLIENT_PORT}, which Faultline's clients use; give it another port`);
@@ -198,160 +190,19 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     return { kind: "program-hangs", waitedNs, ...(notListening?.port !== undefined && { port: notListening.port }) };
   }
 
-  private async awaitListener(port: number): Promise<void> {
-    const { process, shared } = this;
-    if (await this.retry(() => process.ports.includes(port), GRACE)) return;
-    // On a shared disk, a standby may wait for a lock before it listens.
-    const mayStandBy = (): boolean => shared.settings.mount === "shared" && shared.hasTakenChange;
-    await this.completeStage(
-      () => process.ports.includes(port) || mayStandBy(),
-      () => {
-        const waits = describeWaits(process.listWaits?.() ?? []);
-        const others = process.ports.length === 0 ? `or on any other${waits}` : `but on ${process.ports.join(" and ")}`;
-        return new ProgramStopped(`does not listen on port ${port}, ${others}; check the adapter's 'port' and 'args'`);
-      },
-    );
-  }
-
-  private async awaitReader(streams: StandardStreams): Promise<void> {
-    const { process } = this;
-    await this.completeStage(
-      () => process.readsInput,
-      () => {
-        const waits = describeWaits(process.listWaits?.() ?? []);
-        return new ProgramStopped(`does not read its standard input${waits}; check the adapter's 'port' and 'args'`);
-      },
-    );
-    streams.open();
-  }
-
-  /** A call on the standard streams has no timeout, so this ends a first start in which one is never answered. */
-  private watchReply(method: string, call: CallRecord): { cancel(): void } | undefined {
-    if (this.streams === undefined) return undefined;
-    const { host, shared } = this;
-    return host.clock.timer(STAGE_TIMEOUT, () => {
-      if (!super.isUntested() || shared.beganPrepared || shared.hasFaultStruck() || shared.hasShownBug) return;
-      const remedy = "let it print a reply to each request, end the reply with a newline, and flush standard output";
-      shared.stop(
-        host.name,
-        `did not answer a '${method}' within ${STAGE_TIMEOUT / SECOND} s (${call.describe()}); ${remedy}`,
-      );
+  private createStages(): StartStages {
+    return new StartStages(this.host, this.shared, {
+      process: this.process,
+      programName: this.program.name,
+      takesInput: this.streams !== undefined,
+      isUntested: () => this.isUntested(),
+      isUndisturbed: () => this.isUndisturbed(),
+      describeStart: () => this.log.describeStart(this.process.listAddresses?.()),
+      watchReplies: (onReply) => void (this.onReply = onReply),
+      createCall: (timeout) => this.createCall(timeout),
+      createOperationCall: (timeout) => this.createOperationCall(timeout),
+      execute: (operation, call) => this.execute(operation, call),
     });
-  }
-
-  private async setUp(node: StartingNode): Promise<void> {
-    const { adapter } = this.shared;
-    if (adapter.setup === undefined) return;
-    let call: AdapterCall;
-    const noteFailure = this.watchStep("setup");
-    await this.completeStage(
-      async () => {
-        call = this.createCall(REQUEST_TIMEOUT);
-        const watch = this.watchReply("setup", call);
-        const isDone = (await call.run("setup", (client) => adapter.setup?.(node, client))) === true;
-        watch?.cancel();
-        if (!isDone) noteFailure(call);
-        return isDone;
-      },
-      () => blameAdapter("setup", `did not return true within ${STAGE_TIMEOUT / SECOND} s (${call.describe()})`),
-    );
-  }
-
-  private async passAdapterCheck(): Promise<void> {
-    const { shared } = this;
-    const { adapterCheck } = shared;
-    // After a fault, a wrong result may be the store's. Then it is enough that the cluster has formed.
-    const isCutShort = (): boolean => shared.hasShownBug || (!this.isUntested() && shared.hasTakenChange);
-    for (let current = adapterCheck.step; current !== undefined && !isCutShort(); current = adapterCheck.step) {
-      const step = current;
-      const noteFailure = this.watchStep(step.operation.op);
-      await this.completeStage(
-        async () => {
-          // The nodes take turns, because each further call at the same time would start a process.
-          while (adapterCheck.step === step && shared.clients?.isInCheckCall === true)
-            await this.host.clock.sleep(TURN_POLL);
-          if (adapterCheck.step !== step) return true;
-          let sqlError: string | undefined;
-          this.onReply = (bytes) => void (sqlError ??= findStatementError(bytes));
-          const { reply, call } = await this.executeForCheck(step.operation);
-          this.onReply = undefined;
-          adapterCheck.judge(step, this.host.name, reply, call);
-          if (adapterCheck.step === step) noteFailure(call, sqlError);
-          return adapterCheck.step !== step || isCutShort();
-        },
-        () => adapterCheck.problem as Error,
-      );
-    }
-  }
-
-  /** Returns the function to call after each failed attempt at a step of the first start. */
-  private watchStep(method: string): (call: CallRecord, sqlError?: string) => void {
-    const { clock } = this.host;
-    const deadline = clock.monotonic() + WARN_AFTER;
-    return (call, sqlError) => {
-      if (!this.isUntested()) return;
-      const about = { where: this.program.name, key: method };
-      // A request may fail while the database starts, but an error of a statement will come again.
-      if (sqlError !== undefined)
-        warnings.add({ ...about, kind: "adapter-check-sql-error", known: [call.describe(), excerpt(sqlError)] });
-      else if (clock.monotonic() >= deadline)
-        warnings.add({ ...about, kind: "adapter-check-repeats", known: [call.describe()] });
-    };
-  }
-
-  private async tryChanges(): Promise<void> {
-    const { shared } = this;
-    const { adapterCheck, methods } = shared;
-    if (adapterCheck.changes !== "not-begun") return;
-    const isDisturbed = (): boolean => shared.hasShownBug || shared.hasFaultStruck() || this.host.incarnation > 1;
-    adapterCheck.changes = "begun";
-    await new CheckOfChanges({
-      operations: [...methods.keys()],
-      isDisturbed,
-      execute: (operation) => this.executeForCheck(operation),
-      retry: (attempt) => this.retry(attempt, GRACE),
-      learnError: (call) => adapterCheck.learnError(call),
-      warn: (kind, key, exchange) => warnings.add({ kind, where: this.program.name, key, known: [exchange] }),
-    }).run();
-    if (!isDisturbed()) adapterCheck.changes = "done";
-  }
-
-  /** Many servers listen before they join. A node that returns what the first node has stored has joined. */
-  private async awaitJoin(): Promise<void> {
-    const step = this.shared.adapterCheck.stepOfJoin;
-    await this.retry(async () => isExpected(step, (await this.executeForCheck(step.operation, GRACE)).reply), GRACE);
-  }
-
-  /** Repeats an attempt until it succeeds. There is no timeout after a fault, which may delay a start indefinitely. */
-  private async completeStage(attempt: () => boolean | Promise<boolean>, createError: () => Error): Promise<void> {
-    if (await this.retry(attempt, STAGE_TIMEOUT)) return;
-    if (this.isUntested()) {
-      const error = createError();
-      if (!(error instanceof ProgramStopped)) throw error;
-      throw new ProgramStopped(error.message + this.log.describeStart(this.process.listAddresses?.()));
-    }
-    await this.retry(attempt);
-  }
-
-  /** Returns whether an attempt has succeeded in time. */
-  private async retry(attempt: () => boolean | Promise<boolean>, timeout: Duration = Infinity): Promise<boolean> {
-    const { clock } = this.host;
-    const deadline = clock.monotonic() + timeout;
-    for (let pause = FIRST_RETRY; !(await attempt()); pause = Math.min(2 * pause, LONGEST_RETRY)) {
-      if (clock.monotonic() >= deadline) return false;
-      await clock.sleep(pause);
-    }
-    return true;
-  }
-
-  private async executeForCheck(operation: ClientOperation, timeout = REQUEST_TIMEOUT): Promise<Exchange> {
-    const { clients } = this.shared;
-    if (clients !== undefined) return clients.executeForCheck(this.host, operation);
-    const call = this.createOperationCall(timeout);
-    const watch = this.watchReply(operation.op, call);
-    const reply = await this.execute(operation, call);
-    watch?.cancel();
-    return { reply, call };
   }
 
   /** @param askedBy the machine of the client; undefined for an operation of the adapter check */
