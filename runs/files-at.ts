@@ -4,12 +4,12 @@ import { openAsMemfs, openDurableAsMemfs } from "../sim/fs/open-as-memfs.ts";
 import { ObservedTrace } from "../sim/trace.ts";
 import type { ProgramRun } from "../topologies/compiled-program.ts";
 import type { Topology } from "../topologies/topology.ts";
-import { PreparedDatabases, type PreparedDisks } from "./load/prepared-database.ts";
+import { PreparedDatabases } from "./load/prepared-database.ts";
 import type { Plan } from "./plans/plan.ts";
 import { showFaults, withProgram } from "./program-run.ts";
 import { limitOf } from "./recovery-time.ts";
 import { findPreparedDisks } from "./set-up-once.ts";
-import { buildWorld } from "./world.ts";
+import { buildWorld, type WorldOptions } from "./world.ts";
 import { withoutUndeclaredSettings } from "./plans/drawn-settings.ts";
 
 /** Files with the functions of `node:fs`. */
@@ -43,10 +43,10 @@ export async function filesAt(
   databases = new PreparedDatabases(),
 ): Promise<FilesOfRun> {
   const plan = withoutUndeclaredSettings(asked, topology);
-  const prepared =
-    (await databases.disksFor(topology, plan, drain)) ?? (await findPreparedDisks(topology, plan, { drain }));
+  const database = await databases.disksFor(topology, plan, drain);
+  const prepared = await findPreparedDisks(topology, plan, { drain });
   return withProgram(topology, plan.cluster, (design, program) =>
-    runUntil(design, program, plan, program?.drain ?? drain, moment, prepared),
+    runUntil(design, program, plan, program?.drain ?? drain, moment, { database, prepared }),
   );
 }
 
@@ -56,9 +56,9 @@ async function runUntil(
   plan: Plan,
   drain: Drain,
   moment: RunPoint,
-  prepared: PreparedDisks | undefined,
+  saved: Pick<WorldOptions, "database" | "prepared">,
 ): Promise<FilesOfRun> {
-  const world = buildWorld(topology, plan, { trace: new ObservedTrace([]), prepared, program });
+  const world = buildWorld(topology, plan, { trace: new ObservedTrace([]), ...saved, program });
   showFaults(program, world);
   const { simulation, cluster } = world;
   const { kernel } = simulation;

@@ -5,16 +5,15 @@
 import { SECOND, type Duration } from "../host/time.ts";
 import { warnings } from "../host/warnings.ts";
 import { describeError } from "../sim/failure.ts";
-import { saveFiles } from "../sim/fs/saved-files.ts";
 import { ObservedTrace } from "../sim/trace.ts";
 import type { ProgramRun, SetUpOutcome } from "../topologies/compiled-program.ts";
 import { realProgramOf } from "../topologies/real-program.ts";
 import { resolveSettings } from "../topologies/settings.ts";
 import type { ClusterConfig, Topology } from "../topologies/topology.ts";
-import type { PreparedDisks } from "./load/prepared-database.ts";
 import { LONGEST_RESTART } from "./phases.ts";
 import { PLAN_SCHEMA, type Plan } from "./plans/plan.ts";
 import { withProgram } from "./program-run.ts";
+import { saveDisks, type PreparedDisks } from "./saved-disks.ts";
 import type { SimulatePlanOptions } from "./simulate-plan.ts";
 import { buildWorld, type World } from "./world.ts";
 
@@ -94,7 +93,7 @@ async function setUp(design: Topology, plan: Plan, isForced: boolean, options: S
     // The run itself will fail in the same way, and can show why.
     if ((await started.runUntil(() => cluster.ready, plan.limit)) !== undefined) return { hasFailed: true };
     eventsOfFirstStart = simulation.kernel.event;
-    return isForced || eventsOfFirstStart >= COSTLY_EVENTS ? saveDisks(started) : {};
+    return isForced || eventsOfFirstStart >= COSTLY_EVENTS ? killAndSave(started) : {};
   });
   if (first.disks === undefined) return first;
   return withCluster(design, { ...plan, seed: 0 }, first.disks, options, async ({ world, runUntil }) => {
@@ -108,14 +107,13 @@ async function setUp(design: Topology, plan: Plan, isForced: boolean, options: S
 }
 
 /** Kills all nodes at once, which needs no help of the adapter, and keeps all that they have written. */
-async function saveDisks({ world: { cluster, simulation }, program, runUntil }: Started): Promise<SetUp> {
+async function killAndSave({ world: { cluster, simulation }, program, runUntil }: Started): Promise<SetUp> {
   const machines = [...cluster.machines.values()];
   simulation.at(SETTLING, () => machines.forEach((machine) => machine.kill()));
   const problem = await runUntil(() => machines.every(({ running }) => !running), Infinity);
   const memory = program.saveMemory?.();
   if (problem !== undefined || memory === undefined) return { hasFailed: true };
-  const files = new Map([...cluster.disks].map(([name, { volume }]) => [name, saveFiles(volume)]));
-  return { disks: { files, objects: new Map(), setUp: { age: simulation.kernel.now + DOWNTIME, memory } } };
+  return { disks: { files: saveDisks(cluster), age: simulation.kernel.now + DOWNTIME, memory } };
 }
 
 function withCluster(

@@ -18,12 +18,13 @@ import { InvariantWatch } from "./watches/invariant-watch.ts";
 import type { EndedRun } from "./judge/collect-evidence.ts";
 import { OBSERVED_KINDS } from "./judge/judge.ts";
 import { completionsOf } from "./judge/availability/refused-steps.ts";
-import type { PreparedDatabases, PreparedDisks } from "./load/prepared-database.ts";
+import type { PreparedDatabases } from "./load/prepared-database.ts";
 import { MARKED_KINDS } from "./marks.ts";
 import { MEASURED_KINDS } from "./metrics/catalogue.ts";
 import type { Plan } from "./plans/plan.ts";
 import { showFaults } from "./program-run.ts";
 import { limitOf } from "./recovery-time.ts";
+import type { PreparedDisks } from "./saved-disks.ts";
 import { StorageWatch } from "./watches/storage-watch.ts";
 import { buildWorld, type ProgramListener, type StepListener, type World } from "./world.ts";
 
@@ -216,8 +217,7 @@ async function buildWatchedWorld(
     tracesChanges: topology.tracesChanges,
     replicated: nodes.length > 1 && !nodes.some(({ mounts }) => mounts.includes("shared")),
   });
-  const prepared =
-    (await options.databases?.disksFor(topology, plan, options.drain, options.onPrepare)) ?? options.prepared;
+  const database = await options.databases?.disksFor(topology, plan, options.drain, options.onPrepare);
   const sentKinds = options.countsMessages === true ? new Set<string>() : undefined;
   const onStepTaken: StepListener | undefined =
     sentKinds === undefined
@@ -229,7 +229,8 @@ async function buildWatchedWorld(
   const world: World = buildWorld(topology, plan, {
     trace: invariants,
     steps: options.steps,
-    prepared,
+    database,
+    prepared: options.prepared,
     effects,
     onStepTaken,
     onPrograms: options.onPrograms,

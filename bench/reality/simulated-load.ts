@@ -79,8 +79,8 @@ async function run(
     limit: (load.warmUp ?? 0) + (load.duration ?? 0) + TIMEOUT,
   };
   const drain = new NodeDrain();
-  const prepared = await databases.disksFor(design, plan, drain);
-  const world = buildWorld(design, plan, { trace: new ObservedTrace([]), prepared });
+  const database = await databases.disksFor(design, plan, drain);
+  const world = buildWorld(design, plan, { trace: new ObservedTrace([]), database });
   const { simulation, cluster, operations } = world;
   const syncTime = syncTimesOf(conditions);
   for (const { queue } of cluster.localDisks.values()) {

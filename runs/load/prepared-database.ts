@@ -1,7 +1,6 @@
 import type { Drain } from "../../host/drain.ts";
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, MINUTE, SECOND, type Duration } from "../../host/time.ts";
-import { restoreFiles, saveFiles, type SavedFiles } from "../../sim/fs/saved-files.ts";
 import { SimulatedNetwork } from "../../sim/network/network.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import { ObservedTrace } from "../../sim/trace.ts";
@@ -12,18 +11,8 @@ import type { Topology } from "../../topologies/topology.ts";
 import { Cluster } from "../cluster.ts";
 import { PlanError } from "../plans/plan-error.ts";
 import { paddedValue, type Plan } from "../plans/plan.ts";
-import type { ServiceItem } from "../services/service.ts";
+import { saveDisks, type PreparedDatabase } from "../saved-disks.ts";
 import { ENTRY_OVERHEAD, fullLoad, keyNamed, preparedLabel, type FullLoad } from "./load.ts";
-
-/** What a cluster has stored. */
-export interface PreparedDisks {
-  /** The files of each disk, by the disk's name. */
-  readonly files: ReadonlyMap<string, SavedFiles>;
-  /** The content of the object store. Its times count back from the end of the preparation. */
-  readonly objects: ReadonlyMap<string, ServiceItem>;
-  /** Present for the disks of a server. See `KernelOptions.age` and `ProgramRun.saveMemory`. */
-  readonly setUp?: { readonly age: Duration; readonly memory: object };
-}
 
 /** Bytes of values in one request. Larger requests hold up the replication of a design, smaller ones cost time. */
 const REQUEST_BYTES = 64 * 1024;
@@ -46,7 +35,7 @@ interface Prepared {
   /** What the database depends on besides the design. */
   readonly key: string;
   readonly bytes: number;
-  readonly disks: Promise<PreparedDisks>;
+  readonly disks: Promise<PreparedDatabase>;
 }
 
 /** Keeps the databases that loads begin with, so that a process prepares each only once for all its runs. */
@@ -68,7 +57,7 @@ export class PreparedDatabases {
     plan: Plan,
     drain: Drain,
     onEvent?: (events: number) => void,
-  ): Promise<PreparedDisks | undefined> {
+  ): Promise<PreparedDatabase | undefined> {
     if (plan.load === undefined) return undefined;
     if (realProgramOf(topology) !== undefined)
       throw new PlanError(`load: ${topology.id} cannot be measured, because its program computes in no simulated time`);
@@ -98,22 +87,13 @@ export class PreparedDatabases {
   }
 }
 
-/** Puts prepared files onto the disks and into the object store of a new cluster, before its nodes start. */
-export function installDisks(prepared: PreparedDisks, cluster: Cluster): void {
-  for (const [name, { volume }] of cluster.disks) {
-    const files = prepared.files.get(name);
-    if (files !== undefined) restoreFiles(files, volume, prepared.setUp !== undefined);
-  }
-  for (const [key, item] of prepared.objects) cluster.objects.set(key, item);
-}
-
 async function prepare(
   topology: Topology,
   plan: Plan,
   load: FullLoad,
   drain: Drain,
   onEvent: ((events: number) => void) | undefined,
-): Promise<PreparedDisks> {
+): Promise<PreparedDatabase> {
   const simulation = new Simulation({
     seed: "prepared database",
     network: (kernel) => new SimulatedNetwork(kernel, { profile: "rack" }),
@@ -148,7 +128,7 @@ async function prepare(
   if (end === "done" && progress.isSettled && crash === undefined) {
     const { now } = simulation.kernel;
     return {
-      files: new Map([...cluster.disks].map(([name, { volume }]) => [name, saveFiles(volume)])),
+      files: saveDisks(cluster),
       objects: new Map([...cluster.objects].map(([key, item]) => [key, { ...item, since: item.since - now }])),
     };
   }
