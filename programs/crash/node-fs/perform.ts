@@ -104,9 +104,9 @@ function* stepsOfOperation({ simulatedProcess: { disk }, name, style, args, isRe
   if (isReal && name === "read" && style === "promise") {
     // A handle accepts more forms of arguments than the synchronous function.
     const { bytes, position } = transferOf(...(args.slice(1) as [unknown]));
-    return callNode("readSync", [args[0], bytes, 0, bytes.length, position ?? null]);
+    return callForRealDisk("readSync", [args[0], bytes, 0, bytes.length, position ?? null]);
   }
-  if (isReal && !LASTING.test(name)) return callNode(`${name}Sync`, args);
+  if (isReal && !LASTING.test(name)) return callForRealDisk(`${name}Sync`, args);
   const result = (OPERATIONS[name] as Operation)({ disk, style, isReal }, ...args);
   const isSequence = Object.prototype.toString.call(result) === "[object Generator]";
   return isSequence ? yield* result as Sequence : result;
@@ -116,7 +116,7 @@ function* stepsOfOperation({ simulatedProcess: { disk }, name, style, args, isRe
  * Calls a function of Node for the real disk. A library such as graceful-fs may have wrapped an earlier replacement of
  * that function, which would send a call of the process back here without end.
  */
-function callNode(name: string, args: readonly unknown[]): unknown {
+function callForRealDisk(name: string, args: readonly unknown[]): unknown {
   return outsideOfProcesses(() => callOriginal(fs, name, args));
 }
 

@@ -41,7 +41,7 @@ export function checkFileArguments(node: NodeProcess, name: string, style: Style
   );
   const kind = (): string => `${name} ${typeof args[0]} ${name === "rmdir" && "recursive" in Object(args[1])}`;
   const error = failureOf(
-    () => callNode(name, style, args),
+    () => letNodeCheck(name, style, args),
     (message, type, code) => type === "DeprecationWarning" && deprecations.set(kind(), [message, code]),
   );
   const deprecation = deprecations.size === 0 ? undefined : deprecations.get(kind());
@@ -52,7 +52,7 @@ export function checkFileArguments(node: NodeProcess, name: string, style: Style
 }
 
 /** Calls a function of Node that checks the same as the one that was called, and starts nothing that lasts. */
-function callNode(name: string, style: Style, args: readonly unknown[]): void {
+function letNodeCheck(name: string, style: Style, args: readonly unknown[]): void {
   const hasFunction = args.some((each) => typeof each === "function");
   const hasCallback = style === "callback" && typeof args.at(-1) === "function";
   if (name === "watch" && style === "promise") checkOptionsOfWatch(args[1]);
