@@ -43,7 +43,10 @@ export class OutsideDiskWarning implements DataWarning {
   noteSync(): void {}
 }
 
-/** Warns once of data in a root folder. It survives every fault there, so a run would pass without testing it. */
+/**
+ * Warns once of data in a root folder. It survives every fault there, so a run would pass without testing it. Only a path
+ * suggests what is data, so no verdict may depend on this guess.
+ */
 export class RootFolderWarning implements DataWarning {
   private readonly given: ProgramArguments["files"];
   private hasWarned = false;

@@ -66,7 +66,13 @@ export class MissingPrograms {
 
   /**
    * Takes what the current thread writes to the node's standard error. A shell goes on after "not found", and a script that
-   * lacks `sync` would lose data. Only a root folder shows that the real machine lacks the program too. @throws ProgramStopped
+   * lacks `sync` would lose data. Only a root folder shows that the real machine lacks the program too.
+   *
+   * The calls alone cannot tell a complaint from a probe: dash neither forks nor exits for a missing command, and under `set -x`
+   * it writes after `command -v` too. So this looks for the searched name, and for no wording. A wrong match costs the run its
+   * verdict and names the remedy, but never makes a finding or a pass.
+   *
+   * @throws ProgramStopped
    */
   noteOutput(bytes: Buffer): void {
     const { latest, kernel } = this;
