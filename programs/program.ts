@@ -5,7 +5,7 @@
 
 import type { Drain } from "../host/drain.ts";
 import type { Host } from "../host/host.ts";
-import type { ProgramControl, ProgramFault, ProgramFaultKind } from "../topologies/compiled-program.ts";
+import type { ProgramControl } from "../topologies/compiled-program.ts";
 import type { FaultKind } from "../topologies/fault-model.ts";
 import type { MessageNamer } from "../host/message-name.ts";
 
@@ -133,8 +133,9 @@ export interface ProgramProcess {
 }
 
 /** See {@link ProgramControl}. */
-export interface ProcessPrograms extends Pick<ProgramControl, "list"> {
-  strike(name: string, how: ProgramFaultKind): ProgramFault;
+export interface ProcessPrograms extends Pick<ProgramControl, "list" | "strike"> {
+  /** Calls the `onExit` of each fault that lasts. Call this in place of a crash, after an ending that `isAfterFault`. */
+  reportExit(): void;
 }
 
 export interface FailedCall {

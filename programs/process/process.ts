@@ -74,7 +74,8 @@ export class GuestProcess implements ProgramProcess {
     if (programs === undefined) return undefined;
     return {
       list: () => programs.list(),
-      strike: (name, how) => programs.strike(name, how),
+      strike: (name, how, onExit) => programs.strike(name, how, onExit),
+      reportExit: () => programs.reportExit(),
       wake: () => this.onInput?.(),
     };
   }

@@ -38,8 +38,6 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
   private hasStarted = false;
   /** Defined once the program has been asked to stop. */
   private onExit: ((ending: Ending) => void) | undefined;
-  /** The faults of single programs that last now, each with the function that takes the end of the node. */
-  private readonly faults = new Set<() => void>();
   private role: Role;
   private epoch: number | undefined;
 
@@ -73,19 +71,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
   }
 
   get programControl(): ProgramControl | undefined {
-    const { programs } = this.process;
-    if (programs === undefined) return undefined;
-    const strike: ProgramControl["strike"] = (name, how, onExit) => {
-      const fault = programs.strike(name, how);
-      this.faults.add(onExit);
-      return {
-        end: () => {
-          this.faults.delete(onExit);
-          return fault.end();
-        },
-      };
-    };
-    return { ...programs, strike };
+    return this.process.programs;
   }
 
   inspect(): NodeState {
@@ -232,7 +218,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     const failedCalls = onExit === undefined ? this.process.listFailedCalls?.() : undefined;
     const ended = this.log.reportEnd(ending, failedCalls);
     if (onExit !== undefined) return onExit(ending);
-    if (ending.isAfterFault === true) return this.faults.forEach((takeEnd) => takeEnd());
+    if (ending.isAfterFault === true) return this.process.programs?.reportExit();
     const words =
       ended +
       (this.isFailureFinding() ? "" : this.log.describeFailedStart(failedCalls, this.process.listAddresses?.()));

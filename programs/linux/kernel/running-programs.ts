@@ -13,6 +13,7 @@ interface Strike {
   readonly how: ProgramFaultKind;
   /** The starts of the program that ran when the fault began. A later one is not struck. */
   readonly started: ReadonlySet<StartedProgram>;
+  readonly onExit: () => void;
 }
 
 /**
@@ -45,9 +46,9 @@ export class RunningPrograms {
     });
   }
 
-  strike(name: string, how: ProgramFaultKind): ProgramFault {
+  strike(name: string, how: ProgramFaultKind, onExit: () => void): ProgramFault {
     const struck = this.listSurvivors().filter(({ program }) => nameProgram(program) === name);
-    const strike = { how, started: new Set(struck.map(({ program }) => program)) };
+    const strike = { how, started: new Set(struck.map(({ program }) => program)), onExit };
     const hasMain = struck.some((process) => this.kernel.service.isMain(process));
     this.strikes.add(strike);
     if (how === "kill") for (const program of strike.started) this.killed.add(program);
@@ -58,6 +59,10 @@ export class RunningPrograms {
         return { isWhole: how === "pause" || (!hasMain && this.list().some((each) => each.name === name)) };
       },
     };
+  }
+
+  reportExit(): void {
+    for (const { onExit } of this.strikes) onExit();
   }
 
   isKilled({ program }: Process): boolean {
