@@ -1,4 +1,5 @@
 /** The scale by which a hunt orders its checklist and ranks its findings. */
+import type { FaultKind } from "../../topologies/fault-model.ts";
 import { definitionOf } from "./fault-table.ts";
 import type { Fault } from "./fault.ts";
 
@@ -35,21 +36,27 @@ export function findRarestNeed(needs: readonly Need[]): Need {
 
 /** Returns the place of a fault on the scale. What a power loss needs also depends on the disk; see plan-needs.ts. */
 export function needOfFault(fault: Fault): Need {
-  switch (fault.kind) {
+  // Linux returns a short count when the disk fills up during a write.
+  if (fault.kind === "short-transfer" && fault.followsLinux === true) return "full-disk";
+  if (fault.kind === "disk-error" && fault.code === "ENOSPC") return "full-disk";
+  return needOfKind(fault.kind);
+}
+
+/** Returns the last place on the scale that a fault of a kind can have, whatever its settings are. */
+export function needOfKind(kind: FaultKind): Need {
+  switch (kind) {
     // An operator's action is a part of normal operation.
     case "operator":
       return "no-fault";
     case "disk-full":
       return "full-disk";
     case "short-transfer":
-      return fault.followsLinux === true ? "full-disk" : "strict-posix";
-    case "disk-error":
-      return fault.code === "ENOSPC" ? "full-disk" : "disk-error";
+      return "strict-posix";
     case "power-loss":
     case "disk-server-crash":
       return "power-loss";
     default: {
-      const { damage, failsCalls } = definitionOf(fault.kind);
+      const { damage, failsCalls } = definitionOf(kind);
       return damage !== undefined || failsCalls === true ? "disk-error" : "kill-or-network";
     }
   }

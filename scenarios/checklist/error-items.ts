@@ -1,7 +1,7 @@
 /** The items in which each kind of disk call fails or is cut short, before more writes and a restart. */
 
 import { meetsDroppedPages } from "../../runs/faults/dropped-pages.ts";
-import type { Need } from "../../runs/faults/needs.ts";
+import { needOfFault } from "../../runs/faults/needs.ts";
 import { meetsPosixTransfers } from "../../runs/plans/linux-transfers.ts";
 import { INJECTED_ERRORS, type DiskCall } from "../../sim/fs/disk-fault.ts";
 import type { Duration, Fault } from "../kit.ts";
@@ -164,7 +164,7 @@ function listCutsOfSmallRecords(filling: Filling, canKill: boolean): Item[] {
   };
   const shortCount: Item = {
     rank: 0,
-    needs: findNeed(CUT_BETWEEN_PAGES),
+    needs: needOfFault(CUT_BETWEEN_PAGES),
     plan: (course) => planWith(course, (lasts) => course.strike(CUT_BETWEEN_PAGES, lasts)),
   };
   const kill: Item = { rank: 1, plan: (course) => planWith(course, (lasts) => killBetweenPages(course, lasts)) };
@@ -188,7 +188,7 @@ function createItem(subject: DiskSubject, aim: Aim, fault: Fault): Item {
     phase.kind === "write" ? ["read", "writes"] : [point.kind.call === "fsync" ? "read" : "writes"];
   return {
     rank: rankAim(aim),
-    needs: findNeed(fault),
+    needs: needOfFault(fault),
     plan(course) {
       course.unbounded =
         fault.kind !== "short-transfer" && !(fault.kind === "sync-failure" && fault.mode === "marked-clean");
@@ -204,12 +204,6 @@ function createItem(subject: DiskSubject, aim: Aim, fault: Fault): Item {
       }
     },
   };
-}
-
-/** Linux returns a short count when the disk fills up during a write. */
-function findNeed(fault: Fault): Need {
-  const isEio = fault.kind === "sync-failure" || (fault.kind === "disk-error" && fault.code === "EIO");
-  return isEio ? "disk-error" : "full-disk";
 }
 
 /** A server that has refused the write may still show its value, at once or after it has stopped and recovered. */

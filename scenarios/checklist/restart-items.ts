@@ -1,7 +1,7 @@
 /** The items in which a server completes a phase, and then has only what is on its disk. They find missing syncs. */
 
 import { MINUTE } from "../../host/time.ts";
-import type { Need } from "../../runs/faults/needs.ts";
+import { findRarestNeed, needOfFault } from "../../runs/faults/needs.ts";
 import type { KeptPart } from "../../sim/fs/power-loss/kept-part.ts";
 import type { Fault } from "../kit.ts";
 import { fill, killBeforeSync, listChanges, prepareChange, type Change } from "./activities.ts";
@@ -27,6 +27,7 @@ const OVER_AN_HOUR = 65 * MINUTE;
 const MAX_REPEATED_WRITES = 800;
 const WRITES_AROUND_TIMER = 24;
 const OTHER_WRITERS = ["writer-2", "writer-3", "writer-4"] as const;
+const STOP: Fault = { kind: "graceful-stop" };
 const SLOW_DISK: Fault = { kind: "disk-slow", factor: 20 };
 const CLOCK_BACK: Fault = { kind: "clock-step", microseconds: -3_600_000_000 };
 
@@ -35,10 +36,6 @@ function listCrashes({ design }: DiskSubject, ...parts: readonly KeptPart[]): Fa
   const hardest = chooseHardestCrash(design);
   if (hardest === undefined) return [];
   return hardest.kind === "kill" ? [hardest] : parts.map((keeps) => ({ kind: "power-loss", keeps }));
-}
-
-function findNeed(crashes: readonly Fault[]): Need {
-  return crashes.some(({ kind }) => kind === "power-loss") ? "power-loss" : "kill-or-network";
 }
 
 function findPhases<Kind extends Phase["kind"]>({ phases }: DiskSubject, kind: Kind): (Phase & { kind: Kind })[] {
@@ -55,7 +52,7 @@ export function listItemsAfterWrites(subject: DiskSubject): Item[] {
   const damaging = listCrashes(subject, "garbage", "all-but-last-sector", "all-but-first-sector");
   const damaged: Item = {
     rank: 1,
-    needs: findNeed(damaging),
+    needs: findRarestNeed(damaging.map(needOfFault)),
     plan(course) {
       for (const crash of damaging) {
         course.writeOldData();
@@ -76,7 +73,7 @@ export function listItemsAfterWrites(subject: DiskSubject): Item[] {
 function crashAfterChanges(rank: Item["rank"], crash: Fault, changes: readonly Change[]): Item {
   return {
     rank,
-    needs: findNeed([crash]),
+    needs: needOfFault(crash),
     plan(course) {
       course.writeOldData();
       for (const change of changes) {
@@ -120,7 +117,7 @@ export function listItemsAfterCompactions(subject: DiskSubject): Item[] {
     if (crashes.length === 0) return [];
     const afterAnswer: Item = {
       rank: place === 0 ? 0 : 1,
-      needs: findNeed(crashes),
+      needs: findRarestNeed(crashes.map(needOfFault)),
       plan(course) {
         for (const [round, crash] of crashes.entries()) {
           // The first answer is that of the write which has caused the compaction, and the next may rely on its files.
@@ -201,7 +198,7 @@ export function listItemsAfterRecoveries(subject: DiskSubject): Item[] {
     {
       // A start without writes has an empty log, and nothing syncs what the start before it has written.
       rank: 0,
-      needs: findNeed([crash]),
+      needs: needOfFault(crash),
       plan(course) {
         course.writeOldData();
         if (subject.design.faultModel.within.has("kill")) killBeforeSync(course);
@@ -235,7 +232,7 @@ export function listItemsAfterStops(subject: DiskSubject): Item[] {
     return [
       {
         rank: 0,
-        needs: findNeed(losses),
+        needs: findRarestNeed([STOP, ...losses].map(needOfFault)),
         plan(course) {
           for (const loss of losses) stop(course, loss);
           // A mark of a clean stop must not make the recovery after a later crash skip anything.
@@ -250,7 +247,7 @@ export function listItemsAfterStops(subject: DiskSubject): Item[] {
           for (const client of OTHER_WRITERS)
             for (let place = 0; place < 4; place++)
               course.addStep({ at: course.now, wait: 0, operation: course.createChange(course.createKey()) }, client);
-          course.crash({ kind: "graceful-stop" }, { trigger: awaitAnswer(course.random.between(1, 3)) });
+          course.crash(STOP, { trigger: awaitAnswer(course.random.between(1, 3)) });
           course.now += phase.lasts;
           course.awaitRecovery();
         },
@@ -280,7 +277,7 @@ export function listItemsAfterTimers(subject: DiskSubject): Item[] {
   const relying = findPhases(subject, "timer").flatMap(({ wait, last, settings }) =>
     listCrashes(subject, "nothing").map((crash): Item => ({
       rank: 1,
-      needs: findNeed([crash]),
+      needs: needOfFault(crash),
       plan(course) {
         course.settings = settings;
         course.writeOldData();

@@ -12,12 +12,12 @@ import {
   DEAF,
   DISCONNECTED,
   DISK_STALLED,
-  findNeed,
   HEARD_LATE,
   IN_MINORITY,
   keepTolerated,
   KILLED,
   killWithOthers,
+  needOfFailures,
   PAUSED,
   POWER_LOST_BEFORE_SYNC,
   RESTARTED,
@@ -73,7 +73,7 @@ function listItems(subject: Subject, wanted: readonly Failure[], ranks: readonly
   const failures = keepTolerated(subject, wanted);
   const listRounds = (lengths: readonly number[]): Round[] =>
     failures.map((failure, place) => failLeader(failure, pickInTurn(lengths, place)));
-  const packing = { size: ROUNDS_PER_ITEM, needs: findNeed(failures) };
+  const packing = { size: ROUNDS_PER_ITEM, needs: needOfFailures(failures) };
   return [
     ...packRounds(subject, listRounds([SHORT_OUTAGE, LONG_OUTAGE]), { ...packing, ranks }),
     ...packRounds(subject, listRounds([LONG_OUTAGE, SHORT_OUTAGE]), {

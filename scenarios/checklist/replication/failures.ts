@@ -1,7 +1,7 @@
 /** The ways in which a node of a cluster fails. Each begins at the present time of a course. */
 
 import { MICROSECOND } from "../../../host/time.ts";
-import type { Need } from "../../../runs/faults/needs.ts";
+import { findRarestNeed, needOfKind, type Need } from "../../../runs/faults/needs.ts";
 import { toleratesKind, type FaultKind } from "../../../topologies/fault-model.ts";
 import type { Duration, Fault, FaultSubject } from "../../kit.ts";
 import { BETWEEN, FROM_NODES } from "../../schedules/schedule.ts";
@@ -164,6 +164,6 @@ export function chooseAbsence(subject: Subject): Failure | undefined {
   return keepTolerated(subject, [KILLED, DISCONNECTED, CUT_OFF, PAUSED])[0];
 }
 
-export function findNeed(failures: readonly Failure[]): Need {
-  return failures.some(({ kinds }) => kinds.includes("power-loss")) ? "power-loss" : "kill-or-network";
+export function needOfFailures(failures: readonly Failure[]): Need {
+  return findRarestNeed(failures.flatMap(({ kinds }) => kinds.map(needOfKind)));
 }

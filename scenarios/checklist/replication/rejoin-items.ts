@@ -11,9 +11,9 @@ import {
   CUT_OFF,
   CUT_OFF_THEN_KILLED,
   DISCONNECTED,
-  findNeed,
   keepTolerated,
   KILLED,
+  needOfFailures,
   PAUSED,
   POWER_LOST_BEFORE_SYNC,
   type Failure,
@@ -32,7 +32,7 @@ export function listRejoinItems(subject: Subject): Item[] {
     [false, true].flatMap((hasSmallLimits) => {
       const later = Math.floor(place / 2) + Number(hasSmallLimits);
       const rank = place === 0 && !hasSmallLimits ? 0 : (Math.max(1, later) as Item["rank"]);
-      const packing = { size: 1, ranks: [rank], needs: findNeed([failure]), hasSmallLimits };
+      const packing = { size: 1, ranks: [rank], needs: needOfFailures([failure]), hasSmallLimits };
       return packRounds(subject, [failInTurn(failure)], packing);
     }),
   );
