@@ -29,6 +29,15 @@ export interface KindTraits {
   readonly isCostly?: boolean;
 }
 
+/** What the traits of a kind mean for one design. */
+interface Urgency {
+  /** Whether the kind tests what the users of the design care about most. */
+  readonly isSubject: boolean;
+  /** Whether its most basic item belongs to the opening, whatever its rank is. */
+  readonly opens: boolean;
+  readonly isCostly: boolean;
+}
+
 interface RankedItem extends Pick<Item, "rank"> {
   readonly needs: Need;
 }
@@ -56,45 +65,38 @@ export function orderItems<Listed extends RankedItem>(
   survey: DesignSurvey,
 ): (Listed & { readonly stage: Stage })[] {
   // The sort is stable, so the kinds of the subject come before others that are equally urgent.
-  const isSubject = ({ traits: { tests } }: ListedKind<Listed>): boolean =>
-    tests !== undefined && tests === findSubject(survey);
   return kinds
-    .toSorted((a, b) => Number(isSubject(b)) - Number(isSubject(a)))
-    .flatMap(({ traits, items }) =>
-      placeItems(items, (item, isFirst) => findStage(item, isFirst, traits, design, survey)),
-    )
+    .map(({ traits, items }) => ({ urgency: findUrgency(traits, design, survey), items }))
+    .sort((a, b) => Number(b.urgency.isSubject) - Number(a.urgency.isSubject))
+    .flatMap(({ urgency, items }) => placeItems(items, urgency))
     .sort(comparePlaces)
     .map(({ item }) => item);
 }
 
-function placeItems<Listed extends RankedItem>(
-  items: readonly Listed[],
-  stageOf: (item: Listed, isFirst: boolean) => Stage,
-): Placed<Listed>[] {
+function findUrgency({ tests, isCostly = false }: KindTraits, design: Topology, survey: DesignSurvey): Urgency {
+  const subject = findSubject(survey);
+  // The runs of an application or a cluster are so costly that a short hunt may not get past its opening.
+  const opensWithRoute = tests === "application" && subject !== undefined;
+  // A flaw of isolation needs no fault, so it is the first thing that the users of transactions would meet.
+  const opensWithIsolation = tests === "isolation" && hasTransactions(design);
+  return { isSubject: tests !== undefined && tests === subject, opens: opensWithRoute || opensWithIsolation, isCostly };
+}
+
+function placeItems<Listed extends RankedItem>(items: readonly Listed[], urgency: Urgency): Placed<Listed>[] {
   const sorted = items.toSorted((a, b) => a.rank - b.rank || compareNeeds(a.needs, b.needs));
   const first = sorted.find(({ needs }) => needs !== "strict-posix");
   return sorted.map((item, place) => ({
-    item: { ...item, stage: stageOf(item, item === first) },
+    item: { ...item, stage: findStage(item, item === first, urgency) },
     isFirst: item === first,
     turn: place - sorted.findIndex(({ rank, needs }) => rank === item.rank && needs === item.needs),
   }));
 }
 
-function findStage(
-  { rank }: RankedItem,
-  isFirst: boolean,
-  { tests, isCostly = false }: KindTraits,
-  design: Topology,
-  survey: DesignSurvey,
-): Stage {
+function findStage({ rank }: RankedItem, isFirst: boolean, { isSubject, opens, isCostly }: Urgency): Stage {
   if (isCostly || rank === COSTLY_RANK) return "costly";
-  const isSubject = tests !== undefined && tests === findSubject(survey);
-  if (isSubject) return rank <= MAX_OPENING_RANK || (isFirst && tests === "application") ? "opening" : "subject";
-  if (!isFirst) return "rest";
-  // The runs of a cluster with a client program are so costly that a short hunt may not get past its opening.
-  if (tests === "application" && isReplicated(survey)) return "opening";
-  // A flaw of isolation needs no fault, so it is the first thing that the users of transactions would meet.
-  return tests === "isolation" && hasTransactions(design) ? "opening" : "first-round";
+  if (isFirst && opens) return "opening";
+  if (isSubject) return rank <= MAX_OPENING_RANK ? "opening" : "subject";
+  return isFirst ? "first-round" : "rest";
 }
 
 /** A client program mostly serves to test its servers, so it is not the subject. */
