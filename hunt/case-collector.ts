@@ -16,7 +16,7 @@ import { examineNeed, findAgain, proveRarerNeed, type Examined, type Examiner, t
 import type { HuntRequest } from "./hunt-design.ts";
 import { coversAllNeeds, type Doubt } from "./known-findings.ts";
 import { caseOfRun, shrinkFailure, toCase, type FailingRun, type ShrunkFailure } from "./make-case.ts";
-import { summarizeRun, type PlanRunner } from "./plan-runner.ts";
+import { stopAtHang, summarizeRun } from "./plan-runner.ts";
 import { RunRepeater } from "./run-repeater.ts";
 import { compareRuns, type Attempt, type Search } from "./search.ts";
 import { startTimer } from "./timer.ts";
@@ -68,7 +68,7 @@ export class CaseCollector {
     this.request = request;
     this.search = search;
     this.repeater = new RunRepeater(request.design, request.interrupted);
-    this.examiner = { design: request.design, run: stopAtHang(this.repeater.watch(request.run)) };
+    this.examiner = { design: request.design, run: stopAtHang(this.repeater.watch(request.run)).run };
     this.stall = new DraftCase(request.cases);
   }
 
@@ -230,7 +230,7 @@ export class CaseCollector {
     if (shrunk.plan === first.plan || !isOpen) return { ...shrunk, need: first.need };
     // A small plan depends less on chance, so experiments with it show more.
     const small = { plan: shrunk.plan, run: { ...summary, needs }, identity: identityOf(shrunk.finding) };
-    const again = await examineNeed(small, { design, run: stopAtHang(run) });
+    const again = await examineNeed(small, { design, run: stopAtHang(run).run });
     const mildest = again.plan === shrunk.plan ? shrunk : await this.repeat(attempt, again);
     return mildest && { ...shrunk, ...mildest, need: again.need };
   }
@@ -250,16 +250,6 @@ export class CaseCollector {
     const { design, word: designWord } = this.request;
     tryToSave(caseOfRun({ design, designWord, plan, identity, fingerprint, idleFaults, beganPrepared }), draft);
   }
-}
-
-/** Each plan that hangs costs the watchdog most of a minute, so the first one ends the experiments. */
-function stopAtHang(run: PlanRunner): PlanRunner {
-  let hasHung = false;
-  return async (...given) => {
-    const result = hasHung ? undefined : await run(...given);
-    hasHung ||= result?.repeated === true;
-    return result;
-  };
 }
 
 function tryToSave(content: Case, draft: DraftCase): SavedFinding["file"] {

@@ -28,7 +28,7 @@ import { realProgramOf } from "../topologies/real-program.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { nameFromAdapter } from "./case-folders.ts";
 import { fixStart } from "../runs/plans/prepared-start.ts";
-import { listIdleFaults, runQuickly, thisThread, type PlanRunner } from "./plan-runner.ts";
+import { listIdleFaults, runQuickly, stopAtHang, thisThread, type PlanRunner } from "./plan-runner.ts";
 
 export interface FailingRun {
   readonly design: Topology;
@@ -81,17 +81,12 @@ export async function shrinkKeeping(
   kept: Finding | JudgedHarm,
   { run, stopped, ...options }: Shrinking,
 ): Promise<Shrunk> {
-  // Each plan that hangs costs the watchdog most of a minute, so the first one ends the shrinking.
-  let hasHung = false;
+  const guarded = stopAtHang(run);
   return shrinkViolation(plan, report, kept, {
     ...options,
     place: "harm" in kept || options.budget === 0 ? undefined : await locateCrash(plan, kept, run),
-    async run(candidate, maxEvents) {
-      const tried = await run(candidate, maxEvents);
-      hasHung = tried?.repeated === true;
-      return { verdict: "unknown", identities: [], ...tried };
-    },
-    stopped: () => hasHung || stopped?.() === true,
+    run: async (...given) => ({ verdict: "unknown", identities: [], ...(await guarded.run(...given)) }),
+    stopped: () => guarded.hasHung() || stopped?.() === true,
   });
 }
 

@@ -88,6 +88,25 @@ export function addNeeds(run: PlanRunner, design: Topology): PlanRunner {
   };
 }
 
+/** A runner that makes no further run once a plan has hung. */
+export interface HangGuard {
+  readonly run: PlanRunner;
+  readonly hasHung: () => boolean;
+}
+
+/** Each plan that hangs costs the watchdog most of a minute, so the first one ends a series of further runs. */
+export function stopAtHang(run: PlanRunner): HangGuard {
+  let hasHung = false;
+  return {
+    async run(...given) {
+      const result = hasHung ? undefined : await run(...given);
+      hasHung ||= result?.repeated === true;
+      return result;
+    },
+    hasHung: () => hasHung,
+  };
+}
+
 /** A survey, and its first run if that could be judged. It is plain data. */
 export interface SurveyWithRun {
   readonly survey: DesignSurvey;
@@ -134,7 +153,7 @@ export function summarizeRun(plan: Plan, report: RunReport, crashes: readonly No
     data: countedData(report.data),
     findings: listFirstOfEachKind(findings),
     ...(findings.length > 0 && { blamed: collectBlamed(findings) }),
-    identities: distinct(identities),
+    identities: keepFirstOfEach(identities, keyOfIdentity),
     faults: activationsOf(report.faults),
     idleFaults: listIdleFaults(plan, report),
     actions: listPerformedActions(report.faults),
@@ -156,19 +175,16 @@ export function listIdleFaults(plan: Plan, { faults }: RunReport): number[] {
 }
 
 function listFirstOfEachKind(findings: readonly Finding[]): SearchedRun["findings"] {
-  const firsts = new Map<string, SearchedRun["findings"][number]>();
-  for (const { kind, name, rule, claim } of findings) {
-    const key = JSON.stringify([kind, claim, rule?.name]);
-    if (!firsts.has(key)) firsts.set(key, { kind, ...(name && { name }), ...(rule && { rule }), claim });
-  }
-  return [...firsts.values()];
+  return keepFirstOfEach(findings, ({ kind, claim, rule }) => JSON.stringify([kind, claim, rule?.name])).map(
+    ({ kind, name, rule, claim }) => ({ kind, ...(name && { name }), ...(rule && { rule }), claim }),
+  );
 }
 
-function distinct(identities: readonly FindingIdentity[]): FindingIdentity[] {
-  const firsts = new Map<string, FindingIdentity>();
-  for (const identity of identities) {
-    const key = keyOfIdentity(identity);
-    if (!firsts.has(key)) firsts.set(key, identity);
+function keepFirstOfEach<Element>(elements: readonly Element[], keyOf: (element: Element) => string): Element[] {
+  const firsts = new Map<string, Element>();
+  for (const element of elements) {
+    const key = keyOf(element);
+    if (!firsts.has(key)) firsts.set(key, element);
   }
   return [...firsts.values()];
 }
