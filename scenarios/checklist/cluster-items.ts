@@ -62,7 +62,10 @@ function useCluster(course: Course, outage: Duration): void {
 
 /**
  * A leader that is cut off does not know it yet. Its successor lacks whatever it still acknowledges, or shows to a reader.
- * These items are for a client program, whose library chooses the nodes. Other clients watch every node instead.
+ *
+ * These items are for a client program, and `listWatchedIsolations` cannot replace them. Its watchers aim at single nodes,
+ * which a client library chooses by itself, and each of them takes a process, so they run only after the opening. The
+ * cases of MongoDB and Redis in test/linux/jepsen/ come from these items.
  */
 export function listIsolatedLeaderItems(subject: Subject): Item[] {
   if (!isReplicated(subject) || !toleratesKind(subject.design.faultModel, "partition")) return [];

@@ -22,7 +22,8 @@ interface Packing {
 export function packRounds(subject: Subject, rounds: readonly Round[], packing: Packing): Item[] {
   if (!isReplicated(subject)) return [];
   const { size, ranks, needs = "kill-or-network", hasSmallLimits = false } = packing;
-  // Each client that waits takes a process of a client program. The items with fewer clients then come first.
+  // Each client that waits takes a process of a client program. The items of cluster-items.ts, which have
+  // fewer clients, then come first.
   const best = realProgramOf(subject.design)?.hasClientProgram === true ? 2 : 0;
   return Array.from({ length: Math.ceil(rounds.length / size) }, (_, place) => ({
     rank: Math.max(best, ranks[Math.min(place, ranks.length - 1)] ?? best) as Item["rank"],
