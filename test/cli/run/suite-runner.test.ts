@@ -1,5 +1,5 @@
 // @module-tag slow
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -226,6 +226,19 @@ test("an interrupted run goes on where it was saved, and comes to the same repor
   const report = await continued.run();
   expect(seeds).toEqual([cases[0]?.plan.seed, 4, 5, 6]);
   expect(JSON.stringify(report.entries.slice(1))).toBe(JSON.stringify(whole.entries));
+});
+
+test("a run that is interrupted before its first result reports the time that it has taken", async () => {
+  const user = new AbortController();
+  const suite = new SuiteRun(request(), { program: program("silent", "return;"), interrupted: user.signal });
+  const begun = performance.now();
+  const running = suite.run();
+  await expect.poll(() => existsSync(join(folder, "silent-1"))).toBe(true);
+  const waited = Math.floor(performance.now() - begun) / 1000;
+  user.abort();
+  const { ended, entries, timings } = await running;
+  expect({ ended, seeds: entries[0]?.counts.seeds }).toEqual({ ended: "interrupted", seeds: 0 });
+  expect(timings.seconds).toBeGreaterThanOrEqual(waited);
 });
 
 test("a case runs again when a run goes on, so that an edited one does not keep its old result", async () => {
