@@ -52,7 +52,7 @@ async function runSeed(job: SeedJob, watched: Watched): Promise<SeedResult> {
     return { ...firstRun, ...surveyed, seed: job.seed, seconds: (performance.now() - begun) / 1000 };
   surveys.noteOtherRun();
   const limit = job.maxEvents === undefined ? {} : { maxEvents: job.maxEvents };
-  const { answersOnly = false, unmeasured = false, countsMessages = false } = job;
+  const { answersOnly = false, unmeasured = false, countsMessages = false, isRepetition = false } = job;
   const crashes: NodeCrash[] = [];
   const options = {
     drain: new NodeDrain(),
@@ -66,6 +66,7 @@ async function runSeed(job: SeedJob, watched: Watched): Promise<SeedResult> {
     answersOnly,
     unmeasured,
     countsMessages,
+    isRepetition,
     ...limit,
   };
   let report = await runPlan(plan, options);

@@ -110,13 +110,13 @@ function addSalt(plan: Plan, added: number): Plan {
   return added === 0 ? plan : { ...plan, salt: (plan.salt ?? 0) + added };
 }
 
-/** Runs a plan, and returns undefined unless it has a finding. */
+/** Runs a variant of the plan that had a finding, and returns undefined unless it has that finding too. */
 export async function findAgain(
   wanted: FindingIdentity,
   plan: Plan,
   examiner: Examiner,
 ): Promise<Sighting | undefined> {
-  const run = await examiner.run(plan);
+  const run = await examiner.run(plan, undefined, { isRepetition: true });
   const identity = run && findingsOf(run).find((found) => isSameFinding(found, wanted));
   return run && identity && { plan, run, identity };
 }

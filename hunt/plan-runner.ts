@@ -52,12 +52,12 @@ export type SurveyRequest = true | "begin" | DesignSurvey;
 /**
  * Runs a plan for at most `maxEvents`. Resolves with undefined if the user has interrupted the run. With `surveys`, it
  * surveys the design, and the survey's first run takes the place of the plan's, unless it could not be judged. With
- * `triesOnce`, a run that hangs is not repeated to find out where.
+ * `triesOnce`, a run that hangs is not repeated to find out where. For `isRepetition`, see `RunPlanOptions`.
  */
 export type PlanRunner = (
   plan: Plan,
   maxEvents?: number,
-  more?: { readonly surveys?: SurveyRequest; readonly triesOnce?: boolean },
+  more?: { readonly surveys?: SurveyRequest; readonly triesOnce?: boolean; readonly isRepetition?: boolean },
 ) => Promise<SearchedRun | undefined>;
 
 export const thisThread = { drain: new NodeDrain(), databases: new PreparedDatabases() };
@@ -75,7 +75,8 @@ export function runOnThisThread(design: Topology): (...given: Parameters<PlanRun
       ? await surveyWithFirstRun(design, more.surveys, thisThread)
       : { firstRun: undefined };
     if (firstRun !== undefined) return { ...firstRun, ...surveyed, seed: plan.seed };
-    const report = await runQuickly(design, plan, { onEnd, ...(maxEvents !== undefined && { maxEvents }) });
+    const limit = maxEvents === undefined ? {} : { maxEvents };
+    const report = await runQuickly(design, plan, { onEnd, isRepetition: more?.isRepetition === true, ...limit });
     return { ...summarizeRun(plan, report, crashes), ...surveyed };
   };
 }

@@ -34,7 +34,7 @@ export class RunRepeater {
 
   async repeat(plan: Plan): Promise<RunReport> {
     const first = this.firstRuns.get(plan);
-    if (first === undefined) return runQuickly(this.design, plan);
+    if (first === undefined) return runQuickly(this.design, plan, { isRepetition: true });
     const onEvent = (): void => this.interrupted?.throwIfAborted();
     try {
       onEvent();

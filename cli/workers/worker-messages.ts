@@ -33,6 +33,8 @@ export interface SeedJob {
   readonly surveys?: SurveyRequest;
   /** If the job hangs, do not repeat it to find out where. */
   readonly triesOnce?: boolean;
+  /** See `RunPlanOptions`. */
+  readonly isRepetition?: boolean;
   /** Run the seed twice more and report where the two runs diverge. */
   readonly compare?: boolean;
 }

@@ -3,8 +3,9 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { examineNeed } from "../../hunt/examine-need.ts";
 import { huntDesign } from "../../hunt/hunt-design.ts";
-import { runOnThisThread } from "../../hunt/plan-runner.ts";
+import { addNeeds, runOnThisThread } from "../../hunt/plan-runner.ts";
 import { defineWorkload } from "../../library/workloads/index.ts";
 import { checkedTopology } from "../../loading/load-topology.ts";
 import { render } from "../../messages/render.ts";
@@ -12,7 +13,8 @@ import { listNamed } from "../../runs/results/tally.ts";
 import { tolerates } from "../../topologies/index.ts";
 
 const cases = mkdtempSync(join(tmpdir(), "faultline-rules-"));
-afterAll(() => rmSync(cases, { recursive: true }));
+const otherCases = mkdtempSync(join(tmpdir(), "faultline-rules-"));
+afterAll(() => [cases, otherCases].forEach((folder) => rmSync(folder, { recursive: true })));
 
 /** Each booking breaks both rules. */
 const shop = {
@@ -59,4 +61,41 @@ test("a hunt reports each rule that its failing run breaks, under the user's sen
   expect(readdirSync(cases)).toHaveLength(2);
   expect(counts.findings).toMatchObject([{ kind: "workload-violated", seeds: 1 }]);
   expect(listNamed(counts).map(({ rule }) => rule.name)).toEqual(["bills", "seats"]);
+});
+
+test("the experiments with a finding do not check its workload without faults again", async () => {
+  const forgetful = checkedTopology("shop", {
+    ...shop,
+    workload: defineWorkload({
+      operations: { book: {}, count: { readOnly: true } },
+      check: ({ history, finalReads }) =>
+        finalReads
+          .filter(({ op, value }) => op === "count" && value === 0)
+          .filter(() => history.some(({ op, outcome }) => op === "book" && outcome === "ok"))
+          .map((call) => ({ kind: "forgotten", message: "a booking is gone", calls: [call] })),
+    }),
+    faultModel: tolerates("kill"),
+  });
+  const clients: string[] = [];
+  const connect: typeof forgetful.connect = (host, ...rest) => {
+    clients.push(host.name);
+    return forgetful.connect(host, ...rest);
+  };
+  const design = { ...forgetful, connect };
+  const run = runOnThisThread(design);
+  const { findings } = await huntDesign({
+    design,
+    word: "./shop.mjs",
+    seed: 1,
+    cases: otherCases,
+    workers: 1,
+    search: { runs: 20, seconds: Infinity },
+    shrinking: { runs: 0, seconds: Infinity },
+    run,
+  });
+  expect(clients.splice(0)).toContain("calm-client");
+  const [{ attempt, identity }] = findings;
+  const { need } = await examineNeed({ ...attempt, identity }, { design, run: addNeeds(run, design) });
+  expect(need).toEqual({ needs: "kill-or-network" });
+  expect(clients).not.toContain("calm-client");
 });
