@@ -6,7 +6,7 @@ import type { HuntAdvice } from "../report/hunt/hunt-schema.ts";
 import { builtFileOf } from "../runs/program-run.ts";
 import type { DataRuns } from "../runs/results/data-tally.ts";
 import { planSize } from "../runs/shrink/items.ts";
-import { SURVEY_SCENARIO } from "../scenarios/design-survey.ts";
+import { SURVEY_SCENARIO } from "../scenarios/survey-plan.ts";
 import { roughly } from "../terminal/roughly.ts";
 import { realProgramOf } from "../topologies/real-program.ts";
 import { knownOptions } from "./describe-known.ts";

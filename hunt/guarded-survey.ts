@@ -2,7 +2,8 @@ import { makeSurvey, type PlanRunner, type SurveyRequest } from "./plan-runner.t
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { isSlowProgram } from "../runs/program-run.ts";
-import { calmPlan, type DesignSurvey } from "../scenarios/design-survey.ts";
+import type { DesignSurvey } from "../scenarios/design-survey.ts";
+import { calmPlan } from "../scenarios/survey-plan.ts";
 import type { Topology } from "../topologies/topology.ts";
 import type { Attempt } from "./search.ts";
 

@@ -6,7 +6,7 @@ import type { ShownRun, SourceExcerpt } from "../report/hunt/shown-run.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { builtFileOf } from "../runs/program-run.ts";
 import { total } from "../runs/results/tested.ts";
-import { SURVEY_SCENARIO } from "../scenarios/design-survey.ts";
+import { SURVEY_SCENARIO } from "../scenarios/survey-plan.ts";
 import { isOwnDesign } from "../topologies/family.ts";
 import { listCompiledSources } from "./compiled-sources.ts";
 import type { FoundCase, HuntRequest } from "./hunt-design.ts";

@@ -11,7 +11,8 @@ import { listChecklist, type ChecklistItem } from "../scenarios/checklist/checkl
 import { careful } from "../scenarios/careful-suite.ts";
 import { scenarios } from "../scenarios/catalogue.ts";
 import { hasNoLeader } from "../scenarios/competing-operations/scenario.ts";
-import { calmPlan, type DesignSurvey } from "../scenarios/design-survey.ts";
+import type { DesignSurvey } from "../scenarios/design-survey.ts";
+import { calmPlan } from "../scenarios/survey-plan.ts";
 import { fitToSurvey } from "../scenarios/fitted.ts";
 import { hasApplicationNodes, isReplicated } from "../scenarios/node-roles.ts";
 import { listSafeActions } from "../scenarios/operator-actions/scenario.ts";

@@ -25,7 +25,7 @@ export interface ApplicationSurvey extends NodeRoles {
 type Observers = Pick<RunPlanOptions, "onStep" | "onStepTaken">;
 type RunChanges = (parts: Pick<Plan, "clients" | "limit">, observers: Observers) => Promise<RunReport>;
 
-/** No scenario uses such keys; `design-survey.ts` says why. */
+/** No scenario uses such keys; `survey-plan.ts` says why. */
 const KEY_PREFIX = "survey";
 /** The workloads take turns, so that each request belongs to the only operation in progress. */
 const TURN: Duration = 2 * SECOND;

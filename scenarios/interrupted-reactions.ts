@@ -6,7 +6,8 @@
 import type { MessageStep, Step } from "../runs/faults/trigger.ts";
 import { supportedWorkloads } from "../runs/plans/supported-operations.ts";
 import { DEFAULT_LIMIT } from "./define-scenario.ts";
-import { SURVEYED, type DesignSurvey, type SurveyedDesign } from "./design-survey.ts";
+import type { DesignSurvey, SurveyedDesign } from "./design-survey.ts";
+import { SURVEYED } from "./survey-plan.ts";
 import { paceOfFailover } from "./pace.ts";
 import { ALL_NODES, defineScenario, drawCluster, hold, MILLISECOND } from "./kit.ts";
 import type { ClientPlan, ClientStep, Duration, Fault, FaultSubject } from "./kit.ts";

@@ -5,7 +5,8 @@
  */
 
 import { isReadOnly, keysOf } from "../topologies/operation.ts";
-import { promotionOf, type DesignSurvey } from "./design-survey.ts";
+import type { DesignSurvey } from "./design-survey.ts";
+import { promotionOf } from "./failover-survey.ts";
 import { paceOfFailover } from "./pace.ts";
 import { ALL_NODES } from "./kit.ts";
 import type { ClientPlan, ClientStep, Duration, PlannedFault, PlannedOperation } from "./kit.ts";

@@ -2,7 +2,7 @@
 
 import type { Scenario } from "../runs/scenario.ts";
 import type { Topology } from "../topologies/topology.ts";
-import { calmPlan, SURVEY_SCENARIO } from "./design-survey.ts";
+import { calmPlan, SURVEY_SCENARIO } from "./survey-plan.ts";
 
 export function surveyScenarioOf(design: Topology): Scenario {
   return {

@@ -31,7 +31,7 @@ const STAGGER = 3 * MILLISECOND;
 const IDLE = SECOND;
 const FEW_WRITES = 3 * CLIENTS;
 const MAX_WRITES = 100;
-/** No scenario uses such keys; `design-survey.ts` says why. */
+/** No scenario uses such keys; `survey-plan.ts` says why. */
 const KEY_PREFIX = "survey";
 
 export async function surveyTraffic(

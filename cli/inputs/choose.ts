@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { CAREFUL_MODES } from "../../scenarios/sweep/suite.ts";
-import { SURVEY_SCENARIO } from "../../scenarios/design-survey.ts";
+import { SURVEY_SCENARIO } from "../../scenarios/survey-plan.ts";
 import { surveyScenarioOf } from "../../scenarios/survey-scenario.ts";
 import { Sweep, SWEEP } from "../../scenarios/sweep/sweep.ts";
 import { scenarios, scenariosOfDesigns } from "../../scenarios/catalogue.ts";

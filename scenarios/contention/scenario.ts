@@ -1,5 +1,6 @@
 import { DEFAULT_LIMIT } from "../define-scenario.ts";
-import { SURVEYED, type DesignSurvey, type SurveyedDesign } from "../design-survey.ts";
+import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
+import { SURVEYED } from "../survey-plan.ts";
 import { defineScenario, hold, machines, SECOND, type Scenario } from "../kit.ts";
 import { drawShape, drawTransactions } from "./transactions.ts";
 

@@ -2,7 +2,8 @@
 
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 import { isReadOnly, keysOf } from "../../topologies/operation.ts";
-import { promotionOf, type DesignSurvey } from "../design-survey.ts";
+import type { DesignSurvey } from "../design-survey.ts";
+import { promotionOf } from "../failover-survey.ts";
 import type { ClientPlan, ClientStep, RandomStream } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";
 import type { DenseCourse } from "./course.ts";

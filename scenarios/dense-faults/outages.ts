@@ -3,7 +3,8 @@
 import { keepDiskFull } from "../../runs/faults/draw-faults.ts";
 import type { Step } from "../../runs/faults/trigger.ts";
 import { listDrawnKinds, type FaultModel } from "../../topologies/fault-model.ts";
-import { promotionOf, type DesignSurvey } from "../design-survey.ts";
+import type { DesignSurvey } from "../design-survey.ts";
+import { promotionOf } from "../failover-survey.ts";
 import { ALL_NODES, drawFaultOf, MILLISECOND } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";

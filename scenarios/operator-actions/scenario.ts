@@ -1,6 +1,7 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { DEFAULT_LIMIT } from "../define-scenario.ts";
-import { SURVEYED, type DesignSurvey, type SurveyedDesign } from "../design-survey.ts";
+import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
+import { SURVEYED } from "../survey-plan.ts";
 import { paceOfFailover } from "../pace.ts";
 import { ALL_NODES, defineScenario, hold, machines, MILLISECOND, type Scenario } from "../kit.ts";
 import { strike } from "../schedules/schedule.ts";

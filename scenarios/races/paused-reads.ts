@@ -1,7 +1,8 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { networkProfiles } from "../../sim/network/profile.ts";
 import { DEFAULT_LIMIT } from "../define-scenario.ts";
-import { SURVEYED, type DesignSurvey, type SurveyedDesign } from "../design-survey.ts";
+import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
+import { SURVEYED } from "../survey-plan.ts";
 import { paceOfFailover } from "../pace.ts";
 import { defineScenario, hold, machines, MILLISECOND } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, RandomStream, ReadTarget, Scenario, WorkloadKind } from "../kit.ts";

@@ -1,6 +1,7 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { DEFAULT_LIMIT } from "../define-scenario.ts";
-import { SMALL_ENGINE, SURVEYED, type DesignSurvey, type SurveyedDesign } from "../design-survey.ts";
+import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
+import { SMALL_ENGINE, SURVEYED } from "../survey-plan.ts";
 import { paceOfFailover } from "../pace.ts";
 import { ALL_NODES, defineScenario, hold, machines, MILLISECOND } from "../kit.ts";
 import type { ClientPlan, Duration, FaultSubject, PlannedFault, RandomStream, Scenario, WorkloadKind } from "../kit.ts";

@@ -1,6 +1,7 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { DEFAULT_LIMIT } from "../define-scenario.ts";
-import { SURVEYED, type DesignSurvey, type SurveyedDesign } from "../design-survey.ts";
+import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
+import { SURVEYED } from "../survey-plan.ts";
 import { paceOfFailover } from "../pace.ts";
 import { defineScenario, drawCluster, hold, MILLISECOND, SECOND, type Scenario } from "../kit.ts";
 import { failoverClients } from "./clients.ts";

@@ -53,7 +53,7 @@ export const FOR_LARGE_LIMITS = { writes: 600, valueBytes: 2000 };
  */
 const DOWNTIME_WITH_SHARED_DISK = 100 * MILLISECOND;
 export const SURVEYED_KEYS = 16;
-/** No scenario uses such keys; `design-survey.ts` says why. */
+/** No scenario uses such keys; `survey-plan.ts` says why. */
 const KEY_PREFIX = "survey";
 const READ_PAUSES = [0, 5, 10, 20, 40, 80, 160, 320, 640, 1280].map((pause) => pause * MILLISECOND);
 const SLOWEST_RESTART = 3 * SECOND;

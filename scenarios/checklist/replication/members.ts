@@ -3,7 +3,7 @@
 import type { Step } from "../../../runs/faults/trigger.ts";
 import type { ReadTarget } from "../../../topologies/client-interface.ts";
 import { realProgramOf } from "../../../topologies/real-program.ts";
-import { promotionOf } from "../../design-survey.ts";
+import { promotionOf } from "../../failover-survey.ts";
 import type { FaultSubject } from "../../kit.ts";
 import { isApplication } from "../../node-roles.ts";
 import type { Subject } from "../item.ts";

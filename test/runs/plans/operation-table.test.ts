@@ -5,7 +5,7 @@ import type { Plan, PlannedOperation, WorkloadKind } from "../../../runs/plans/p
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { WORKLOADS } from "../../../runs/plans/workload-table.ts";
 import { runPlanOn } from "../../../runs/run.ts";
-import { calmPlan } from "../../../scenarios/design-survey.ts";
+import { calmPlan } from "../../../scenarios/survey-plan.ts";
 import { completeTopology } from "../../../topologies/design.ts";
 import { effectOf, type KeyedOperation } from "../../../topologies/effect.ts";
 import { isReadOnly } from "../../../topologies/operation.ts";

@@ -24,7 +24,8 @@ import { defineWorkload } from "../../../library/workloads/index.ts";
 import { listChecklist, type ChecklistItem } from "../../../scenarios/checklist/checklist.ts";
 import { completeScenario } from "../../../scenarios/complete-scenario.ts";
 import { defineScenario } from "../../../scenarios/define-scenario.ts";
-import { calmPlan, surveyDesign } from "../../../scenarios/design-survey.ts";
+import { surveyDesign } from "../../../scenarios/design-survey.ts";
+import { calmPlan } from "../../../scenarios/survey-plan.ts";
 import type { Topology } from "../../../topologies/topology.ts";
 import { folderWith } from "../../programs/node/support/programs.ts";
 

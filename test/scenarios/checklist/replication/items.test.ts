@@ -13,7 +13,8 @@ import { listWatchedIsolations } from "../../../../scenarios/checklist/replicati
 import { listMessageItems } from "../../../../scenarios/checklist/replication/message-items.ts";
 import type { MessagePoint } from "../../../../scenarios/checklist/replication/message-points.ts";
 import { listRejoinItems } from "../../../../scenarios/checklist/replication/rejoin-items.ts";
-import { calmPlan, SURVEYED, surveyDesign } from "../../../../scenarios/design-survey.ts";
+import { surveyDesign } from "../../../../scenarios/design-survey.ts";
+import { calmPlan, SURVEYED } from "../../../../scenarios/survey-plan.ts";
 import { NamedStream } from "../../../../sim/random.ts";
 import { RetainedTrace } from "../../../../sim/trace.ts";
 import type { Topology } from "../../../../topologies/topology.ts";
