@@ -3,16 +3,9 @@
  * so `gaps.ts` can apply one rule to both.
  */
 
-import { MAX_ASSERTIONS, type Assertion, type AssertionOutcome } from "../../topologies/assertion.ts";
+import { MAX_ASSERTIONS, type Assertion } from "../../topologies/assertion.ts";
 import { isConflict } from "../../topologies/conflict.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
-import { listPerformedActions, type FaultReport } from "../faults/fault-report.ts";
 import { addUpgradeCounts, type UpgradeCount } from "../faults/upgrade-count.ts";
-import type { RecordedOperation } from "../clients/operation-log.ts";
-import type { Plan } from "../plans/plan.ts";
-import { unsupportedSteps } from "../plans/supported-operations.ts";
-import type { Finding } from "../scenario.ts";
 
 /**
  * - `judged`: a checker compared it with the run, or the run broke it.
@@ -149,103 +142,6 @@ export const NOTHING_TESTED: Tested = { promises: [], invariants: 0, operations:
 /** A design chooses its error codes, and may use a new one each time. Memory must not grow with the number of runs. */
 const MAX_ERROR_CODES = 30;
 
-/** What is known about a judged run. */
-export interface JudgedRun {
-  readonly topology: Topology;
-  readonly plan: Plan;
-  readonly promises: readonly PromiseCount[];
-  readonly findings: readonly Finding[];
-  readonly operations: readonly RecordedOperation[];
-  readonly faults: readonly FaultReport[];
-  /** The kinds of messages that were sent before the healing, if they were counted. */
-  readonly sentKinds?: ReadonlySet<string> | undefined;
-  /** Whether the data had a way to survive a crash; see storage-watch.ts. Default true. */
-  readonly hasStored?: boolean;
-  readonly observations?: readonly InvariantCount[];
-  readonly storage?: readonly StorageCount[];
-  readonly assertions?: readonly AssertionCount[];
-  readonly builds?: UpgradeCount | undefined;
-}
-
-/** The promises that data survives crashes. */
-const OF_STORAGE: ReadonlySet<string> = new Set(["durable", "loss-bounded"]);
-
-/** Collects what one run tested. */
-export function testedBy({
-  topology,
-  plan,
-  promises,
-  findings,
-  operations,
-  faults,
-  sentKinds,
-  hasStored = true,
-  observations = [],
-  storage = [],
-  assertions = [],
-  builds,
-}: JudgedRun): Tested {
-  const [reads, changes] = [new Map<string, Attempts>(), new Map<string, Attempts>()];
-  const errors = new Map<string, number>();
-  for (const { by, op: planned, f, readOnly, outcome, error } of operations) {
-    if (by !== "client") continue;
-    const op = planned === "custom" ? f : planned;
-    const kinds = readOnly ? reads : changes;
-    let attempts = kinds.get(op);
-    if (attempts === undefined) kinds.set(op, (attempts = { attempted: 0, succeeded: 0 }));
-    attempts.attempted++;
-    if (outcome === "ok") attempts.succeeded++;
-    else if (error !== undefined) errors.set(error, (errors.get(error) ?? 0) + 1);
-  }
-  const performed = listPerformedActions(faults);
-  return addTested(NOTHING_TESTED, {
-    promises: withFindings(hasStored ? promises : promises.map((row) => markUnstored(row, topology)), findings),
-    invariants: faults.some(({ beyond }) => beyond)
-      ? 0
-      : topology.invariants.length - findIdleInvariants({ observations }).length,
-    observations,
-    storage,
-    assertions,
-    ...(builds && { builds }),
-    operations: [
-      ...[...reads].map(([op, attempts]) => ({ op, readOnly: true, ...attempts, skipped: 0 })),
-      ...[...changes].map(([op, attempts]) => ({ op, readOnly: false, ...attempts, skipped: 0 })),
-      ...unsupportedSteps(plan, topology).map((step) => ({ ...step, attempted: 0, succeeded: 0, skipped: 1 })),
-    ],
-    // A user's design is not type-checked, and reports must stay readable whatever it gave as a code.
-    errors: [...errors].map(([code, count]) => ({ code: String(code as unknown), count })),
-    missedFaults: faults.flatMap((fault) => missOf(fault, topology) ?? []),
-    ...(hasFixedPrimary(topology, plan) && {
-      writtenAt: operations.flatMap(({ readOnly, outcome, node }) =>
-        !readOnly && outcome === "ok" ? (node ?? []) : [],
-      ),
-    }),
-    ...(sentKinds && {
-      messages: [...sentKinds].map((kind) => messageCount(kind, faults)),
-      actions: topology.actions.map(({ name }) => ({
-        name,
-        count: Number(performed.includes(name)),
-      })),
-    }),
-  });
-}
-
-function markUnstored(row: PromiseCount, topology: Topology): PromiseCount {
-  if (row.status !== "judged" || !OF_STORAGE.has(row.property)) return row;
-  return { ...row, status: "not-stored", ...(realProgramOf(topology) && { ofProgram: true }) };
-}
-
-/** Counts a broken promise as judged. If a row of its property is judged already, the finding belongs to that row. */
-function withFindings(promises: readonly PromiseCount[], findings: readonly Finding[]): PromiseCount[] {
-  const broken = new Set<string | undefined>(findings.map(({ promise }) => promise));
-  for (const { property, status } of promises) if (status === "judged") broken.delete(property);
-  return promises.map((row) =>
-    broken.has(row.property) && row.status !== "beyond-model"
-      ? { ...row, status: "judged", brokenDespite: row.status }
-      : row,
-  );
-}
-
 /** Returns the rows as they would be if no run had broken a promise. */
 export function withoutFindings(promises: readonly PromiseCount[]): PromiseCount[] {
   return sumPromises(promises.map(({ brokenDespite, ...row }) => ({ ...row, status: brokenDespite ?? row.status })));
@@ -258,17 +154,6 @@ function sumPromises(promises: readonly PromiseCount[]): PromiseCount[] {
       `${property} ${of} ${between} ${level} ${status} ${brokenDespite}`,
     (a, b) => ({ ...a, runs: a.runs + b.runs }),
   );
-}
-
-/** Counts the assertions of one run. */
-export function countAssertions(outcomes: readonly AssertionOutcome[], findings: readonly Finding[]): AssertionCount[] {
-  const found = new Set(findings.map(({ message }) => message.params["assertion"]));
-  return outcomes.map(({ assertion, isReached, hasHeld, hasBroken }) => ({
-    ...assertion,
-    reached: Number(isReached),
-    held: Number(hasHeld),
-    excused: Number(hasBroken && !found.has(assertion.id)),
-  }));
 }
 
 /** Counts the operations of clients that ended in a conflict. */
@@ -285,42 +170,6 @@ export function findIdleInvariants({ observations = [] }: Pick<Tested, "observat
 export function findEmptyNodes({ storage = [] }: Pick<Tested, "storage">): string[] {
   const empty = storage.filter(({ count }) => count === 0).map(({ name }) => name);
   return empty.length < storage.length ? empty : [];
-}
-
-/** Whether a user's design has several nodes and one fixed primary. Built-in designs leave `failover` undefined. */
-function hasFixedPrimary(topology: Topology, { cluster }: Plan): boolean {
-  return topology.failover === false && topology.leaderless !== true && topology.place(cluster).nodes.length > 1;
-}
-
-function messageCount(kind: string, faults: readonly FaultReport[]): MessageCount {
-  const isHeld = faults.some(
-    ({ planned: { fault }, fate }) => fate === "fired" && fault.kind === "held-messages" && fault.message === kind,
-  );
-  return { kind, sent: 1, held: Number(isHeld) };
-}
-
-interface Attempts {
-  attempted: number;
-  succeeded: number;
-}
-
-function missOf({ planned: { fault, on }, fate, strike }: FaultReport, design: Topology): MissedFaults | undefined {
-  if (fate === "fired") return undefined;
-  const { roles, actions } = design;
-  const missed = (reason: MissReason, lacks = ""): MissedFaults => ({ class: fault.kind, reason, lacks, count: 1 });
-  if (fate === "vain" && strike === undefined && "program" in fault) return missed("no-program", fault.program);
-  if (fate !== "inapplicable") return missed(fate);
-  if (realProgramOf(design)?.unsupportedFaults?.includes(fault.kind) === true) return missed("unsupported");
-  if (fault.kind === "operator" && !actions.some(({ name }) => name === fault.action)) {
-    return missed("no-action", fault.action);
-  }
-  const hasRole =
-    on.role === "node" ||
-    on.role === "shared-disk" ||
-    on.role === "client" ||
-    on.role === "another-machine" ||
-    roles.some(({ role }) => role === on.role);
-  return hasRole ? missed("no-target") : missed("no-role", on.role);
 }
 
 /** Adds the evidence of other runs. The sum does not depend on the order of runs, or on how they were grouped. */
