@@ -94,16 +94,14 @@ export function struckHosts({ on, fault }: PlannedFault, world: TargetCluster, a
 
 /**
  * Returns the hosts that a fault is addressed to now. One for a single program leaves out the nodes that do not run it.
- * These do not count as replicas either, because a coordinator has that role too.
  *
  * @param only replaces the hosts that the plan names
  */
 export function addressedHosts({ on, fault }: PlannedFault, world: TargetCluster, only?: string): string[] {
   const program = programOfFault(fault);
-  const isCandidate = (host: string): boolean =>
-    program === undefined || (world.programsOn?.(host)?.list() ?? []).some(({ name }) => name === program);
-  if (only !== undefined) return [only].filter(isCandidate);
-  return hostsOf(on, world.population, on.role === "replica" ? isCandidate : undefined).filter(isCandidate);
+  const hosts = only === undefined ? hostsOf(on, world.population) : [only];
+  if (program === undefined) return hosts;
+  return hosts.filter((host) => (world.programsOn?.(host)?.list() ?? []).some(({ name }) => name === program));
 }
 
 /** Returns the machine with the disk that a fault means when it is addressed to `host`. */
@@ -198,15 +196,9 @@ export function possibleHosts({ role }: FaultSubject, population: Population): r
 /**
  * Returns the hosts that a subject refers to now, ordered by name; none if nobody holds the role or replaces its
  * holder.
- *
- * @param isCandidate says among which holders of the role the subject chooses. Default: among all
  */
-export function hostsOf(
-  subject: FaultSubject,
-  population: Population,
-  isCandidate: (host: string) => boolean = () => true,
-): string[] {
-  const candidates = holders(subject.role, population).filter(isCandidate);
+export function hostsOf(subject: FaultSubject, population: Population): string[] {
+  const candidates = holders(subject.role, population);
   const count = Math.min(subject.count ?? 1, candidates.length);
   const chosen = Array.from(
     { length: count },
