@@ -1,9 +1,10 @@
 import type { Kernel } from "../../sim/kernel.ts";
 import type { HarnessEvent } from "../events.ts";
 import type { CutExhibit, Effect } from "./effect.ts";
-import type { PlannedFault } from "./fault.ts";
+import type { Fault, PlannedFault } from "./fault.ts";
 import type { StrikeReport } from "./fault-report.ts";
 import { definitionOf } from "./fault-table.ts";
+import { programOfFault } from "./program-faults.ts";
 
 /** A fault that has struck. */
 export interface Strike {
@@ -57,12 +58,11 @@ export class StrikeLog {
     const { fault } = planned;
     const began = {
       kind: "fault-began",
-      fault: fault.kind,
+      ...nameFault(fault),
       ...((fault.kind === "clock-skew" || fault.kind === "clock-step") && {
         clockStepNs: fault.microseconds * 1_000,
       }),
       ...(fault.kind === "clock-drift" && { ppm: fault.ppm }),
-      ...("program" in fault && { program: fault.program }),
     } satisfies HarnessEvent;
     for (const host of hosts) this.kernel.traceWorld(host, began);
   }
@@ -76,12 +76,7 @@ export class StrikeLog {
     if (strike.to < Infinity) return;
     if (isLast) strike.to = this.kernel.now;
     if (!this.isTraced(strike.planned)) return;
-    const { fault } = strike.planned;
-    const ended = {
-      kind: "fault-ended",
-      fault: fault.kind,
-      ...("program" in fault && { program: fault.program }),
-    } satisfies HarnessEvent;
+    const ended = { kind: "fault-ended", ...nameFault(strike.planned.fault) } satisfies HarnessEvent;
     for (const host of hosts) this.kernel.traceWorld(host, ended);
   }
 
@@ -106,4 +101,10 @@ export function reportStrike({ hosts, primary, from, to, effects }: Strike): Str
   const exits = effects.flatMap(({ shutdown }) => shutdown?.endedAt ?? []);
   const details = { ...(messages && { messages }), ...(exits.length > 0 && { stoppedAt: Math.max(...exits) }) };
   return { hosts, primary, from, to, ...details };
+}
+
+/** Returns the fields by which the trace pairs the beginning of a fault with its end. */
+function nameFault(fault: Fault): { readonly fault: string; readonly program?: string } {
+  const program = programOfFault(fault);
+  return { fault: fault.kind, ...(program !== undefined && { program }) };
 }

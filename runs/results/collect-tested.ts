@@ -5,6 +5,7 @@ import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import { listPerformedActions, type FaultReport } from "../faults/fault-report.ts";
+import { programOfFault } from "../faults/program-faults.ts";
 import type { UpgradeCount } from "../faults/upgrade-count.ts";
 import type { Plan } from "../plans/plan.ts";
 import { unsupportedSteps } from "../plans/supported-operations.ts";
@@ -150,7 +151,8 @@ function missOf({ planned: { fault, on }, fate, strike }: FaultReport, design: T
   if (fate === "fired") return undefined;
   const { roles, actions } = design;
   const missed = (reason: MissReason, lacks = ""): MissedFaults => ({ class: fault.kind, reason, lacks, count: 1 });
-  if (fate === "vain" && strike === undefined && "program" in fault) return missed("no-program", fault.program);
+  const program = programOfFault(fault);
+  if (fate === "vain" && strike === undefined && program !== undefined) return missed("no-program", program);
   if (fate !== "inapplicable") return missed(fate);
   if (realProgramOf(design)?.unsupportedFaults?.includes(fault.kind) === true) return missed("unsupported");
   if (fault.kind === "operator" && !actions.some(({ name }) => name === fault.action)) {

@@ -246,7 +246,8 @@ function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[], weigh
   if (params.lasted > 0 && to < Infinity && endsThen)
     event = storyMessage(down ? "fault-down" : "fault-lasts", params, { event });
   const exit = shutsDown === true ? own.find((each) => is(each, "program-exited", "stop-overdue")) : undefined;
-  const end = "program" in fault ? own.find((each) => is(each, "program-ended", "program-not-restarted")) : undefined;
+  const isOfProgram = programOfFault(fault) !== undefined;
+  const end = isOfProgram ? own.find((each) => is(each, "program-ended", "program-not-restarted")) : undefined;
   return [{ record, weight, message: event }, ...clueAt(exit ?? end, Weight.IMPORTANT)];
 }
 
@@ -265,7 +266,7 @@ function findBeginningOf(run: ToldRun, { planned: { fault }, strike }: Struck, h
  * steps of the other programs would otherwise look like those of a node that is down or paused.
  */
 export function describeStruckProgram(run: ToldRun, { shown }: StoryFaults): Clue | undefined {
-  const struck = shown.find(({ planned }) => "program" in planned.fault);
+  const struck = shown.find(({ planned }) => programOfFault(planned.fault) !== undefined);
   const record = struck && findBeginningOf(run, struck);
   if (record === undefined) return undefined;
   const { host, data } = record;
