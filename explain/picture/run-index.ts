@@ -88,7 +88,8 @@ export class RunIndex {
     }
     if (isEvent(data, "fault-began", "fault-ended")) {
       const faults = [...(this.faults.of(host).at(index) ?? [])];
-      const fault = data.fault;
+      const program = eventField(data, "program");
+      const fault = typeof program === "string" ? `${data.fault} ${program}` : data.fault;
       if (isEvent(data, "fault-began")) faults.push(fault);
       else if (faults.includes(fault)) faults.splice(faults.indexOf(fault), 1);
       this.faults.of(host).set(this.startOfStep(index), faults);

@@ -43,7 +43,11 @@ export function glyphLabel(begin: TraceRecord, language: Language, end = begin):
 
 /** Names the fault that an event begins, with the program that it strikes. */
 export function labelFault(data: TraceRecord["data"], language: Language): string {
-  const [fault, program] = [String(eventField(data, "fault")), eventField(data, "program")];
+  return nameFault(String(eventField(data, "fault")), eventField(data, "program"), language);
+}
+
+/** @param program the name of the one program that the fault strikes, if there is one */
+export function nameFault(fault: string, program: unknown, language: Language): string {
   const isOfProgram = (fault === "kill-process" || fault === "pause-process") && typeof program === "string";
   return isOfProgram ? say(language, `lane-label-${fault}`, { program }) : faultName(fault, language);
 }

@@ -1,8 +1,9 @@
 import type { Pair } from "../../explain/contents/stored-pairs.ts";
+import { nameFault } from "../../explain/timeline/glyph-label.ts";
 import type { Message } from "../../host/text/message.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { isMessageId, type MessageId } from "../../messages/english.ts";
-import { faultName, render, type Language } from "../../messages/render.ts";
+import { render, type Language } from "../../messages/render.ts";
 import type { FencedMessage, LoggedRequest } from "../../explain/picture/raft-checks.ts";
 import type {
   CellScene,
@@ -93,8 +94,10 @@ export class Words {
     return isMessageId(id) ? this.say(id) : name;
   }
 
-  fault(kind: string): string {
-    return kind === "wipe" ? this.say("picture-wiped") : faultName(kind, this.language);
+  /** @param active as in `NodeScene.faults` */
+  fault(active: string): string {
+    const [kind = "", program] = active.split(/ (.*)/s);
+    return kind === "wipe" ? this.say("picture-wiped") : nameFault(kind, program, this.language);
   }
 
   value(value: string | null | undefined): string {
