@@ -74,8 +74,36 @@ export const CYCLE_FAMILIES: readonly CycleFamily[] = ["G0", "G1c", "G-single", 
 
 export const CYCLE_VARIANTS: readonly CycleVariant[] = ["", "-process", "-realtime"];
 
+/** What a model forbids. */
+interface Rules {
+  readonly direct: readonly DirectAnomaly[];
+  readonly cycles: readonly CycleFamily[];
+  /** The cycles are forbidden in each of these variants. */
+  readonly variants: readonly CycleVariant[];
+}
+
+const CORRUPT: readonly DirectAnomaly[] = ["duplicate-elements", "garbage-read"];
+const DIRTY: readonly DirectAnomaly[] = [
+  ...CORRUPT,
+  "G1a",
+  "G1b",
+  "dirty-update",
+  "incompatible-order",
+  "future-read",
+  "missed-own-write",
+];
+const PARTIAL: readonly DirectAnomaly[] = [...DIRTY, "internal", "fractured-read", "OTV"];
+const ALL_DIRECT: readonly DirectAnomaly[] = [...PARTIAL, "lost-update"];
+
+const UP_TO_G1C: readonly CycleFamily[] = ["G0", "G1c"];
+const UP_TO_SINGLE: readonly CycleFamily[] = [...UP_TO_G1C, "G-single"];
+const UP_TO_NONADJACENT: readonly CycleFamily[] = [...UP_TO_SINGLE, "G-nonadjacent"];
+
+const PLAIN: readonly CycleVariant[] = [""];
+const SESSION: readonly CycleVariant[] = ["", "-process"];
+
 /**
- * Returns the anomalies that a model forbids. Read uncommitted, read committed, consistent view (PL-2+), repeatable
+ * The rules of each model. Read uncommitted, read committed, consistent view (PL-2+), repeatable
  * read and serializable follow Adya, "Weak Consistency", 1999. Cursor stability forbids lost updates, as in Elle.
  * Snapshot isolation forbids cycles without two adjacent anti-dependencies (Cerone and Gotsman, "Analysing Snapshot
  * Isolation", 2016, theorem 10).
@@ -91,32 +119,29 @@ export const CYCLE_VARIANTS: readonly CycleVariant[] = ["", "-process", "-realti
  * Elle checks monotonic atomic view as read committed, and read atomic only for INT. Here they also forbid what defines
  * them, "OTV" and "fractured-read"; see partial-views.ts.
  */
+const RULES: Readonly<Record<ConsistencyModel, Rules>> = {
+  "read-uncommitted": { direct: CORRUPT, cycles: ["G0"], variants: PLAIN },
+  "read-committed": { direct: DIRTY, cycles: UP_TO_G1C, variants: PLAIN },
+  "monotonic-atomic-view": { direct: [...DIRTY, "OTV"], cycles: UP_TO_G1C, variants: PLAIN },
+  "read-atomic": { direct: PARTIAL, cycles: UP_TO_G1C, variants: PLAIN },
+  "cursor-stability": { direct: [...DIRTY, "lost-update"], cycles: UP_TO_G1C, variants: PLAIN },
+  "consistent-view": { direct: ALL_DIRECT, cycles: UP_TO_SINGLE, variants: PLAIN },
+  "repeatable-read": { direct: ALL_DIRECT, cycles: CYCLE_FAMILIES, variants: PLAIN },
+  "snapshot-isolation": { direct: ALL_DIRECT, cycles: UP_TO_NONADJACENT, variants: PLAIN },
+  "serializable": { direct: ALL_DIRECT, cycles: CYCLE_FAMILIES, variants: PLAIN },
+  "strong-session-read-committed": { direct: DIRTY, cycles: UP_TO_G1C, variants: SESSION },
+  "strong-session-snapshot-isolation": { direct: ALL_DIRECT, cycles: UP_TO_NONADJACENT, variants: SESSION },
+  "strong-session-serializable": { direct: ALL_DIRECT, cycles: CYCLE_FAMILIES, variants: SESSION },
+  "strong-read-committed": { direct: DIRTY, cycles: UP_TO_G1C, variants: CYCLE_VARIANTS },
+  "strong-snapshot-isolation": { direct: ALL_DIRECT, cycles: UP_TO_NONADJACENT, variants: CYCLE_VARIANTS },
+  "strict-serializable": { direct: ALL_DIRECT, cycles: CYCLE_FAMILIES, variants: CYCLE_VARIANTS },
+};
+
+/** Returns the anomalies that a model forbids. */
 export function forbiddenAnomalies(model: ConsistencyModel): ReadonlySet<Anomaly> {
-  const forbidden = new Set<Anomaly>(["duplicate-elements", "garbage-read"]);
-  const add = (...anomalies: Anomaly[]) => anomalies.forEach((anomaly) => forbidden.add(anomaly));
-  const hasConsistentView = familiesOf(model).includes("G-single");
-  if (model !== "read-uncommitted")
-    add("G1a", "G1b", "dirty-update", "incompatible-order", "future-read", "missed-own-write");
-  if (hasConsistentView || model === "cursor-stability") add("lost-update");
-  if (hasConsistentView || model === "read-atomic") add("internal", "fractured-read", "OTV");
-  if (model === "monotonic-atomic-view") add("OTV");
-  for (const variant of variantsOf(model)) {
-    for (const family of familiesOf(model)) add(`${family}${variant}`);
-  }
-  return forbidden;
-}
-
-function familiesOf(model: ConsistencyModel): readonly CycleFamily[] {
-  if (model === "read-uncommitted") return ["G0"];
-  if (model.endsWith("read-committed") || model.includes("atomic") || model === "cursor-stability")
-    return ["G0", "G1c"];
-  if (model === "consistent-view") return ["G0", "G1c", "G-single"];
-  return model.endsWith("snapshot-isolation") ? ["G0", "G1c", "G-single", "G-nonadjacent"] : CYCLE_FAMILIES;
-}
-
-function variantsOf(model: ConsistencyModel): readonly CycleVariant[] {
-  if (model.startsWith("strong-session")) return ["", "-process"];
-  return model.startsWith("strong") || model.startsWith("strict") ? CYCLE_VARIANTS : [""];
+  const { direct, cycles, variants } = RULES[model];
+  const ofCycles = variants.flatMap((variant) => cycles.map((family): CycleAnomaly => `${family}${variant}`));
+  return new Set([...direct, ...ofCycles]);
 }
 
 /** Returns whether any cycles of a variant are forbidden. */

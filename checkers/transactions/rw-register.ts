@@ -43,7 +43,7 @@ export function checkRwRegister(operations: readonly Operation[], options: RwReg
   const realTime = forbidsVariant(forbidden, "-realtime");
   const graph = order.graph(
     { process: realTime || forbidsVariant(forbidden, "-process"), realTime },
-    { readCommitted: model !== "read-uncommitted", freshReads: forbidden.has("G-single-process") },
+    { readCommitted: forbidden.has("G1c"), freshReads: forbidden.has("G-single-process") },
   );
   anomalousCycles(graph, history.transactions, forbidden, (cycle) => {
     log.add(cycle.kind, () =>
