@@ -5,6 +5,7 @@ import type { HistoryValue, Operation } from "./history.ts";
 import { Origins, type Origin } from "./origins.ts";
 import { isAnswer, isChange, leftBy, registersOf } from "./registers.ts";
 import { ViolationLog, type CountedResult, type ReportOptions } from "./support/violation-log.ts";
+import { required } from "./support/lookup.ts";
 
 /**
  * The guarantees of Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994, section 3. Each
@@ -261,14 +262,18 @@ class SessionJudge {
           key: describeKey(change.key),
           value: describeValue(leftBy(change)),
           time: change.invoked,
-          position: change.position ?? -1,
+          position: positionOf(change),
           newer: describeValue(leftBy(earlier)),
           since: by.invoked,
-          newerPosition: earlier.position ?? -1,
+          newerPosition: positionOf(earlier),
         },
       },
     }));
   }
+}
+
+function positionOf({ position }: Operation): number {
+  return required(position, "the position of an operation that it has compared by position");
 }
 
 /** The acknowledged changes of a register, sorted by position. */
@@ -280,7 +285,7 @@ class Positions {
     this.exact = exact;
     this.changes = register
       .filter((change) => isChange(change) && change.outcome === "ok" && change.position !== undefined)
-      .sort((a, b) => (a.position ?? 0) - (b.position ?? 0));
+      .sort((a, b) => positionOf(a) - positionOf(b));
   }
 
   /** Checks that the value of a read matches the position of the read. */
@@ -300,10 +305,10 @@ class Positions {
           key: describeKey(read.key),
           value: describeValue(read.value),
           time: read.invoked,
-          position: read.position ?? -1,
+          position: positionOf(read),
           writer: against.process,
           written: describeValue(leftBy(against)),
-          writtenPosition: against.position ?? -1,
+          writtenPosition: positionOf(against),
         },
       },
     }));

@@ -3,6 +3,7 @@ import { entryOfValue, HistoryError, type HistoryValue, type Operation } from ".
 import { identityOf, isList, type Identity } from "./support/identity.ts";
 import { refuseOtherType } from "./support/same-but-for-type.ts";
 import { msg } from "../host/text/translatable.ts";
+import { itemAt } from "./support/lookup.ts";
 
 /** The maximum number of elements in all reads of a history together. */
 const MAX_READ_ELEMENTS = 50_000_000;
@@ -105,7 +106,7 @@ export function setHistory(operations: readonly Operation[]): SetHistory {
   });
   const added = { has: (other: Identity) => (drafts.get(other)?.adds.length ?? 0) > 0 };
   for (const [identity, { seenBy }] of drafts) {
-    const read = reads[seenBy[0] ?? -1];
+    const read = itemAt(reads, seenBy[0]);
     if (read !== undefined) refuseOtherType(read, identity, added);
   }
   return { elements: [...drafts.values()].map((draft) => elementOf(draft, reads)), reads, repeated };
@@ -116,7 +117,7 @@ function makeKnown(draft: Draft, by: Operation): void {
 }
 
 function elementOf({ value, adds, failed, known, seenBy }: Draft, reads: readonly Operation[]): SetElement {
-  const lastPresent = reads[seenBy[seenBy.length - 1] ?? -1];
+  const lastPresent = itemAt(reads, seenBy.at(-1));
   // Find the last read that did not return the element: go back from the end while the reads are in `seenBy`.
   let absent = reads.length - 1;
   for (let at = seenBy.length - 1; at >= 0 && seenBy[at] === absent; at--) absent--;

@@ -160,7 +160,7 @@ class CausalJudge {
       if (before !== -1) builder.addEdge(before, number, PROCESS, -1);
       if (typeof origin === "number") builder.addEdge(origin, number, READS_FROM, -1);
     });
-    conflicts.forEach(({ earlier, later }, at) => builder.addEdge(earlier, later, CONFLICT, conflicts[at]?.read ?? -1));
+    for (const { earlier, later, read } of conflicts) builder.addEdge(earlier, later, CONFLICT, read);
     return builder;
   }
 

@@ -92,8 +92,8 @@ function judgeOffsets(
       },
     }));
   }
-  for (const [identity, [first = -1, second]] of places) {
-    if (second === undefined) continue;
+  for (const [identity, [first, second]] of places) {
+    if (first === undefined || second === undefined) continue;
     const value = offsets.get(first)?.find((one) => identityOf(one) === identity) ?? null;
     log.add("duplicate", () => ({
       operations: findWitnesses(

@@ -3,6 +3,7 @@ import type { Operation } from "../history.ts";
 import { identityOf } from "../support/identity.ts";
 import type { ViolationLog } from "../support/violation-log.ts";
 import { about, type KeyLog, type LogOperation, type Message } from "./kafka-history.ts";
+import { required } from "../support/lookup.ts";
 
 /** A message with its place in the log, and the operation that sent or polled it. */
 interface Placed {
@@ -107,7 +108,10 @@ function report(log: ViolationLog, kind: string, previous: Placed, next: Placed,
         previousOffset: previous.place,
         ...(skipped === undefined
           ? {}
-          : { skipped: about(next.by, skipped.key, skipped.value).value, skippedOffset: skipped.offset ?? -1 }),
+          : {
+              skipped: about(next.by, skipped.key, skipped.value).value,
+              skippedOffset: required(skipped.offset, "the offset of a skipped message"),
+            }),
       },
     },
   }));

@@ -128,7 +128,7 @@ const RULES: Readonly<Record<ConsistencyModel, Rules>> = {
   "consistent-view": { direct: ALL_DIRECT, cycles: UP_TO_SINGLE, variants: PLAIN },
   "repeatable-read": { direct: ALL_DIRECT, cycles: CYCLE_FAMILIES, variants: PLAIN },
   "snapshot-isolation": { direct: ALL_DIRECT, cycles: UP_TO_NONADJACENT, variants: PLAIN },
-  "serializable": { direct: ALL_DIRECT, cycles: CYCLE_FAMILIES, variants: PLAIN },
+  serializable: { direct: ALL_DIRECT, cycles: CYCLE_FAMILIES, variants: PLAIN },
   "strong-session-read-committed": { direct: DIRTY, cycles: UP_TO_G1C, variants: SESSION },
   "strong-session-snapshot-isolation": { direct: ALL_DIRECT, cycles: UP_TO_NONADJACENT, variants: SESSION },
   "strong-session-serializable": { direct: ALL_DIRECT, cycles: CYCLE_FAMILIES, variants: SESSION },

@@ -6,6 +6,7 @@ import type { ListAppendHistory } from "./list-append-history.ts";
 import { linkRealTime } from "./real-time.ts";
 import type { ReadList } from "./step-table.ts";
 import type { VersionOrder } from "./version-order.ts";
+import { required } from "../support/lookup.ts";
 
 /** Edge labels, one bit each. */
 export const WW = 1;
@@ -19,7 +20,7 @@ export const JOINT = 32;
 export const WW_IN_TIME = 64;
 export const RW_IN_TIME = 128;
 
-export const RELATIONS: ReadonlyMap<number, Relation> = new Map([
+const RELATIONS: ReadonlyMap<number, Relation> = new Map([
   [WW, "ww"],
   [WR, "wr"],
   [RW, "rw"],
@@ -28,6 +29,10 @@ export const RELATIONS: ReadonlyMap<number, Relation> = new Map([
   [WW_IN_TIME, "ww"],
   [RW_IN_TIME, "rw"],
 ]);
+
+export function relationOf(label: number): Relation {
+  return required(RELATIONS.get(label), "the relation of a step in a cycle");
+}
 
 /**
  * The dependencies between committed transactions. The first nodes are the transactions, by number. Nodes from
@@ -179,6 +184,7 @@ export function linkMissedByAll(builder: GraphSink, readers: readonly number[], 
   });
   const places = new Map(missed.map(({ writer }, at) => [writer, at]));
   for (const reader of readers) {
+    // A reader that is none of the writers stands before the first, and so reaches them all.
     const own = places.get(reader) ?? -1;
     const [before, after] = [up[own - 1], down[own + 1]];
     if (before !== undefined) builder.addEdge(reader, before, RW, -1);

@@ -1,6 +1,7 @@
 import type { HistoryValue } from "../history.ts";
 import { ValueTable } from "../linearizability/value-table.ts";
 import { NumberColumn } from "../support/number-column.ts";
+import { required } from "../support/lookup.ts";
 
 /** An element that was appended to a list or found in one. */
 export interface Element {
@@ -75,6 +76,11 @@ export class ElementTable {
       value: code < OTHERS ? code : this.others.valueOf(code - OTHERS),
       writer: this.writers.at(element),
     };
+  }
+
+  /** Returns an element that must exist. */
+  get(element: number): Element {
+    return required(this.at(element), "an element of a list");
   }
 
   private codeOf(value: HistoryValue): number {

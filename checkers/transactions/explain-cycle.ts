@@ -4,9 +4,10 @@ import type { Operation } from "../history.ts";
 import type { Message } from "../../host/text/message.ts";
 import type { Violation } from "../verdict.ts";
 import type { AnomalousCycle, DependencyStep } from "./cycle-search.ts";
-import { RELATIONS } from "./dependency-graph.ts";
+import { relationOf } from "./dependency-graph.ts";
 import type { ListAppendHistory } from "./list-append-history.ts";
 import type { VersionOrder } from "./version-order.ts";
+import { required } from "../support/lookup.ts";
 
 /** Describes a cycle as a violation, with an explanation of each step. */
 export function explainCycle(
@@ -49,7 +50,7 @@ function startingWithLeast(steps: readonly DependencyStep[]): DependencyStep[] {
 
 /** Explains why one transaction must follow another one, if the reason is the order of a process or real time. */
 export function explainOrder({ label }: DependencyStep, from: Operation, to: Operation): CycleStep {
-  const relation = RELATIONS.get(label) ?? "ww";
+  const relation = relationOf(label);
   const ends = { from: from.index, to: to.index };
   const params = { ...ends, process: from.process, completed: from.completed, invoked: to.invoked };
   return { ...ends, relation, key: undefined, message: { id: `step-${relation}`, params } };
@@ -59,7 +60,7 @@ export function explainOrder({ label }: DependencyStep, from: Operation, to: Ope
 export function explainStep(step: DependencyStep, history: ListAppendHistory, order: VersionOrder): CycleStep {
   const { transactions, elements, keys } = history;
   const [from, to] = [transactions[step.from] as Operation, transactions[step.to] as Operation];
-  const relation = RELATIONS.get(step.label) ?? "ww";
+  const relation = relationOf(step.label);
   const element = elements.at(step.element);
   if (element === undefined) return explainOrder(step, from, to);
   const key = describeValue(keys[element.key]);
@@ -67,12 +68,13 @@ export function explainStep(step: DependencyStep, history: ListAppendHistory, or
   const params = { ...ends, key, value: describeValue(element.value) };
   if (relation !== "ww") return { ...ends, relation, key, message: { id: `step-${relation}`, params } };
   const versions = order.orders[element.key] ?? [];
-  const place = order.places[step.element] ?? -1;
-  const previous = elements.at(versions[place === -1 ? versions.length - 1 : place - 1] ?? -1);
+  const place = required(order.places[step.element], "the place of an element");
+  // An element that nobody has read follows the last one that was read.
+  const previous = elements.get(required(place === -1 ? versions.at(-1) : versions[place - 1], "the previous element"));
   return {
     ...ends,
     relation,
     key,
-    message: { id: "step-ww", params: { ...params, previous: describeValue(previous?.value) } },
+    message: { id: "step-ww", params: { ...params, previous: describeValue(previous.value) } },
   };
 }

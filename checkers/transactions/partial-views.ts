@@ -13,6 +13,7 @@ import type { ListAppendHistory } from "./list-append-history.ts";
 import type { RegisterHistory, RegisterStep, Version } from "./register-history.ts";
 import { elementsOf, type ReadList } from "./step-table.ts";
 import type { VersionOrder } from "./version-order.ts";
+import { required } from "../support/lookup.ts";
 
 /** An element of a list, or a version of a register. */
 interface Change {
@@ -66,8 +67,10 @@ export function findPartialListViews(
     return {
       key,
       listSeen: () => elementsOf(list).flatMap((element) => elements.at(element) ?? []),
-      findMissed: (writer) =>
-        elements.at(appendsOf(writer).find((step) => step.key === key && !has(step.element))?.element ?? -1),
+      findMissed(writer) {
+        const missed = appendsOf(writer).find((step) => step.key === key && !has(step.element));
+        return missed && elements.get(missed.element);
+      },
     };
   };
   const history: ReadHistory = {
@@ -96,7 +99,7 @@ export function findPartialRegisterViews(
         const own = steps[writer] ?? [];
         const place = own.findLastIndex((step) => step.f === "write" && step.key === key);
         const wasRead = found.writer !== writer && own.some((step, at) => at < place && step.version === version);
-        return found.initial || wasRead ? versions[own[place]?.version ?? -1] : undefined;
+        return found.initial || wasRead ? versions[required(own[place], "the write of a key").version] : undefined;
       },
     };
   };

@@ -6,6 +6,7 @@ import type { ListAppendHistory } from "./list-append-history.ts";
 import { elementsOf, type ReadList, type NumberedStep } from "./step-table.ts";
 import { someOf } from "./some-of.ts";
 import type { VersionOrder } from "./version-order.ts";
+import { required } from "../support/lookup.ts";
 
 /** The place of something that a list does not have. */
 const NOWHERE = 2 ** 31 - 1;
@@ -122,18 +123,18 @@ export class ReadAnomalies {
     if (!this.forbidden.has("incompatible-order")) return;
     const { transactions, elements } = this.history;
     this.log.add("incompatible-order", () => {
-      const other = transactions.find((_, number) =>
-        this.history.steps.of(number).some((step) => step.key === key && step.list?.length === longest.length),
-      );
+      const hasReadLongest = (_: Operation, number: number): boolean =>
+        this.history.steps.of(number).some((step) => step.key === key && step.list?.length === longest.length);
+      const other = required(transactions.find(hasReadLongest), "the reader of the longest list");
       return {
-        operations: other === undefined ? [reader.index] : [reader.index, other.index],
+        operations: [reader.index, other.index],
         message: {
           id: "anomaly-incompatible-order",
           params: {
             ...this.about(reader),
             key: describeValue(this.history.keys[key]),
-            other: other?.index ?? -1,
-            otherProcess: other?.process ?? -1,
+            other: other.index,
+            otherProcess: other.process,
             place: at + 1,
             value: describeValue(elements.at(list[at] as number)?.value),
             otherValue: describeValue(elements.at(longest[at] as number)?.value),
@@ -272,8 +273,8 @@ export class ReadAnomalies {
         id: `anomaly-${kind}`,
         params: {
           ...this.about(transaction),
-          key: describeValue(this.history.keys[this.history.elements.at(element)?.key ?? -1]),
-          value: describeValue(this.history.elements.at(element)?.value),
+          key: describeValue(this.history.keys[this.history.elements.get(element).key]),
+          value: describeValue(this.history.elements.get(element).value),
           ...(others[0] === undefined ? {} : { other: others[0].index, otherProcess: others[0].process }),
           ...more,
         },
@@ -286,7 +287,7 @@ export class ReadAnomalies {
   }
 
   protected writerOf(element: number): Operation {
-    return this.history.transactions[this.history.elements.at(element)?.writer ?? -1] as Operation;
+    return required(this.history.transactions[this.history.elements.get(element).writer], "the writer of an element");
   }
 
   protected describeList(elements: readonly number[]): string {

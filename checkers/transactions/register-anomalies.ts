@@ -4,6 +4,7 @@ import type { ViolationLog } from "../support/violation-log.ts";
 import type { Anomaly } from "./consistency-model.ts";
 import type { RegisterHistory, RegisterStep, Version } from "./register-history.ts";
 import { someOf } from "./some-of.ts";
+import { itemAt } from "../support/lookup.ts";
 
 /** Finds anomalies in single transactions and versions, without the order of transactions. */
 export function findRegisterAnomalies(
@@ -47,7 +48,7 @@ function judgeTransaction(
   const written = new Map<number, number>();
   const isInternal = forbidden.has("internal");
   for (const [at, { f, key, version }] of (steps[number] as readonly RegisterStep[]).entries()) {
-    const expected = versions[(isInternal ? state : written).get(key) ?? -1];
+    const expected = itemAt(versions, (isInternal ? state : written).get(key));
     state.set(key, version);
     if (f === "write") written.set(key, version);
     const found = versions[version];

@@ -5,6 +5,7 @@ import { refuseOtherType } from "../support/same-but-for-type.ts";
 import { MAX_TRANSACTIONS } from "./list-append-history.ts";
 import { microOperationsOf } from "./micro-operation.ts";
 import { msg } from "../../host/text/translatable.ts";
+import { itemAt, required } from "../support/lookup.ts";
 
 /** A value that a register had, or that a read claims it had. */
 export interface Version {
@@ -104,7 +105,8 @@ class Reader {
       if (f !== "write" && !known) return { f: "read", key, version: -1 };
       if (f !== "write") refuseOtherType(transaction, identityOf(value), this.numbers[key] as Map<Identity, number>);
       this.versionOf(key, value);
-      return { f: f === "write" ? f : "read", key, version: this.numbers[key]?.get(identityOf(value)) ?? -1 };
+      const version = required(this.numbers[key]?.get(identityOf(value)), "the version of a step");
+      return { f: f === "write" ? f : "read", key, version };
     });
   }
 
@@ -118,7 +120,7 @@ class Reader {
     for (const numbers of this.numbers) {
       const unwritten = [...numbers.values()].find((number) => this.versions[number]?.writer === -1);
       const number = numbers.get(identityOf(given ?? null)) ?? (given === undefined ? unwritten : undefined);
-      const version = this.versions[number ?? -1];
+      const version = itemAt(this.versions, number);
       if (version === undefined || number === undefined) continue;
       if (version.writer !== -1 && this.mayHaveHappened(version.writer)) unclear.add(number);
       else Object.assign(version, { writer: -1, initial: true });
@@ -133,7 +135,7 @@ class Reader {
   private versionOf(key: number, value: HistoryValue): Version {
     const numbers = this.numbers[key] as Map<Identity, number>;
     const identity = identityOf(value);
-    const known = this.versions[numbers.get(identity) ?? -1];
+    const known = itemAt(this.versions, numbers.get(identity));
     if (known !== undefined) return known;
     const version = { key, value, writer: -1, step: -1, intermediate: false, initial: false };
     numbers.set(identity, this.versions.length);

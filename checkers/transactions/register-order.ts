@@ -15,6 +15,7 @@ import {
 } from "./dependency-graph.ts";
 import { linkRealTime } from "./real-time.ts";
 import type { RegisterHistory, Version } from "./register-history.ts";
+import { itemAt, required } from "../support/lookup.ts";
 
 /**
  * The maximum number of versions that may directly precede another one in real time. There are as many as transactions
@@ -96,7 +97,7 @@ export class RegisterOrder {
   /** Returns the transactions that wrote or read a version. */
   touching(version: number): readonly Operation[] {
     const { versions, transactions } = this.history;
-    const writer = transactions[versions[version]?.writer ?? -1];
+    const writer = itemAt(transactions, versions[version]?.writer);
     const readers = (this.readers[version] ?? []).map((reader) => transactions[reader] as Operation);
     return writer === undefined ? readers : [writer, ...readers];
   }
@@ -106,7 +107,10 @@ export class RegisterOrder {
     const { versions, keys } = this.history;
     const written: Missed[][] = keys.map(() => []);
     this.left.forEach((some, writer) => {
-      for (const element of some) written[versions[element]?.key ?? -1]?.push({ element, writer });
+      for (const element of some) {
+        const { key } = required(versions[element], "a version that was written");
+        (written[key] as Missed[]).push({ element, writer });
+      }
     });
     versions.forEach(({ initial, key }, number) => {
       if (initial) linkMissedByAll(builder, this.readers[number] as number[], written[key] as Missed[]);

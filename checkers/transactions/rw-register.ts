@@ -4,13 +4,14 @@ import type { HistoryValue, Operation } from "../history.ts";
 import { ViolationLog, type ReportOptions } from "../support/violation-log.ts";
 import { brokenBy, forbiddenAnomalies, forbidsVariant, type ConsistencyModel } from "./consistency-model.ts";
 import { anomalousCycles, type DependencyStep } from "./cycle-search.ts";
-import { RELATIONS, RW_IN_TIME, WW_IN_TIME } from "./dependency-graph.ts";
+import { relationOf, RW_IN_TIME, WW_IN_TIME } from "./dependency-graph.ts";
 import { explainCycle, explainOrder } from "./explain-cycle.ts";
 import type { ListAppendResult } from "./list-append.ts";
 import { findPartialRegisterViews, needsPartialViews } from "./partial-views.ts";
 import { findRegisterAnomalies } from "./register-anomalies.ts";
 import { registerHistory, type RegisterHistory } from "./register-history.ts";
 import { RegisterOrder } from "./register-order.ts";
+import { required } from "../support/lookup.ts";
 
 export interface RwRegisterOptions extends ReportOptions {
   /** The model to check against. Default: "strict-serializable". */
@@ -62,14 +63,15 @@ function explainStep(
   const [from, to] = [transactions[step.from] as Operation, transactions[step.to] as Operation];
   const version = versions[step.element];
   if (version === undefined) return explainOrder(step, from, to);
-  const relation = RELATIONS.get(step.label) ?? "ww";
+  const relation = relationOf(step.label);
   const ends = { from: from.index, to: to.index };
   const key = describeValue(keys[version.key]);
   const value = describeValue(version.value);
   if (relation === "wr") return { ...ends, relation, key, message: { id: "step-wr", params: { ...ends, key, value } } };
   // The version that the first transaction left behind, or the last one that it read.
   const f = relation === "ww" ? "write" : "read";
-  const earlier = steps[step.from]?.findLast((one) => one.f === f && one.key === version.key)?.version ?? -1;
+  const last = steps[step.from]?.findLast((one) => one.f === f && one.key === version.key);
+  const earlier = required(last, "the step at which a dependency begins").version;
   const params = { ...ends, key, value, previous: describeValue(versions[earlier]?.value) };
   if (step.label !== WW_IN_TIME && step.label !== RW_IN_TIME) {
     return { ...ends, relation, key, message: { id: `step-register-${relation}`, params } };

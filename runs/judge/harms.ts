@@ -18,6 +18,7 @@ import { readFlaws } from "./consistency/read-flaws.ts";
 import { refusedRead } from "./availability/refused-reads.ts";
 import { describeChange } from "./consistency/registers.ts";
 import { propertiesOf, UNORDERED } from "./finding-table.ts";
+import { itemAt } from "../../checkers/support/lookup.ts";
 
 /** A loss counts as total only if this many keys from before the faults are gone. Fewer may be just the newest. */
 const MIN_OLD_KEYS = 4;
@@ -58,7 +59,7 @@ export function findHarms(evidence: Evidence, { registers, findings, disorder }:
   // The search stops at the first operation on a key that fits no order, but the promise covers the later ones too.
   const isOrdered = promisesOrder(evidence, findings);
   for (const harm of UNORDERED) {
-    const covered = forbidden.get(harm) ?? instances[harm].find(({ read = -1 }) => isOrdered(operations[read]));
+    const covered = forbidden.get(harm) ?? instances[harm].find(({ read }) => isOrdered(itemAt(operations, read)));
     if (covered !== undefined) forbidden.set(harm, covered);
   }
   // A "no-recovery" finding names an operation only if the other nodes failed to take over.
@@ -74,7 +75,7 @@ export function findHarms(evidence: Evidence, { registers, findings, disorder }:
       harm,
       allowed: !forbidden.has(harm),
       ...(harm === "lost-writes" ? measureLoss(all, evidence) : { count: new Set(all.map((each) => each.read)).size }),
-      since: all.reduce((first, each) => Math.min(first, operations[each.read ?? -1]?.returned?.time ?? time), time),
+      since: all.reduce((first, each) => Math.min(first, itemAt(operations, each.read)?.returned?.time ?? time), time),
       evidence: { finding: finding(), read, write, key },
     };
   });
@@ -112,12 +113,12 @@ function shownByReads(evidence: Evidence, registers: readonly Operation[]): Inst
       ? lostChanges(withUnreadableAsMissing(operations, evidence.healing?.hasReadRemains), evidence)
       : []
   )
-    .filter(({ operation = -1 }) => !tooHigh.has(operation))
+    .filter(({ operation }) => operation === undefined || !tooHigh.has(operation))
     .map((finding) => withErrorOfRead(finding, operations))
     .map((finding) => instanceOf(finding, operations, finding.related?.[0]));
   const undone = (isEndFlawed ? undoneReads("async", evidence) : [])
     .map((finding) => instanceOf(finding, operations, finding.related?.[0]))
-    .filter(({ write = -1 }) => operations[write]?.outcome !== "ok");
+    .filter(({ write }) => itemAt(operations, write)?.outcome !== "ok");
   const provesLoss = new Set(lost.map(({ read }) => read));
   const stale = flaws.filter(({ kind, read }) => kind === "stale" && !provesLoss.has(read.index));
   const ofFlaw = (flaw: ReadFlaw): Instance => ({
@@ -142,7 +143,7 @@ function shownByReads(evidence: Evidence, registers: readonly Operation[]): Inst
 
 /** If a final read failed, reports its error. The checker's own message would say that the read found no value. */
 function withErrorOfRead(finding: Finding, operations: readonly RecordedOperation[]): Finding {
-  const { error: code, key = "" } = operations[finding.operation ?? -1] ?? {};
+  const { error: code, key = "" } = itemAt(operations, finding.operation) ?? {};
   if (code === undefined) return finding;
   return { ...finding, message: { id: "finding-lost-unreadable", params: { host: finding.host, key, code } } };
 }
@@ -151,7 +152,7 @@ function instanceOf(finding: Finding, operations: readonly RecordedOperation[], 
   const read = finding.operation;
   // Of an operation on several keys, only the message says which is meant.
   const { account, key = account } = finding.message.params;
-  return { read, write, key: operations[read ?? -1]?.key ?? key?.toString(), finding: () => finding };
+  return { read, write, key: itemAt(operations, read)?.key ?? key?.toString(), finding: () => finding };
 }
 
 /** How long the missed change had been acknowledged when the read began; negative if it had not been. */
@@ -185,8 +186,8 @@ function findingOfFlaw(flaw: ReadFlaw, operations: readonly RecordedOperation[])
  */
 function measureLoss(lost: readonly Instance[], evidence: Evidence): Pick<FoundHarm, "count" | "all"> {
   const { operations, healing } = evidence;
-  const others = lost.filter(({ read = -1 }) => operations[read]?.workload !== "register");
-  const changes = new Set(others.map(({ read = -1, write }) => write ?? operations[read]?.key));
+  const others = lost.filter(({ read }) => itemAt(operations, read)?.workload !== "register");
+  const changes = new Set(others.map(({ read, write }) => write ?? itemAt(operations, read)?.key));
   const writes = findLostWrites(withUnreadableAsMissing(operations, healing?.hasReadRemains), healing?.at);
   return { count: writes.length + changes.size, ...(isTotalLoss(writes, evidence) && { all: true }) };
 }

@@ -41,6 +41,7 @@ import { UNREADABLE, unreadMessages } from "./errors/unread-messages.ts";
 import { blindSpotOf } from "./durability/untested-data.ts";
 import { boundsAsked, epochsBegun, epochsOf, keptPromises, withReads } from "./consistency/views.ts";
 import { WorkloadJudgement } from "../workloads/workload-judgement.ts";
+import { itemAt, required } from "../../checkers/support/lookup.ts";
 
 /** What a node traces when it replaces its data by a copy from the others. */
 const GIVING_UP = ["data-damaged", "damaged-data-kept", "disk-was-lost", "copy-unusable", "digest-mismatch"] as const;
@@ -180,7 +181,7 @@ function incompleteAnswers({ operations }: Evidence): Finding[] {
 }
 
 function blameOrder(finding: Finding, { operations, topology }: Evidence): Finding {
-  const operation = operations[finding.operation ?? -1];
+  const operation = itemAt(operations, finding.operation);
   return { ...finding, promise: operation && isJudgedByLevel(operation, topology) ? "isolation" : "linearizable" };
 }
 
@@ -355,7 +356,8 @@ function untruePositions({ operations, observed }: Evidence): Finding[] {
       outcome === "ok" && position !== undefined && placeOf(position) < (starts.get(epochOf(position)) ?? 0),
   );
   if (untrue === undefined) return [];
-  const { index, process, invoked: time, position = 0, node = "" } = untrue;
+  const { index, process, invoked: time, node = "" } = untrue;
+  const position = required(untrue.position, "the position of an operation that it has compared by position");
   const epoch = epochOf(position);
   const params = { process, time, node, epoch, place: placeOf(position), start: starts.get(epoch) ?? 0 };
   const message = { id: "anomaly-position-before-epoch", params };

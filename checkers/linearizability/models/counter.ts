@@ -4,6 +4,7 @@ import { ILLEGAL } from "../machine.ts";
 import { ModelError, type ModelFactory, type Subject } from "../model.ts";
 import { numberOf, unknownFunction } from "./operations.ts";
 import { msg } from "../../../host/text/translatable.ts";
+import { required } from "../../support/lookup.ts";
 
 const FUNCTIONS = ["add", "increment", "decrement", "read"];
 
@@ -139,7 +140,7 @@ class CounterMachine extends InternedMachine<CounterKind> {
     this.rankOf.length = 0;
     this.lowest = 0;
     for (const count of returned) {
-      const rank = count === undefined ? -1 : (ranks.get(count) ?? -1);
+      const rank = count === undefined ? -1 : required(ranks.get(count), "the rank of a sum that was read");
       this.rankOf.push(rank);
       if (rank >= 0) this.remaining[rank] = (this.remaining[rank] as number) + 1;
     }

@@ -6,6 +6,7 @@ import { ModelError, type ModelFactory, type Subject } from "../model.ts";
 import { ValueTable } from "../value-table.ts";
 import { listOf, unknownFunction, requireValue } from "./operations.ts";
 import { msg } from "../../../host/text/translatable.ts";
+import { itemAt } from "../../support/lookup.ts";
 
 const FUNCTIONS = ["add", "read"];
 
@@ -96,7 +97,7 @@ class SetMachine extends InternedMachine<SetKind> {
         continue;
       }
       const element = table.idOf(value as HistoryValue);
-      const earlier = operations[firstAdd.get(element) ?? -1];
+      const earlier = itemAt(operations, firstAdd.get(element));
       if (earlier === undefined || start < earlier.start) firstAdd.set(element, at);
     }
     reads.sort((a, b) => a.elements.size - b.elements.size || a.at - b.at);

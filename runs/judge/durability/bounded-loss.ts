@@ -9,6 +9,7 @@ import type { Finding } from "../../scenario.ts";
 import type { Evidence } from "../evidence.ts";
 import { lostChanges } from "./healed-cluster.ts";
 import { uncertain } from "../consistency/views.ts";
+import { itemAt } from "../../../checkers/support/lookup.ts";
 
 type LossBound = Extract<ModePromise, { readonly property: "loss-bounded" }>;
 
@@ -70,7 +71,7 @@ export function lossesBeyondBound(promise: LossBound, evidence: Evidence): Findi
   return lostChanges(covered, evidence).map((finding) => {
     const { id, params } = finding.message;
     const own = { ...params, loss: id, bound: promise.bound };
-    const acknowledged = operations[finding.related?.[0] ?? -1]?.completed ?? Infinity;
+    const acknowledged = itemAt(operations, finding.related?.[0])?.completed ?? Infinity;
     const next = rollbacks.find(({ from }) => from > acknowledged);
     const message =
       next === undefined

@@ -11,6 +11,7 @@ import type { ModePromise } from "../../../topologies/promises.ts";
 import type { Finding, PromiseName } from "../../scenario.ts";
 import type { Evidence } from "../evidence.ts";
 import { epochsBegun, keptPromises } from "../consistency/views.ts";
+import { itemAt, required } from "../../../checkers/support/lookup.ts";
 
 /** The promises that a lost change would break, because later reads miss it. */
 export const BROKEN_BY_LOSS: ReadonlySet<PromiseName | undefined> = new Set([
@@ -49,8 +50,8 @@ export function withDoubts(
   registers: readonly Operation[],
 ): Finding[] {
   // Only the value of a register is overwritten. The final reads of the other workloads show each change.
-  const mayBeLoss = ({ promise, operation = -1 }: Finding): boolean =>
-    BROKEN_BY_LOSS.has(promise) && evidence.operations[operation]?.workload === "register";
+  const mayBeLoss = ({ promise, operation }: Finding): boolean =>
+    BROKEN_BY_LOSS.has(promise) && itemAt(evidence.operations, operation)?.workload === "register";
   const atRisk = promises.filter(({ property }) => OF_DURABILITY.has(property));
   if (atRisk.length === 0 || !findings.some(mayBeLoss)) return [...findings];
   // The search for an order stops at the first flaw of a key, so the later flaws count although they have no finding.
@@ -60,7 +61,8 @@ export function withDoubts(
   const staleReads = new Set(missed.map(({ read }) => read.index));
   return findings.map((finding) => {
     if (!mayBeLoss(finding)) return finding;
-    const { operation = -1, related = [] } = finding;
+    const { related = [] } = finding;
+    const operation = required(finding.operation, "the operation of a finding about a register");
     // Without a stale read, as when a compare-and-set finds an old value, it is unknown which change is missing.
     const isExplained = [operation, ...related].some((index) => staleReads.has(index));
     const doubts = (isExplained ? covering : atRisk).map(({ property }) => property);

@@ -6,6 +6,7 @@ import { isList } from "../../../checkers/support/identity.ts";
 import { microOperationsOf, type MicroOperation } from "../../../checkers/transactions/micro-operation.ts";
 import type { RecordedOperation } from "../../clients/operation-log.ts";
 import type { Finding } from "../../scenario.ts";
+import { itemAt } from "../../../checkers/support/lookup.ts";
 
 /** Why one transaction must come before another. The order of a client and real time concern no steps. */
 export interface Dependency extends CycleStep {
@@ -50,8 +51,8 @@ export function listDependencies(finding: Finding, operations: readonly Recorded
 
 /** The checker finds these anomalies without its graph, so they come without a cycle. */
 function deriveEdges(finding: Finding, operations: readonly RecordedOperation[]): CycleStep[] {
-  const { operation = -1, related = [], message } = finding;
-  const [one, other] = [operations[operation], operations[related[0] ?? -1]];
+  const { operation, related = [], message } = finding;
+  const [one, other] = [itemAt(operations, operation), itemAt(operations, related[0])];
   const key = String(message.params["key"]);
   if (one === undefined) return [];
   if (message.id === "anomaly-internal") return deriveChangedRead(one, key, operations);

@@ -19,6 +19,7 @@ import { listMissedChanges } from "../durability/hidden-losses.ts";
 import { readFlaws } from "../consistency/read-flaws.ts";
 import { findCompaction } from "../availability/refused-reads.ts";
 import { explainSum } from "./wrong-sum.ts";
+import { itemAt, required } from "../../../checkers/support/lookup.ts";
 
 /** Gives the findings of one run their names. */
 export class FindingNames {
@@ -43,7 +44,7 @@ export class FindingNames {
   }
 
   private choose(finding: Finding): FindingName | undefined {
-    const { kind, operation = -1, host, promise } = finding;
+    const { kind, operation, host, promise } = finding;
     const harm = this.harms.find(({ evidence }) => isSame(evidence.finding, finding));
     if (harm?.harm === "offline") return "offline";
     // Shrinking leaves a single lost write, so a broken promise would change its name on the way to its case.
@@ -55,11 +56,11 @@ export class FindingNames {
         return hasFailedToRestart(finding, this.evidence) ? "no-start" : undefined;
       case "no-convergence":
         // Nodes that differ are found by a read, or by a survey that blames no single node.
-        return host !== "" && operation === -1 ? "silent-node" : undefined;
+        return host !== "" && operation === undefined ? "silent-node" : undefined;
       case "table-vanished":
       case "table-stale":
         // The texts of these kinds say that one node deleted the file of another.
-        return findCompaction(this.evidence.operations[operation], this.evidence.observed)?.host === host
+        return findCompaction(itemAt(this.evidence.operations, operation), this.evidence.observed)?.host === host
           ? "table-missing"
           : undefined;
       case "lost-write":
@@ -91,8 +92,8 @@ export class FindingNames {
   }
 
   /** The check of durability reports every counter or balance that is out of range, also one that has too much. */
-  private nameFinalSum({ operation = -1, message: { params } }: Finding): FindingName | undefined {
-    const read = this.evidence.operations[operation];
+  private nameFinalSum({ operation, message: { params } }: Finding): FindingName | undefined {
+    const read = itemAt(this.evidence.operations, operation);
     const key = read?.key ?? params["account"];
     if (read === undefined || key === undefined) return undefined;
     const cause = explainSum(read, String(key), this.evidence.operations);
@@ -194,7 +195,7 @@ export class FindingNames {
    */
   private isMissingAfterRestart({ read, key, missed }: ReadFlaw): boolean {
     const { operations, observed, nodes = [] } = this.evidence;
-    const change = operations[missed?.change.index ?? -1];
+    const change = itemAt(operations, missed?.change.index);
     if (change?.workload !== "register" || change.outcome !== "ok") return false;
     // A run without a trace does not record the start of a machine, but the name must be the same with and without one.
     const starts = observed.filter(({ host, data }) => host === change.node && isEvent(data, "node-ready"));
@@ -212,7 +213,7 @@ export class FindingNames {
   /** When several operations fit no order, any of them may be the flawed one. */
   private suspectsOf({ kind, operation, related = [] }: Finding): RecordedOperation[] {
     const others = kind === "nonlinearizable" || kind === "transaction-anomaly" ? related : [];
-    return [operation ?? -1, ...others].flatMap((index) => this.evidence.operations[index] ?? []);
+    return [operation, ...others].flatMap((index) => itemAt(this.evidence.operations, index) ?? []);
   }
 
   private staleFlawsOf(finding: Finding): ReadFlaw[] {
@@ -248,7 +249,7 @@ function listWriters(key: string, value: HistoryValue, operations: readonly Reco
 
 /** Whether the last reads of the run still have all that the second transaction of a finding has appended. */
 function isStillThere({ related = [] }: Finding, operations: readonly RecordedOperation[]): boolean {
-  const writer = operations[related[0] ?? -1] as RecordedOperation;
+  const writer = required(itemAt(operations, related[0]), "the writer of an uncommitted read");
   return accessesOf(writer).every(({ does, key, value }) => {
     if (does === "reads") return true;
     const last = operations.flatMap(accessesOf).findLast((each) => each.does === "reads" && each.key === key)?.value;
