@@ -21,6 +21,8 @@ export interface CheckRequest {
   /** Maps the standard name of a field to its name in the file, where the two differ. */
   readonly columns?: Readonly<Record<string, string>>;
   readonly options: CheckOptions;
+  /** For each consistency model that was asked for and cannot be checked: the weaker one that `options` has instead. */
+  readonly checkedAs?: Readonly<Record<string, string>>;
 }
 
 /** An operation that is part of the evidence for a violation. */

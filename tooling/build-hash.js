@@ -66,6 +66,7 @@ export function computeBuildHash(root) {
  *
  * @param {string} root
  * @returns {string[]}
+ * @throws {Error} if a listed folder is missing, as after a move, because the hash would no longer cover its files
  */
 export function listSources(root) {
   /** @type {string[]} */
@@ -79,7 +80,11 @@ export function listSources(root) {
       else if (/\.(ts|json|c|h)$/.test(entry.name)) found.push(path);
     }
   };
-  for (const folder of HASHED_FOLDERS) if (existsSync(join(root, folder))) walk(folder);
+  for (const folder of HASHED_FOLDERS) {
+    if (!existsSync(join(root, folder)))
+      throw new Error(`${folder}/ is missing, but tooling/source-folders.js lists it`);
+    walk(folder);
+  }
   return found.sort();
 }
 

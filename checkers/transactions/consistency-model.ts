@@ -26,16 +26,23 @@ export const CONSISTENCY_MODELS = [
 export type ConsistencyModel = (typeof CONSISTENCY_MODELS)[number];
 
 /**
- * Elle's other names for these models. A model that lies between two supported models is checked as the weaker of the
- * two, so every reported violation is real. Parallel snapshot isolation forbids the same cycles as consistent view
- * (Cerone and Gotsman, "Analysing Snapshot Isolation", 2016).
+ * Elle's models that lie between two supported models. Each is checked as the weaker of the two, so every reported
+ * violation is real, but a valid history may still violate the model that was asked for.
  */
-export const CONSISTENCY_ALIASES: ReadonlyMap<string, ConsistencyModel> = new Map([
+export const WEAKER_SUBSTITUTES: ReadonlyMap<string, ConsistencyModel> = new Map([
   ["monotonic-view", "read-committed"],
   ["monotonic-snapshot-read", "read-committed"],
   ["forward-consistent-view", "consistent-view"],
-  ["parallel-snapshot-isolation", "consistent-view"],
   ["update-serializable", "consistent-view"],
+]);
+
+/**
+ * Elle's other names, with the models that are checked for them. Parallel snapshot isolation forbids the same cycles as
+ * consistent view (Cerone and Gotsman, "Analysing Snapshot Isolation", 2016).
+ */
+export const CONSISTENCY_ALIASES: ReadonlyMap<string, ConsistencyModel> = new Map([
+  ...WEAKER_SUBSTITUTES,
+  ["parallel-snapshot-isolation", "consistent-view"],
   ["conflict-serializable", "serializable"],
   ["strong-serializable", "strict-serializable"],
 ]);

@@ -10,7 +10,7 @@ const SCHEMA = "faultline-check/1";
 
 /** Formats the outcome for programs, as one line of JSON. */
 export function judgementJson(
-  { file, model }: CheckRequest,
+  { file, model, checkedAs }: CheckRequest,
   outcome: CheckOutcome,
   reason: Message | undefined,
   language: Language,
@@ -24,6 +24,7 @@ export function judgementJson(
       return JSON.stringify({
         ...subject,
         ...judgement,
+        checkedAs,
         milliseconds: Math.round(elapsed),
         ...(unknown === undefined ? {} : { reason: withText(unknown) }),
         violations: violations.map(({ message, cycle, ...violation }) => ({

@@ -1,7 +1,7 @@
 import { describeOperation } from "../../checkers/linearizability/explain.ts";
 import type { Message } from "../../host/text/message.ts";
 import { formatCount } from "../../messages/format.ts";
-import type { HistoryJudgement, Witness, WitnessedHarm } from "../../terminal/check-messages.ts";
+import type { CheckRequest, HistoryJudgement, Witness, WitnessedHarm } from "../../terminal/check-messages.ts";
 import type { MessageId } from "../../messages/english.ts";
 import type { CheckOutcome } from "./check-process.ts";
 import { sentencesOf } from "../../terminal/judgement-sentences.ts";
@@ -42,8 +42,8 @@ export class JudgementPrinter {
   }
 
   /** Prints the outcome of a history. @param reason why the verdict is unknown, if the judgement does not say so */
-  outcome(file: string, outcome: CheckOutcome, reason: Message | undefined): void {
-    if (outcome.type === "judged") this.judged(file, outcome.judgement);
+  outcome({ file, checkedAs }: CheckRequest, outcome: CheckOutcome, reason: Message | undefined): void {
+    if (outcome.type === "judged") this.judged(file, outcome.judgement, checkedAs);
     if (outcome.type === "unusable") this.line(file, "unusable", "");
     if (outcome.type !== "too-large") return;
     this.line(file, "unknown", "");
@@ -60,7 +60,7 @@ export class JudgementPrinter {
     this.out.write(`${this.out.yellow(this.out.say("console-interrupted-files", { done, all }))}\n`);
   }
 
-  private judged(file: string, judgement: HistoryJudgement): void {
+  private judged(file: string, judgement: HistoryJudgement, checkedAs: CheckRequest["checkedAs"] = {}): void {
     const { verdict, operations, clients, keys, elapsed, violations, violationCount, unknown } = judgement;
     const size = [
       this.counted("operation", operations),
@@ -69,6 +69,8 @@ export class JudgementPrinter {
       formatElapsed(elapsed),
     ];
     this.line(file, verdict, this.listed(size));
+    for (const [asked, checked] of Object.entries(checkedAs))
+      this.explain(this.say("check-weaker-model", { asked, checked }));
     const { harms = [] } = judgement;
     for (const harm of harms) this.harm(harm);
     const { ignored, skipped, uninvoked, possibleKey, outOfOrder, orderedByTime, assumedColumns } = judgement;

@@ -4,6 +4,7 @@ import { parseEdn } from "../../checkers/formats/syntax/edn.ts";
 import { HistoryFormatError } from "../../checkers/formats/format-error.ts";
 import type { HistoryValue } from "../../checkers/history.ts";
 import { lineTooDeep, TOO_DEEP } from "../../checkers/text/nesting.ts";
+import { WEAKER_SUBSTITUTES } from "../../checkers/transactions/consistency-model.ts";
 import { modelSummary } from "../../messages/catalogue.ts";
 import { oneOf, wholeNumber } from "../../terminal/arguments.ts";
 import type { CheckRequest } from "../../terminal/check-messages.ts";
@@ -111,6 +112,7 @@ function parseRequest(parsed: CheckArguments): Request {
   }
   if (model === undefined) throw new UsageError(text("error-which-model"), text("error-models", { names }));
   const options = optionsFor(oneOf("model", model, models), parsed.values);
+  const substitutes = listSubstitutes(parsed.values);
   if (parsed.words.filter((file) => file === "-").length > 1) {
     throw new UsageError(text("error-input-once"));
   }
@@ -123,6 +125,7 @@ function parseRequest(parsed: CheckArguments): Request {
       skip: skip?.split(",").map((name) => name.trim().replace(/^:/, "")) ?? [],
       ...(columns === undefined ? {} : { columns: parseColumns(columns, COLUMNS) }),
       options,
+      ...(substitutes.length > 0 && { checkedAs: Object.fromEntries(substitutes) }),
     })),
     json: parsed.values.json === true,
     memory: memory === undefined ? defaultMemory() : wholeNumber("memory", memory, MIN_MEMORY, 1_048_576),
@@ -132,7 +135,7 @@ function parseRequest(parsed: CheckArguments): Request {
 /** Reads the options of a model. @throws UsageError for an invalid value, or an option that the model does not have */
 function optionsFor(model: HistoryModel, values: CheckArguments["values"]): CheckOptions {
   const { init, steps, "group-size": groupSize } = values;
-  const consistency = eitherOf(values, "consistency", "consistency-models");
+  const consistency = listConsistencyNames(values);
   const total = eitherOf(values, "total", "total-amount");
   const options: CheckOptions = {
     ...(init === undefined ? {} : { init: initialValue(init) }),
@@ -157,10 +160,21 @@ function optionsFor(model: HistoryModel, values: CheckArguments["values"]): Chec
   return values.results === undefined ? options : { ...options, results: oneOf("results", values.results, RESULTS) };
 }
 
-/** @param given one consistency model, or several separated by commas */
-function consistencyOf(given: string): CheckOptions["consistency"] {
-  const models = given.split(",").map((name) => oneOf("consistency", name.trim(), consistencyNames));
+function listConsistencyNames(values: CheckArguments["values"]): string[] | undefined {
+  return eitherOf(values, "consistency", "consistency-models")
+    ?.split(",")
+    .map((name) => name.trim());
+}
+
+function consistencyOf(names: readonly string[]): CheckOptions["consistency"] {
+  const models = names.map((name) => oneOf("consistency", name, consistencyNames));
   return models.length === 1 ? models[0] : models;
+}
+
+/** Pairs each given consistency model that cannot be checked with the weaker one that takes its place. */
+function listSubstitutes(values: CheckArguments["values"]): [string, string][] {
+  const names = listConsistencyNames(values) ?? [];
+  return [...WEAKER_SUBSTITUTES].filter(([name]) => names.includes(name));
 }
 
 /** Returns an option that may have the name that elle-cli gives it. @throws UsageError if both names are used */
@@ -216,7 +230,7 @@ async function judgeAll(judge: CheckProcess["judge"], request: Request, context:
     const reason =
       outcome.type === "too-large" ? checkedMessage("check-too-large", { memory, read: outcome.read }) : undefined;
     if (json) out.write(`${judgementJson(check, outcome, reason, context.namedLanguage ?? "en")}\n`);
-    else printer.outcome(check.file, outcome, reason);
+    else printer.outcome(check, outcome, reason);
     if (outcome.type === "judged" && outcome.judgement.clients === 1) ofOneClient++;
     const mistake = mistakeOf(outcome, err);
     if (mistake !== undefined)

@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { computeBuildHash, listSources, PackageMismatchError } from "../../tooling/build-hash.js";
+import { HASHED_FOLDERS } from "../../tooling/source-folders.js";
 
 const LOCK = {
   packages: {
@@ -45,6 +46,7 @@ function write(files: Readonly<Record<string, string>>): string {
   onTestFinished(() => {
     rmSync(root, { recursive: true });
   });
+  for (const folder of HASHED_FOLDERS) mkdirSync(join(root, folder));
   for (const [path, content] of Object.entries(files)) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), content);
@@ -61,6 +63,12 @@ function withPackage(place: string, change: object): string {
 
 describe("the build's hash", () => {
   const original = (): string => computeBuildHash(write(FILES));
+
+  it("is refused if a listed folder has moved", () => {
+    const root = write(FILES);
+    renameSync(join(root, "engine"), join(root, "storage"));
+    expect(() => computeBuildHash(root)).toThrow("engine/");
+  });
 
   it("does not depend on the location of the sources or their line endings", { tags: ["slow"] }, () => {
     const windows = Object.entries(FILES).map(([path, content]) => [path, content.replaceAll("\n", "\r\n")]);

@@ -15,6 +15,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { ES_MODULES } from "../../tooling/library-modules.js";
+import { HASHED_FOLDERS } from "../../tooling/source-folders.js";
 
 const repository = join(import.meta.dirname, "../..");
 const BUNDLING = "faultline: bundling the sources\n";
@@ -44,7 +45,7 @@ function touch(path: string): void {
 /** Sets the time of all sources to before that of any bundle. */
 function settle(): void {
   const past = new Date(Date.now() - 3_600_000);
-  const sources = ["cli/main.ts", "engine/engine.ts", "engine/part.ts", "files", ...ENTRIES];
+  const sources = ["cli/main.ts", "engine/engine.ts", "engine/part.ts", ...HASHED_FOLDERS, ...ENTRIES];
   const withFolders = (path: string): string[] => (path === "." ? [] : [path, ...withFolders(dirname(path))]);
   for (const path of sources.flatMap(withFolders)) {
     utimesSync(join(root, path), past, past);
@@ -79,6 +80,7 @@ describe("the launcher", () => {
       cpSync(join(repository, path), join(root, path), { recursive: true, preserveTimestamps: true, filter });
     }
     symlinkSync(join(repository, "node_modules"), join(root, "node_modules"));
+    for (const folder of HASHED_FOLDERS) mkdirSync(join(root, folder), { recursive: true });
     for (const path of ENTRIES) write(path, "export {};\n");
     write("engine/part.ts", "");
     write("engine/engine.ts", 'export const words: string[] = ["one"];\n');

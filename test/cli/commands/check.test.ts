@@ -190,6 +190,18 @@ describe("a history", () => {
     expect((await answer(`${checked} snapshot-isolation,acid`)).err).toContain("'acid'");
   });
 
+  test("that is checked against a weaker model than the given one says so, and another name of a model does not", async () => {
+    const checked = `check ${AT}/write-skew.edn --model list-append --consistency`;
+    const weaker = await answer(`${checked} update-serializable`);
+    expect(weaker.code).toBe(0);
+    expect(weaker.out).toMatch(
+      saying("check-weaker-model", { asked: "update-serializable", checked: "consistent-view" }),
+    );
+    const { out } = await answer(`${checked} conflict-serializable,update-serializable --json`);
+    expect(JSON.parse(out).checkedAs).toEqual({ "update-serializable": "consistent-view" });
+    expect(JSON.parse((await answer(`${checked} conflict-serializable --json`)).out)).not.toHaveProperty("checkedAs");
+  });
+
   test.each<[string, string | RegExp, number]>([
     ["bank.json --model bank", saying("anomaly-wrong-total", { found: 6, expected: 10 }), 1],
     ["bank.json --model bank --total 6", saying("anomaly-wrong-total", { found: 10, expected: 6 }), 1],

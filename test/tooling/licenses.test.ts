@@ -1,0 +1,14 @@
+import { expect, test } from "vitest";
+import { joinLicenses } from "../../tooling/licenses.js";
+
+test("a package without the text of its license stops the build", () => {
+  const list = "# Licenses\n\n## one - 1.0.0 (MIT)\n\nThe text.\n\n## two - 2.0.0 (MIT)\n";
+  expect(() => joinLicenses([list])).toThrow("two - 2.0.0");
+});
+
+test.each([
+  ["seedrandom - 3.0.5 (MIT)", /David Bau.*Permission is hereby granted/s],
+  ["glob-to-regex.js - 1.3.1 (Apache-2.0)", /© streamich.*Grant of Copyright License/s],
+])("%s has no license file, and still gets its owner and its terms", (heading, text) => {
+  expect(joinLicenses([`## ${heading}\n`])).toMatch(text);
+});
