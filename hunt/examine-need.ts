@@ -1,4 +1,5 @@
 /** Finds out what a finding needs, by running its plan with milder faults. */
+import type { Ext4Rerun } from "../explain/story/story.ts";
 import { compareNeeds, findRarestNeed, NEEDS, type FindingNeed, type Need } from "../runs/faults/needs.ts";
 import { isSameFinding, type FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
 import { removeNeed } from "../runs/plans/plan-needs.ts";
@@ -65,6 +66,14 @@ export async function proveRarerNeed(first: Sighting, known: Need, examiner: Exa
     if (milder !== undefined) return proveRarerNeed(milder, known, examiner);
   }
   return { ...first, need: { needs } };
+}
+
+/**
+ * The reruns of a story vary chance only from the power loss on, so they may meet a finding on ext4 where the experiments
+ * have missed it. Strict POSIX is then only an upper bound of its need.
+ */
+export function reviseNeed(need: FindingNeed, ext4: Ext4Rerun | undefined): FindingNeed {
+  return need.needs === "strict-posix" && ext4?.recurs === true ? { ...need, mayNeedLess: true } : need;
 }
 
 function rarestNeedOf({ run }: Sighting): Need {

@@ -11,6 +11,7 @@ import { isOwnDesign } from "../topologies/family.ts";
 import type { Topology } from "../topologies/topology.ts";
 import type { ChecklistProgress } from "./checklist-progress.ts";
 import { avoidNeeds } from "./avoid-needs.ts";
+import { reviseNeed } from "./examine-need.ts";
 import { CaseCollector, knownAs, type SavedFinding } from "./case-collector.ts";
 import { startReruns, tellFailure, type Shrinking } from "./make-case.ts";
 import { addNeeds, type PlanRunner } from "./plan-runner.ts";
@@ -204,7 +205,11 @@ async function tellCase(saved: SavedFinding, { design, word, interrupted, onCase
     if (interrupted?.aborted !== true) throw error;
   }
   if (typeof saved.file === "string") saveReruns(saved.file, known);
-  const found = { ...saved, story: interrupted?.aborted === true ? undefined : story };
+  const found = {
+    ...saved,
+    need: reviseNeed(saved.need, story?.ext4),
+    story: interrupted?.aborted === true ? undefined : story,
+  };
   onCase?.(found, recorded);
   return found;
 }

@@ -20,7 +20,11 @@ export function listNeeds(plan: Plan, design: DesignDisk, idleFaults: readonly n
 
 /** Returns the most similar plan that cannot meet a need. That is the plan itself if it never could. */
 export function removeNeed(plan: Plan, design: DesignDisk, need: Need): Plan {
-  if (!listNeeds(plan, design).includes(need)) return plan;
+  return listNeeds(plan, design).includes(need) ? softenPlan(plan, need) : plan;
+}
+
+/** Replaces the faults that meet a need by milder ones. Without strict POSIX, the plan also runs on ext4. */
+export function softenPlan(plan: Plan, need: Need): Plan {
   const needs = listNeedsOfFaults(plan);
   const faults = plan.faults.flatMap((planned, place) => (needs[place] === need ? soften(planned, need) : planned));
   return { ...plan, faults, ...(need === "strict-posix" && { disks: { ...plan.disks, fileSystem: "ext4" } }) };

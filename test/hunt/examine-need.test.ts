@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { examineNeed, proveRarerNeed } from "../../hunt/examine-need.ts";
+import { examineNeed, proveRarerNeed, reviseNeed } from "../../hunt/examine-need.ts";
 import { addNeeds, type SearchedRun } from "../../hunt/plan-runner.ts";
 import type { Fault } from "../../runs/faults/fault.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
@@ -43,4 +43,10 @@ test("a finding differs from a known one only if it needs more", async () => {
   const { first, examiner } = await prepare((tried) => has(tried, "power-loss"));
   expect((await proveRarerNeed(first, "kill-or-network", examiner)).need).toEqual({ needs: "power-loss" });
   expect(await proveRarerNeed(first, "power-loss", examiner)).toBeUndefined();
+});
+
+test("strict POSIX is only an upper bound of the need, if the story has met the finding on ext4", () => {
+  const [strict, rerun] = [{ needs: "strict-posix" } as const, { runs: 3, posixOnlyLoss: false }];
+  expect(reviseNeed(strict, { ...rerun, recurs: true })).toEqual({ ...strict, mayNeedLess: true });
+  expect(reviseNeed(strict, { ...rerun, recurs: false })).toEqual(strict);
 });

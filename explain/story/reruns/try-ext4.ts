@@ -1,4 +1,6 @@
 import type { Message } from "../../../host/text/message.ts";
+import { identityOf, isSameFinding } from "../../../runs/judge/naming/finding-identity.ts";
+import { softenPlan } from "../../../runs/plans/plan-needs.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { FILE_LOSSES } from "../../../sim/fs/disk-events.ts";
@@ -18,7 +20,10 @@ export function hasStrictFileLoss({ records }: StoryTrace): boolean {
   return isStrict && records.some((record) => is(record, ...FILE_LOSSES));
 }
 
-/** Repeats a plan on ext4. Returns undefined unless the story shows a file's loss on the strict POSIX disk. */
+/**
+ * Repeats a plan on ext4, with the same change and the same comparison as a hunt's experiments on the need of a finding.
+ * Returns undefined unless the story shows a file's loss on the strict POSIX disk.
+ */
 export async function tryExt4(
   run: ToldRun,
   plan: Plan,
@@ -32,17 +37,19 @@ export async function tryExt4(
   const posixOnlyLoss = shown
     .flatMap((step) => lossesAt(run, step))
     .some(({ data }) => data.withDurableData === true && data.olderIsBack !== true);
-  const disks = { ...plan.disks, fileSystem: "ext4" } as const;
+  const onExt4 = softenPlan(plan, "strict-posix");
+  // No story may depend on the text of a crash, and a rerun does not find out whether an old build has the finding too.
+  const wanted = { ...identityOf(finding), detail: undefined, build: undefined };
   let runs = 0;
   let recurs = false;
   let failsOtherwise = false;
   while (runs < MAX_RUNS && !recurs) {
     // Further runs draw other random numbers only from just before the power loss, so it interrupts the same work.
     const chance = runs === 0 ? {} : { branch: { at: shown[0].time - 1, salt: runs } };
-    const again = await run.runChanged({ ...plan, disks, ...chance });
+    const again = await run.runChanged({ ...onExt4, ...chance });
     if (again === undefined || again.verdict === "failed") break;
     runs++;
-    recurs = findingsAlike(again, finding).length > 0;
+    recurs = findingsAlike(again, finding).some((found) => isSameFinding(identityOf(found), wanted));
     failsOtherwise ||= !recurs && again.verdict === "violated";
   }
   return { runs, recurs, posixOnlyLoss, ...(failsOtherwise && { failsOtherwise }) };

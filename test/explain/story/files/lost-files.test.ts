@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../../../host/time.ts";
 import { notesOf } from "../../../../explain/story/describe-story.ts";
-import { storyOfRun } from "../../../../explain/story/story-of-run.ts";
-import { describeExt4 } from "../../../../explain/story/reruns/try-ext4.ts";
+import { storyOfRun, toldRunOf } from "../../../../explain/story/story-of-run.ts";
+import { describeExt4, tryExt4 } from "../../../../explain/story/reruns/try-ext4.ts";
 import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../../../runs/plans/plan-schema.ts";
 import { completeScenario } from "../../../../scenarios/complete-scenario.ts";
@@ -99,6 +99,18 @@ test("a file whose name belongs to an older file again is not called gone, and n
   expect(run.text).toMatch(saying("event-disk-lost-to-older", { path: "/id" }));
   const story = await storyOfRun(run, run.finding, { drain: new NodeDrain() });
   expect(story.ext4.posixOnlyLoss).toBe(false);
+});
+
+test("a crash at another place on ext4 is another finding, as it is for a hunt", async () => {
+  const run = await firstCrash("name");
+  const crashIn = (name: string) => ({ ...run.finding, frames: [`${name} (server.js:7)`] });
+  const tryWithCrashIn = (name: string) => {
+    const runChanged = async () => ({ ...run.report, findings: [crashIn(name)] });
+    const toldRun = { ...toldRunOf(run, { drain: new NodeDrain() }), runChanged };
+    return tryExt4(toldRun, run.plan, run.story, crashIn("readId"));
+  };
+  expect(await tryWithCrashIn("readId")).toMatchObject({ recurs: true });
+  expect(await tryWithCrashIn("readIndex")).toMatchObject({ recurs: false, failsOtherwise: true });
 });
 
 test("runs on ext4 without the finding do not clear a design, and another finding there counts", () => {
