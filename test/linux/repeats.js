@@ -49,7 +49,7 @@ export function checkSpins(project) {
   );
   check(
     "a loop that counts its rounds, in a register, in memory or in its stack, never gives way",
-    ["a register", "memory", "its stack"].every((place) =>
+    ["a register", "memory", "its stack", "a stored variable"].every((place) =>
       first.includes(`no other thread ran while it counted in ${place}`),
     ),
     first.join("\n"),

@@ -40,8 +40,7 @@ export default serverDesign(new URL("./installed/mongodb/bin/mongod", import.met
     "--noscripting",
     // Each thread, each timer and each large file makes a run slower.
     "--wiredTigerCacheSizeGB=0.25",
-    // The threads of rollback_to_stable spin in a way that ends a run without a verdict; see docs/limits.md.
-    "--wiredTigerEngineConfigString=log=(file_max=1MB,prealloc=false),eviction=(threads_min=1,threads_max=1),rollback_to_stable=(threads=0)",
+    "--wiredTigerEngineConfigString=log=(file_max=1MB,prealloc=false),eviction=(threads_min=1,threads_max=1)",
     "--setParameter=diagnosticDataCollectionEnabled=false",
     "--setParameter=disableLogicalSessionCacheRefresh=true",
     "--setParameter=ttlMonitorEnabled=false",

@@ -16,11 +16,22 @@ __attribute__((noinline, optimize("O0"))) static int is_turn_of(int own) {
   return current == own;
 }
 
+// Those of MongoDB 8.3 also set a flag and clear an error in each round, which changes nothing after the first.
+__attribute__((noinline)) static int mark_and_check(volatile int *session, long field, int own) {
+  static volatile short last_error;
+  __asm__ volatile("orl $0x800000,%0" : "+m"(session[0]));
+  session[field] = own;
+  last_error = 0;
+  return turn == own;
+}
+
 static void *take_turns(void *number) {
+  static volatile int sessions[THREADS][1 + THREADS];
   for (int own = (int)(long)number; own < TURNS; own += THREADS) {
     struct timespec now;
-    if (own % 3 == 0) while (turn != own) __builtin_ia32_pause();
-    else if (own % 3 == 1) while (turn != own) continue;
+    if (own % 5 == 0) while (turn != own) __builtin_ia32_pause();
+    else if (own % 5 == 1) while (turn != own) continue;
+    else if (own % 5 == 2) while (!mark_and_check(sessions[(long)number], 1 + (long)number, own)) continue;
     else while (!is_turn_of(own)) continue;
     clock_gettime(CLOCK_MONOTONIC, &now);
     dprintf(1, "turn %d at %ld\n", own, now.tv_nsec);
@@ -50,6 +61,12 @@ static void count_rounds(void) {
   __asm__ volatile("sub $128,%%rsp; push %0; 1: pause; pop %%rax; sub $1,%%rax; jz 2f; push %%rax; xor %%eax,%%eax; jmp 1b;"
                    "2: add $128,%%rsp" : : "i"(ROUNDS) : "rax", "memory");
   if (wakeups == before) dprintf(1, "no other thread ran while it counted in its stack\n");
+  before = wakeups;
+  in_memory = ROUNDS;
+  // Here an ordinary store writes the count, and each round ends with the same registers.
+  __asm__ volatile("1: pause; mov %0,%%rax; sub $1,%%rax; jz 2f; mov %%rax,%0; xor %%eax,%%eax; jmp 1b; 2:"
+                   : "+m"(in_memory) : : "rax", "memory");
+  if (wakeups == before) dprintf(1, "no other thread ran while it counted in a stored variable\n");
 }
 
 int main(void) {
