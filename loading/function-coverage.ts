@@ -1,5 +1,5 @@
 /** Finds out which of the user's functions a thread has called, with V8's own coverage. No code is changed for that. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import type { SourceMap, SourceMapping } from "node:module";
 import { partitionPoint } from "../host/partition-point.ts";
 import { measurePreamble, originalName } from "../programs/node/loader/generated-code.ts";
@@ -28,13 +28,23 @@ interface ReportedFunction {
   readonly isCalled: boolean;
 }
 
+interface ReportedScript {
+  readonly path: string;
+  /** By offset and name. V8 may report a function first as not called, and later as called. */
+  readonly functions: Map<string, ReportedFunction>;
+}
+
+/** A script that matches this may load a further one at any time. */
+const LOADS_MODULES = /require|\bimport\s*\(/i;
+
 export class FunctionCoverage {
   private readonly inspector: ThreadInspector;
-  /** By the id of the script. A function may be reported first as not called, and later as called. */
-  private readonly reported = new Map<string, ReportedFunction[]>();
+  /** By the id of the script. */
+  private readonly reported = new Map<string, ReportedScript>();
   private readonly adopted: CoveredFunction[] = [];
-  private runs = 0;
+  private notedRuns = 0;
   private nextCollection = 1;
+  private isStopped = false;
 
   /**
    * Call this before the user's code is loaded. Returns undefined while the user's own coverage tool runs, because V8 has
@@ -50,11 +60,22 @@ export class FunctionCoverage {
     inspector.startCoverage();
   }
 
-  /** Call this after each run. V8 inlines only functions that it has reported, but each report costs as much as a run. */
-  noteRun(): void {
-    if (++this.runs < this.nextCollection) return;
+  get runs(): number {
+    return this.notedRuns;
+  }
+
+  /**
+   * Call this after each run. V8 inlines only functions that it has reported, but each report costs as much as a run.
+   *
+   * @param mayStop whether the measurement may end once every function has been called. For a server it must go on,
+   *   because any later run may load a further program
+   */
+  noteRun(mayStop = false): void {
+    if (++this.notedRuns < this.nextCollection || this.isStopped) return;
     this.nextCollection *= 3;
     this.collect();
+    const scripts = [...this.reported.values()];
+    if (mayStop && scripts.length > 0 && scripts.every(isComplete)) this.stop();
   }
 
   /** Adds what an earlier command has measured in runs that this thread need not repeat. */
@@ -65,24 +86,39 @@ export class FunctionCoverage {
   read(): ThreadCoverage {
     this.collect();
     const scripts = this.inspector.readScripts([...this.reported.keys()]);
-    const functions = scripts.flatMap((script) => locateFunctions(script, this.reported.get(script.scriptId) ?? []));
+    const functions = scripts.flatMap((script) =>
+      locateFunctions(script, [...(this.reported.get(script.scriptId)?.functions.values() ?? [])]),
+    );
     return { runs: this.runs, functions: [...this.adopted, ...functions] };
   }
 
   stop(): void {
+    this.isStopped = true;
     this.inspector.stopCoverage();
   }
 
   private collect(): void {
+    if (this.isStopped) return;
     for (const { scriptId, url, functions } of this.inspector.takeCoverage()) {
       // A server can also load a module from its simulated disk.
       if (ownerOfCode(url) !== "user" || !existsSync(pathOfScript(url))) continue;
-      const added = functions.flatMap(({ functionName: name, ranges }) =>
-        ranges.map(({ startOffset, count }) => ({ name, offset: startOffset, isCalled: count > 0 })),
-      );
-      this.reported.set(scriptId, [...(this.reported.get(scriptId) ?? []), ...added]);
+      const script: ReportedScript = this.reported.get(scriptId) ?? { path: pathOfScript(url), functions: new Map() };
+      this.reported.set(scriptId, script);
+      for (const { functionName: name, ranges } of functions) {
+        for (const { startOffset: offset, count } of ranges) {
+          const key = `${offset} ${name}`;
+          const isCalled = count > 0 || script.functions.get(key)?.isCalled === true;
+          script.functions.set(key, { name, offset, isCalled });
+        }
+      }
     }
   }
+}
+
+/** Whether later runs can add nothing. V8 reports the functions inside a function as soon as that one is called. */
+function isComplete({ path, functions }: ReportedScript): boolean {
+  if ([...functions.values()].some(({ isCalled }) => !isCalled)) return false;
+  return existsSync(path) && !LOADS_MODULES.test(readFileSync(path, "utf8"));
 }
 
 /** Leaves out the functions that a compiler has added, and those of the packages in a bundle. */

@@ -56,12 +56,13 @@ async function recordOn(idle: SeedThread[], job: ExampleJob, interrupted: AbortS
 
 /** Returns none if a thread was lost, because it may have called any of them. */
 async function listFunctions(own: FunctionCoverage, threads: readonly SeedThread[]): Promise<CoveredFunction[]> {
-  const answers = Promise.all(threads.map((thread) => thread.readCoverage()));
-  const { runs, functions } = own.read();
-  const workers = (await answers).flatMap((answer) => answer ?? []);
-  if (total(workers, (worker) => worker.runs) !== runs) return [];
+  const answers = await Promise.all(threads.map((thread) => thread.readCoverage()));
+  const workers = answers.flatMap((answer) => answer ?? []);
+  if (total(workers, (worker) => worker.runs) !== own.runs) return [];
   const ofWorkers = workers.flatMap((worker) => worker.functions);
+  // Reading takes as long as several runs, and this thread could add nothing.
+  if (ofWorkers.every(({ isCalled }) => isCalled)) return ofWorkers;
   // Workers load only the design, whereas this thread also runs whatever has started the command.
   const scripts = new Set(ofWorkers.map(({ script }) => script));
-  return [...ofWorkers, ...functions.filter(({ script }) => scripts.has(script))];
+  return [...ofWorkers, ...own.read().functions.filter(({ script }) => scripts.has(script))];
 }

@@ -1,7 +1,9 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { nameThisThread } from "../../host/nodejs/processor-time.ts";
 import type { PageRun } from "../../hunt/record-example.ts";
+import { findTopology } from "../../loading/find-topology.ts";
 import { FunctionCoverage } from "../../loading/function-coverage.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import {
   Heartbeat,
   type ExampleJob,
@@ -59,7 +61,7 @@ export function serveSeeds(run: RunSeed, record?: (job: ExampleJob) => Promise<P
     // Start the watchdog now: a user's scenario may loop forever while it draws the plan.
     watched.onEvent(0);
     run(job, { ...watched, coverage }).then((result) => {
-      coverage?.noteRun();
+      coverage?.noteRun(realProgramOf(findTopology(job.topology)) === undefined);
       send({ type: "result", result });
     }, sendError);
   });

@@ -39,8 +39,8 @@ const SERVER = {
 
 beforeAll(bundled, 120_000);
 
-async function hunt(design: string): Promise<{ unreached?: UnreachedCode }> {
-  const { code, out, err } = await faultline(`hunt ${design} --seed 1 --runs 4 --workers 2 --json`);
+async function hunt(design: string, limits = "--runs 4 --workers 2"): Promise<{ unreached?: UnreachedCode }> {
+  const { code, out, err } = await faultline(`hunt ${design} --seed 1 ${limits} --json`);
   expect(code, err).toBe(0);
   return JSON.parse(out) as { unreached?: UnreachedCode };
 }
@@ -65,6 +65,37 @@ test.skipIf(isCoverageMeasured())(
     expect(await hunt(design).finally(vi.unstubAllEnvs)).toEqual(rest);
   },
 );
+
+/** Returns a model of one node, all of whose three functions are called in its first run. */
+const modelThat = (alsoDoes: string): string => `const { defineDesign, openValues } = faultline;
+  const place = () => ({ nodes: [{ name: "n0", mounts: ["local"] }] });
+  const design = defineDesign({
+    promises: ["values-written"], operations: ["read", "write"], place,
+    async serve(host) {
+      const saved = await openValues(host, {});
+      ${alsoDoes}
+      return async ({ op, key, value }) =>
+        op === "read" ? { ok: true, value: saved.get(key) ?? null } : (await saved.set({ [key]: value }), { ok: true });
+    },
+  });`;
+
+test.skipIf(isCoverageMeasured())("a hunt still counts a model's functions after it has called them all", async () => {
+  const source = `import * as faultline from "faultline/topologies"; ${modelThat("")} export default design;`;
+  const { unreached } = await hunt(`${folderWith({ "design.mjs": source })}/design.mjs`, "--runs 4 --workers 1");
+  expect(unreached.functions).toEqual({ total: 3, uncalled: [] });
+});
+
+test.skipIf(isCoverageMeasured())("a pass names the functions of a module that a model loads only late", async () => {
+  const folder = folderWith({
+    "design.mjs": `import * as faultline from "faultline/topologies";
+      import { createRequire } from "node:module";
+      ${modelThat('if (host.incarnation > 3) createRequire(import.meta.url)("./late.cjs");')}
+      export default design;`,
+    "late.cjs": "exports.repair = function repair() {};",
+  });
+  const { unreached } = await hunt(`${folder}/design.mjs`, "--runs 12 --workers 1");
+  expect(unreached.functions.uncalled.map(({ name }) => name)).toEqual(["repair"]);
+});
 
 test("a pass of a built-in design names the coverage points that it has not reached", async () => {
   const { points } = (await hunt("raft")).unreached!;
