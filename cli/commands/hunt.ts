@@ -10,6 +10,7 @@ import { PageRecorder } from "../../hunt/page-recorder.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { FunctionCoverage } from "../../loading/function-coverage.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import { isSlowProgram, runsJavaScript } from "../../runs/program-run.ts";
 import { numberOfWorkers, wholeNumber } from "../../terminal/arguments.ts";
 import { DESIGN_ARGUMENT, REPORTER_OPTIONS, WORKERS_OPTION, type Arguments } from "../../terminal/syntax.ts";
@@ -29,6 +30,7 @@ import { exitCodeOf } from "../shell/exit-code.ts";
 import { ProgressLine } from "../shell/progress.ts";
 import { roughly } from "../../terminal/roughly.ts";
 import { printHeading } from "../shell/rows.ts";
+import { tuneForModels } from "../shell/v8-options.ts";
 import { withHuntThreads } from "../workers/hunt-threads.ts";
 
 const SEARCH_SECONDS = 120;
@@ -80,6 +82,7 @@ export const hunt = defineCommand({
     const settings = await readSettings(parsed, given.err);
     const isMeasured = isOwnDesign(settings.word) && runsJavaScript(settings.design);
     if (!isMeasured) coverage?.stop();
+    if (realProgramOf(settings.design) === undefined) tuneForModels();
     const { word, seed, workers, search } = settings;
     const reporters = parsed.lists.reporter.length === 0 ? undefined : new ReporterSet(parsed.lists.reporter, out);
     reporters?.begin({ name: "hunt", details: [word] });
