@@ -52,7 +52,7 @@ export function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
 export function decodedValue(bytes: Uint8Array, codec = new Codec()): unknown {
   // Most other formats begin with a byte that is a whole value in MessagePack. An error for each would take a seventh
   // of a run's time.
-  const [first = 0] = bytes;
+  const first = bytes[0] ?? 0;
   const goesOn = bytes.length > 1 && (first < 0x80 || first >= 0xe0);
   try {
     if (!goesOn) return codec.decode(bytes);
@@ -128,10 +128,15 @@ export function messageKind({ name, outcome }: MessageName): string {
  */
 export function isOfKind(kind: string, wanted: string): boolean {
   if (kind === wanted) return true;
-  if (!kind.includes(" ")) return false;
-  const [words = "", outcome] = kind.split(": ");
-  const [wantedWords = "", wantedOutcome] = wanted.split(": ");
-  return outcome === wantedOutcome && words.startsWith(`${wantedWords} `);
+  const wantedEnd = endOfWords(wanted);
+  if (kind[wantedEnd] !== " " || !kind.startsWith(wanted.slice(0, wantedEnd))) return false;
+  return kind.slice(endOfWords(kind)) === wanted.slice(wantedEnd);
+}
+
+/** Returns where the outcome follows the words of a kind. Faults ask for each message, and `split` would be slow. */
+function endOfWords(kind: string): number {
+  const colon = kind.indexOf(": ");
+  return colon < 0 ? kind.length : colon;
 }
 
 /** Writes the numbers of consecutive entries: "12" or "12-14". */

@@ -1,35 +1,14 @@
 import { CodecError } from "./codec-error.ts";
 import { MAX_DEPTH } from "./message-pack-writer.ts";
-import { decodeLeniently } from "./utf8.ts";
+import { decodeRecurring } from "./text-cache.ts";
 
 const TWO_32 = 0x1_0000_0000;
 const CUT_SHORT = "they are cut short or go on after the value";
-
-const CACHE_SLOTS = 256;
-const LONGEST_CACHED = 32;
-
-/**
- * Speeds up decoding of short texts, such as the names of fields and the types of messages, which keep recurring. Each
- * text has one place in the cache; a newer text with the same place replaces it.
- */
-class TextCache {
-  private texts: string[] | undefined;
-
-  decode(bytes: Uint8Array, start: number, end: number): string {
-    let slot = end - start;
-    for (let at = start; at < end; at++) slot = (Math.imul(slot, 31) + (bytes[at] as number)) | 0;
-    slot &= CACHE_SLOTS - 1;
-    const texts = (this.texts ??= new Array<string>(CACHE_SLOTS).fill(""));
-    const cached = texts[slot] as string;
-    if (isAsciiOf(cached, bytes, start, end)) return cached;
-    return (texts[slot] = decodeLeniently(bytes, start, end));
-  }
-}
+const NO_BYTES = new Uint8Array(0);
 
 /** Reads MessagePack, as {@link MessagePackWriter} writes it or in any other valid form. */
 export class MessagePackReader {
-  private readonly texts = new TextCache();
-  private bytes = new Uint8Array(0);
+  private bytes = NO_BYTES;
   private position = 0;
 
   /** Reads one value and expects nothing after it. @throws CodecError */
@@ -138,9 +117,7 @@ export class MessagePackReader {
 
   private readText(length: number): string {
     const start = this.skip(length);
-    const end = start + length;
-    if (length <= LONGEST_CACHED) return this.texts.decode(this.bytes, start, end);
-    return decodeLeniently(this.bytes, start, end);
+    return decodeRecurring(this.bytes, start, start + length);
   }
 
   /** Returns a view of the input. */
@@ -177,14 +154,4 @@ export class MessagePackReader {
     this.position = start + length;
     return start;
   }
-}
-
-/** Whether `bytes[start, end)` are ASCII and spell the text. */
-function isAsciiOf(text: string, bytes: Uint8Array, start: number, end: number): boolean {
-  if (text.length !== end - start) return false;
-  for (let at = start; at < end; at++) {
-    const byte = bytes[at] as number;
-    if (byte >= 0x80 || byte !== text.charCodeAt(at - start)) return false;
-  }
-  return true;
 }

@@ -12,13 +12,13 @@ const SLAB_BYTES = 8_192;
  * its strings is in use.
  */
 export class Slab {
-  private slab = new ArrayBuffer(0);
-  private used = SLAB_BYTES;
+  private slab: ArrayBuffer | undefined;
+  private used = 0;
 
   /** Does the same as `new Uint8Array(length)`. */
   take(length: number): Uint8Array {
     if (length <= SMALL_BYTES || length > LARGE_BYTES) return new Uint8Array(length);
-    if (this.used + length > SLAB_BYTES) {
+    if (this.slab === undefined || this.used + length > SLAB_BYTES) {
       this.slab = new ArrayBuffer(SLAB_BYTES);
       this.used = 0;
     }

@@ -25,11 +25,16 @@ export interface CompiledScript {
 /** The inspector takes only source text, so values pass through an object that this expression reaches. */
 const MAILBOX = `globalThis[Symbol.for("faultline.inspector")]`;
 const GROUP = "faultline";
+const KEPT_GROUP = "faultline-kept";
+
+/** The properties of an object by their sort, such as `internalProperties`. */
+type Properties = Partial<Record<string, Pick<Runtime.PropertyDescriptor, "name" | "value" | "get" | "set">[]>>;
 
 class ThreadInspector {
   private readonly session: Session;
   private readonly mailbox: { value?: unknown; receive?: unknown };
   private readonly scripts = new Map<string, Pick<Debugger.ScriptParsedEventDataType, "url" | "sourceMapURL">>();
+  private readonly keptHandles = new Map<object, string | undefined>();
 
   constructor() {
     this.session = new (process.getBuiltinModule("node:inspector").Session)();
@@ -45,14 +50,32 @@ class ThreadInspector {
   /** Returns an object's private fields, such as "#size", and internal slots, such as "[[Scopes]]", by their names. */
   readHidden(object: object, names: RegExp): [name: string, value: unknown][] {
     return this.withHandle(object, (objectId) => {
-      const { internalProperties = [], privateProperties = [] } = this.post("Runtime.getProperties", {
-        objectId,
-        ownProperties: true,
-      }) as Partial<Record<string, Runtime.InternalPropertyDescriptor[]>>;
+      const { internalProperties = [], privateProperties = [] } = this.listProperties(objectId);
       return [...internalProperties, ...privateProperties].flatMap(({ name, value }) =>
         value !== undefined && names.test(name) ? [[name, this.fetch(value)]] : [],
       );
     });
+  }
+
+  /**
+   * Returns the slot "[[Scopes]]" of a function. Each run asks for that, so the function keeps its handle: with each new
+   * one, the inspector would send the function's whole source.
+   */
+  readScopes(code: object): unknown {
+    const objectId = this.keptHandles.get(code) ?? this.createHandle(code, KEPT_GROUP);
+    this.keptHandles.set(code, objectId);
+    const { result = [], internalProperties = [], privateProperties = [] } = this.listProperties(objectId);
+    try {
+      const scopes = internalProperties.find(({ name }) => name === "[[Scopes]]")?.value;
+      return scopes && this.fetch(scopes);
+    } finally {
+      this.mailbox.value = undefined;
+      // The handles in the answer have joined the group that is kept.
+      for (const { value, get, set } of [...result, ...internalProperties, ...privateProperties]) {
+        for (const part of [value, get, set])
+          if (part?.objectId !== undefined) this.post("Runtime.releaseObject", { objectId: part.objectId });
+      }
+    }
   }
 
   /** Returns where a function begins; undefined for a native or bound function. */
@@ -142,14 +165,22 @@ class ThreadInspector {
   }
 
   private withHandle<Result>(object: object, use: (objectId: string | undefined) => Result): Result {
-    this.mailbox.value = object;
     try {
-      const answer = this.post("Runtime.evaluate", { expression: `${MAILBOX}.value`, objectGroup: GROUP });
-      return use((answer as Runtime.EvaluateReturnType).result.objectId);
+      return use(this.createHandle(object, GROUP));
     } finally {
       this.mailbox.value = undefined;
       this.post("Runtime.releaseObjectGroup", { objectGroup: GROUP });
     }
+  }
+
+  private createHandle(object: object, objectGroup: string): string | undefined {
+    this.mailbox.value = object;
+    const answer = this.post("Runtime.evaluate", { expression: `${MAILBOX}.value`, objectGroup });
+    return (answer as Runtime.EvaluateReturnType).result.objectId;
+  }
+
+  private listProperties(objectId: string | undefined): Properties {
+    return this.post("Runtime.getProperties", { objectId, ownProperties: true });
   }
 
   private fetch({ objectId, unserializableValue, value }: Runtime.RemoteObject): unknown {

@@ -1,3 +1,4 @@
+import { executionAsyncResource } from "node:async_hooks";
 import type { Drain, DrainOptions } from "../drain.ts";
 
 /** Kept here because a simulation may forbid it to other code while its steps run. */
@@ -7,6 +8,10 @@ const nextTick = process.nextTick.bind(process);
  * those.
  */
 const settled = Promise.resolve();
+
+// Each step needs one of Node's objects for a tick. Keep one of them alive: once the garbage collector finds none, V8
+// forgets their shape, and from then on creates them in its slowest way.
+nextTick(() => Object.assign(nextTick, { kept: executionAsyncResource() }));
 
 /** Holds what ended a run early. An object, because code can throw anything, even undefined. */
 interface Failure {

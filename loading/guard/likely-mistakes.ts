@@ -3,7 +3,8 @@
  * event of a traced run, which the story of a failure shows. No verdict depends on it.
  */
 import type { Host, Recorder } from "../../host/host.ts";
-import { MICROSECOND } from "../../host/time.ts";
+import { shortLived } from "../../host/short-lived.ts";
+import { MICROSECOND, type Duration } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
 import { warnings } from "../../host/warnings.ts";
 import { isEvent, type HarnessEvent } from "../../runs/events.ts";
@@ -47,28 +48,35 @@ export function locateUnknownFields(recorder: Recorder, kernel: Kernel): void {
 /**
  * Warns if a task keeps sleeping for what may have been meant as milliseconds. Such a run can take hours, so the
  * warning cannot wait for its verdict.
+ *
+ * @param spawnsByName gets the place of the first start of each task, because the stack of a task that `every` has started
+ *   does not lead back to the user's code
  */
-export function warnOfShortSleeps(host: Host, kernel: Kernel): void {
+export function warnOfShortSleeps(host: Host, kernel: Kernel, spawnsByName: Map<string, Error>): void {
+  const { clock } = host;
+  const spawn = host.spawn.bind(host);
+  const sleep = clock.sleep.bind(clock);
   const counts = new WeakMap<Task, number>();
-  // The stack of a task that `every` has started does not lead back to the user's code.
-  const spawnsByName = new Map<unknown, Error>();
-  replaceMethod(host, "spawn", (original, self, [name, run]) => {
-    if (!spawnsByName.has(name)) spawnsByName.set(name, new Error("spawned here"));
-    return original.call(self, name, run);
-  });
-  replaceMethod(host.clock, "sleep", (original, self, [given]) => {
-    const duration = given as number;
-    const task = kernel.current;
-    if (task === undefined) return original.call(self, duration);
-    const count = duration > 0 && duration <= SHORT_SLEEP ? (counts.get(task) ?? 0) + 1 : 0;
+  const countShortSleep = (task: Task, duration: Duration): void => {
+    const count = (counts.get(task) ?? 0) + 1;
     counts.set(task, count);
-    if (count === SHORT_SLEEPS_IN_A_ROW) {
-      outsideSimulation(kernel, () => {
-        const where = lineOfCaller(kernel) ?? lineOfError(spawnsByName.get(task.name)) ?? task.name;
-        warnings.add({ kind: "short-sleeps", where, key: String(duration) });
-      });
-    }
-    return original.call(self, duration);
+    if (count !== SHORT_SLEEPS_IN_A_ROW) return;
+    outsideSimulation(kernel, () => {
+      const where = lineOfCaller(kernel) ?? lineOfError(spawnsByName.get(task.name)) ?? task.name;
+      warnings.add({ kind: "short-sleeps", where, key: String(duration) });
+    });
+  };
+  // Nodes call these two all the time, so they do without the proxy of `replaceMethod`.
+  host.spawn = shortLived((name, run) => {
+    if (!spawnsByName.has(name)) spawnsByName.set(name, new Error("spawned here"));
+    return spawn(name, run);
+  });
+  clock.sleep = shortLived((duration) => {
+    const task = kernel.current;
+    if (task === undefined) return sleep(duration);
+    if (duration > 0 && duration <= SHORT_SLEEP) countShortSleep(task, duration);
+    else counts.delete(task);
+    return sleep(duration);
   });
 }
 

@@ -137,8 +137,7 @@ export class StateInventory {
 
   /** Returns the scopes around a function, outermost first, without the global one. */
   private scopesOf(code: object): InspectedScope[] {
-    const [[, scopes] = []] = this.inspector.readHidden(code, /^\[\[Scopes/);
-    const all = Array.from((scopes ?? []) as ArrayLike<InspectedScope>);
+    const all = Array.from((this.inspector.readScopes(code) ?? []) as ArrayLike<InspectedScope>);
     return all.filter(({ description }) => description !== "Global").reverse();
   }
 

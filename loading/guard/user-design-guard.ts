@@ -25,6 +25,11 @@ export class UserDesignGuard implements DesignGuard, RunSupervisor {
   /** Created at the first run, because a command's main thread may never run the design. */
   private state: SharedStateCheck | undefined;
   private isSupervising = false;
+  /**
+   * Where each node of the current run has started its tasks. A node keeps that over its restarts, because recording a
+   * stack takes as long as several events.
+   */
+  private spawnsByNode = new Map<string, Map<string, Error>>();
 
   constructor(design: Topology) {
     this.design = design;
@@ -41,6 +46,8 @@ export class UserDesignGuard implements DesignGuard, RunSupervisor {
     return () => {
       for (const undo of undos) undo();
       Error.stackTraceLimit = stackTraceLimit;
+      // After `clear`, V8 would keep the old entries, and with their stacks the whole run, until its next full collection.
+      this.spawnsByNode = new Map();
       unsupervised?.recordRunChanges();
     };
   }
@@ -54,7 +61,9 @@ export class UserDesignGuard implements DesignGuard, RunSupervisor {
   }
 
   watchHost(host: Host, kernel: Kernel): void {
-    warnOfShortSleeps(host, kernel);
+    const spawns = this.spawnsByNode.get(host.name) ?? new Map<string, Error>();
+    this.spawnsByNode.set(host.name, spawns);
+    warnOfShortSleeps(host, kernel, spawns);
     if (host.recorder !== undefined) locateUnknownFields(host.recorder, kernel);
   }
 

@@ -6,6 +6,8 @@ import type { Network } from "../../host/network.ts";
 import { Requests } from "../../host/requests.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import type { Machine } from "../../sim/machine.ts";
+import type { NodeNetwork } from "../../sim/network/node-network.ts";
+import { ForwardingHost } from "../../topologies/forwarding-host.ts";
 
 /**
  * Returns a host that sends no request on a connection to an earlier incarnation of a node; see `ClientPlan.keepAlive`.
@@ -23,6 +25,30 @@ export function keptAlive(host: Host, nodes: ReadonlyMap<string, Machine>, healt
     pools.set(peer, pool);
     return pool.request(to, bytes, options);
   };
-  const net: unknown = Object.create(host.net, { request: { value: request } });
-  return Object.create(host, { net: { value: net } }) as Host;
+  const net = host.net as NodeNetwork;
+  const pooled: Network & Pick<NodeNetwork, "heldPorts"> = {
+    hostName: net.hostName,
+    isOrdered: net.isOrdered,
+    heldPorts: net.heldPorts,
+    bind: (port) => net.bind(port),
+    listen: (port) => net.listen(port),
+    connect: (to) => net.connect(to),
+    serve: (port, handler) => net.serve(port, handler),
+    request,
+  };
+  return new HostWithNetwork(host, pooled);
+}
+
+/** An object that inherits from the host would have a new shape in each run, which slows V8 down for all hosts. */
+class HostWithNetwork extends ForwardingHost {
+  private readonly network: Network;
+
+  constructor(host: Host, network: Network) {
+    super(host);
+    this.network = network;
+  }
+
+  override get net(): Network {
+    return this.network;
+  }
 }

@@ -1,3 +1,4 @@
+import { shortLived } from "../../host/short-lived.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import type { Machine, NodeCrash } from "../../sim/machine.ts";
 import type { CommonFields } from "../../topologies/fields.ts";
@@ -32,7 +33,7 @@ export class NodeRestarts {
 
   constructor(world: TargetCluster) {
     this.world = world;
-    for (const machine of world.machines.values()) machine.onCrash = (crash) => this.scheduleRestart(crash);
+    for (const machine of world.machines.values()) machine.onCrash = shortLived((crash) => this.scheduleRestart(crash));
   }
 
   /** Restarts without further waiting those of the hosts that have stopped on a disk error. */

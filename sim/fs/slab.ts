@@ -4,6 +4,8 @@
  */
 
 const SLAB_BYTES = 256 * 1024;
+/** Most disks of a short run never need more, and clearing a whole slab for each would take as long as many events. */
+const FIRST_SLAB_BYTES = 8 * 1024;
 const LARGEST_PACKED = 64 * 1024;
 const KEPT_FREE = 16;
 
@@ -35,7 +37,7 @@ export class Slab {
 
 /** Allocates space in slabs, and reuses a slab once all its copies are released. */
 export class SlabPool {
-  private current = new Slab(SLAB_BYTES);
+  private current = new Slab(FIRST_SLAB_BYTES);
   private used = 0;
   private readonly free: Slab[] = [];
 
@@ -71,11 +73,12 @@ export class SlabPool {
       this.start = 0;
       return new Slab(length);
     }
-    if (this.used + length > SLAB_BYTES) {
+    const { users, bytes } = this.current;
+    if (this.used + length > bytes.length) {
       // Start over in the full slab if none of its copies is in use.
-      if (this.current.users > 0) this.current = this.free.pop() ?? new Slab(SLAB_BYTES);
+      if (users > 0 || length > bytes.length) this.current = this.free.pop() ?? new Slab(SLAB_BYTES);
       this.used = 0;
-    } else if (this.current.users === 0) {
+    } else if (users === 0) {
       this.used = 0;
     }
     this.start = this.used;

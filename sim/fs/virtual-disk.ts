@@ -30,6 +30,7 @@ import type { DirectoryInode } from "./inode.ts";
 import { LocalFileSystem } from "./local-file-system.ts";
 import { LockTable } from "./lock-table.ts";
 import type { FileLock } from "../../host/file-system.ts";
+import { shortLived } from "../../host/short-lived.ts";
 import { Media } from "./media.ts";
 import { changedNames, filesByPath } from "./path-of.ts";
 import type { SlabPool } from "./slab.ts";
@@ -264,10 +265,10 @@ export class VirtualDisk implements MountableDisk {
 
   private attach(volume: Volume): Volume {
     volume.spared = this.options.spared ?? [];
-    volume.readClock = () => this.clock?.wall();
-    volume.onChange = (directory, name, type) => {
+    volume.readClock = shortLived(() => this.clock?.wall());
+    volume.onChange = shortLived((directory, name, type) => {
       this.watchers.announce(directory, { type, name });
-    };
+    });
     new WriteBack(
       this.kernel,
       volume,

@@ -1,4 +1,5 @@
 import type { RandomStream } from "../../host/random.ts";
+import { shortLived } from "../../host/short-lived.ts";
 import type { Duration } from "../../host/time.ts";
 import { EventKind } from "../event-kind.ts";
 import type { Kernel } from "../kernel.ts";
@@ -45,13 +46,13 @@ export class WriteBack {
     this.faults = faults;
     this.options = options;
     this.random = random;
-    volume.onDirty = () => {
+    volume.onDirty = shortLived(() => {
       this.arm();
-    };
+    });
     // Nothing can be written to a lost device, so dirty data waits until the device is back.
-    faults.onRestored = () => {
+    faults.onRestored = shortLived(() => {
       if (volume.dirtyFiles.size > 0 || volume.dirtyDirectories.size > 0) this.arm();
-    };
+    });
   }
 
   private arm(): void {

@@ -85,7 +85,7 @@ export class IncomingStream {
   }
 
   /** @param reason creates an error for each waiting call */
-  failAll(reason: () => unknown): void {
+  failAll(reason: () => Error): void {
     this.receivers.failAll(reason);
   }
 

@@ -2,7 +2,7 @@ import { Codec } from "../../host/codec.ts";
 import { decodedValue, defaultName, type MessageName, type MessageNamer } from "../../host/message-name.ts";
 import { formatEndpoint } from "../../host/network.ts";
 import { frameId, HEADER } from "../../host/requests.ts";
-import { Slab } from "../../host/slab.ts";
+import { partOf, Slab } from "../../host/slab.ts";
 import type { DataObserver, ObservedStream } from "../data-observer.ts";
 import type { PacketLabel } from "../device.ts";
 import type { SimulatedConnection } from "./connection.ts";
@@ -16,8 +16,8 @@ const MAX_LENGTH = 48;
 export class MessageNames {
   private readonly namer: MessageNamer | undefined;
   private readonly observer: DataObserver | undefined;
-  /** The "host:port" of each listener whose connections carry requests and replies, which begin with an id. */
-  private readonly services = new Set<string>();
+  /** By host, the ports whose connections carry requests and replies, which begin with an id. */
+  private readonly services = new Map<string, Set<number>>();
   /** The requests without a reply, by the connecting end and the id. */
   private readonly requests = new WeakMap<SimulatedConnection, Map<number, Packet>>();
   private readonly codec = new Codec();
@@ -29,8 +29,10 @@ export class MessageNames {
   }
 
   listening(host: string, port: number, servesRequests: boolean): void {
-    if (servesRequests) this.services.add(`${host}:${port}`);
-    else this.services.delete(`${host}:${port}`);
+    const ports = this.services.get(host) ?? new Set<number>();
+    this.services.set(host, ports);
+    if (servesRequests) ports.add(port);
+    else ports.delete(port);
   }
 
   ofDatagram(packet: Packet, port: number, bytes: Uint8Array): MessageName | undefined {
@@ -41,7 +43,7 @@ export class MessageNames {
   ofSegment(packet: Packet, sender: SimulatedConnection, bytes: Uint8Array): MessageName | undefined {
     const client = sender.accepted ? sender.other : sender;
     const { host, port } = client.peer;
-    if (!this.services.has(`${host}:${port}`) || bytes.length < HEADER) {
+    if (this.services.get(host)?.has(port) !== true || bytes.length < HEADER) {
       const stream = this.observer && {
         connection: client,
         address: formatEndpoint(client.local),
@@ -49,10 +51,10 @@ export class MessageNames {
       };
       return this.named(packet, port, bytes, undefined, stream);
     }
-    const open = this.requests.get(client) ?? new Map<number, Packet>();
-    this.requests.set(client, open);
+    let open = this.requests.get(client);
+    if (open === undefined) this.requests.set(client, (open = new Map<number, Packet>()));
     const id = frameId(bytes);
-    const payload = bytes.subarray(HEADER);
+    const payload = partOf(bytes, HEADER);
     if (sender === client) {
       open.set(id, packet);
       return this.named(packet, port, payload, undefined) ?? { name: `request :${port}` };

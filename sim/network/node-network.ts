@@ -11,6 +11,7 @@ import {
   type Service,
 } from "../../host/network.ts";
 import { Requests, type RequestHost } from "../../host/requests.ts";
+import { shortLived } from "../../host/short-lived.ts";
 import { EventKind } from "../event-kind.ts";
 import { never, type Incarnation } from "../incarnation.ts";
 import { Handshake } from "./handshake.ts";
@@ -33,7 +34,7 @@ export class NodeNetwork implements Network {
     this.host = host;
     this.incarnation = incarnation;
     this.requests = new Requests(node, this);
-    host.retireConnection = (connection) => this.requests.retire(connection);
+    host.retireConnection = shortLived((connection) => this.requests.retire(connection));
   }
 
   /** Only native programs use these, because Node and Go set SO_REUSEADDR on every listener. */

@@ -118,7 +118,7 @@ export class OutgoingStream implements PacketStream {
   }
 
   /** Stops sending. Segments in flight are not affected. @param reason creates an error for each waiting send() */
-  stop(reason: () => unknown): void {
+  stop(reason: () => Error): void {
     this.over = true;
     this.unsent = [];
     this.unsentBytes = 0;

@@ -1,3 +1,4 @@
+import { withoutStack } from "../../host/without-stack.ts";
 import { EventKind } from "../event-kind.ts";
 import type { Incarnation } from "../incarnation.ts";
 import type { Kernel } from "../kernel.ts";
@@ -62,10 +63,11 @@ export class Waiters<T> {
   }
 
   /** @param reason creates an error for each waiting call */
-  failAll(reason: () => unknown): void {
+  failAll(reason: () => Error): void {
     for (const waiter of this.list.splice(0)) {
       this.later(waiter.task, () => {
-        waiter.reject(reason());
+        // The stack of this event does not lead to the call that waits.
+        waiter.reject(withoutStack(reason));
       });
     }
   }

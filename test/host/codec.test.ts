@@ -107,6 +107,15 @@ describe("the codec", () => {
     }
   });
 
+  it("decodes a text in the same way whatever another codec has decoded before", () => {
+    // These two texts have the same slot in the cache.
+    const bytes = new Codec().encode("Aa");
+    expect(new Codec().decode(bytes)).toBe("Aa");
+    bytes.set(new Codec().encode("BB"));
+    expect(new Codec().decode(bytes)).toBe("BB");
+    expect(new Codec().decode(new Codec().encode("Aa"))).toBe("Aa");
+  });
+
   it("refuses values that it could not restore", () => {
     const codec = new Codec();
     class Custom {

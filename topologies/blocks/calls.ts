@@ -7,12 +7,15 @@ import { MAX_DATAGRAM_BYTES, type Endpoint } from "../../host/network.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
 import type { BlockEvent, CommonEvent } from "../events.ts";
 import { sendRequest } from "../send-request.ts";
-import { checkHost, createAwaitCheck, misuseError } from "./misuse.ts";
+import { checkHost, createAwaitCheck, misuseError, type AwaitCheck } from "./misuse.ts";
 
 const CALL_PORT = 7900;
 const MESSAGE_PORT = 7901;
 const LONG_MESSAGE_PORT = 7902;
 export const BLOCK_PORTS: readonly number[] = [CALL_PORT, MESSAGE_PORT, LONG_MESSAGE_PORT];
+
+const awaitedCall = createAwaitCheck("call");
+const awaitedQuorum = createAwaitCheck("call.quorum");
 
 /**
  * A node's handlers, keyed by the name of the call. Requests and replies are plain values that {@link Codec} can
@@ -141,6 +144,7 @@ export function createCaller<Handlers extends CallHandlers<Handlers>>(host: Host
 export function createMappingCaller<Handlers extends CallHandlers<Handlers>>(
   host: Host,
   map: (reply: unknown) => unknown,
+  awaited: AwaitCheck = awaitedCall,
 ): Caller<Handlers> {
   const codec = new Codec();
   const call: Call<Handlers> = async (to, type, request, timeout = SECOND) => {
@@ -168,13 +172,11 @@ export function createMappingCaller<Handlers extends CallHandlers<Handlers>>(
     }
     return replies;
   };
-  const awaitedCall = createAwaitCheck("call", host);
-  const awaitedQuorum = createAwaitCheck("call.quorum", host);
   const checkedCall: Call<Handlers> = (to, name, request, timeout) => {
     checkName("call(node, name, request)", name);
-    return awaitedCall(call(to, name, request, timeout));
+    return awaited(call(to, name, request, timeout), host);
   };
-  const checkedQuorum: Caller<Handlers>["quorum"] = (...args) => awaitedQuorum(quorum(...args));
+  const checkedQuorum: Caller<Handlers>["quorum"] = (...args) => awaitedQuorum(quorum(...args), host);
   return Object.assign(checkedCall, { quorum: checkedQuorum });
 }
 

@@ -68,6 +68,34 @@ export class KeptEntries<Entry extends KeptEntry> {
   }
 }
 
+const KEPT = Symbol("kept entries");
+
+interface Lengths {
+  readonly length: number;
+  readonly dropped: number;
+}
+
+/** All logs share these getters. With getters of its own, V8 would store a log as a dictionary, which is slow to read. */
+const LENGTHS: PropertyDescriptorMap = {
+  length: {
+    enumerable: true,
+    get(this: { readonly [KEPT]: Lengths }) {
+      return this[KEPT].length;
+    },
+  },
+  dropped: {
+    enumerable: true,
+    get(this: { readonly [KEPT]: Lengths }) {
+      return this[KEPT].dropped;
+    },
+  },
+};
+
+/** Lets an object show the current `length` and `dropped` of some entries. */
+export function withLengths<Log extends object>(kept: Lengths, log: Log): Log & Lengths {
+  return Object.defineProperties(log, { [KEPT]: { value: kept }, ...LENGTHS }) as Log & Lengths;
+}
+
 function refuseResizing(): never {
   throw new TypeError("log.entries is only for reading; change the log with log.append or log.truncate");
 }

@@ -7,7 +7,7 @@ import type { LogEntry } from "../replication/position.ts";
 import { ReplicatedLog } from "../replication/replicated-log.ts";
 import { decodeChanges, encodeStoredChanges, type StoredChange } from "../replication/stored-changes.ts";
 import { spaceKey } from "../stored-values.ts";
-import { KeptEntries } from "./kept-entries.ts";
+import { KeptEntries, withLengths } from "./kept-entries.ts";
 import { checkHost, createAwaitCheck, misuseError } from "./misuse.ts";
 
 export const LOG_DIRECTORY = "/durable-log";
@@ -108,14 +108,8 @@ async function recoverLog<Entry extends KeyEntry>(host: Host): Promise<DurableLo
   host.recorder?.trace({ kind: "log-opened", entries: entries.length, ...prefix } satisfies BlockEvent, entries);
   witness(kept.dropped, recovered, true);
 
-  return {
+  return withLengths<Omit<DurableLog<Entry>, "length" | "dropped">>(kept, {
     entries,
-    get length() {
-      return kept.length;
-    },
-    get dropped() {
-      return kept.dropped;
-    },
     entryAt: (index) => kept.entryAt(index),
     epochAt: (index) => kept.epochAt(index),
     read(key, length) {
@@ -179,7 +173,7 @@ async function recoverLog<Entry extends KeyEntry>(host: Host): Promise<DurableLo
       witness(length, [], true);
       await order.run(() => log.reset({ epoch, lsn: length }));
     },
-  };
+  });
 }
 
 function checkWholeNumber(usage: string, name: string, value: number): void {

@@ -3,13 +3,17 @@ import type { Host } from "../../host/host.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
 import type { ServiceName } from "../topology.ts";
 import { createMappingCaller, type Call } from "./calls.ts";
-import { checkHost, createAwaitCheck } from "./misuse.ts";
+import { checkHost, createAwaitCheck, type AwaitCheck } from "./misuse.ts";
 import { every } from "./tasks.ts";
 
 /** Unknown options are errors. If they were ignored, a design could rely on a condition that no service checks. */
 const STRICT = { strict: true };
 
 const awaitedCoordinator = createAwaitCheck("connectCoordinator");
+const awaitedCalls: Readonly<Record<ServiceName, AwaitCheck>> = {
+  coordinator: createAwaitCheck("each call of the coordinator"),
+  "object-store": createAwaitCheck("each call of the object-store"),
+};
 
 /** What a service has under a key. A key that does not exist has the value null and the version 0. */
 export interface Versioned<Value> {
@@ -101,14 +105,12 @@ async function openSession(
 }
 
 /** Returns a function that calls a service. A service reports a transient error as null, which becomes undefined. */
-export function createServiceCaller(host: Host): Call<ServiceCalls> {
-  return createMappingCaller<ServiceCalls>(host, (reply) => reply ?? undefined);
+export function createServiceCaller(host: Host, awaited?: AwaitCheck): Call<ServiceCalls> {
+  return createMappingCaller<ServiceCalls>(host, (reply) => reply ?? undefined, awaited);
 }
 
 function connect(host: Host, service: ServiceName, session?: () => number): Coordinator {
-  const caller = createServiceCaller(host);
-  const awaited = createAwaitCheck(`each call of the ${service}`, host);
-  const call: Call<ServiceCalls> = (to, name, request) => awaited(caller(to, name, request));
+  const call = createServiceCaller(host, awaitedCalls[service]);
   return {
     get<Value>(key: string, ...rest: unknown[]) {
       refuseOptions("get", rest);

@@ -40,7 +40,10 @@ async function recoverValues<Values extends object>(host: Host, initial: Values)
   const { recorder } = host;
   recorder?.trace({ kind: "values-opened" } satisfies BlockEvent, current());
   return {
-    get: (name) => current()[name],
+    get(name) {
+      const stored = file.current as Values | undefined;
+      return (stored !== undefined && Object.hasOwn(stored, name) ? stored : current())[name];
+    },
     set(changes) {
       if (typeof (changes as unknown) === "string") throw misuseError("set({ name: value })", "an object", changes);
       recorder?.trace({ kind: "values-saving" } satisfies BlockEvent, changes);
