@@ -39,8 +39,11 @@ const BY_KIND: ReadonlyMap<string, Rule> = new Map(
       params["path"] === "/" ? toMessages(params, "event-data-directory-synced") : undefined,
     "file-written": (params, plain) => [...toMessages(params, "event-file-written-short"), ...plain],
     // A compiled program's call succeeds after this error, because the runtime then opens the directory as such.
-    "open-failed": (params, plain) =>
-      params["code"] === "EISDIR" ? [...toMessages(params, "event-open-directory"), ...plain] : undefined,
+    "open-failed": (params, plain) => {
+      if (params["code"] !== "EISDIR") return undefined;
+      const id = params["path"] === "/" ? "event-open-data-directory" : "event-open-directory";
+      return [...toMessages(params, id), ...plain];
+    },
     "file-truncated": (params) =>
       Number(params["length"]) > Number(params["formerSize"]) ? toMessages(params, "event-file-extended") : undefined,
     "key-stored": (params) => {

@@ -1,4 +1,5 @@
 import { printable } from "../../../messages/printable.ts";
+import { extentOf } from "../../facts/file-calls.ts";
 import { locateChange } from "../../facts/locate-change.ts";
 import { describeAnswer } from "../answering-node.ts";
 import { joins } from "./events.ts";
@@ -22,6 +23,9 @@ export const PROGRAM_PROOFS: Proofs = {
       ({ written, position }) => written === write.index && position === t.number("write.position"),
     );
     t.that(copy?.bytes.length === t.number("write.bytes"));
+    const { from, to } = extentOf(write);
+    if (to - from > t.number("write.bytes"))
+      t.that(t.number("write.start") === from && t.number("write.size") === to - from);
   },
   // Other runs prove these. The trace can only confirm that the call came before its loss.
   "story-why-experiment": (t) => {

@@ -7,6 +7,7 @@ import { checkedMessage, type IdAfter, type MessageId } from "../../../messages/
 import type { Loss } from "../../experiments/losses.ts";
 import { is, type StoryRecord } from "../../facts/events.ts";
 import {
+  changes,
   extentOf,
   isDataCall,
   isFileCall,
@@ -107,7 +108,10 @@ function describeSync(undone: UndoneCall, attempt: StoryRecord | undefined, para
   const { loss, call, before } = undone;
   const say = (how: IdAfter<"loss-sync-">, more: Message["params"] = {}): Message =>
     checkedMessage(`loss-sync-${how}`, { ...params, ...more });
-  if (attempt === undefined) return say(before.some((record) => syncs(record, loss.unit)) ? "not-again" : "never");
+  if (attempt === undefined) {
+    if (before.some((record) => syncs(record, loss.unit))) return say("not-again");
+    return say(hasDataOfFirstStart(undone) ? "only-first-start" : "never");
+  }
   if (is(attempt, "range-synced")) {
     const [synced, written] = [extentOf(attempt), extentOf(call)];
     return say("short", { first: synced.from, last: synced.to - 1, start: written.from, end: written.to - 1 });
@@ -116,6 +120,12 @@ function describeSync(undone: UndoneCall, attempt: StoryRecord | undefined, para
   if (is(attempt, "sync-lied")) return say("lied");
   if (isSync(attempt)) return say("early");
   return say(attempt === loss.at ? "dropped" : "failed", { code: String(attempt.data.code) });
+}
+
+/** Whether the file has data that is durable only because Faultline has synced the first start. */
+function hasDataOfFirstStart({ run: { firstStartSyncedAt }, loss: { unit }, call, before }: UndoneCall): boolean {
+  if (firstStartSyncedAt === undefined || call.time < firstStartSyncedAt || !("inode" in unit)) return false;
+  return before.some((record) => record.time <= firstStartSyncedAt && changes(record, unit));
 }
 
 /** A power loss can tear any write before its sync has ended, so no sync is missing if the node was still at that write. */
@@ -130,7 +140,7 @@ function describeRecovery(undone: UndoneCall, sync: Message, params: Message["pa
   const hasAnswered = answers.some(({ index }) => call.index < index && index < at.index);
   const hasGoneOn = hasAnswered || after.some((record) => isFileCall(record) && !unsynced.includes(record));
   const isInSync = sync.id === "loss-sync-under-way";
-  const isUnsynced = sync.id === "loss-sync-never" || sync.id === "loss-sync-not-again";
+  const isUnsynced = ["loss-sync-never", "loss-sync-only-first-start", "loss-sync-not-again"].includes(sync.id);
   const isOfUnsyncedChange = isUnsynced && waiting.some(({ invoked }) => invoked <= call.time);
   const isBehind = (change?.copies ?? []).some(
     ({ file, written, position }) =>

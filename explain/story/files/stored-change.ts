@@ -2,7 +2,7 @@ import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { checkedMessage, type MessageId } from "../../../messages/english.ts";
 import { printable } from "../../../messages/printable.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
-import { isFileCall } from "../../facts/file-calls.ts";
+import { extentOf, isFileCall } from "../../facts/file-calls.ts";
 import { locateChange, type LocatedChange } from "../../facts/locate-change.ts";
 import { pathOnMount } from "../../wording/mounted-path.ts";
 import { findAdapterResult } from "../answering-node.ts";
@@ -62,7 +62,12 @@ export function callClue(
   const { position, bytes } = copy;
   const shown = { key: change.key, path: showPath(run, call.data.path), position, bytes: bytes.length };
   const params = { host: call.host, operation: change.operation.index, untilRecord: change.end.index };
-  return clueAt(call, weight, storyMessage("bytes-written", params, { write: checkedMessage("bytes-written", shown) }));
+  const { from, to } = extentOf(call);
+  const write =
+    to - from > bytes.length
+      ? checkedMessage("bytes-written-within", { ...shown, start: from, size: to - from })
+      : checkedMessage("bytes-written", shown);
+  return clueAt(call, weight, storyMessage("bytes-written", params, { write }));
 }
 
 /** Returns the parameters that say how a call has destroyed content: `act` names a message, which has `former`. */

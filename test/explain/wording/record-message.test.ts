@@ -88,3 +88,8 @@ test.each([
   const loss = { kind: "disk-lost-bytes", path: "/a", size: 100, ranges: "50-80", ...left };
   expect(messageOf(loss)).toMatchObject({ id, params });
 });
+
+test("the top of a disk is the program's data directory, and not its root", () => {
+  const opening = (path: string) => messageOf({ kind: "open-failed", path, code: "EISDIR", injected: false }).id;
+  expect(["/", "/tables"].map(opening)).toEqual(["event-open-data-directory", "event-open-directory"]);
+});

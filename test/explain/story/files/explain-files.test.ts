@@ -135,10 +135,16 @@ test.each<[string, Save, PlannedFault[], string[]]>([
   expect(encoded.said).toEqual([...expected, CURED]);
 });
 
+test("a file that the node never synced is said to have been made durable after the first start", async () => {
+  const story = await tellFirst({ save: unsynced, firstRecord: "zero=value-0|0|;" }, [atEnd(POWER_LOSS)]);
+  expect(story.said).toEqual(["relied-acknowledged", "sync-only-first-start", CURED]);
+});
+
 test("the story names the file and its write, and no other file that the power loss has harmed", async () => {
   const save: Save = (files, record) => files.append("/harmless", "notes").then(() => files.append("/log", record));
   const story = await tellFirst({ save }, [atEnd(POWER_LOSS)]);
-  expect(story.text).toMatch(saying("bytes-written", { key: "first", path: "/data/log", position: 6 }));
+  const write = { key: "first", path: "/data/log", position: 6, start: 0 };
+  expect(story.text).toMatch(saying("bytes-written-within", write));
   expect(story.text).toMatch(saying("loss-spared-data", { path: "/data/log" }));
   expect(story.text).not.toContain("harmless");
   expect(story.experiments).toBe(1);
@@ -154,7 +160,7 @@ test("a short write of the lost change has only one step", async () => {
   const faults = [duringFirstWrite({ kind: "short-transfer", perMillion: ALWAYS }), atEnd(KILL)];
   const { text } = await tellFirst({ save: correct }, faults);
   expect(String(text).match(new RegExp(saying("event-file-written-short"), "g"))).toHaveLength(1);
-  expect(text).not.toMatch(saying("bytes-written"));
+  expect(text).not.toMatch(saying("bytes-written-within"));
 });
 
 test("a node that cannot start after a torn write is not told that a sync is missing", async () => {

@@ -51,6 +51,8 @@ export interface Store {
   /** Returns the records after a restart. Default: the files "/table" and "/log". */
   readonly load?: (files: Files) => Promise<string>;
   readonly encodes?: boolean;
+  /** What its first start writes to the log without a sync. The plan then lets Faultline make that durable. */
+  readonly firstRecord?: string;
 }
 
 export const POWER_LOSS: Fault = { kind: "power-loss", keepsNothing: true };
@@ -65,7 +67,7 @@ export function atCall(fault: Fault, call: DiskCall, edge: "begins" | "ends"): P
 }
 
 /** Its recovery stops at the first damaged record. At its first start, it makes an empty log durable. */
-function designOf({ save, load, encodes = false }: Store) {
+function designOf({ save, load, encodes = false, firstRecord }: Store) {
   return completeTopology({
     operations: ["read", "write"],
     promises: ["durable"],
@@ -73,6 +75,7 @@ function designOf({ save, load, encodes = false }: Store) {
     async serve(host) {
       const files = new Files(host);
       if (host.incarnation === 1) await files.open("/log").then(() => files.fs.syncDirectory("/"));
+      if (host.incarnation === 1 && firstRecord !== undefined) await files.append("/log", firstRecord);
       const stored =
         host.incarnation > 1 && load ? await load(files) : (await files.read("/table")) + (await files.read("/log"));
       const code = (content: string): string => (encodes ? content.replaceAll(/[a-z]/gi, swapCase) : content);
@@ -101,13 +104,14 @@ export async function tellStore(store: Store, faults: PlannedFault[], seed = 1) 
   const notBefore = Math.max(...faults.map(({ at }) => at)) + 200 * MILLISECOND;
   const healing = { after: notBefore, notBefore, core: 0 };
   const client = clientDoing("client", [write("first", "value-1"), write("second", "value-2")]);
-  const plan = planOf([{ ...client, patience: 500 * MILLISECOND }], {
+  const drawn = planOf([{ ...client, patience: 500 * MILLISECOND }], {
     topology: "./design.mjs",
     seed,
     faults,
     healing,
     unbounded: true,
   });
+  const plan = store.firstRecord === undefined ? drawn : { ...drawn, disks: { ...drawn.disks, syncsFirstStart: true } };
   const trace = new RunRecorder(topology, plan);
   const report = await runPlanOn(topology, plan, { drain: new NodeDrain(), trace });
   const finding = report.findings[0] ?? report.data.harms[0]?.evidence.finding;
