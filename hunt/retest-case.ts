@@ -7,6 +7,8 @@ import { NodeDrain } from "../host/nodejs/drain.ts";
 import { loadScenario } from "../loading/load-scenario.ts";
 import type { CaseRetest } from "../report/suite-report.ts";
 import type { ExpectationProblem } from "../runs/results/agreement.ts";
+import { hasSameTitle, isSameFinding } from "../runs/judge/naming/finding-identity.ts";
+import { identityShown } from "../runs/plans/case.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { PlannedFault } from "../runs/faults/fault.ts";
 import { isGap } from "../runs/results/gaps.ts";
@@ -19,6 +21,7 @@ import { fitScenario } from "../scenarios/fitted.ts";
 import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
 import { UsageError } from "../terminal/usage-error.ts";
 import type { Topology } from "../topologies/topology.ts";
+import { findingsOf } from "./known-findings.ts";
 import { huntSchedule } from "./schedule.ts";
 import { beginEntry, Search, type Attempt } from "./search.ts";
 import { canRun, isBeyondModel } from "../runs/plans/scenario-fit.ts";
@@ -78,6 +81,18 @@ const NO_RUNS: ExpectationProblem = { kind: "too-few-seeds", seeds: 0, needed: 1
  * it was shrunk. The first failure ends these steps.
  */
 export async function retestCase(request: RetestRequest): Promise<RetestOutcome> {
+  const { retest, attempt } = await takeSteps(request);
+  return { attempt, retest: hasOtherFinding(request, attempt) ? { ...retest, hasOtherFinding: true } : retest };
+}
+
+/** Whether a run has broken a promise, but not with the finding for which the case was saved. */
+function hasOtherFinding({ shows }: RetestRequest, attempt: Attempt | undefined): boolean {
+  if (shows === undefined || attempt?.run.verdict !== "violated") return false;
+  const own = identityShown(shows);
+  return !findingsOf(attempt.run).some((found) => isSameFinding(found, own) || hasSameTitle(found, own));
+}
+
+async function takeSteps(request: RetestRequest): Promise<RetestOutcome> {
   const { plan, exact, idleFaults = [] } = request;
   let unfit = (exact.idleFaults ?? []).filter((place) => !idleFaults.includes(place));
   const keepIdle = ({ run }: Attempt): void => {

@@ -14,8 +14,9 @@ export function describeRetest(retest: CaseRetest, hasFailed: boolean, language:
   const { variants, search, original } = retest;
   const failed = hasFailed ? retest.run : undefined;
   if (variants === 0) return [];
-  if (failed !== undefined && !("seed" in failed)) return [say(language, "case-variant-failed", failed)];
-  const texts = [say(language, "case-variants-passed", { variants: counted("variant", variants, language) })];
+  const texts = retest.hasOtherFinding === true ? [say(language, "case-other-finding")] : [];
+  if (failed !== undefined && !("seed" in failed)) return [...texts, say(language, "case-variant-failed", failed)];
+  texts.push(say(language, "case-variants-passed", { variants: counted("variant", variants, language) }));
   for (const { class: name, awaits } of search?.unfitFaults ?? []) {
     texts.push(say(language, awaits === null ? "case-unfit" : "case-unfit-awaits", { name, awaits: awaits ?? "" }));
   }

@@ -60,6 +60,7 @@ const tested = v.strictObject({
     of: v.exactOptional(v.string()),
     between: v.exactOptional(v.string()),
     level: v.exactOptional(v.string()),
+    promisedLevel: v.exactOptional(v.string()),
     status: v.picklist(PROMISE_STATUSES),
     brokenDespite: v.exactOptional(v.picklist(PROMISE_STATUSES)),
     ofProgram: v.exactOptional(v.literal(true)),
@@ -73,6 +74,7 @@ const tested = v.strictObject({
   messages: v.exactOptional(rows({ kind: v.string(), sent: count, held: count })),
   actions: v.exactOptional(rows({ name: v.string(), count })),
   writtenAt: v.exactOptional(v.pipe(v.array(v.string()), v.readonly())),
+  lacksNetwork: v.exactOptional(v.literal(true)),
   storage: v.exactOptional(rows({ name: v.string(), count })),
   builds: v.exactOptional(
     v.strictObject({ upgrades: count, rollbacks: count, upgradesWithCleanup: count, rollbacksAfterCleanup: count }),
@@ -224,6 +226,8 @@ const retest = v.strictObject({
       v.strictObject({ scenario: v.string(), seed: count, variant: v.exactOptional(count) }),
     ]),
   ),
+  /** Present if that run has broken a promise, but lacks the finding for which the case was saved. */
+  hasOtherFinding: v.exactOptional(v.literal(true)),
   /** Why these runs leave the case undecided. */
   problems: v.pipe(v.array(problem), v.readonly()),
 });

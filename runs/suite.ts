@@ -1,5 +1,6 @@
 import type { TableDefinition } from "./results/comparison-table.ts";
 import type { MarkNeeds } from "./marks.ts";
+import type { Case } from "./plans/case.ts";
 import type { Plan } from "./plans/plan.ts";
 import type { Expectation, Scenario } from "./scenario.ts";
 
@@ -37,6 +38,8 @@ export interface SuiteCase {
   readonly scenarioWord?: string | undefined;
   /** The places in the plan of the faults that did not strike even when it failed. */
   readonly idleFaults?: readonly number[] | undefined;
+  /** The finding for which the case was saved, if it names one. */
+  readonly shows?: Case["shows"] | undefined;
   readonly expectation: Expectation;
 }
 

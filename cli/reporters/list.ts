@@ -230,6 +230,8 @@ export class ListReporter implements Reporter {
       for (const line of withSeed(out, indent + countRow(label, count), text, seed))
         out.write(`${paint(line.trimEnd())}\n`);
     };
+    // Without these sentences above them, the counts of another run would read as those of the case.
+    if (entry.unexpected.length > 0) this.retest(entry, indent);
     printDataOfEntry(out, entry, indent);
     for (const [at, named] of listNamed(counts).entries()) {
       const { kinds, seeds, smallestSeed } = named;
@@ -246,8 +248,12 @@ export class ListReporter implements Reporter {
     printTested(out, counts, indent);
   }
 
-  private problems(entry: SuiteReportEntry, indent: string): void {
+  private retest(entry: SuiteReportEntry, indent: string): void {
     for (const text of retestTexts(entry, this.out.language)) printWrapped(this.out, indent + text, `${indent}  `);
+  }
+
+  private problems(entry: SuiteReportEntry, indent: string): void {
+    if (entry.unexpected.length === 0) this.retest(entry, indent);
     const paint = entry.agreement === "missed" ? this.out.red : this.out.yellow;
     for (const text of [
       ...crashTexts([entry], this.out.language),

@@ -51,6 +51,7 @@ export async function readCases(
       plan,
       scenarioWord: mode === undefined || saved === undefined ? savedWord : scenarioWord(request, plan.scenario),
       idleFaults: saved?.idleFaults,
+      shows: saved?.shows,
       expectation: expectationOfCase(saved?.shows, mode),
     });
   }

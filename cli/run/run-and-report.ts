@@ -4,7 +4,7 @@ import type { Scenario } from "../../runs/scenario.ts";
 import { isTraceScenario } from "../../scenarios/trace-scenario.ts";
 import { writeBlob } from "./blob.ts";
 import { build } from "../../files/build.ts";
-import { saveFailures } from "./save-failures.ts";
+import { saveFailures, type SavedFailure } from "./save-failures.ts";
 import type { CommandContext } from "../shell/command.ts";
 import { extrasFor } from "./report-extras.ts";
 import { ExitCode, exitCodeOf } from "../shell/exit-code.ts";
@@ -67,10 +67,12 @@ export async function runAsAsked(
   }
   if (blob !== undefined) errors.push(...tried(() => writeBlob(blob, report)));
   if (file?.problem !== undefined) errors.push(file.problem);
-  if (cases !== undefined)
-    errors.push(...(await keepFailures(report, request, { folder: cases, budget: tries }, context)));
+  const kept =
+    cases === undefined ? undefined : await keepFailures(report, request, { folder: cases, budget: tries }, context);
+  if (kept?.error !== undefined) errors.push(kept.error);
   const testsCases = cases !== undefined || (parsed.values.suite === undefined && request.cases.length > 0);
-  if (testsCases && reporters.printsList) await tellFirstFailure(report, extras.explained ?? [], context);
+  if (testsCases && reporters.printsList)
+    await tellFirstFailure(report, extras.explained ?? [], kept?.saved ?? [], context);
   const ending = conclude(errors, exitCode, context);
   reporters.conclude(report, ending, context);
   return ending;
@@ -148,23 +150,28 @@ export async function finishReport(
   return exitCode;
 }
 
-/** Saves the plans that failed, and says where. @returns the error that has ended this early, if any */
+/** Saves the plans that failed, and says where. @returns the cases, and the error that has ended this early, if any */
 async function keepFailures(
   report: SuiteReport,
   request: SuiteRequest,
   settings: { readonly folder: string; readonly budget: number },
   { err, interrupted }: CommandContext,
-): Promise<OutputError[]> {
-  const saved = new Set<string>();
-  const options = { ...settings, stopped: () => interrupted.aborted, onSaved: (path: string) => void saved.add(path) };
+): Promise<{ readonly saved: readonly SavedFailure[]; readonly error?: OutputError }> {
+  const saved: SavedFailure[] = [];
+  const options = {
+    ...settings,
+    stopped: () => interrupted.aborted,
+    onSaved: (each: SavedFailure) => void saved.push(each),
+  };
   try {
     await withWatchedRunner(interrupted, (run) => saveFailures(report, request, { ...options, run }));
-    return [];
+    return { saved };
   } catch (error) {
-    if (error instanceof OutputError) return [error];
+    if (error instanceof OutputError) return { saved, error };
     throw error;
   } finally {
-    if (saved.size > 0) err.write(`${err.say("run-cases-saved", { files: err.list([...saved]) })}\n`);
+    const files = [...new Set(saved.map(({ path }) => path))];
+    if (files.length > 0) err.write(`${err.say("run-cases-saved", { files: err.list(files) })}\n`);
   }
 }
 

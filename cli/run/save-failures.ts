@@ -8,26 +8,32 @@ import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { identityOf, isSameFinding, type FindingIdentity } from "../../runs/judge/naming/finding-identity.ts";
 import { compareSeverity, propertiesOf } from "../../runs/judge/finding-table.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
-import { isForeseen, type Expectation } from "../../runs/scenario.ts";
+import { isForeseen } from "../../runs/scenario.ts";
 import { topologyOf } from "../../scenarios/run-plan.ts";
 import { subjectOfEntry } from "../replay/entry-subject.ts";
 import type { SuiteRequest } from "./suite-request.ts";
 import { surveyFailedModes } from "./sweep-modes.ts";
 
+/** A new case, and the entry in which its run has failed. */
+export interface SavedFailure {
+  readonly path: string;
+  readonly entry: SuiteReportEntry;
+}
+
 interface SaveOptions extends Shrinking {
   readonly folder: string;
-  readonly onSaved: (path: string) => void;
+  readonly onSaved: (saved: SavedFailure) => void;
 }
 
 /** Saves the failing runs of one entry, until each of its findings has a case. */
 class EntryCases {
   private readonly covered: FindingIdentity[] = [];
-  private readonly expectation: Expectation;
+  private readonly entry: SuiteReportEntry;
   private readonly scenarioWord: string;
   private readonly options: SaveOptions;
 
-  constructor({ expectation }: SuiteReportEntry, word: string, options: SaveOptions) {
-    this.expectation = expectation;
+  constructor(entry: SuiteReportEntry, word: string, options: SaveOptions) {
+    this.entry = entry;
     this.scenarioWord = word;
     this.options = options;
   }
@@ -51,13 +57,15 @@ class EntryCases {
       if (!this.lacks(identityOf(finding))) continue;
       const shrunk = await shrinkFailure({ ...run, finding }, shrinking);
       if ("otherFingerprint" in shrunk) return;
-      onSaved(saveCase(toCase(shrunk), { folder }));
+      onSaved({ path: saveCase(toCase(shrunk), { folder }), entry: this.entry });
       this.covered.push(...shrunk.report.findings.map(identityOf));
     }
   }
 
   private lacks(finding: FindingIdentity): boolean {
-    return !isForeseen(this.expectation, finding.kind) && !this.covered.some((each) => isSameFinding(each, finding));
+    return (
+      !isForeseen(this.entry.expectation, finding.kind) && !this.covered.some((each) => isSameFinding(each, finding))
+    );
   }
 }
 

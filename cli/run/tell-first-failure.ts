@@ -1,13 +1,17 @@
+import { fileReplay } from "../../explain/replay-command.ts";
 import type { Story } from "../../explain/story/story.ts";
 import { entryName } from "../../report/describe-entry.ts";
+import { caseReplay } from "../../report/describe-retest.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { printStory } from "../../terminal/print-story.ts";
 import { printWrapped, textTerminal } from "../../terminal/terminal.ts";
+import { readSubject } from "../inputs/read-case.ts";
 import { subjectOfEntry } from "../replay/entry-subject.ts";
 import { replayPlan } from "../replay/replay-plan.ts";
 import type { ExplainedSeed } from "../reporters/reporter.ts";
 import type { CommandContext } from "../shell/command.ts";
 import { listViolations } from "./report-extras.ts";
+import type { SavedFailure } from "./save-failures.ts";
 
 /** The story shares the screen with the list of failures above it. */
 const MAX_LINES = 25;
@@ -16,10 +20,12 @@ const MAX_LINES = 25;
  * Prints the story of the first violation of a run that this command has made.
  *
  * @param explained what other reporters have replayed already
+ * @param saved the cases that this command has saved
  */
 export async function tellFirstFailure(
   report: SuiteReport,
   explained: readonly ExplainedSeed[],
+  saved: readonly SavedFailure[],
   context: CommandContext,
 ): Promise<void> {
   const { out, interrupted } = context;
@@ -27,10 +33,18 @@ export async function tellFirstFailure(
   if (first === undefined || interrupted.aborted) return;
   const { entry, seed } = first;
   out.write("\n");
-  printWrapped(out, out.say("run-first-failure", { name: entryName(entry) }));
-  let story: Story | undefined = explained.find((each) => each.entry === entry)?.story;
+  // If another run has failed in place of a case, the case's own file does not replay the story.
+  const passedCase = entry.retest?.run === undefined ? null : entry.case;
+  const newCase = passedCase === null ? undefined : saved.find((each) => each.entry === entry)?.path;
+  if (passedCase === null) printWrapped(out, out.say("run-first-failure", { name: entryName(entry) }));
+  else {
+    printWrapped(out, out.say("run-first-failure-of-other-run", { file: passedCase }));
+    out.write(`  ${out.cyan(newCase === undefined ? caseReplay(passedCase, [entry]) : fileReplay(newCase))}\n`);
+  }
+  let story: Story | undefined =
+    newCase === undefined ? explained.find((each) => each.entry === entry)?.story : undefined;
   if (story === undefined) {
-    const subject = await subjectOfEntry(report, entry, seed);
+    const subject = await (newCase === undefined ? subjectOfEntry(report, entry, seed) : readSubject(newCase));
     const silent = { ...context, out: textTerminal(out.language) };
     await replayPlan(subject, { hasEndedBefore: true }, silent, (told) => void (story = told));
   }

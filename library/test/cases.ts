@@ -58,7 +58,7 @@ export async function testCases(
 
 async function testCase(file: string, other: string | undefined, variants: number): Promise<CaseResult | string> {
   const { saved, plan, design, scenarioWord } = await loadCase(file, other);
-  const subject = { source: file, plan, scenarioWord, idleFaults: saved?.idleFaults };
+  const subject = { source: file, plan, scenarioWord, idleFaults: saved?.idleFaults, shows: saved?.shows };
   const run = runOnThisThread(design);
   const exact = await run(plan);
   const here = { run, surveyDesign: () => surveyDesign(design, thisThread), workers: 1, isTimeUp: () => false };

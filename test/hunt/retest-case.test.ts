@@ -99,12 +99,25 @@ describe("a case whose faults wait for a message that is gone", () => {
   test("fails by a seed of its scenario, which becomes a new case once", async () => {
     const folder = dirname(writeCase("renamed", flawed));
     const words = `run --cases ${folder} --workers 1 --variants 2`;
-    const { code, entry, replay, text } = await report(words);
+    const { code, entry, text } = await report(words);
     expect([code, entry.retest?.search?.scenario]).toEqual([1, "primary-crash"]);
     expect(text).toMatch(saying("case-unfit-awaits", { awaits: "Join" }));
-    expect(replay).toContain(`replay primary-crash --design ${VOLATILE} --seed ${entry.unexpected[0]?.seed}`);
-    expect((await answer(words)).out).toMatch(pattern`${saying("run-first-failure")}[^]*\n +1 .*●`);
+    expect(text).toContain(`replay primary-crash --design ${VOLATILE} --seed ${entry.unexpected[0]?.seed}`);
+    const heading = saying("run-first-failure-of-other-run", { file: join(folder, "case.json") });
+    const added = join(folder, readdirSync(folder).find((name) => name !== "case.json") ?? "");
+    expect(text).toMatch(pattern`${heading} npx faultline replay ${added} .* 1 .*●`);
+    expect((await answer(words)).out).toMatch(/\n +1 .*●/);
     expect(readdirSync(folder)).toHaveLength(2);
+  });
+
+  test("says first if that seed has another finding than the case, and how to replay the story", async () => {
+    const run = (finding: Case["shows"]["finding"]) =>
+      report(`run ${writeCase(finding, flawed, { shows: { finding } })} --workers 1 --variants 1`);
+    const { entry, text, replay } = await run("node-crashed");
+    expect(entry.retest?.hasOtherFinding).toBe(true);
+    expect(text).toMatch(pattern`${saying("case-other-finding")}.*${saying("run-is-violated")}`);
+    expect(replay).toMatch(/^replay primary-crash --design \S+ --seed \d+$/);
+    expect((await run(entry.counts.findings[0].kind)).entry.retest).not.toHaveProperty("hasOtherFinding");
   });
 
   test("passes if the bug is gone too, also through a merge of shards", async () => {
