@@ -3,6 +3,7 @@ import { basename } from "node:path";
 import { fileReplay, seedReplay, shellWord } from "../explain/replay-command.ts";
 import { checkedMessage } from "../messages/english.ts";
 import type { HuntAdvice } from "../report/hunt/hunt-schema.ts";
+import { mayHideHarm } from "../runs/judge/data-outcome.ts";
 import { builtFileOf } from "../runs/program-run.ts";
 import type { DataRuns } from "../runs/results/data-tally.ts";
 import { planSize } from "../runs/shrink/items.ts";
@@ -11,7 +12,7 @@ import { roughly } from "../terminal/roughly.ts";
 import { realProgramOf } from "../topologies/real-program.ts";
 import { knownOptions } from "./describe-known.ts";
 import type { HuntOutcome, NewFinding } from "./hunt-design.ts";
-import type { Attempt } from "./search.ts";
+import { isReplayedBySeed, type Attempt } from "./search.ts";
 
 /** A plan with this many operations and faults is easy to read, so more shrinking is not worth the wait. */
 const SMALL_ENOUGH = 10;
@@ -38,6 +39,7 @@ export function listAdvice(outcome: HuntOutcome, isComplete: boolean): HuntAdvic
     ...(isComplete ? adviseOnCases(outcome) : []),
     ...adviseReplays(outcome),
     { message: checkedMessage("hunt-next-harm"), lines: isComplete ? harms : harms.slice(0, 1) },
+    ...adviseOnUntested(outcome, isComplete),
     ...adviseInvariants(outcome),
     ...(adviseRestOfChecklist(outcome) ?? adviseLongerHunt(outcome)),
   ].filter(({ lines }) => lines.length > 0);
@@ -83,9 +85,7 @@ function adviseOnCases({ request, findings, hasEndedAtFinding }: HuntOutcome): H
 /** Names the runs that matter, but have no saved case. Only the whole hunt repeats one that has avoided a need. */
 function adviseReplays({ request, verdict, findings, attempt, stalled }: HuntOutcome): HuntAdvice[] {
   const replay = (run: Attempt | undefined): string[] =>
-    run === undefined || run.avoided !== undefined || run.plan.scenario === SURVEY_SCENARIO
-      ? []
-      : [seedReplay(run.plan.scenario, request.word, run.plan.seed)];
+    run !== undefined && isReplayedBySeed(run) ? [seedReplay(run.plan.scenario, request.word, run.plan.seed)] : [];
   const isUnsaved = listCases(findings).length === 0 || verdict === "failed";
   const hasFailedInSurvey = attempt?.plan.scenario === SURVEY_SCENARIO && attempt.run.verdict === "failed";
   const hasLog = hasFailedInSurvey && realProgramOf(request.design) !== undefined;
@@ -108,6 +108,25 @@ function listHarmReplays({ allowedHarms, entries, request, attempt, verdict, has
     const { scenario = "" } = entries.find(({ data }) => data?.harms.some(isThatRun)) ?? {};
     return scenario === SURVEY_SCENARIO ? [] : `${seedReplay(scenario, request.word, seed)} --finding ${harm}`;
   });
+}
+
+/** A short output mentions untested runs only if the hunt has no finding, and names one only if it may hide harm. */
+function adviseOnUntested(outcome: HuntOutcome, isComplete: boolean): HuntAdvice[] {
+  const { request, findings, untestedAttempts, attempt: deciding } = outcome;
+  const isUrgent = ({ run }: Attempt): boolean => findings.length === 0 && mayHideHarm(run.data?.reason ?? "undecided");
+  const others = untestedAttempts.filter((each) => each !== deciding);
+  const shown = isComplete ? others : others.filter(isUrgent).slice(0, 1);
+  const hasAvoided = shown.some(({ avoided }) => avoided !== undefined);
+  return [
+    {
+      message: checkedMessage("hunt-next-untested"),
+      lines: shown.filter(isReplayedBySeed).map(({ plan }) => seedReplay(plan.scenario, request.word, plan.seed)),
+    },
+    {
+      message: checkedMessage("hunt-next-untested-avoided"),
+      lines: hasAvoided ? [`npx faultline hunt ${shellWord(request.word)}`] : [],
+    },
+  ];
 }
 
 function adviseInvariants({ suggestedInvariants: names }: HuntOutcome): HuntAdvice[] {

@@ -6,13 +6,16 @@ import {
 } from "../report/hunt/checklist-result.ts";
 import { printWrapped, type Terminal } from "../terminal/terminal.ts";
 
-/** Says in one line how far a hunt got. */
+/** Says how far a hunt got, and what became of the items that were tried but have not passed. */
 export function printChecklist(out: Terminal, checklist: ChecklistResult | undefined): void {
   if (checklist === undefined) return;
   const unfinished = describeUnfinishedChecklist(checklist, out.language);
-  if (unfinished !== undefined) return printWrapped(out, `  ${unfinished}`, "  ", out.yellow);
-  const { items, passed } = sumChecklist(checklist);
-  printWrapped(out, `  ${out.say("hunt-checklist-finished", { items, passed })}`, "  ");
+  const counts = sumChecklist(checklist);
+  const { items, tried, passed, failed } = counts;
+  if (unfinished !== undefined) printWrapped(out, `  ${unfinished}`, "  ", out.yellow);
+  else printWrapped(out, `  ${out.say("hunt-checklist-finished", { items, passed })}`, "  ");
+  if (tried > passed)
+    printWrapped(out, `  ${out.say("hunt-checklist-not-passed", { failed, undecided: countUndecided(counts) })}`, "  ");
 }
 
 export function printUndecidedItems(out: Terminal, checklist: ChecklistResult | undefined): void {

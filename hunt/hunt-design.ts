@@ -3,6 +3,7 @@ import { Search } from "./search.ts";
 import type { Attempt, SearchSummary } from "./search.ts";
 import type { RunOutcome } from "../explain/recording/run-outcome.ts";
 import type { Story } from "../explain/story/story.ts";
+import { UNTESTED_REASONS } from "../runs/judge/data-outcome.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import type { Need } from "../runs/faults/needs.ts";
 import { HuntPlans } from "./hunt-plans.ts";
@@ -79,6 +80,8 @@ export interface HuntOutcome
   readonly attempt: Attempt | undefined;
   /** An earlier run that broke a promise of progress. */
   readonly stalled: Attempt | undefined;
+  /** A run for each reason for which runs have left the data untested. */
+  readonly untestedAttempts: readonly Attempt[];
   /** Whether a finding has ended the search before its limit. */
   readonly hasEndedAtFinding: boolean;
   /** Whether any run has avoided the need of a finding, so that its seed alone does not replay it. */
@@ -128,6 +131,7 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
     suggestedInvariants: verdict === "nothing-found" ? (plans?.survey.fittingInvariants ?? []) : [],
     attempt,
     stalled: found.some((each) => each.attempt === search.stalled) ? undefined : search.stalled,
+    untestedAttempts: UNTESTED_REASONS.flatMap((reason) => search.untested.get(reason) ?? []),
     hasEndedAtFinding: collector.hasEnded && search.decisive !== undefined,
     hasAvoided: search.hasAvoided,
   };

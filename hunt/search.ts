@@ -4,6 +4,7 @@ import type { Need } from "../runs/faults/needs.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import type { PlanRunner, SearchedRun } from "./plan-runner.ts";
 import { keyOfIdentity, type FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
+import type { UntestedReason } from "../runs/judge/data-outcome.ts";
 import { propertiesOf } from "../runs/judge/finding-table.ts";
 import { total } from "../runs/results/tested.ts";
 import { gapsOf } from "../runs/results/gaps.ts";
@@ -11,6 +12,7 @@ import { Tally, type Counts } from "../runs/results/tally.ts";
 import { EntryRecord } from "../report/entry-record.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
 import type { Expectation } from "../runs/scenario.ts";
+import { SURVEY_SCENARIO } from "../scenarios/survey-plan.ts";
 import { findingsOf, KnownFindings, type JudgedRun } from "./known-findings.ts";
 
 /**
@@ -85,6 +87,8 @@ export class Search {
   stalled: Attempt | undefined;
   /** The first run for which a checker had no answer. */
   undecided: Attempt | undefined;
+  /** For each reason, the first run that left the data untested; if possible, one that its seed replays. */
+  readonly untested = new Map<UntestedReason, Attempt>();
   /** Whether any run has avoided a need. */
   hasAvoided = false;
   /** Whether any run has begun from prepared disks, which shows that a first start is costly. */
@@ -194,6 +198,7 @@ export class Search {
     (this.known.hasOnlyNamed(run) ? records.known : records.others).add(run);
     if (run.verdict === "violated") this.countViolation(attempt);
     if (isClearPass(attempt)) this.clearPasses.set(plan.scenario, (this.clearPasses.get(plan.scenario) ?? 0) + 1);
+    if (run.data?.state === "untested") this.noteUntested(run.data.reason ?? "undecided", attempt);
     this.runs = number;
     this.hasAvoided ||= attempt.avoided !== undefined;
     this.hasBegunPrepared ||= run.beganPrepared === true;
@@ -202,6 +207,12 @@ export class Search {
     if (this.endsWith(attempt)) this.decisive = attempt;
     else if (this.known.findNew(run) !== undefined) this.stalled ??= attempt;
     else if (run.verdict === "unknown") this.undecided ??= attempt;
+  }
+
+  private noteUntested(reason: UntestedReason, attempt: Attempt): void {
+    const earlier = this.untested.get(reason);
+    if (earlier === undefined || (!isReplayedBySeed(earlier) && isReplayedBySeed(attempt)))
+      this.untested.set(reason, attempt);
   }
 
   private countViolation(attempt: Attempt): void {
@@ -261,4 +272,9 @@ async function makeAttempt(number: number, options: SearchOptions): Promise<Atte
   // The error of a second run, such as state that the first has left behind, says why the two differ.
   if (again?.failure !== undefined) return { ...planned, run: again };
   return compareRuns({ ...planned, run }, again ?? run);
+}
+
+/** Whether the scenario and the seed of a run draw its plan. */
+export function isReplayedBySeed({ avoided, plan }: Attempt): boolean {
+  return avoided === undefined && plan.scenario !== SURVEY_SCENARIO;
 }

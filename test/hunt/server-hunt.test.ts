@@ -78,6 +78,22 @@ test("a hunt that ends within its checklist passes, and says how to reach the en
   ]);
 });
 
+test("a hunt accounts for every item that it tried, and says how to replay a run that left the data untested", async () => {
+  const data = { state: "untested", reason: "no-final-reads", harms: [] } as const;
+  const outcome = await hunt(2, async (...given) => ({ ...(await runSerial(...given)), data }));
+  const out = textTerminal();
+  printHunt(out, outcome);
+  expect(out.text).toMatch(saying("hunt-checklist-not-passed", { failed: 0, undecided: 2 }));
+  const [first] = outcome.untestedAttempts;
+  expect(listAdvice(outcome, false)).toContainEqual({
+    message: { id: "hunt-next-untested", params: {} },
+    lines: [`npx faultline replay ${first.plan.scenario} --design ./store.mjs --seed ${first.plan.seed}`],
+  });
+  const avoiding = { ...outcome, untestedAttempts: [{ ...first, avoided: ["strict-posix" as const] }] };
+  const ids = listAdvice(avoiding, false).map(({ message }) => message.id);
+  expect(ids.filter((id) => id.startsWith("hunt-next-untested"))).toEqual(["hunt-next-untested-avoided"]);
+});
+
 test("JUnit and GitHub's summary say that a hunt has ended within its checklist", async () => {
   const report = huntReport(await hunt(2), new Date());
   const unfinished = saying("hunt-checklist-unfinished", { tried: 2, passed: 2 });
