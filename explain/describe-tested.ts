@@ -75,8 +75,12 @@ function promisesLine(tested: Tested, seeds: number, words: Words): TestedLine {
     status === "judged" || judged.has(name) ? [] : [[name, say(`tested-status-${status}`)] as const],
   );
   for (const name of findIdleInvariants(tested)) others.push([name, say("tested-invariant-idle")]);
+  const weaker = promises.flatMap(({ promisedLevel: asked, level: checked = "", status }) =>
+    asked === undefined || status !== "judged" ? [] : say("check-weaker-model", { asked, checked }),
+  );
   const text = clauses([
     names.length === 0 ? say("tested-judged-none") : say("tested-judged", { names: list(names) }),
+    ...new Set(weaker),
     ...(invariants === 0 ? [] : [say("tested-invariants", { count: invariants })]),
     ...(others.length === 0 ? [] : [say("tested-not-judged", { names: withReasons(others, words) })]),
   ]);

@@ -24,11 +24,16 @@ const MAIN_PROMISES: ReadonlySet<string> = new Set<ModePromise["property"]>([
 ]);
 
 /** The failures that every store meets in production, with the kinds of faults that test each. */
-export const MAIN_FAILURES = [
+const MAIN_FAILURES = [
   { name: "power-loss", kinds: ["power-loss"] },
   { name: "partition", kinds: ["partition"] },
   { name: "lost-disk", kinds: ["wipe", "device-lost"] },
 ] as const satisfies readonly { name: string; kinds: readonly FaultKind[] }[];
+
+/** Returns those of the main failures that the tested system can meet. */
+export function listMainFailures({ lacksNetwork }: Tested): (typeof MAIN_FAILURES)[number][] {
+  return MAIN_FAILURES.filter(({ name }) => name !== "partition" || lacksNetwork !== true);
+}
 
 /** Counts the operations that succeeded, the faults that took effect and the promises that were judged. */
 export function summarizeTested({ faults, tested = NOTHING_TESTED }: TestedCounts, language: Language): string {
@@ -55,7 +60,7 @@ export function listUntested(counts: TestedCounts, language: Language, scenarios
   const working = new Set(tested.operations.filter(({ succeeded }) => succeeded > 0).map(({ op }) => op));
   const failing = tested.operations.filter(({ op, attempted }) => attempted > 0 && !working.has(op));
   const struck = new Set(faults.filter(({ fired }) => fired > 0).map((fault) => fault.class));
-  const failures = MAIN_FAILURES.filter(({ kinds }) => !kinds.some((kind) => struck.has(kind)));
+  const failures = listMainFailures(tested).filter(({ kinds }) => !kinds.some((kind) => struck.has(kind)));
   const mainKinds = new Set<string>(MAIN_FAILURES.flatMap(({ kinds }) => kinds));
   const otherFaults = faults
     .filter((fault) => fault.fired === 0 && !mainKinds.has(fault.class))

@@ -46,6 +46,8 @@ export interface CompiledProgram {
   readonly keepsConnections?: boolean;
   /** Whether it reads the operations as lines of JSON, so that its adapter has no methods. Default false. */
   readonly readsLines?: boolean;
+  /** Whether the program takes its operations on standard input. */
+  readonly takesInput?: boolean;
   /** Present if its adapter asks for graceful stops. A process is killed if it has not ended after `timeout`. */
   readonly gracefulStop?: { readonly timeout: Duration } | undefined;
   /** The programs of single nodes, and the old build. Default none. */

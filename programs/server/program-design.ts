@@ -64,7 +64,7 @@ interface ProgramDriver {
   /** What the runs of this kind of program can try. */
   readonly traits?: Pick<
     CompiledProgram,
-    "dropsPages" | "keepsConnections" | "shortensValues" | "lacksLeads" | "readsLines" | "preparedDisks"
+    "dropsPages" | "keepsConnections" | "shortensValues" | "lacksLeads" | "readsLines" | "takesInput" | "preparedDisks"
   >;
   readonly gracefulStop?: GracefulStop | undefined;
   readonly createRun: (settings: ClusterSettings, config: ClusterConfig, values: SettingsOfRun) => ProgramRun;

@@ -1,7 +1,7 @@
 /** Lists all that a hunt did not test, each with its remedy. The terminal has only one line for this. */
 import { describeUntestedRuns } from "../../explain/describe-data.ts";
 import { problemText } from "../../explain/describe-problem.ts";
-import { MAIN_FAILURES } from "../../explain/summarize-tested.ts";
+import { listMainFailures } from "../../explain/summarize-tested.ts";
 import type { IdAfter } from "../../messages/english.ts";
 import { faultName, say, type Language } from "../../messages/render.ts";
 import { countUntestedRuns } from "../../runs/results/data-tally.ts";
@@ -103,7 +103,7 @@ function findFaults({ counts, tolerated }: HuntSummary, language: Language): Nam
   const planned = new Set([...struck, ...misses.map((miss) => miss.class)]);
   // A reader takes these failures for tested, so they are named even if no plan had them.
   const upgrade = { name: "upgrade", kinds: ["upgrade"] } as const;
-  const expected = [...(tested.builds === undefined ? [] : [upgrade]), ...MAIN_FAILURES];
+  const expected = [...(tested.builds === undefined ? [] : [upgrade]), ...listMainFailures(tested)];
   const unplanned = expected.filter(({ kinds }) => !kinds.some((kind) => planned.has(kind)));
   return [
     ...unplanned.map(({ name, kinds }): Named => {

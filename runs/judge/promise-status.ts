@@ -1,3 +1,4 @@
+import { WEAKER_SUBSTITUTES } from "../../checkers/transactions/consistency-model.ts";
 import type { ModePromise } from "../../topologies/promises.ts";
 import { isEvent } from "../events.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
@@ -51,10 +52,13 @@ export function promiseStatuses(evidence: Evidence, custom: WorkloadJudgement): 
   return [...rows.values()];
 }
 
-function scopeOf(promise: ModePromise): Pick<PromiseCount, "of" | "between" | "level"> {
+function scopeOf(promise: ModePromise): Pick<PromiseCount, "of" | "between" | "level" | "promisedLevel"> {
   if (promise.property !== "linearizable" && promise.property !== "isolation") return {};
   const ofPrimary = promise.of === "primary" && { of: promise.of };
-  if (promise.property === "isolation") return { ...ofPrimary, level: resolveLevel(promise) };
+  if (promise.property === "isolation") {
+    const ofWeaker = WEAKER_SUBSTITUTES.has(promise.level) && { promisedLevel: promise.level };
+    return { ...ofPrimary, level: resolveLevel(promise), ...ofWeaker };
+  }
   return { ...ofPrimary, ...(promise.between !== undefined && { between: promise.between }) };
 }
 

@@ -93,6 +93,7 @@ export function testedBy({
         !readOnly && outcome === "ok" ? (node ?? []) : [],
       ),
     }),
+    ...(lacksNetwork(topology, plan) && { lacksNetwork: true }),
     ...(sentKinds && {
       messages: [...sentKinds].map((kind) => messageCount(kind, faults)),
       actions: topology.actions.map(({ name }) => ({
@@ -133,6 +134,10 @@ export function countAssertions(outcomes: readonly AssertionOutcome[], findings:
 /** Whether a user's design has several nodes and one fixed primary. Built-in designs leave `failover` undefined. */
 function hasFixedPrimary(topology: Topology, { cluster }: Plan): boolean {
   return topology.failover === false && topology.leaderless !== true && topology.place(cluster).nodes.length > 1;
+}
+
+function lacksNetwork(topology: Topology, { cluster }: Plan): boolean {
+  return realProgramOf(topology)?.takesInput === true && topology.place(cluster).nodes.length === 1;
 }
 
 function messageCount(kind: string, faults: readonly FaultReport[]): MessageCount {

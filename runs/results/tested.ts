@@ -25,6 +25,8 @@ export interface PromiseCount {
   readonly of?: string;
   readonly between?: string;
   readonly level?: string;
+  /** The level that the design promises, if Faultline can only check the weaker `level`. */
+  readonly promisedLevel?: string;
   readonly status: PromiseStatus;
   /** The status that it would have if the runs had not broken it. They could not have shown that it holds. */
   readonly brokenDespite?: PromiseStatus;
@@ -128,6 +130,8 @@ export interface Tested {
    * The nodes that acknowledged changes. Only of a user's design on several nodes, without `failover` or `leaderless`.
    */
   readonly writtenAt?: readonly string[];
+  /** Present if the only node takes its operations on standard input, so that it has no network to partition. */
+  readonly lacksNetwork?: true;
   /** One row for each node that has no other place for data than its own disk. Only of a user's design with several. */
   readonly storage?: readonly StorageCount[];
   /** One row for each assertion that a server has declared or reached. */
@@ -150,8 +154,8 @@ export function withoutFindings(promises: readonly PromiseCount[]): PromiseCount
 function sumPromises(promises: readonly PromiseCount[]): PromiseCount[] {
   return summed(
     promises,
-    ({ property, of = "", between = "", level = "", status, brokenDespite = "" }) =>
-      `${property} ${of} ${between} ${level} ${status} ${brokenDespite}`,
+    ({ property, of = "", between = "", level = "", status, brokenDespite = "", promisedLevel = "" }) =>
+      `${property} ${of} ${between} ${level} ${status} ${brokenDespite} ${promisedLevel}`,
     (a, b) => ({ ...a, runs: a.runs + b.runs }),
   );
 }
@@ -216,6 +220,7 @@ export function addTested(one: Tested, other: Tested): Tested {
     ),
     ...((one.messages ?? other.messages) === undefined ? {} : { messages, actions }),
     ...(writtenAt.length === 0 ? {} : { writtenAt }),
+    ...((one.lacksNetwork ?? other.lacksNetwork) && { lacksNetwork: true }),
     ...(storage.length === 0 ? {} : { storage }),
     ...(assertions.length === 0 ? {} : { assertions }),
     ...(builds && { builds }),

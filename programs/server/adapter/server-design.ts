@@ -118,6 +118,7 @@ export function designOfServer(program: Program, adapter: StartOptions, others: 
         readsLines: found.readsLines,
         preparedDisks: choosePreparedDisks(program, options),
         shortensValues: options.shortValues === true,
+        takesInput: usesInput,
         lacksLeads: options.leads === undefined && options.clients !== "first",
       },
       gracefulStop: resolveGracefulStop(options.gracefulStop, usesInput),

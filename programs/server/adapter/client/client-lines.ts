@@ -12,7 +12,12 @@ export interface RequestLine {
   readonly servers: readonly string[];
 }
 
-const PRINTED = v.union([RESULT, v.strictObject({ error: v.string() }), v.strictObject({ note: v.string() })]);
+const PRINTED = v.union([
+  ...RESULT.options,
+  v.strictObject({ error: v.string() }),
+  v.strictObject({ note: v.string() }),
+]);
+const FIELDS: ReadonlySet<string> = new Set(PRINTED.options.flatMap(({ entries }) => Object.keys(entries)));
 const RESULTS =
   '{"ok":true,"value":…}, {"mismatch":true}, or a text under "error", "unavailable", "failed", "conflict" or "note"';
 const MAX_QUOTED = 240;
@@ -34,7 +39,11 @@ export function parseLine(line: string, openIds: readonly number[]): ParsedLine 
   if (fields === undefined)
     throw refuse("no JSON object; print each result as one line, and all other text on standard error");
   const { id: repeated, ...printed } = fields;
-  if (!v.is(PRINTED, printed)) throw refuse(`no result; print ${RESULTS}`);
+  if (!v.is(PRINTED, printed)) {
+    const unknown = Object.keys(printed).find((field) => !FIELDS.has(field));
+    const reason = unknown === undefined ? "" : `, because it has the unknown field “${excerpt(unknown, 40)}”`;
+    throw refuse(`no result${reason}; print ${RESULTS}`);
+  }
   if ("note" in printed) return printed;
   const remedy = "print one result for each line that it reads";
   if (openIds.length === 0) throw new ProgramStopped(`printed “${excerpt(line, 100)}” unasked; ${remedy}`);

@@ -1,6 +1,7 @@
 // @module-tag slow
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { listUntested } from "../../../../explain/summarize-tested.ts";
 import { MILLISECOND, SECOND } from "../../../../host/time.ts";
 import { queueWorkload } from "../../../../library/workloads/index.ts";
 import { checkedTopology } from "../../../../loading/load-topology.ts";
@@ -10,6 +11,7 @@ import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
 import type { ClientPlan, PlannedOperation } from "../../../../runs/plans/plan.ts";
 import { fitToWorkload } from "../../../../runs/workloads/fit-plan.ts";
 import { scenarios } from "../../../../scenarios/catalogue.ts";
+import { saying } from "../../../support/saying.ts";
 import { fault, run } from "../../node/hosted/support.ts";
 import { folderWith } from "../../node/support/programs.ts";
 
@@ -81,6 +83,15 @@ test.each(BOTH_WAYS)(
     expect((await run(designWith(librarySource({ reply, save: "" }), methods), faults)).kinds).toContain("lost-write");
   },
 );
+
+test("a partition is not called untested for a single node, which has no network", async () => {
+  const listGaps = async (nodes: number) => {
+    const { tested } = await run(designWith(librarySource(), { nodes }), []);
+    return listUntested({ seeds: 1, faults: [], tested }, "en").join();
+  };
+  expect(await listGaps(1)).not.toMatch(saying("untested-partition"));
+  expect(await listGaps(2)).toMatch(saying("untested-partition"));
+});
 
 test.each(BOTH_WAYS)("with %s, a late reply holds up other clients, and none gets it", async (_, reply, methods) => {
   const clients = [

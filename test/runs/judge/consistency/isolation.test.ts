@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { testedText } from "../../../../explain/describe-tested.ts";
+import { NOTHING_TESTED } from "../../../../runs/results/tested.ts";
 import type { HistoryEntry, HistoryValue } from "../../../../checkers/history.ts";
 import { CONSISTENCY_MODELS } from "../../../../checkers/transactions/consistency-model.ts";
 import { checkedTopology } from "../../../../loading/load-topology.ts";
@@ -62,6 +64,16 @@ test("write skew breaks serializability, and is an allowed harm under snapshot i
   expect(weak.findings).toEqual([]);
   expect(weak.harms).toMatchObject([{ harm: "wrong-answers", allowed: true }]);
   expect(weak.promises).toEqual([{ property: "isolation", level: "snapshot-isolation", status: "judged", runs: 1 }]);
+});
+
+test("a level that is checked only as a weaker one is named among the checked promises", () => {
+  const describeChecked = (level: string): string => {
+    const { promises } = judgeTransactions(WRITE_SKEW, isolation(level as IsolationLevel));
+    return testedText({ seeds: 1, faults: [], tested: { ...NOTHING_TESTED, promises } }, "en").join();
+  };
+  const note = saying("check-weaker-model", { asked: "update-serializable", checked: "consistent-view" });
+  expect(describeChecked("update-serializable")).toMatch(note);
+  expect(describeChecked("conflict-serializable")).not.toMatch(saying("check-weaker-model"));
 });
 
 test("beside a level, the promise of linearizability leaves transactions alone", () => {
