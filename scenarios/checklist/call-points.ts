@@ -67,15 +67,12 @@ export function listFolders(calls: readonly CallStep[]): ReadonlySet<string> {
  * @param calls both edges of each call of the phase
  */
 export function listPoints(calls: readonly CallStep[], folders: ReadonlySet<string>): CallPoint[] {
-  const places = new Map<string, number[]>();
-  calls.forEach((step, place) => {
-    if (step.edge !== "ends") return;
-    const name = `${nameKind(step)} ${mayChange(calls, place)}`;
-    const earlier = places.get(name) ?? [];
-    places.set(name, earlier);
-    earlier.push(place);
-  });
-  const chosen = [...places.values()].flatMap((all) => {
+  const changes = findChanges(calls);
+  const ofCall = groupPlaces(calls, ({ call, edge }) => `${call} ${edge}`);
+  const ofKind = groupPlaces(calls, (step, place) =>
+    step.edge === "ends" ? `${nameKind(step)} ${changes.has(place)}` : undefined,
+  );
+  const chosen = [...ofKind.values()].flatMap((all) => {
     const leading = all.slice(0, calls[all[0] as number]?.call === "fsync" ? MAX_SYNCS - 1 : 1);
     return [...new Set([...leading, all.at(-1) as number])].map((place, order) => ({ place, isRepeat: order > 0 }));
   });
@@ -84,17 +81,44 @@ export function listPoints(calls: readonly CallStep[], folders: ReadonlySet<stri
     .map(({ place, isRepeat }) => {
       const step = calls[place] as CallStep;
       const kind = getKind(step);
-      const count = (edge: CallStep["edge"]): number =>
-        Math.max(1, calls.slice(0, place + 1).filter((each) => isAwaited(each, { ...kind, edge })).length);
+      const count = (edge: CallStep["edge"]): number => {
+        const awaited = { ...kind, edge };
+        const candidates = ofCall.get(`${kind.call} ${edge}`) ?? [];
+        return Math.max(1, candidates.filter((at) => at <= place && isAwaited(calls[at] as CallStep, awaited)).length);
+      };
       const nth = { begins: count("begins"), ends: count("ends") };
-      return { kind, nth, isChange: mayChange(calls, place), isOnFolder: folders.has(step.file ?? ""), isRepeat };
+      return { kind, nth, isChange: changes.has(place), isOnFolder: folders.has(step.file ?? ""), isRepeat };
     });
 }
 
-/** A step does not have the flags of an `open`, so the next call on its file must tell. */
-function mayChange(calls: readonly CallStep[], place: number): boolean {
-  const step = calls[place] as CallStep;
-  if (step.call !== "open") return isChanging(step);
-  const next = calls.find(({ call, file }, at) => at > place && file === step.file && !NEUTRAL.has(call));
-  return next === undefined || !READING.has(next.call);
+/** Lists the places of the calls under their names, and leaves out those without a name. */
+function groupPlaces(
+  calls: readonly CallStep[],
+  nameOf: (step: CallStep, place: number) => string | undefined,
+): Map<string, number[]> {
+  const groups = new Map<string, number[]>();
+  calls.forEach((step, place) => {
+    const name = nameOf(step, place);
+    if (name === undefined) return;
+    const earlier = groups.get(name) ?? [];
+    groups.set(name, earlier);
+    earlier.push(place);
+  });
+  return groups;
+}
+
+/**
+ * Returns the places of the calls that may change the disk. A step does not have the flags of an `open`, so the next call on
+ * its file must tell. One pass from the end finds all of these, because a first start can make 100,000 calls.
+ */
+function findChanges(calls: readonly CallStep[]): ReadonlySet<number> {
+  const changes = new Set<number>();
+  const nextCalls = new Map<string | undefined, DiskCall>();
+  for (let place = calls.length - 1; place >= 0; place--) {
+    const step = calls[place] as CallStep;
+    const next = nextCalls.get(step.file);
+    if (step.call === "open" ? next === undefined || !READING.has(next) : isChanging(step)) changes.add(place);
+    if (!NEUTRAL.has(step.call)) nextCalls.set(step.file, step.call);
+  }
+  return changes;
 }
