@@ -8,9 +8,10 @@ import type { Scenario } from "../../runs/scenario.ts";
 import { surveyDesign, type DesignSurvey } from "../../scenarios/design-survey.ts";
 import { calmPlan } from "../../scenarios/survey-plan.ts";
 import { fittedScenarios, fitToSurvey } from "../../scenarios/fitted.ts";
+import { MessageError, text } from "../../terminal/usage-error.ts";
 import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import type { SeedResult } from "./worker-messages.ts";
+import type { SeedJob, SeedResult } from "./worker-messages.ts";
 import { WorkerPool } from "./worker-pool.ts";
 import { fitToDesign } from "../../runs/fit-to-design.ts";
 
@@ -19,18 +20,16 @@ import { fitToDesign } from "../../runs/fit-to-design.ts";
  * thread first.
  *
  * @returns the plan instead, if its run never came to an end there, or if a real program has failed before any fault
+ * @throws MessageError if a later run of a slow program's survey never came to an end
  */
 export async function surveyWatched(topology: string): Promise<DesignSurvey | { readonly unfinished: Plan }> {
   const design = findTopology(topology);
   if (isSlowProgram(design)) return surveyOnWorker(design, { ...calmPlan(design), topology });
   let unfinished: Plan | undefined;
   const beforeRun = async (plan: Plan): Promise<void> => {
-    if (!isOwnDesign(topology)) return;
-    const job = { scenario: plan.scenario, topology, seed: plan.seed, plan: { ...plan, topology }, unmeasured: true };
-    await new WorkerPool({ workers: 1, program: workerProgram }).run([job], (result) => {
-      if (result.data === undefined || result.repeated === true || hasFailedCalmly(design, result)) unfinished = plan;
-    });
-    if (unfinished !== undefined) throw new Error("a run of the survey did not end");
+    if (!isOwnDesign(topology) || !isUnfinished(design, await runOnWorker({ ...plan, topology }))) return;
+    unfinished = plan;
+    throw new Error("a run of the survey did not end");
   };
   try {
     return await surveyDesign(design, { drain: new NodeDrain(), beforeRun });
@@ -40,15 +39,26 @@ export async function surveyWatched(topology: string): Promise<DesignSurvey | { 
   }
 }
 
-/** Runs no plan twice, but blames a survey that hangs on the given plan. */
+/** Runs no plan twice, unless the survey does not end. The given plan is blamed only if it fails by itself too. */
 async function surveyOnWorker(design: Topology, plan: Plan): Promise<DesignSurvey | { readonly unfinished: Plan }> {
+  const result = await runOnWorker(plan, { surveys: true });
+  if (result?.survey !== undefined) return hasFailedCalmly(design, result) ? { unfinished: plan } : result.survey;
+  if (isUnfinished(design, await runOnWorker(plan))) return { unfinished: plan };
+  // A replay of the plan would pass, although nothing that was asked for has run.
+  const reason = result?.failure?.message ?? "";
+  throw new MessageError(text("error-survey-unfinished", { topology: plan.topology, reason }));
+}
+
+async function runOnWorker(plan: Plan, more: Pick<SeedJob, "surveys"> = {}): Promise<SeedResult | undefined> {
   const { scenario, topology, seed } = plan;
-  const job = { scenario, topology, seed, plan, unmeasured: true, surveys: true } as const;
-  let survey: DesignSurvey | undefined;
-  await new WorkerPool({ workers: 1, program: workerProgram }).run([job], (result) => {
-    if (!hasFailedCalmly(design, result)) survey = result.survey;
-  });
-  return survey ?? { unfinished: plan };
+  const job = { scenario, topology, seed, plan, unmeasured: true, ...more };
+  let found: SeedResult | undefined;
+  await new WorkerPool({ workers: 1, program: workerProgram }).run([job], (result) => void (found = result));
+  return found;
+}
+
+function isUnfinished(design: Topology, result: SeedResult | undefined): boolean {
+  return result?.data === undefined || result.repeated === true || hasFailedCalmly(design, result);
 }
 
 /** The survey of a program that does not start shows nothing, so the items of the checklist would seem not to fit it. */

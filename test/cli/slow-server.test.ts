@@ -38,3 +38,15 @@ test("SIGTERM after a finding leaves a page and a case, whose replay begins with
   expect(replay.code).toBe(1);
   expect(replay.out).toMatch(order);
 });
+
+test("a replay does not pass if a later trial run never ends", async () => {
+  // Only the trial runs that look for the phases of a server write values of this size.
+  const adapter = ADAPTER.replace(
+    "write: async ({ key, value }, { http }) => (",
+    "$&value.length > 4000 && exit(3), ",
+  ).replace("export default", "const exit = process.exit.bind(process);\n$&");
+  const folder = folderWith({ "design.mjs": adapter, "store.cjs": storeSource() });
+  const replay = await faultline(`replay check-write --design ${folder}/design.mjs --seed 1`);
+  expect(replay.code).toBe(255);
+  expect(replay.err).toMatch(saying("error-survey-unfinished"));
+});
