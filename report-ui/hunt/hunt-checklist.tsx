@@ -44,11 +44,14 @@ export function HuntChecklist({ checklist }: { readonly checklist: ChecklistResu
         </tbody>
         <tfoot>
           <tr>
-            <th scope="row">{page.say("hunt-page-checklist-all")}</th>
+            <th scope="row">
+              {page.say(checklist.isPartial ? "hunt-page-checklist-counted" : "hunt-page-checklist-all")}
+            </th>
             <Figures counts={all} columns={columns} />
           </tr>
         </tfoot>
       </table>
+      {checklist.isPartial && <p class="hint">{page.say("hunt-page-checklist-partial")}</p>}
       {countUndecided(all) > 0 && <p class="hint">{page.say("hunt-page-checklist-undecided")}</p>}
     </section>
   );

@@ -133,6 +133,16 @@ test("after a finding, the remedy for what was not reached is a repair, and not 
   expect(text).not.toContain(say("en", "hunt-gap-remedy-promises"));
 });
 
+test("a checklist whose survey is partial says that further items are not counted", () => {
+  const whole = { kinds: [{ kind: single.scenario, tried: 1, passed: 1, failed: 0, notReached: 4 }], runsNeeded: 5 };
+  const show = (checklist: object): string => read(huntOf([holding(1)], { checklist }), ".hunt-checklist").join();
+  const partial = show({ ...whole, isPartial: true });
+  expect(partial).toMatch(saying("hunt-page-checklist-partial"));
+  expect(partial).not.toMatch(saying("hunt-page-checklist-all"));
+  expect(show(whole)).toMatch(saying("hunt-page-checklist-all"));
+  expect(show(whole)).not.toMatch(saying("hunt-page-checklist-partial"));
+});
+
 test("the checklist has a row for each kind, and its scenarios are not listed a second time", () => {
   const kinds = [
     { kind: single.scenario, tried: 3, passed: 2, failed: 0, notReached: 4 },
