@@ -5,7 +5,7 @@ import { text, UsageError } from "../../terminal/usage-error.ts";
 import { defineCommand } from "../shell/command.ts";
 import { ExitCode } from "../shell/exit-code.ts";
 import { ProgressLine } from "../shell/progress.ts";
-import { roughly } from "../../terminal/roughly.ts";
+import { formatElapsed } from "../../terminal/roughly.ts";
 
 const DEFAULT_OUTPUT = "store.wasm";
 
@@ -50,7 +50,7 @@ export const build = defineCommand({
 async function buildWithProgress(request: GoBuildRequest, err: Terminal): Promise<BuiltGoProgram | undefined> {
   const progress = new ProgressLine(err);
   const begun = performance.now();
-  const describe = (): string => err.say("go-compiling", { time: roughly((performance.now() - begun) / 1000) });
+  const describe = (): string => err.say("go-compiling", { time: formatElapsed((performance.now() - begun) / 1000) });
   const timer = setInterval(() => progress.show(describe), 1000);
   try {
     return await buildGoProgram(request);

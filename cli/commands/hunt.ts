@@ -28,7 +28,7 @@ import { defineCommand, type CommandContext } from "../shell/command.ts";
 import { formatLimit, parseSeconds } from "../shell/duration.ts";
 import { exitCodeOf } from "../shell/exit-code.ts";
 import { ProgressLine } from "../shell/progress.ts";
-import { roughly } from "../../terminal/roughly.ts";
+import { formatElapsed } from "../../terminal/roughly.ts";
 import { printHeading } from "../shell/rows.ts";
 import { tuneForModels } from "../shell/v8-options.ts";
 import { withHuntThreads } from "../workers/hunt-threads.ts";
@@ -186,7 +186,7 @@ async function huntWithProgress(
   const begun = performance.now();
   let runs = 0;
   const describeSearch = (): string => {
-    const time = roughly((performance.now() - begun) / 1000);
+    const time = formatElapsed((performance.now() - begun) / 1000);
     if (runs === 0) return err.say("hunt-progress-survey", { time });
     return err.say("hunt-progress", { runs: counted("run", runs, err.language), time });
   };

@@ -1,4 +1,4 @@
-import { roughly } from "../../terminal/roughly.ts";
+import { formatElapsed, roughly } from "../../terminal/roughly.ts";
 import { CLEAR_LINE, displayWidth, fit, type Terminal } from "../../terminal/terminal.ts";
 
 /** Milliseconds between updates on a terminal. */
@@ -86,7 +86,7 @@ export class Progress extends ProgressLine {
     const judged = total === Infinity ? "console-progress-some" : "console-progress";
     const parts = [terminal.say(violated === undefined ? "console-progress-unjudged" : judged, params)];
     if (unexpected > 0) parts.unshift(terminal.say("console-progress-unexpected", { unexpected }));
-    if (!this.predicts) parts.push(terminal.say("phase-elapsed", { time: roughly(seconds) }));
+    if (!this.predicts) parts.push(terminal.say("phase-elapsed", { time: formatElapsed(seconds) }));
     else if (left < Infinity && now - this.begun >= WARM_UP) {
       parts.push(terminal.say("console-progress-left", { time: roughly(Math.max(0, left)) }));
     }
