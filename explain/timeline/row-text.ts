@@ -15,7 +15,7 @@ import type { IndexedRun } from "./indexed-run.ts";
 import { isService, nameMessageOf } from "../wording/message-name.ts";
 import { AS_TRACED, messageOf, shownParams } from "../wording/record-message.ts";
 import type { RowText } from "./sequence.ts";
-import { shortenHttp } from "./server-rows.ts";
+import { shortenHttp } from "../wording/shorten-http.ts";
 
 /** Matches the templates of events that continue a sentence whose subject is the machine. Others follow a colon. */
 const BEGINS_WITH_VERB = /^(?!its )([a-z]+s|cannot|could|would|will|no longer)( |$)/;

@@ -214,8 +214,10 @@ function tellTakeovers(miss: Miss, begun: readonly Reign[], successor: Reign | u
     const holding = holdings.at(reign.host, reign.begin);
     const isUnderWay = reign === successor && reign.begin.time >= holdings.change.invoked;
     const isTold = holding.state !== "unknown" && (isUnderWay || reign.begin.index > promise.reply.index);
+    // To say that a node has received a change which it has acknowledged itself would suggest replication.
+    const isOwn = holdings.change.node === reign.host && holdings.change.completed <= reign.begin.time;
     const has = isTold
-      ? phrase(isLacked(holding) ? "without" : "with", {}, { change: nameChange(holdings.change) })
+      ? phrase(isLacked(holding) ? "without" : isOwn ? "with-own" : "with", {}, { change: nameChange(holdings.change) })
       : undefined;
     const step = takeoverStep(cluster, reign, reign === successor ? Weight.ESSENTIAL : Weight.IMPORTANT, has);
     return reign === successor && isLacked(holding) ? { ...step, act: reign.begin } : step;

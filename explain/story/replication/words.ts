@@ -10,6 +10,7 @@ import { sendingOf } from "../../facts/exchanges.ts";
 import { isDown } from "../../facts/outages.ts";
 import type { Reign } from "../../facts/reigns.ts";
 import { nameMessageOf } from "../../wording/message-name.ts";
+import { shortenHttp } from "../../wording/shorten-http.ts";
 import { storyMessage, type Clue, type Parts } from "../clues.ts";
 import { classifyArrival, quote } from "../describe-arrival.ts";
 import type { Cluster } from "./cluster.ts";
@@ -45,8 +46,9 @@ export function nameLeader({ epoch }: Reign): Message {
  * @param kept the part of a long message that must not be cut off
  */
 export function quoteMessage({ run }: Cluster, record: StoryRecord, kept?: string): Message {
-  const body = run.contentOf(record)?.body;
-  const text = body === undefined ? "" : quote(body);
+  const whole = run.contentOf(record)?.body ?? "";
+  const body = typeof whole === "string" ? shortenHttp(whole, record.data.name) : whole;
+  const text = body === "" ? "" : quote(body);
   const name = nameMessageOf(record.data);
   if (text === "" || text.startsWith("<")) return name;
   const isCutOff = kept !== undefined && text.length > MAX_QUOTED && !text.slice(0, MAX_QUOTED).includes(kept);

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import type { Story } from "../../../explain/story/story.ts";
-import { shortenHttp } from "../../../explain/timeline/server-rows.ts";
 import { say } from "../../../messages/render.ts";
 import { ScriptedRun, sentencesOf } from "./scripted-run.ts";
 
@@ -31,13 +30,4 @@ test("a server's data is quoted with its real names", () => {
   const sent = script.send("a", "b", "Copy", { body: { key: "f9" } });
   const story = { steps: [], keys: [], names: [{ of: "key", real: "f9", plain: "x" }] } as unknown as Story;
   expect(script.finish({ story }).describe(sent, "en").content).toBe("{key:f9}");
-});
-
-test.each([
-  ["PUT /k HTTP/1.1\r\nHost: a\r\ncontent-length: 1\r\n\r\nv", "PUT /k", "v"],
-  ["HTTP/1.1 200 OK\r\nDate: today\r\nX-Term: 3\r\n\r\n", "200 OK", "X-Term: 3"],
-  ["GET /k?term=3 HTTP/1.1\r\nHost: a\r\n\r\n", "GET /k", "GET /k?term=3 HTTP/1.1"],
-  ["SET k\r\nHost: a\r\n\r\n", "SET k", "SET k\r\nHost: a\r\n\r\n"],
-])("a row leaves out only the name and the routine headers of HTTP: %j", (text, name, shown) => {
-  expect(shortenHttp(text, name)).toBe(shown);
 });

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { Story } from "../../../../explain/story/story.ts";
 import type { Message } from "../../../../host/text/message.ts";
 import { nestedIn } from "../../../../messages/render.ts";
-import { ask, faultOn, primaryBackup, quorums, tell, twoRounds } from "./servers.ts";
+import { ask, faultOn, forgetfulPrimary, primaryBackup, quorums, tell, twoRounds } from "./servers.ts";
 
 const CUT_OFF = { kind: "partition", shape: "from-nodes" } as const;
 const POWER_LOSS = { kind: "power-loss", keeps: "nothing" } as const;
@@ -80,6 +80,15 @@ test("a replaced primary that answers a read is named with both epochs", async (
   });
   expect(sentence(story, "waited-for-nobody")).toMatchObject({ host: "n0" });
   expect(sentence(story, "took-over-without")).toBeUndefined();
+});
+
+test("a primary that leads again has accepted its write itself, and its HTTP is quoted without headers", async () => {
+  const steps = [ask(60, "n0", write("v1")), ask(600, "n0", READ)];
+  const story = await tell(forgetfulPrimary(), steps, [faultOn(["n0"], 100, 50, { kind: "kill" })]);
+  expect(stepsOf(story, "with-holding")).toMatchObject([
+    { message: { params: { holding: "story-cluster-with-own" } } },
+  ]);
+  expect(stepsOf(story, "hears")).toMatchObject([{ message: { params: { "message.fields": "you-lead" } } }]);
 });
 
 test("a story says that two nodes have led one epoch, although the adapter does not forbid it", async () => {

@@ -155,6 +155,29 @@ const TWO_ROUNDS = `${BASE}
     if (method === "DELETE") setTimeout(() => { handlers.forget({ key }); send(peers[0], { type: "forget", key }); }, 100);
   }`;
 
+/** n0 always leads, and asks n1 over HTTP before it answers a read. After a restart, it does not read its file. */
+const FORGETFUL = `
+  const fs = require("node:fs"), http = require("node:http");
+  const me = process.argv[2], data = new Map(), file = fs.openSync("/data/log", "a+");
+  const epoch = fs.fstatSync(file).size === 0 ? 1 : 2;
+  fs.fsyncSync(fs.openSync("/data"));
+  if (me === "n0") console.log("primary in epoch " + epoch);
+  http.createServer(async (request, response) => {
+    let value = "";
+    for await (const chunk of request) value += chunk;
+    const key = request.url.slice(1), answer = (status, text) => { response.statusCode = status; response.end(text); };
+    if (request.method === "POST") return answer(200, "you-lead");
+    if (me !== "n0") return answer(503);
+    if (request.method === "GET") {
+      const show = (reply) => reply.resume().on("end", () => answer(data.has(key) ? 200 : 404, data.get(key)));
+      return http.request("http://n1/confirm", { method: "POST" }, show).on("error", () => answer(503)).end("do-I-lead");
+    }
+    fs.writeSync(file, JSON.stringify({ key, value }) + "\\n");
+    fs.fsyncSync(file);
+    data.set(key, value);
+    answer(200);
+  }).listen(80);`;
+
 function createCluster(source: string, flaw: string, options: Partial<ServerOptions>): Design {
   const isRefused = (status: number) => (status === 503 ? { unavailable: "a backup" } : undefined);
   return designOf(source, {
@@ -206,6 +229,12 @@ export function primaryBackup(
       line.startsWith("primary") ? { epoch: Number(line.at(-1)) } : line === "backup" ? false : undefined,
     ...COUNTERS,
     ...options,
+  });
+}
+
+export function forgetfulPrimary(): Design {
+  return createCluster(FORGETFUL, "", {
+    leads: (line) => line.startsWith("primary") && { epoch: Number(line.at(-1)) },
   });
 }
 
