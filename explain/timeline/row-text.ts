@@ -3,6 +3,7 @@ import { checkedMessage, english, isMessageId } from "../../messages/english.ts"
 import { printable } from "../../messages/printable.ts";
 import { render, say, type Language } from "../../messages/render.ts";
 import { eventField, isEvent, type EventOf } from "../../runs/events.ts";
+import { CLIENTS } from "../../runs/plans/machine-names.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { contentText } from "../contents/content-text.ts";
 import type { ContentValue } from "../contents/contents.ts";
@@ -90,10 +91,12 @@ export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
   const id = event.id === "decided-with-reasons" ? String(event.params["decided"]) : event.id;
   const group = eventField(data, "group");
   const namesGroup = group === undefined || shownParams(id).some(({ name }) => name === "group");
+  // The name of the clients' common machine is a plural, so it cannot be the subject of what one client does.
+  const isOfOneClient = host === CLIENTS && /^(client|message)-/.test(data.kind);
   const params: Record<string, string | number> = {
     ...event.params,
     host,
-    rowHost: namesGroup ? "row-host" : "row-host-in-group",
+    rowHost: isOfOneClient ? "row-host-of-clients" : namesGroup ? "row-host" : "row-host-in-group",
   };
   const request = run.messages.byRecord[record.index];
   if (request?.invoked === record.index) params["node"] = request.to;

@@ -6,6 +6,7 @@ import { leadingTo } from "./causal-order.ts";
 import { sameMoment, type Conduct, type Contrast } from "./contrast.ts";
 import { lineOf, textOfLine, type Line } from "./describe-acts.ts";
 import { sortOf } from "./find-difference.ts";
+import type { Trouble } from "./twin-run.ts";
 
 /** Two designs that share few steps still get the same operations, so one of those can be followed through both. */
 
@@ -83,6 +84,31 @@ export function stepNotReached(
     return isBehind && !taken.some((each) => textOf(each) === textOf(act));
   });
   return missing && lineOf(missing);
+}
+
+/** How an operation that fails in the twin ends in each run. */
+export interface Results {
+  /** Undefined if the client never gets an answer, or never begins the operation. */
+  readonly own: Line | undefined;
+  readonly twin: Line;
+}
+
+/** Finds the answer to an operation of the twin, and the answer to the same operation of the same client in `one`. */
+export function compareResults(
+  one: readonly Act[],
+  twin: readonly Act[],
+  { process, invoked }: NonNullable<Trouble["operation"]>,
+): Results | undefined {
+  const isOfClient = ({ data }: Act): boolean => eventField(data, "process") === process;
+  const call = twin.find((act) => isOfClient(act) && isEvent(act.data, "client-invoked") && act.time === invoked);
+  if (call === undefined) return undefined;
+  const isAlike = (act: Act): boolean =>
+    isOfClient(act) && ["kind", "op", "key"].every((name) => act.data[name] === call.data[name]);
+  const counterpart = one.filter(isAlike)[twin.filter(isAlike).indexOf(call)];
+  const findAnswer = (acts: readonly Act[], { record }: Act): Act | undefined =>
+    acts.find((act) => act.record > record && isOfClient(act) && isAnswer(act));
+  const [own, other] = [counterpart && findAnswer(one, counterpart), findAnswer(twin, call)];
+  return other && { own: own && lineOf(own), twin: lineOf(other) };
 }
 
 function isAnswer({ type, data: { kind } }: Act): boolean {

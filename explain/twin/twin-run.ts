@@ -19,6 +19,8 @@ export interface Trouble extends Violation {
   readonly message: Message;
   /** The last kernel event at its time. */
   readonly step?: number;
+  /** The client's operation that shows it. */
+  readonly operation?: { readonly process: number; readonly invoked: number } | undefined;
 }
 
 /** What a comparison needs of a run. Builds of different commits exchange it, so add to it, but change nothing. */
@@ -77,7 +79,15 @@ function troublesOf(
     const involved = [operation, ...(finding.related ?? []).map((at) => operations[at])];
     const ends = [...involved.map((each) => each?.completed), finding.message.params["to"]];
     const last = Math.max(finding.time, ...ends.filter((end): end is number => typeof end === "number" && end <= time));
-    return { name, time: last, hosts: [finding.host, ...hosts], message: finding.message };
+    // Only a planned client has the same process and the same operations in another run. A load's requests do not.
+    const isPlanned = operation?.by === "client" && operation.request === undefined;
+    return {
+      name,
+      time: last,
+      hosts: [finding.host, ...hosts],
+      message: finding.message,
+      operation: isPlanned ? { process: operation.process, invoked: operation.invoked } : undefined,
+    };
   };
   return [
     ...(verdict === "violated" ? findings.map((finding) => troubleOf(finding.kind, finding)) : []),

@@ -5,6 +5,8 @@ import { LOAD_CLIENTS } from "../load/load.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import { clientsByMachine, WORKLOAD_KINDS, type ClientPlan, type Plan } from "./plan.ts";
 
+/** The machine that all clients of a plan may share. */
+export const CLIENTS = "clients";
 /** The machine on which the verifier runs. */
 export const VERIFIER = "verifier";
 /** The machine of the person on call. */

@@ -1,6 +1,7 @@
 /** Builds the plan of one item of the checklist, step by step along a clock. */
 
 import type { ChosenSettings } from "../../runs/plans/drawn-settings.ts";
+import { CLIENTS } from "../../runs/plans/machine-names.ts";
 import { WORKLOAD_KINDS, type ClientWorkload } from "../../runs/plans/plan.ts";
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
@@ -241,7 +242,7 @@ export class Course {
         workload,
         patience,
         keepAlive: true,
-        ...(this.sharesMachine && { machine: "clients", healthChecks: true }),
+        ...(this.sharesMachine && { machine: CLIENTS, healthChecks: true }),
         steps: [...steps],
       })),
       faults: [...this.faults],

@@ -22,9 +22,9 @@ describe("in the run of a lost write", () => {
     expect(sentences.length).toBeLessThanOrEqual(35);
     const written = { key: "x", value: "1" };
     const steps = [
-      saying("row-client-invoked-write", { host: "Alice", ...written }),
+      saying("row-client-invoked-write", { rowHost: "row-host", host: "Alice", ...written }),
       saying("row-write-logged", written),
-      saying("row-client-answered-write", { host: "Alice" }),
+      saying("row-client-answered-write", { rowHost: "row-host", host: "Alice" }),
       saying("row-host-restarted"),
       saying("row-client-answered-read", { key: "x" }),
     ];

@@ -25,7 +25,9 @@ describe("a client", () => {
   test("asks the node to which it sends its request at once", () => {
     script.deliver(script.connect("c", "a"));
     script.deliver(script.send("c", "a", "read"));
-    expect(sentences()).toEqual([say("en", "row-client-invoked-read", { host: "c", node: "a", key: "x" })]);
+    expect(sentences()).toEqual([
+      say("en", "row-client-invoked-read", { rowHost: "row-host", host: "c", node: "a", key: "x" }),
+    ]);
   });
 
   test.each([
@@ -36,7 +38,7 @@ describe("a client", () => {
     script.deliver(script.send("c", "a", "read"));
     const run = script.finish();
     expect(sentencesOf(run, { level: "related", pinned: [0] })).toEqual([
-      say("en", "row-client-invoked-read-bare", { host: "c", key: "x" }),
+      say("en", "row-client-invoked-read-bare", { rowHost: "row-host", host: "c", key: "x" }),
       `c ${say("en", "trace-message-sent", { message: "message-name", name: "read", to: "a" })}`,
     ]);
     expect(run.messageAt(0)).toBeUndefined();

@@ -18,7 +18,7 @@ test("the adapter check has rows only if nothing follows it, or if they are aske
   const run = script.finish();
   expect(sentencesOf(run, { level: "distinct", scope: () => true })).toEqual([
     start[0],
-    say("en", "row-client-invoked-read-bare", { host: "c", key: "k" }),
+    say("en", "row-client-invoked-read-bare", { rowHost: "row-host", host: "c", key: "k" }),
   ]);
   expect(sentencesOf(run, { level: "distinct", scope: ({ index }) => index < first })).toEqual(start);
   expect(sentencesOf(run, { level: "all" })).toContain(start[1]);

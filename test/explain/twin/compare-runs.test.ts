@@ -6,6 +6,7 @@ import { align } from "../../../explain/twin/align.ts";
 import { compareRuns } from "../../../explain/twin/compare-runs.ts";
 import { contrastAt } from "../../../explain/twin/contrast.ts";
 import { textOfLine, type Line } from "../../../explain/twin/describe-acts.ts";
+import { compareResults } from "../../../explain/twin/same-operation.ts";
 import { say } from "../../../messages/render.ts";
 
 /** One kernel event, which the one before it has scheduled. */
@@ -190,4 +191,19 @@ test("a clock in a node's state is found by its declaration or its values, and n
   expect(counts("groups.2.core.peers.b.heardAt", 3, 4)).toBe(false);
   expect(counts("fields.lastHeartbeat", 50_000_000, 100_000_000)).toBe(false);
   expect(counts("fields.truncatedAt", 3, 4)).toBe(true);
+});
+
+test("the operation that fails in the twin is found in the other run by its client and its turn, at any time", () => {
+  const read = (time: number, process: number, value: string): Step[] => [
+    [time, "clients", { kind: "client-invoked", process, op: "read", key: "k" }],
+    [time + 5, "clients", { kind: "client-answered", process, op: "read", key: "k", value, node: "a" }],
+  ];
+  const twin = run([...read(10, 0, "first"), ...read(20, 1, "other"), ...read(30, 0, "stale")]);
+  const earlier = [...read(10, 1, "other"), ...read(30, 0, "first")];
+  const failing = { process: 0, invoked: 30 };
+  expect(compareResults(run([...earlier, ...read(50, 0, "current")]), twin, failing)).toMatchObject({
+    own: { message: { params: { value: "current" } } },
+    twin: { message: { params: { value: "stale" } } },
+  });
+  expect(compareResults(run(earlier), twin, failing)).toMatchObject({ own: undefined, twin: { time: 35 } });
 });
