@@ -16,10 +16,14 @@ export function nameConclusion(exitCode: number, out: Terminal): string {
   return out.red(out.say("results-missed"));
 }
 
-/** Prints the last line of a run: how it ended, why, and how long it took. */
-export function printConclusion(out: Terminal, report: SuiteReport, exitCode: number): void {
+/**
+ * Prints the last line of a run: how it ended, why, and how long it took.
+ *
+ * @param laterSeconds the time that the command has spent after the runs of the report, as on shrinking and stories
+ */
+export function printConclusion(out: Terminal, report: SuiteReport, exitCode: number, laterSeconds = 0): void {
   const parts = [out.bold(nameConclusion(exitCode, out)), ...listReasons(report, exitCode, out)];
-  out.write(`${parts.join(" · ")}   ${out.dim(describeSpeed(report, out))}\n`);
+  out.write(`${parts.join(" · ")}   ${out.dim(describeSpeed(report, laterSeconds, out))}\n`);
 }
 
 /** Lists what a reader needs beside the word to understand it. */
@@ -75,9 +79,9 @@ function describeInterruption({ entries }: SuiteReport, out: Terminal): string {
   return out.say(planned.includes(null) ? "run-after-some" : "run-after", { done: countRuns(entries), all });
 }
 
-function describeSpeed({ entries, timings }: SuiteReport, out: Terminal): string {
+function describeSpeed({ entries, timings }: SuiteReport, laterSeconds: number, out: Terminal): string {
   const done = countRuns(entries);
-  const seconds = timings.seconds.toFixed(1);
+  const seconds = (timings.seconds + laterSeconds).toFixed(1);
   // A saved case counts as one seed however many of its variants ran, so a rate of cases would mean nothing.
   const hasRate = done > 1 && entries.some((entry) => entry.case === null);
   if (!hasRate) return out.say("console-duration", { seconds });

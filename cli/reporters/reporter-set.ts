@@ -128,16 +128,17 @@ export class ReporterSet {
     report: SuiteReport,
     exitCode: number,
     { out, err }: { readonly out: Terminal; readonly err: Terminal },
+    laterSeconds = 0,
   ): void {
     const printing = this.placed.filter(({ file }) => file === undefined);
     if (printing.some(({ name }) => DOCUMENTS.includes(name))) return;
     // A reporter's file may be standard output under another name, such as /dev/stdout.
-    if (printing.length === 0) printConclusion(err, report, exitCode);
-    else printLastLine(out, report, exitCode);
+    if (printing.length === 0) printConclusion(err, report, exitCode, laterSeconds);
+    else printLastLine(out, report, exitCode, laterSeconds);
   }
 }
 
-function printLastLine(out: Terminal, report: SuiteReport, exitCode: number): void {
+function printLastLine(out: Terminal, report: SuiteReport, exitCode: number, laterSeconds = 0): void {
   out.write("\n");
-  printConclusion(out, report, exitCode);
+  printConclusion(out, report, exitCode, laterSeconds);
 }

@@ -59,6 +59,7 @@ export async function runAsAsked(
   const readsMetrics = request.suite !== undefined || request.modes.length > 1 || reporters.showMetrics;
   const unmeasured = !readsMetrics && blob === undefined && file === undefined;
   const report = await runSuite({ ...request, unmeasured }, reporters, context, file, started);
+  const runsEnded = performance.now();
   const exitCode = blob !== undefined && awaitsOtherShards(report) ? ExitCode.AS_EXPECTED : exitCodeOf(report);
   const extras = await extrasFor(report, reporters, context);
   const errors = reporters.end(report, { ...extras, exitCode });
@@ -74,7 +75,7 @@ export async function runAsAsked(
   if (testsCases && reporters.printsList)
     await tellFirstFailure(report, extras.explained ?? [], kept?.saved ?? [], context);
   const ending = conclude(errors, exitCode, context);
-  reporters.conclude(report, ending, context);
+  reporters.conclude(report, ending, context, (performance.now() - runsEnded) / 1000);
   return ending;
 }
 

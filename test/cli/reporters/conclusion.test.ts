@@ -65,3 +65,10 @@ test("the last line has a rate only for several seeds, and never rounds it to ze
   expect(printed([1], null)).toMatch(saying("console-duration", { seconds: "100.0" }));
   expect(printed([1, 2], "lost.json")).toMatch(saying("console-duration", { seconds: "100.0" }));
 });
+
+test("the duration includes what the command has done after the runs, but their rate does not", () => {
+  const report = reportOf([[single, [holding(1), holding(2)]]]);
+  const out = textTerminal("en");
+  printConclusion(out, { ...report, timings: { ...report.timings, seconds: 1 } }, 0, 46);
+  expect(out.text).toMatch(saying("console-speed", { seconds: "47.0", rate: "2.0" }));
+});
