@@ -9,6 +9,9 @@ import type { Machine } from "../../sim/machine.ts";
 import type { NodeNetwork } from "../../sim/network/node-network.ts";
 import { ForwardingHost } from "../../topologies/forwarding-host.ts";
 
+/** A client program that runs on the host also asks which ports are still held. */
+type NetworkWithPorts = Network & Pick<NodeNetwork, "heldPorts">;
+
 /**
  * Returns a host that sends no request on a connection to an earlier incarnation of a node; see `ClientPlan.keepAlive`.
  */
@@ -25,8 +28,8 @@ export function keptAlive(host: Host, nodes: ReadonlyMap<string, Machine>, healt
     pools.set(peer, pool);
     return pool.request(to, bytes, options);
   };
-  const net = host.net as NodeNetwork;
-  const pooled: Network & Pick<NodeNetwork, "heldPorts"> = {
+  const net = host.net as NetworkWithPorts;
+  const pooled: NetworkWithPorts = {
     hostName: net.hostName,
     isOrdered: net.isOrdered,
     heldPorts: net.heldPorts,

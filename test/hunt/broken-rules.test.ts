@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { examineNeed } from "../../hunt/examine-need.ts";
-import { huntDesign } from "../../hunt/hunt-design.ts";
+import { huntDesign, type NewFinding } from "../../hunt/hunt-design.ts";
 import { addNeeds, runOnThisThread } from "../../hunt/plan-runner.ts";
 import { defineWorkload } from "../../library/workloads/index.ts";
 import { checkedTopology } from "../../loading/load-topology.ts";
@@ -94,7 +94,7 @@ test("the experiments with a finding do not check its workload without faults ag
     run,
   });
   expect(clients.splice(0)).toContain("calm-client");
-  const [{ attempt, identity }] = findings;
+  const { attempt, identity } = findings[0] as NewFinding;
   const { need } = await examineNeed({ ...attempt, identity }, { design, run: addNeeds(run, design) });
   expect(need).toEqual({ needs: "kill-or-network" });
   expect(clients).not.toContain("calm-client");

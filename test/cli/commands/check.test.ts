@@ -198,7 +198,7 @@ describe("a history", () => {
       saying("check-weaker-model", { asked: "update-serializable", checked: "consistent-view" }),
     );
     const { out } = await answer(`${checked} conflict-serializable,update-serializable --json`);
-    expect(JSON.parse(out).checkedAs).toEqual({ "update-serializable": "consistent-view" });
+    expect(JSON.parse(out)).toHaveProperty("checkedAs", { "update-serializable": "consistent-view" });
     expect(JSON.parse((await answer(`${checked} conflict-serializable --json`)).out)).not.toHaveProperty("checkedAs");
   });
 
