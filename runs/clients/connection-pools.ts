@@ -9,8 +9,8 @@ import type { Machine } from "../../sim/machine.ts";
 import type { NodeNetwork } from "../../sim/network/node-network.ts";
 import { ForwardingHost } from "../../topologies/forwarding-host.ts";
 
-/** A client program that runs on the host also asks which ports are still held. */
-type NetworkWithPorts = Network & Pick<NodeNetwork, "heldPorts">;
+/** The network of a simulated node. A client program that runs on the host also asks which ports are still held. */
+type NetworkWithPorts = Network & Pick<NodeNetwork, "heldPorts" | "isOrdered">;
 
 /**
  * Returns a host that sends no request on a connection to an earlier incarnation of a node; see `ClientPlan.keepAlive`.
