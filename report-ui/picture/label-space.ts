@@ -73,7 +73,7 @@ function textBoxOf(shape: Shape, card: Card): Box {
   return { x: box.x + before * (shape.width - width), y: box.y + shape.height / 2 - 8, width, height: 16 };
 }
 
-function sharedArea(one: Box, other: Box): number {
+export function sharedArea(one: Box, other: Box): number {
   const width = Math.min(one.x + one.width, other.x + other.width) - Math.max(one.x, other.x);
   const height = Math.min(one.y + one.height, other.y + other.height) - Math.max(one.y, other.y);
   return width > 0 && height > 0 ? width * height : 0;

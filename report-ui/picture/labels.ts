@@ -2,7 +2,7 @@
 import { cross, easeCubicInOut, range } from "d3";
 import type { MessageScene } from "../../explain/picture/scene.ts";
 import type { Point } from "./detour.ts";
-import { LabelSpace } from "./label-space.ts";
+import { LabelSpace, sharedArea } from "./label-space.ts";
 import { besideOf, locateTarget, type Mark } from "./marks.ts";
 import type { Link, Network } from "./network.ts";
 import { pointOn, routeOf, type Route } from "./routes.ts";
@@ -60,9 +60,13 @@ export function placeLabels(labelled: Labelled): Labels {
   for (const { sign } of cut) space.avoid({ x: sign[0] - 8, y: sign[1] - 8, width: 16, height: 16 }, "symbol");
   for (const [x, y] of network.reads.flatMap(({ route }) => pointsOn(route, 1)))
     space.avoid({ x: x - 4, y: y - 4, width: 8, height: 8 }, "symbol");
+  const cutLabels = cut.flatMap((link) => placeCut(link, words, space) ?? []);
+  const markLabels = marks.flatMap((mark) => placeMark(mark, stage, space) ?? []);
+  const captions = markLabels.flatMap(({ caption }) => caption ?? []);
   return {
-    cuts: cut.flatMap((link) => placeCut(link, words, space) ?? []),
-    marks: marks.flatMap((mark) => placeMark(mark, stage, space) ?? []),
+    // On a phone, a long caption may have no other room than that of a cut's label.
+    cuts: cutLabels.filter((label) => captions.every((caption) => sharedArea(label, caption) === 0)),
+    marks: markLabels,
     messages: placeMessages(labelled, space),
   };
 }
