@@ -107,6 +107,7 @@ export class StoryFilm extends Film {
     // The record of copies is valid only for the story's own run. A film of another run has no steps.
     const record = steps.length > 0 ? this.focus.story.copies : undefined;
     const isAboutDurability = this.focus.story.safe && this.focus.story.why.id !== "story-held-back-read";
+    const isAboutLoss = this.focus.story.harm?.harm === "lost-writes";
     const tables = [...this.tables.values()].flat();
     const { groups } = this;
     // A ring of hashes has dozens of ranges. If the keys stay in one group, one bar without bounds stands for each
@@ -132,7 +133,7 @@ export class StoryFilm extends Film {
                 node.host,
                 Math.ceil(moment),
                 (pair) => this.index.writes.isOutdated(pair, moment),
-                isAboutDurability,
+                { isAboutDurability, isAboutLoss },
               ),
               ...stores.flatMap((store) => this.drawTables(node.host, store, false)),
             ]
@@ -225,7 +226,7 @@ function drawCopies(
   host: string,
   moment: number,
   isOutdated: (pair: Pair) => boolean,
-  isAboutDurability: boolean,
+  { isAboutDurability, isAboutLoss }: { readonly isAboutDurability: boolean; readonly isAboutLoss: boolean },
 ): CopyScene[] {
   const own = changes.filter((change) => change.host === host && change.record <= moment);
   const { copy = "none", current, storedAs, isDown = false } = own.at(-1) ?? {};
@@ -241,9 +242,11 @@ function drawCopies(
       state: isDown ? "last" : isOutdated({ key, value: current }) ? "outdated" : "stored",
     });
   const pair = { key: storedAs ?? key, value };
+  // A rewind loses a write by storing the successor's value over it. In other stories, that is an ordinary later write.
+  const isGone = copy === "none" || (copy === "replaced" && isAboutLoss);
   if (copy === "synced") copies.push({ pair, state: storedAs === undefined ? "synced" : "stored" });
   else if (copy === "unsynced" || copy === "unknown") copies.push({ pair, state: copy });
-  else if (copy === "none" && own.some(hasCopy)) copies.push({ pair, state: "lost" });
+  else if (isGone && own.some(hasCopy)) copies.push({ pair, state: "lost" });
   return copies;
 }
 
