@@ -81,9 +81,9 @@ export function checkCallLog(project) {
   const [fingerprint = "no fingerprint"] = /fingerprint( \w{4}){4}/.exec(project.replay(design).text) ?? [];
   check("--syscalls shows the calls of a server", /ms n0 \[pid \d+\] bind\(\d+, \{[^}]*htons\(8080\)/.test(text), text);
   check("it changes no fingerprint", text.includes(fingerprint), text);
-  const failing = project.design(project.compile("failures", "cc programs/failures.c"), { args: ["mapping"] });
+  const failing = project.design(project.compile("failures", "cc programs/failures.c"), { args: ["msgget"] });
   const stopped = project.replay(failing, ["--syscalls"]).text;
-  check("it shows the call at which a run has ended", /MAP_SHARED, 3, 0 <unfinished/.test(stopped), stopped);
+  check("it shows the call at which a run has ended", /msgget\([^)]* <unfinished/.test(stopped), stopped);
 }
 
 /** @param {import("./project.js").Project} project */

@@ -30,6 +30,9 @@ export default serverDesign("/usr/bin/redis-server", {
   },
 });`;
 
+/** The runs in which a hunt of the template tries all items of its checklist. */
+const CHECKLIST_RUNS = 128;
+
 /** Three bugs for the template of a Node server: no checksum, no sync, and a cache that outlives a write. */
 const THREE_BUGS = [
   ["if (line !== `${checksum(json)} ${json}`) break;", 'if (!line.endsWith("]")) break;'],
@@ -111,7 +114,8 @@ export async function checkThreeBugs(project) {
     check(`the template has '${right}'`, source.includes(right));
     writeFileSync(store, source.replace(right, wrong));
   }
-  const hunt = "hunt three-bugs/design.mjs --seed 1 --runs 40 --tries 40 --keep-going";
+  // After the lost write, many runs avoid power losses, so the third bug may need the whole checklist.
+  const hunt = `hunt three-bugs/design.mjs --seed 1 --runs ${CHECKLIST_RUNS} --tries 40 --keep-going`;
   const { stdout } = project.faultline(`${hunt} --cases three --reporter json=three.json`.split(" "));
   const lines = stdout.trimEnd().split("\n").slice(-3);
   // The outdated read needs no fault, so it comes before the two findings that need a power loss.
@@ -129,7 +133,11 @@ export async function checkThreeBugs(project) {
   );
   const scenarios = entries.filter(({ found }) => found === undefined);
   const seen = JSON.stringify(entries.map(({ scenario, agreement, counts }) => [scenario, agreement, counts.findings]));
-  check("the scenarios have all runs", scenarios.reduce((sum, { counts }) => sum + counts.seeds, 0) === 40, seen);
+  check(
+    "the scenarios have all runs",
+    scenarios.reduce((sum, { counts }) => sum + counts.seeds, 0) === CHECKLIST_RUNS,
+    seen,
+  );
   const isJudged = entries.every(({ agreement, counts }) => (agreement === "missed") === counts.verdicts.violated > 0);
   check("each scenario with a broken promise has failed", isJudged, seen);
   const losses = scenarios.flatMap(({ counts }) => counts.findings.filter(({ kind }) => kind === "lost-write"));

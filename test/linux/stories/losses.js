@@ -16,6 +16,7 @@ const RUNS = 60;
  * @property {string} design
  * @property {string} [build] a command for bash
  * @property {[file: string, old: string | RegExp, replacement: string]} [flaw]
+ * @property {string} [needs] what the loss needs, if the server has other bugs that a hunt may find first
  */
 
 /** @typedef {{ facts: string[], why: string }} Story */
@@ -53,7 +54,7 @@ const SERVERS = {
   "rust-unsynced-copy": { ...RUST, flaw: ["src/wal.rs", "file.sync_all()?;", ""] },
   "rust-overwrites-log": { ...RUST, flaw: ["src/wal.rs", "Ok(Log { file })", "std::io::Seek::rewind(&mut file)?; $&"] },
   redis: { source: "examples/redis", design: "alone.mjs", flaw: ["alone.mjs", "appendfsync always", "appendfsync no"] },
-  beanstalkd: { source: "examples/beanstalkd", design: "default.mjs" },
+  beanstalkd: { source: "examples/beanstalkd", design: "default.mjs", needs: "power-loss" },
   postgresql: {
     source: "examples/postgresql",
     design: "async-commit.mjs",
@@ -67,7 +68,7 @@ export function checkLossStories(project) {
   const seed = process.env["FAULTLINE_STORY_SEED"] ?? "701";
   const failures = Object.entries(SERVERS).flatMap(([name, server]) => {
     try {
-      const text = concludeStory(findLoss(project, prepare(project, `losses/${name}`, server), seed));
+      const text = concludeStory(findLoss(project, prepare(project, `losses/${name}`, server), seed, server.needs));
       console.log(`  ${name}: ${text}`);
       return CAUSES[name]?.some((cause) => cause.test(text)) === true ? [] : `${name}: ${text}`;
     } catch (error) {
@@ -88,19 +89,26 @@ export function concludeStory({ facts, why }) {
  * @param {import("../project.js").Project} project
  * @param {string} design
  * @param {string} seed
+ * @param {string} [needs] only a finding with this need counts
  */
-function findLoss(project, design, seed) {
+function findLoss(project, design, seed, needs) {
   const limits = ["--runs", String(RUNS), "--time", "1h", "--tries", "0", "--workers", "1"];
+  if (needs !== undefined) limits.push("--keep-going");
+  /** @param {string} file */
+  const isLoss = (file) => {
+    const { shows } = JSON.parse(readFileSync(join(project.folder, file), "utf8"));
+    return shows.finding !== "node-crashed" && (needs === undefined || shows.needs === needs);
+  };
   for (let attempt = 0; attempt < MAX_HUNTS; attempt++) {
     const cases = `${dirname(design)}/cases-${attempt}`;
     const from = String(Number(seed) + attempt * RUNS);
     const { status, text } = project.faultline(["hunt", design, "--seed", from, ...limits, "--cases", cases]);
     assert.equal(status, 1, text);
-    const file = `${cases}/${readdirSync(join(project.folder, cases)).find((each) => each.endsWith(".json"))}`;
-    if (JSON.parse(readFileSync(join(project.folder, file), "utf8")).shows.finding !== "node-crashed")
-      return JSON.parse(project.faultline(["replay", file, "--json"]).stdout).story;
+    const files = readdirSync(join(project.folder, cases)).filter((each) => each.endsWith(".json"));
+    const file = files.map((each) => `${cases}/${each}`).find(isLoss);
+    if (file !== undefined) return JSON.parse(project.faultline(["replay", file, "--json"]).stdout).story;
   }
-  return assert.fail("the hunts have found only crashes");
+  return assert.fail("the hunts have found no such loss");
 }
 
 /**
