@@ -34,7 +34,7 @@ const CAUSES = {
   "rust-unsynced-copy": [saying("loss-relied-renamed")],
   "rust-overwrites-log": NO_MISSING_SYNC,
   redis: UNSYNCED,
-  beanstalkd: UNSYNCED,
+  beanstalkd: [...UNSYNCED, saying("story-experiment-out-of-budget")],
   postgresql: [...UNSYNCED, saying("story-experiment-out-of-budget")],
 };
 
