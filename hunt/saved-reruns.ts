@@ -11,6 +11,9 @@ import { natural } from "../runs/plans/basic-schemas.ts";
 
 const SCHEMA = 1;
 
+/** What follows the name of a case in the name of the file with its results. */
+export const RERUNS_SUFFIX = ".experiments";
+
 const ext4Schema = v.strictObject({
   runs: natural,
   recurs: v.boolean(),
@@ -26,7 +29,7 @@ const resultsSchema = v.objectWithRest(
 const fileSchema = v.strictObject({ schema: v.literal(SCHEMA), stories: v.record(v.string(), resultsSchema) });
 
 function pathBeside(caseFile: string): string {
-  return `${caseFile}.experiments`;
+  return caseFile + RERUNS_SUFFIX;
 }
 
 /** Returns none if the file is missing or damaged, because the story can repeat its runs. */

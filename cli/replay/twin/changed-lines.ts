@@ -1,4 +1,5 @@
 import { basename } from "node:path";
+import { RERUNS_SUFFIX } from "../../../hunt/saved-reruns.ts";
 import { parseCase } from "../../../runs/plans/case.ts";
 import { LOCK_FILES } from "../../project/package-managers.ts";
 
@@ -17,14 +18,15 @@ export function isLockFile(file: string): boolean {
 }
 
 /**
- * Reads a patch of Git without lines of context. Prose and saved cases are left out, because the two runs cannot differ
- * through them. A case is often committed with its repair, and its many lines would hide the repair.
+ * Reads a patch of Git without lines of context. Prose, saved cases and the results of their experiments are left out,
+ * because the two runs cannot differ through them. A case is often committed with its repair, and its many lines would
+ * hide the repair.
  */
 export function hunksOf(patch: string): Hunk[] {
   return patch.split(/^diff --git /m).flatMap((part) => {
     const [head = "", ...hunks] = part.split(/^(?=@@ )/m);
     const file = (/^\+\+\+ b\/(.*?)\t?$/m.exec(head) ?? /^--- a\/(.*?)\t?$/m.exec(head))?.[1];
-    if (file === undefined || file.endsWith(".md")) return [];
+    if (file === undefined || file.endsWith(".md") || file.endsWith(RERUNS_SUFFIX)) return [];
     const changes = hunks.map((hunk) => ({
       file,
       line: Number(/\+(\d+)/.exec(hunk)?.[1]),

@@ -14,6 +14,7 @@ test("a case that is committed with a repair is no changed code, but a file of s
     "store.mjs": "const sync = true;\n",
     "settings.json": '{ "sync": true }\n',
     "cases/lost-write.json": CASE,
+    "cases/lost-write.json.experiments": '{ "schema": 1, "stories": {} }\n',
   });
   const changedFiles = (from: string, to: string) =>
     hunksOf(Repository.around(top).patch(from, to)).map(({ file }) => file);
