@@ -18,6 +18,8 @@ const TIMESTAMP = /^(\d{4}[/-]\d\d[/-]\d\d|\d+:[A-Z] \d\d \w{3} \d{4})[ T][\d:.]
 const ERROR =
   /(?<![\w+])(err|erro|\w*error|\w*exception|fatal|panic|failed|cannot|can't|could not|couldn't|unable to|bad|invalid|unrecognized|corrupt\w*)\b|^[CEF](\d{4}| \|) /i;
 const WARNING = /\b(warn|warning|wrn)\b|^W(\d{4}| \|) /i;
+/** How loggers mark a line as mere information, such as that an optional file cannot be found. */
+const INFORMATION = /\b(INFO?|DEBUG|TRACE)\b|\blevel\W+(info|debug|trace)\b/;
 /** After a wrong flag, a program names the mistake and then prints its help, whose last line says nothing. */
 const USAGE = /^usage(:| of )/i;
 /** What the C library and Node call the errors of a path that is not on the disk. */
@@ -164,7 +166,7 @@ export class ProgramLog {
   private remember(line: string, stream: Stream): void {
     this.lastOf[stream] = line;
     this.lastLines = [...this.lastLines, line].slice(-LAST_LINES);
-    if (this.firstError === undefined && findLevel(line).level === "error") this.firstError = line;
+    if (this.firstError === undefined && isError(line)) this.firstError = line;
   }
 }
 
@@ -178,4 +180,9 @@ function joinFrames(functions: readonly string[]): string {
 function findLevel(line: string): { level?: "warn" | "error" } {
   if (WARNING.test(line)) return { level: "warn" };
   return ERROR.test(line) ? { level: "error" } : {};
+}
+
+/** A logger puts its level before the message, so a level after the first word of an error is a part of that message. */
+function isError(line: string): boolean {
+  return findLevel(line).level === "error" && !INFORMATION.test(line.slice(0, line.search(ERROR)));
 }

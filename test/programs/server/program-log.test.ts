@@ -20,6 +20,15 @@ test("an option of the JVM whose name ends in Error is not the first error", () 
   expect(log.describeStart()).toContain("Metaspace");
 });
 
+test.each([
+  "INFO  [main] Cannot find an optional library",
+  '{"level":"info","msg":"failed to detect the default host"}',
+  "ts=1 level=debug msg=invalid",
+])("“%s” is not the first error, because its logger calls it information", (line) => {
+  const error = "ERROR cannot read the file INFO";
+  expect(logOf(line, error).describeStart()).toContain(error);
+});
+
 test("a server that does not get ready is described only if it has logged an error or met a refusal", () => {
   const addresses = ["127.0.0.1:80"];
   expect(logOf("starting").describeStart(addresses)).toBe("");
