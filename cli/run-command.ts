@@ -3,7 +3,6 @@ import { describeWarning, warnings } from "../host/warnings.ts";
 import { oneOf, parseArguments } from "../terminal/arguments.ts";
 import { build, version } from "../files/build.ts";
 import { PlanError } from "../runs/plans/plan-error.ts";
-import { withoutStrictMode } from "../sim/strict-mode.ts";
 import { commands } from "./commands/all.ts";
 import type { Command, CommandContext } from "./shell/command.ts";
 import { ExitCode } from "./shell/exit-code.ts";
@@ -15,8 +14,6 @@ import { MessageError, text, UsageError, wordsOf } from "../terminal/usage-error
 
 const HELP_WORDS: ReadonlySet<string> = new Set(["help", "--help", "-h"]);
 const VERSION_WORDS: ReadonlySet<string> = new Set(["version", "--version", "-v"]);
-/** The adapter check of a fast server fails within this time, and its error says more than the warning. */
-const ADAPTER_CHECK_WARNING_DELAY_MS = 5000;
 
 /** Runs the command that the arguments name, and prints errors in one line. @returns the exit code */
 export async function runCommand(words: readonly string[], context: Omit<CommandContext, "commands">): Promise<number> {
@@ -29,15 +26,9 @@ export async function runCommand(words: readonly string[], context: Omit<Command
     err = withLanguage(err, language);
     warnings.printWith((warning) => {
       const { id, params } = describeWarning(warning);
-      const print = (): void => {
-        // A line of progress may be showing.
-        if (err.interactive) err.write(CLEAR_LINE);
-        err.write(`${err.say(id, params)}\n`);
-      };
-      // This warning comes from inside a run, where strict mode would make the timer crash the user's node.
-      if (warning.kind === "adapter-check-repeats")
-        withoutStrictMode(() => setTimeout(print, ADAPTER_CHECK_WARNING_DELAY_MS).unref());
-      else print();
+      // A line of progress may be showing.
+      if (err.interactive) err.write(CLEAR_LINE);
+      err.write(`${err.say(id, params)}\n`);
     });
     if (name !== undefined && VERSION_WORDS.has(name)) {
       out.write(`faultline ${version}, build ${build}\n`);

@@ -4,8 +4,7 @@ import { warnings } from "../host/warnings.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { isComplete, type DesignSurvey } from "../scenarios/design-survey.ts";
-import { hasApplicationNodes, isReplicated } from "../scenarios/node-roles.ts";
-import { isNeverCleanedUp } from "../scenarios/storage-faults/survey.ts";
+import { isReplicated } from "../scenarios/node-roles.ts";
 import { realProgramOf } from "../topologies/real-program.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { measureChecklist, type ChecklistProgress } from "./checklist-progress.ts";
@@ -42,7 +41,6 @@ export class HuntPlans {
       search.count(survey);
       return undefined;
     }
-    warnOfCompactions(hunt.design, survey);
     warnOfUnknownLeader(hunt.design, survey);
     const plans = new HuntPlans(hunt, survey);
     return plans.knownRuns > 0 || (await plans.complete(search)) ? plans : undefined;
@@ -105,17 +103,6 @@ export class HuntPlans {
     const added = (this.survey.breakingPlans ?? []).slice(this.breakingPlans.size);
     for (const [place, plan] of added.entries()) this.breakingPlans.set(firstIndex + place, plan);
   }
-}
-
-/**
- * A model seldom compacts at all, whereas a real engine often has limits that no run reaches. The author of an
- * application has no reason to test the compactions of its database.
- */
-function warnOfCompactions(design: Topology, survey: DesignSurvey): void {
-  const program = realProgramOf(design);
-  if (program === undefined || hasApplicationNodes(survey) || !isNeverCleanedUp(survey.storage)) return;
-  const where = program.name ?? basename(program.path);
-  warnings.add({ kind: "never-compacted", where, key: String(survey.storage.writes) });
 }
 
 function warnOfUnknownLeader(design: Topology, survey: DesignSurvey): void {

@@ -67,9 +67,7 @@ export class CachedRuns<Result> {
     const paths = furtherInputs.list();
     if (hasFailed(result) || paths === undefined) return result;
     const furtherFiles = unlessUnreadable(() => hashIfUnchanged(paths));
-    // This warning only explains a wait, which a later command does not have.
-    const lasting = added.filter(({ kind }) => kind !== "adapter-check-repeats");
-    if (furtherFiles !== undefined) this.entry.write({ result, furtherFiles, warnings: lasting });
+    if (furtherFiles !== undefined) this.entry.write({ result, furtherFiles, warnings: added });
     return result;
   }
 }

@@ -18,8 +18,6 @@ export const warningTexts = {
   "warning-short-duration": "warning: {where} is {key} nanoseconds; for milliseconds, write {key} * MILLISECOND",
   "warning-unknown-host": "warning: {where} names '{key}', which is no host; the hosts are {known}",
   "warning-ignored-key": "warning: {where}: '{key}' is ignored; the known keys are {known}",
-  "warning-never-compacted":
-    "warning: {where} renamed or removed no file in {key} writes. If it ever rotates or compacts its files, lower its size limits so that the hunt tests that code. Otherwise, ignore this warning (docs/hunting.md)",
   "warning-no-leads":
     "warning: the adapter of {where} has no 'leads'. With it, the hunt would also interrupt elections, and ask each new leader in its first moment. If the cluster has no leader, write leads: () => false (docs/hunting.md)",
   "warning-loopback-only":
@@ -28,8 +26,6 @@ export const warningTexts = {
     "warning: {where} has had no fault, but reads in the adapter check did not show an acknowledged '{key}' ({known}); if the server is right, correct the adapter or the client program (docs/servers.md)",
   "warning-no-restart":
     "warning: {where} did not serve again after a kill of all nodes ({known}), so each run repeats its first start. This may be a bug of the server, or a 'setup' that cannot be repeated. {key}: false in the adapter turns this attempt off (docs/databases.md)",
-  "warning-adapter-check-repeats":
-    "warning: {where} has not passed the adapter check yet, because the call of '{key}' keeps failing ({known}); Faultline repeats the call for up to 30 simulated seconds (docs/servers.md)",
   "warning-adapter-check-sql-error":
     "warning: {where} got an SQL error during a call of '{key}' that failed in the adapter check ({known}); Faultline repeats the call, but the same error may cause a finding later (docs/databases.md)",
   "warning-unknown-outcomes":

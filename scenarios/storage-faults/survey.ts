@@ -76,7 +76,7 @@ export async function surveyStorage(
 }
 
 /** Whether the design wrote files, but never renamed or removed one. */
-export function isNeverCleanedUp({ working, writesUntilCleanup }: StorageSurvey): boolean {
+function isNeverCleanedUp({ working, writesUntilCleanup }: StorageSurvey): boolean {
   return writesUntilCleanup === undefined && working.some(({ call }) => call === "pwrite");
 }
 

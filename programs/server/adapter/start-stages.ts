@@ -20,8 +20,6 @@ import type { ServerCluster } from "./server-cluster.ts";
 
 /** The time for each stage of a first start: to listen, to be set up, and to pass the adapter check. */
 const STAGE_TIMEOUT = 30 * SECOND;
-/** A slow server may need minutes of real time for that, so a step is named once it has failed for this long. */
-const WARN_AFTER = 5 * SECOND;
 /** How long the cluster waits for a node that may rightly never answer, such as a follower or a standby. */
 const GRACE = 2 * SECOND;
 const FIRST_RETRY = MILLISECOND;
@@ -94,14 +92,12 @@ export class StartStages {
     const { adapter } = this.shared;
     if (adapter.setup === undefined) return;
     let call: AdapterCall;
-    const noteFailure = this.watchStep("setup");
     await this.completeStage(
       async () => {
         call = this.node.createCall(REQUEST_TIMEOUT);
         const watch = this.watchReply("setup", call);
         const isDone = (await call.run("setup", (client) => adapter.setup?.(node, client))) === true;
         watch?.cancel();
-        if (!isDone) noteFailure(call);
         return isDone;
       },
       () => blameAdapter("setup", `did not return true within ${STAGE_TIMEOUT / SECOND} s (${call.describe()})`),
@@ -115,7 +111,6 @@ export class StartStages {
     const isCutShort = (): boolean => shared.hasShownBug || (!this.node.isUntested() && shared.hasTakenChange);
     for (let current = adapterCheck.step; current !== undefined && !isCutShort(); current = adapterCheck.step) {
       const step = current;
-      const noteFailure = this.watchStep(step.operation.op);
       await this.completeStage(
         async () => {
           // The nodes take turns, because each further call at the same time would start a process.
@@ -127,7 +122,8 @@ export class StartStages {
           const { reply, call } = await this.executeForCheck(step.operation);
           this.node.watchReplies(undefined);
           adapterCheck.judge(step, this.host.name, reply, call);
-          if (adapterCheck.step === step) noteFailure(call, sqlError);
+          if (adapterCheck.step === step && sqlError !== undefined)
+            this.warnOfSqlError(step.operation.op, call, sqlError);
           return adapterCheck.step !== step || isCutShort();
         },
         () => adapterCheck.problem as Error,
@@ -183,19 +179,11 @@ export class StartStages {
     });
   }
 
-  /** Returns the function to call after each failed attempt at a step of the first start. */
-  private watchStep(method: string): (call: CallRecord, sqlError?: string) => void {
-    const { clock } = this.host;
-    const deadline = clock.monotonic() + WARN_AFTER;
-    return (call, sqlError) => {
-      if (!this.node.isUntested()) return;
-      const about = { where: this.node.programName, key: method };
-      // A request may fail while the database starts, but an error of a statement will come again.
-      if (sqlError !== undefined)
-        warnings.add({ ...about, kind: "adapter-check-sql-error", known: [call.describe(), excerpt(sqlError)] });
-      else if (clock.monotonic() >= deadline)
-        warnings.add({ ...about, kind: "adapter-check-repeats", known: [call.describe()] });
-    };
+  /** A request may fail while the database starts, but an error of a statement will come again. */
+  private warnOfSqlError(method: string, call: CallRecord, error: string): void {
+    if (!this.node.isUntested()) return;
+    const known = [call.describe(), excerpt(error)];
+    warnings.add({ kind: "adapter-check-sql-error", where: this.node.programName, key: method, known });
   }
 
   /** Repeats an attempt until it succeeds. There is no timeout after a fault, which may delay a start indefinitely. */

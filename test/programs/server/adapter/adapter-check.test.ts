@@ -207,9 +207,9 @@ test("a case keeps the version of its adapter check, and one of release 1.1.0 ha
   expect([...keys].filter((key) => key.startsWith("~trial"))).toEqual(["~trial-0", "~trial-1"]);
 });
 
-test("a step that keeps failing is named long before the adapter check gives up", async () => {
+test("a server that needs some seconds before it passes the adapter check gets no warning", async () => {
   let attempts = 0;
   const { warned, refusal } = await runServer(() => (++attempts <= 40 ? "400 bad key" : undefined));
-  expect(warned).toEqual([expect.stringMatching(/^adapter-check-repeats write PUT \/~trial-0 .* → 400 bad key$/)]);
+  expect(warned).toEqual([]);
   expect(refusal).toBeUndefined();
 });

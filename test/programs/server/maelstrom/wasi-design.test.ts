@@ -213,12 +213,6 @@ test.each([
   expect(() => wasiDesign(file, options as WasiOptions)).toThrow(line);
 });
 
-test("a hunt warns of a program that writes files, but never renames or removes one", SLOW, async () => {
-  const design = assemble(join(folder, "one-file.wasm"), storeSource({}));
-  const { err } = await answer(`hunt ${design} --seed 1 --runs 1 --tries 0 --workers 1 --cases ${folder}`);
-  expect(err).toMatch(saying("warning-never-compacted", { key: 60 }));
-});
-
 test("a program in memory is told what to do, and its report and its case have its hash", SLOW, async () => {
   const program = assemble(join(folder, "memory.wasm"), storeSource(IN_MEMORY));
   const hash = contentHash(readFileSync(program));
