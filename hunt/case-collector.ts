@@ -184,11 +184,7 @@ export class CaseCollector {
       draft.remove();
       return true;
     }
-    // An earlier finding that may have needed less is taken for this one.
-    for (const [earlier, { saved }] of alike) {
-      const mayBeSame = saved.need.mayNeedLess === true || coversAllNeeds(identity, small.need.needs);
-      if (mayBeSame && compareNeeds(small.need.needs, saved.need.needs) < 0) this.withdraw(earlier);
-    }
+    if (coversAllNeeds(identity, small.need.needs)) for (const [earlier] of alike) this.withdraw(earlier);
     const saved = { ...unsaved, file: tryToSave(toCase(small, small.need), draft) };
     this.entries.set(identity, { saved, draft });
     if (this.request.known === undefined && !this.hasEnded && attempt === this.search.decisive)

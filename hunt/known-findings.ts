@@ -171,12 +171,12 @@ function isMilder({ needs }: FindingIdentity, than: Need): boolean {
   return needs !== undefined && compareNeeds(needs, than) < 0;
 }
 
-/** Whether a run with some needs has what a known finding needs. */
-function isMetBy(known: FindingIdentity, met: readonly Need[] | undefined): boolean {
-  const { needs, mayNeedLess, isSaved } = known;
+/**
+ * Whether a run with some needs has what a known finding needs. A milder run never has, even if the known finding may need
+ * less: nothing shows that the two have the same cause, and production meets the milder one more often.
+ */
+function isMetBy({ needs, mayNeedLess }: FindingIdentity, met: readonly Need[] | undefined): boolean {
   if (needs === undefined || met === undefined) return true;
-  // A milder run may show the same flaw. The hunt then corrects its own finding, but must not fail for a named one.
-  if (isSaved === true && (mayNeedLess === true || coversAllNeeds(known, findRarestNeed(met)))) return true;
   // Each fault of a disk may end a process, as a kill does.
   const isMetByRarer = mayNeedLess === true || compareNeeds(needs, "kill-or-network") <= 0;
   return isMetByRarer ? compareNeeds(findRarestNeed(met), needs) >= 0 : met.includes(needs);

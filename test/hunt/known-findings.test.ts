@@ -74,11 +74,13 @@ test("a known finding accounts only for runs that have met its need, unless its 
   expect(listNew(LOSS)).toEqual([undefined, undefined]);
 });
 
-test("a milder run corrects a finding that may need less, but does not fail a hunt that was told of it", () => {
+test("the finding of a milder run is new, even if the known one may need less or comes from a case", () => {
   const open = { ...LOSS, needs: "power-loss", mayNeedLess: true } as const;
   const milder = runMeeting(LOSS, "kill-or-network");
   expect(new KnownFindings([open]).findNew(milder)).toEqual(LOSS);
-  expect(new KnownFindings([{ ...open, isSaved: true }]).findNew(milder)).toBeUndefined();
+  expect(new KnownFindings([{ ...open, isSaved: true }]).findNew(milder)).toEqual(LOSS);
+  const crash = { ...BAD_LOG, needs: "power-loss", isSaved: true } as const;
+  expect(new KnownFindings([crash]).findNew(runMeeting(BAD_LOG))).toEqual(BAD_LOG);
 });
 
 test("a lost write that another check has found is not listed again", () => {
