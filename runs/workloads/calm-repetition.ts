@@ -2,7 +2,7 @@
  * A model, a check or an adapter may be wrong too. So before a store is blamed, one client repeats the steps of the
  * finding's key, one after the other and without any fault. If even those contradict the workload, the run says that.
  */
-import { SECOND } from "../../host/time.ts";
+import { SECOND, type Duration } from "../../host/time.ts";
 import { isReadOnly, keysOf } from "../../topologies/operation.ts";
 import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
@@ -10,6 +10,7 @@ import type { RecordedOperation } from "../clients/operation-log.ts";
 import { guardOf } from "../design-guard.ts";
 import { withUsualSettings } from "../plans/drawn-settings.ts";
 import type { Plan } from "../plans/plan.ts";
+import { convergenceBound } from "../recovery-time.ts";
 import type { Finding } from "../scenario.ts";
 import { describeCall, describeData, toCall } from "./calls.ts";
 import { stepsInOrder } from "./fit-plan.ts";
@@ -20,8 +21,8 @@ const ADAPTER_STEPS = 6;
 const SHOWN_CALLS = 6;
 const OTHERWISE = "If the store is what is wrong, give the workload 'trusted: true'";
 const LIMIT = 600 * SECOND;
-/** How long the nodes of a cluster without faults get to replicate a change. */
-const PAUSE_SECONDS = 3;
+/** How long the nodes of a cluster without faults get to replicate a change, unless they promise to converge later. */
+const PAUSE = 3 * SECOND;
 
 interface Judged {
   readonly findings: readonly Finding[];
@@ -55,17 +56,18 @@ export async function tryCalmly(
   if (calm === undefined) return undefined;
   const prompt = findDisagreement(await carryOut(topology, calm));
   if (prompt === undefined) return undefined;
-  const nodes = new Set(prompt.calls.flatMap(({ outcome, node }) => (outcome === "ok" ? [node] : [])));
-  if (nodes.size <= 1) return describeDisagreement(topology, prompt, "one client");
-  // Between nodes, the lag of their replication may explain the contradiction, which would be the store's.
-  const patient = findDisagreement(await carryOut(withPauses(topology), calm));
+  if (topology.place(calm.cluster).nodes.length <= 1) return describeDisagreement(topology, prompt, "one client");
+  // The lag between nodes may explain the contradiction, which would be the store's. That also holds if only one node has
+  // answered, because an application or a proxy passes on what it has read from a replica.
+  const pause = Math.max(PAUSE, convergenceBound(topology) ?? 0);
+  const patient = findDisagreement(await carryOut(withPauses(topology, pause), withTimeFor(calm, pause)));
   return (
-    patient && describeDisagreement(topology, patient, `one client that waits ${PAUSE_SECONDS} s after each change`)
+    patient && describeDisagreement(topology, patient, `one client that waits ${pause / SECOND} s after each change`)
   );
 }
 
 /** Makes the clients of a design pause after each change, also between the calls of a workload's `run` and `finish`. */
-function withPauses(topology: Topology): Topology {
+function withPauses(topology: Topology, pause: Duration): Topology {
   return {
     ...topology,
     connect(host, config, timeout) {
@@ -73,12 +75,17 @@ function withPauses(topology: Topology): Topology {
       return {
         async execute(operation, target, sync) {
           const answer = await client.execute(operation, target, sync);
-          if (!isReadOnly(operation)) await host.clock.sleep(PAUSE_SECONDS * SECOND);
+          if (!isReadOnly(operation)) await host.clock.sleep(pause);
           return answer;
         },
       };
     },
   };
+}
+
+function withTimeFor(calm: Plan, pause: Duration): Plan {
+  const limit = Math.ceil(pause / PAUSE) * LIMIT;
+  return { ...calm, healing: { after: limit / 2, core: 0 }, limit };
 }
 
 /** Returns undefined if a run has no finding that code of the user other than the store may have caused. */
