@@ -5,6 +5,7 @@ import type { Simulation } from "../sim/simulation.ts";
 import type { Topology } from "../topologies/topology.ts";
 import type { Cluster } from "./cluster.ts";
 import { hasFailedDiskCalls, toleratesRestarts } from "./faults/excuse.ts";
+import { FOR_GOOD, type PlannedFault } from "./faults/fault.ts";
 import type { FaultReport } from "./faults/fault-report.ts";
 import type { Nemesis } from "./faults/nemesis.ts";
 import type { Plan } from "./plans/plan.ts";
@@ -109,10 +110,19 @@ export class Phases {
       if (healing !== undefined) simulation.at(healing.after, () => this.heal());
     }
     const mayHeal = this.begunAt !== undefined && simulation.kernel.now >= this.begunAt + (healing?.notBefore ?? 0);
-    if (mayHeal && clients.every((client) => client.mainFinished)) this.heal();
-    else if (hadBegun) simulation.kernel.noteIdle();
+    if (mayHeal && clients.every((client) => client.mainFinished)) return this.healAfterLateFaults();
+    if (hadBegun) simulation.kernel.noteIdle();
     if (!this.faultsBegan || (healing !== undefined && this.healed === undefined))
       simulation.at(this.timeUntilNextCheck(), () => this.watch());
+  }
+
+  private healAfterLateFaults(): void {
+    const { simulation } = this.participants;
+    const { now } = simulation.kernel;
+    const end =
+      this.plan.healing?.awaitsFaults === true ? findEndOfLateFaults(this.plan, this.begunAt ?? now, now) : undefined;
+    if (end === undefined) this.heal();
+    else simulation.at(end - now + POLL, () => this.heal());
   }
 
   private timeUntilNextCheck(): Duration {
@@ -141,6 +151,23 @@ export class Phases {
     if (mayNeedRestart(topology, nemesis.reports())) nemesis.restarts.restartSurvivors();
     this.healed = { at: simulation.kernel.now, core };
   }
+}
+
+/**
+ * Returns the true time at which the faults are over that have a fixed time between now and the limit. A fault that is
+ * meant to last until the healing only has to begin.
+ */
+function findEndOfLateFaults({ faults, limit }: Plan, begunAt: number, now: number): number | undefined {
+  const ends = faults.filter(hasFixedTime).flatMap(({ at, lasts, fromStart }) => {
+    const start = fromStart === true ? at : begunAt + at;
+    if (start < now || start >= limit) return [];
+    return lasts < FOR_GOOD && start + lasts < limit ? start + lasts : start;
+  });
+  return ends.length === 0 ? undefined : Math.max(...ends);
+}
+
+function hasFixedTime({ duringWrite, duringChange, moment, trigger }: PlannedFault): boolean {
+  return !duringWrite && duringChange === undefined && moment === undefined && trigger === undefined;
 }
 
 /** Whether there were disk errors from which the design does not promise to recover by itself. */

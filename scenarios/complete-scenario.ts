@@ -4,7 +4,7 @@ import { CLIENT_TIMEOUT } from "../runs/faults/draw-faults.ts";
 import type { FaultDefinition } from "../runs/faults/fault-definition.ts";
 import type { Fault, FaultSubject, PlannedFault } from "../runs/faults/fault.ts";
 import { FAULTS } from "../runs/faults/fault-table.ts";
-import type { ClientPlan, Plan } from "../runs/plans/plan.ts";
+import type { ClientPlan, HealingPlan, Plan } from "../runs/plans/plan.ts";
 import type { DrawnPlan, Expectation, FindingKind, Scenario } from "../runs/scenario.ts";
 import type { FaultKind } from "../topologies/fault-model.ts";
 import { DEFAULT_LIMIT } from "./define-scenario.ts";
@@ -127,14 +127,15 @@ function completePlan(draft: PlanDraft, random: (purpose: string) => RandomStrea
   const hardware = machines("ssd");
   // A complete plan runs exactly as written, so only an incomplete plan with faults gets an operator and healing.
   const struck = faults.length > 0 && WHOLE.some((field) => !(field in draft));
+  const healing = "healing" in draft ? draft.healing : { after: 3 * last + CLIENT_TIMEOUT, core: 0 };
   return {
     ...hardware,
     limit: DEFAULT_LIMIT,
     // A design that needs a person to promote a replica would otherwise never recover.
-    ...(struck
-      ? { onCall: { reaction: 200 * MILLISECOND }, healing: { after: 3 * last + CLIENT_TIMEOUT, core: 0 } }
-      : {}),
+    ...(struck && { onCall: { reaction: 200 * MILLISECOND } }),
     ...rest,
+    ...(struck &&
+      healing !== undefined && { healing: filled<HealingPlan>({ ...healing, awaitsFaults: true }, healing) }),
     cluster: filled({ replicas: 2, engine }, cluster),
     disks: filled(hardware.disks, disks),
     mount: filled(hardware.mount, mount),

@@ -225,6 +225,7 @@ export const planSchema = v.strictObject({
     v.strictObject({
       after: duration,
       notBefore: v.exactOptional(duration),
+      awaitsFaults: v.exactOptional(v.boolean()),
       core: natural,
       rest: v.exactOptional(v.boolean()),
       calmSteps: v.exactOptional(natural),

@@ -126,6 +126,11 @@ export interface HealingPlan {
   readonly after: Duration;
   /** The earliest time at which the end of the clients begins it. Nothing polls before, which saves time. Default 0. */
   readonly notBefore?: Duration;
+  /**
+   * Whether it also waits for the faults that are due only after the clients are done, if they have a fixed time within the
+   * plan's limit. Default false.
+   */
+  readonly awaitsFaults?: boolean;
   /** Chooses one of the topology's cores: taken modulo their number. */
   readonly core: number;
   /**
