@@ -195,6 +195,7 @@ export const planSchema = v.strictObject({
     serverMemory: v.exactOptional(natural),
     fileSystem: v.exactOptional(v.picklist(["posix", "ext4"])),
     syncsFirstStart: v.exactOptional(v.boolean()),
+    writesBack: v.exactOptional(v.boolean()),
     spared: v.exactOptional(
       v.array(
         v.strictObject({

@@ -6,6 +6,7 @@ import { WORKLOAD_KINDS, type ClientWorkload } from "../../runs/plans/plan.ts";
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 import type { DrawnPlan } from "../../runs/scenario.ts";
+import { DEFAULT_WRITE_BACK } from "../../sim/fs/virtual-disk.ts";
 import { toleratedAs, type FaultKind } from "../../topologies/fault-model.ts";
 import { keysOf } from "../../topologies/operation.ts";
 import { realProgramOf } from "../../topologies/real-program.ts";
@@ -58,6 +59,11 @@ export function chooseHardestCrash({ faultModel: { within } }: SurveyedDesign): 
 /** Returns the crash that production meets most often; undefined if the design tolerates none. */
 export function chooseMildestCrash(design: SurveyedDesign): Fault | undefined {
   return design.faultModel.within.has("kill") ? { kind: "kill" } : chooseHardestCrash(design);
+}
+
+/** A design that may lose the writes of half a minute or more can leave it to the kernel to write its files. */
+function mayRelyOnWriteBack({ promises = [] }: SurveyedDesign): boolean {
+  return promises.some((promise) => promise.property === "loss-bounded" && promise.bound >= DEFAULT_WRITE_BACK.max);
 }
 
 export class Course {
@@ -232,9 +238,15 @@ export class Course {
     const after = now + Math.min(now, DEFAULT_LIMIT) + this.lag;
     // The course is paced by the survey, so it needs the same machines.
     const hardware = machines("nvme");
+    const losesPower = this.faults.some(({ fault }) => fault.kind === "power-loss");
     return {
       ...hardware,
-      ...(this.testsFirstStart && { disks: { ...hardware.disks, syncsFirstStart: false } }),
+      disks: {
+        ...hardware.disks,
+        ...(this.testsFirstStart && { syncsFirstStart: false }),
+        // The waits of a course grow with the server's timeouts. Write-back would make up for a missing sync meanwhile.
+        ...(losesPower && !mayRelyOnWriteBack(this.design) && { writesBack: false }),
+      },
       cluster: { replicas: 2, engine: {}, settings: settings?.values ?? {}, keepsConnections: true },
       ...(settings && { drawnSettings: settings.drawn }),
       clients: [...this.clients].map(([name, { workload, steps }]) => ({

@@ -54,7 +54,7 @@ export interface VirtualDiskOptions {
   /** Bytes. Default: 1 GiB. */
   readonly maxFileBytes?: number;
   /** Default: 5 to 30 s, like the flusher threads of Linux. */
-  readonly writeBack?: WriteBackOptions;
+  readonly writeBack?: WriteBackOptions | "never";
   /** Holds unsynced data. Disks whose volumes are copied from each other must share one pool. Default: a new pool. */
   readonly slabs?: SlabPool;
   /** What the disk has at the start, and again after it was wiped. Default: nothing. */
@@ -269,15 +269,9 @@ export class VirtualDisk implements MountableDisk {
     volume.onChange = shortLived((directory, name, type) => {
       this.watchers.announce(directory, { type, name });
     });
-    new WriteBack(
-      this.kernel,
-      volume,
-      this.queue,
-      this.gate,
-      this.faults,
-      this.options.writeBack ?? DEFAULT_WRITE_BACK,
-      this.writeBackRandom,
-    );
+    const { writeBack = DEFAULT_WRITE_BACK } = this.options;
+    if (writeBack !== "never")
+      new WriteBack(this.kernel, volume, this.queue, this.gate, this.faults, writeBack, this.writeBackRandom);
     return volume;
   }
 

@@ -252,10 +252,11 @@ export class ClientData {
   }
 
   private armFlush(): void {
-    if (this.flushPending) return;
+    const { flushAfter } = this.client.options;
+    if (this.flushPending || flushAfter === "never") return;
     this.flushPending = true;
     const { kernel, random } = this.client.parts;
-    const delay = random.between(this.client.options.flushAfterMin, this.client.options.flushAfterMax);
+    const delay = random.between(flushAfter.min, flushAfter.max);
     const fire = (): void => {
       this.flushPending = false;
       if (this.client.dead) return;

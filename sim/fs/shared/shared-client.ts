@@ -12,15 +12,15 @@ import type { CachedInode, MountCache } from "./mount-cache.ts";
 import type { Caller, RemoteCalls } from "./remote-calls.ts";
 import type { Operation, Reply } from "./shared-protocol.ts";
 import { Watchers } from "../watchers.ts";
+import type { WriteBackOptions } from "../write-back.ts";
 
 export interface ClientOptions {
   /** Largest read or write in one request, in bytes. */
   readonly transferBytes: number;
   /** Unsent bytes of a file at which the client starts sending them. */
   readonly dirtyBytes: number;
-  /** Minimum and maximum time from the first unsent write until it is sent. */
-  readonly flushAfterMin: Duration;
-  readonly flushAfterMax: Duration;
+  /** The time from the first unsent write until it is sent. */
+  readonly flushAfter: WriteBackOptions | "never";
   /** Whether every write is sent and committed before it returns. */
   readonly sync: boolean;
   /** Whether opening a file asks the server for its attributes, and closing it sends unsent writes. */

@@ -140,7 +140,8 @@ export class SharedDisk implements MountableDisk {
     this.volume = writeImage(new Volume(kernel, volumeOptions(options)), options.image);
     const writeBack = options.writeBack ?? DEFAULT_WRITE_BACK;
     const { volume, queue, counters, faults, gate } = this;
-    new WriteBack(kernel, volume, queue, gate, faults, writeBack, kernel.random(`disk/${name}/write-back`));
+    if (writeBack !== "never")
+      new WriteBack(kernel, volume, queue, gate, faults, writeBack, kernel.random(`disk/${name}/write-back`));
     this.server = new SharedServer(
       { kernel, disk: name, volume, queue, counters, faults, gate, carrier },
       {
@@ -323,8 +324,7 @@ export class SharedDisk implements MountableDisk {
       {
         transferBytes: mount.transferBytes ?? 1024 * 1024,
         dirtyBytes: mount.dirtyBytes ?? 8 * 1024 * 1024,
-        flushAfterMin: mount.flushAfter?.min ?? 5 * SECOND,
-        flushAfterMax: mount.flushAfter?.max ?? 30 * SECOND,
+        flushAfter: mount.flushAfter ?? (this.options.writeBack === "never" ? "never" : DEFAULT_WRITE_BACK),
         sync: mount.sync ?? mount.noAttributeCache ?? false,
         closeToOpen: mount.closeToOpen ?? true,
         lookupCache: mount.lookupCache ?? "all",
