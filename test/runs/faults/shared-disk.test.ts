@@ -47,6 +47,16 @@ test.each([
   expect(acknowledged.map(({ key }) => key).filter((key) => missing.includes(key))).toEqual(lost);
 });
 
+test.each([{ kind: "wipe" }, { kind: "restore", age: 200 * MILLISECOND }] as const)(
+  "%j cannot strike a shared disk without a server",
+  async (fault) => {
+    const place = () => ({ nodes: [{ name: "node", mounts: ["shared" as const] }], mount: { posix: true } });
+    const design = logStore({ mounts: ["shared"], place });
+    const { faults } = await runOn(design, writesUnder(planned(fault, { at: 460, lasts: 5 })));
+    expect(faults[0].strike).toBeUndefined();
+  },
+);
+
 test("a design with both disks that tolerates a wipe need not survive that of the shared disk", async () => {
   const faultModel = tolerates(...COMMON_FAULTS, "wipe");
   const plan = { ...writesUnder(...aimAtMount([planned({ kind: "wipe" }, { at: 450 })], "shared")), unbounded: false };

@@ -282,6 +282,36 @@ describe("connections", () => {
     expect(rateBetween(400, 999)).toBeLessThan(50_000_000);
   });
 
+  /** Returns the round trips of 74 ms until the last of some messages has arrived on a new connection. */
+  async function countRoundTrips(sizes: readonly number[]): Promise<number> {
+    const world = new World({ net: { profile: "cross-region" } });
+    let sentAt = 0;
+    let receivedAt = 0;
+    world.host(
+      "server",
+      serving(async (connection) => {
+        while ((await connection.receive()) !== undefined) receivedAt = world.now;
+      }),
+    );
+    world.host("client", async (host) => {
+      const connection = await host.net.connect(SERVER);
+      sentAt = world.now;
+      for (const size of sizes) await connection.send(new Uint8Array(size));
+      connection.close();
+    });
+    await world.run();
+    return (receivedAt - sentAt) / (74 * MILLISECOND);
+  }
+
+  it("send one message at once although it exceeds the window, but not the same bytes in several", async () => {
+    expect(await countRoundTrips([256_000])).toBeLessThan(1);
+    expect(await countRoundTrips([64_000, 64_000, 64_000, 64_000])).toBeGreaterThan(1);
+  });
+
+  it("have no congestion window, which would hold back all but the first ten segments", async () => {
+    expect(await countRoundTrips(Array.from({ length: 40 }, () => 1_400))).toBeLessThan(1);
+  });
+
   it("need more round trips for a large message than for a small one if frames are lost", async () => {
     const medianDelay = async (bytes: number): Promise<number> => {
       const world = new World({ net: { profile: "cross-region" } });

@@ -1,6 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { OpenFlag, type FileSystem } from "../../../../host/file-system.ts";
+import type { Host } from "../../../../host/host.ts";
+import { SECOND } from "../../../../host/time.ts";
 import { pageFate } from "../../../../sim/fs/power-loss/crash-choice.ts";
 import type { CrashModel } from "../../../../sim/fs/volume.ts";
 import type { VirtualDisk, VirtualDiskOptions } from "../../../../sim/fs/virtual-disk.ts";
@@ -295,6 +297,34 @@ describe("under the other crash models", () => {
     },
   );
 
+  it("a file's size ends at one of at most 16 places inside a write", async () => {
+    const countEndsInside = async (pages: number): Promise<number> => {
+      const { disk } = await onDisk(
+        async (fs) => {
+          await writeFile(fs, "/f", new Uint8Array(pages * PAGE));
+        },
+        { writeBack: "never" },
+      );
+      const sizes = disk.crashChoices().flatMap((choice) => (choice.kind === "size" ? choice.sizes : []));
+      return sizes.filter(({ size }) => size > 0 && size < pages * PAGE).length;
+    };
+    expect([await countEndsInside(16), await countEndsInside(100)]).toEqual([15, 16]);
+  });
+
+  it("ordered: a file's new size survives independently of the names that are made before and after it", async () => {
+    const found = await overOutcomes(
+      { crashModel: "ordered", sectorBytes: 4096 },
+      async (fs) => {
+        await writeFile(fs, "/f", text(""), true);
+        await fs.mkdir("/before");
+        await writeFile(fs, "/f", text("data"));
+        await fs.mkdir("/after");
+      },
+      (disk) => `${names(disk)}: ${contentOf(disk, "/f").length}`,
+    );
+    expect(found).toEqual(expect.arrayContaining(["/f: 4", "/after /before /f: 0"]));
+  });
+
   it("ordered: if the block already existed, the size may survive without the new data (ext4_da_write_end)", async () => {
     const contents = await overOutcomes(
       { crashModel: "ordered", sectorBytes: 4096 },
@@ -496,6 +526,31 @@ describe("different ends lose different data", () => {
       found.add(names(disk));
     }
     expect(found).toEqual(new Set(["", "/a"]));
+  });
+
+  it("write-back begins after 5 to 30 s, and leaves out about one file in four each time", async () => {
+    const FILES = 100;
+    const written: [second: number, dirty: number][] = [];
+    await onDisk(async (fs, host, _world, { volume }) => {
+      for (let file = 0; file < FILES; file++) await writeFile(fs, `/${file}`, text("a"));
+      for (let second = 1; second <= 31; second++) {
+        await host.clock.sleep(SECOND);
+        if (volume.dirtyFiles.size < FILES) written.push([second, volume.dirtyFiles.size]);
+      }
+    });
+    const [[second, dirty]] = written;
+    expect(second).toBeGreaterThanOrEqual(5);
+    expect(Math.abs(dirty - FILES / 4)).toBeLessThan(FILES / 8);
+  });
+
+  it("without write-back, a power loss loses unsynced data of any age", async () => {
+    const write = async (fs: FileSystem, host: Host, _world: World, disk: VirtualDisk): Promise<void> => {
+      await writeFile(fs, "/a", text("a"));
+      await host.clock.sleep(3_600 * SECOND);
+      disk.crash();
+    };
+    expect(names((await onDisk(write, { crashModel: "lossy" })).disk)).toBe("/a");
+    expect(names((await onDisk(write, { crashModel: "lossy", writeBack: "never" })).disk)).toBe("");
   });
 
   it("an idle simulation ends, after all dirty data has been written back", async () => {

@@ -46,6 +46,22 @@ async function until(host: Host, seconds: number): Promise<void> {
 }
 
 describe("a shared disk", () => {
+  it.each([
+    [{}, 1],
+    [{ writeBack: "never" }, 0],
+  ] as const)(
+    "with the options %j, gets %i bytes that a machine has written and not synced",
+    async (options, bytes) => {
+      const both = new Shared(options);
+      both.node("a", async (fs, host) => {
+        await (await fs.open("/a", CREATE)).write(new Uint8Array(1), 0, 1, 0);
+        await until(host, 3_600);
+      });
+      await both.run();
+      expect(both.disk.volume.stat(both.disk.volume.resolve("/a")).size).toBe(bytes);
+    },
+  );
+
   it("counts only calls that its server carries out, not those answered from a client's cache", async () => {
     const both = new Shared();
     both.node("a", async (fs) => {
@@ -678,6 +694,41 @@ describe("locks on a shared disk", () => {
     });
     await both.run();
     expect(seen).toEqual(["kept true", "EAGAIN", "lost true", "other true"]);
+  });
+
+  it("never expire without a lease, however long their holder is silent", async () => {
+    const both = new Shared();
+    let code = "";
+    both.node("holder", async (fs) => {
+      await fs.lock("/LOCK");
+      both.carrier.rule = (from, to) => (from === "holder" || to === "holder" ? 0 : 1);
+    });
+    both.node("other", async (fs, host) => {
+      await until(host, 3_600);
+      code = await codeOf(fs.lock("/LOCK"));
+    });
+    await both.run();
+    expect(code).toBe("EAGAIN");
+  });
+
+  it("do not make calls on their file fail once they are lost", async () => {
+    const both = new Shared({ leaseTime: 10 * SECOND });
+    let seen: unknown[] = [];
+    both.node("holder", async (fs, host) => {
+      const lock = await fs.lock("/LOCK");
+      const handle = await fs.open("/LOCK", CREATE);
+      both.carrier.rule = (from, to) => (from === "holder" || to === "holder" ? 0 : 1);
+      await until(host, 100);
+      seen = [lock.held, await codeOf(handle.write(new Uint8Array(1), 0, 1, 0)), await codeOf(handle.sync())];
+      await handle.close();
+    });
+    both.node("other", async (fs, host) => {
+      await until(host, 20);
+      await (await fs.lock("/LOCK")).release();
+      both.carrier.rule = () => 1;
+    });
+    await both.run();
+    expect(seen).toEqual([false, "ok", "ok"]);
   });
 
   it("stay lost after their lease has expired, even if nobody holds them when the holder returns", async () => {
