@@ -267,7 +267,7 @@ function programFailure(program: ProgramRun | undefined, { time, events }: RunRe
   return { message: `on ${host}, ${reason}`, reason, place, exact: true };
 }
 
-export function runFailure({ failure, crashes }: RunResult): RunFailure | undefined {
+export function runFailure({ failure, crashes }: Pick<RunResult, "failure" | "crashes">): RunFailure | undefined {
   if (failure === undefined) return undefined;
   const rejection = failure instanceof UnhandledRejectionFailure ? failure : undefined;
   const exact = rejection?.exact ?? true;

@@ -37,6 +37,7 @@ export class EventQueue {
 
   /** The event removed by {@link pop}. */
   time = 0;
+  sequence = -1;
   kind = 0;
   cause = 0;
   task: Task | undefined;
@@ -115,6 +116,7 @@ export class EventQueue {
     if (time === undefined) return false;
     const slot = this.heapSlot[0] as number;
     this.time = time;
+    this.sequence = this.sequences[slot] as number;
     this.action = this.actions[slot];
     this.task = this.tasks[slot];
     this.kind = this.kinds[slot] as number;

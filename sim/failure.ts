@@ -1,4 +1,5 @@
 import type { Duration } from "../host/time.ts";
+import type { SimulatorAssertionError } from "./assertion.ts";
 import type { RecentEvent } from "./recent-events.ts";
 import type { Wait } from "./device.ts";
 
@@ -60,6 +61,16 @@ export class WorldFailure extends SimulationFailure {
       `error in the simulated world at event ${place.event}, ${describePlace(place)}: ${describeError(error)}`,
       place,
     );
+    this.cause = error;
+  }
+}
+
+/** The simulator has broken one of its own rules; see assertion.ts. */
+export class AssertionFailure extends SimulationFailure {
+  override readonly name = "AssertionFailure";
+
+  constructor(place: FailurePlace, error: SimulatorAssertionError) {
+    super(`a bug of Faultline at event ${place.event}: ${error.message}`, place);
     this.cause = error;
   }
 }

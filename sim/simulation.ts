@@ -3,6 +3,7 @@ import type { Duration } from "../host/time.ts";
 import type { Device, NetworkDevice, Wait } from "./device.ts";
 import { EventKind } from "./event-kind.ts";
 import {
+  AssertionFailure,
   DeadlockFailure,
   EventLimitFailure,
   LivelockFailure,
@@ -129,7 +130,7 @@ export class Simulation<Net extends NetworkDevice = NetworkDevice> {
       return false;
     };
     const step = (): boolean => {
-      if (failure !== undefined) return false;
+      if (failure !== undefined || kernel.failedAssertion !== undefined) return false;
       if (until?.() === true) return false;
       // Look at the next event without removing it, so that a run that ends here can be continued.
       const next = kernel.nextTime();
@@ -184,6 +185,9 @@ export class Simulation<Net extends NetworkDevice = NetworkDevice> {
       endInterception?.();
       strictMode?.uninstall();
     }
+    // Any other failure may be an effect of this one.
+    const { failedAssertion } = this;
+    if (failedAssertion !== undefined) fail(failedAssertion);
     kernel.steps?.finish(kernel.fingerprint.lane);
     return {
       end,
@@ -194,6 +198,12 @@ export class Simulation<Net extends NetworkDevice = NetworkDevice> {
       nodeDigest: kernel.nodeDigest.toString(),
       crashes: [...this.machines.values()].flatMap((machine) => machine.crashes).sort((a, b) => a.event - b.event),
     };
+  }
+
+  /** Set once the simulator has broken one of its own rules. No further event is carried out then. */
+  get failedAssertion(): AssertionFailure | undefined {
+    const error = this.kernel.failedAssertion;
+    return error && new AssertionFailure(this.place(), error);
   }
 
   private place(task: Task | undefined = this.kernel.current): FailurePlace {

@@ -96,7 +96,12 @@ export function runTest<T>(options: CrashTestOptions<T>): Promise<Passed> {
     watchLeftovers();
     const stopCatching = catchUnhandled();
     try {
-      return await test(settings);
+      const stage = new Stage(settings);
+      return await test(stage, settings).finally(() => {
+        // The library may have caught the error, or may seem to have failed because of it.
+        const { failedAssertion } = stage.world.kernel;
+        if (failedAssertion !== undefined) throw failedAssertion;
+      });
     } finally {
       stopCatching();
       endProcesses();
@@ -108,8 +113,7 @@ export function runTest<T>(options: CrashTestOptions<T>): Promise<Passed> {
   return result;
 }
 
-async function test(settings: CrashTestSettings): Promise<Passed> {
-  const stage = new Stage(settings);
+async function test(stage: Stage, settings: CrashTestSettings): Promise<Passed> {
   const { outcome: prepared } = await stage.prepare();
   if ("error" in prepared) throw broken(stage, msg`the setup failed`, prepared.error);
   const { outcome: untouched } = await stage.check(stage.untouched());

@@ -129,6 +129,8 @@ export async function runSeed(
     restoreBuiltIns();
   }
   settings.signal?.throwIfAborted();
+  const { failedAssertion } = simulation;
+  if (failedAssertion !== undefined) throw failedAssertion;
   return {
     ...(summary ?? summarize()),
     seed,

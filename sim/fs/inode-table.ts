@@ -138,13 +138,23 @@ export abstract class InodeTable {
 
   /** Releases the slabs of log entries that are no longer needed. */
   releaseEntries(entries: readonly DataEntry[]): void {
-    for (const { slab } of entries) if (slab !== undefined) this.slabs.release(slab);
+    for (const { slab } of entries) {
+      if (slab === undefined) continue;
+      this.kernel.assert(slab.users > 0, "the memory of unsynced data is not reused before that data is written");
+      this.slabs.release(slab);
+    }
   }
 
   /** Makes a file's data and size durable up to a position in its log, or only those of a range. */
   settleFile(file: FileInode, position: number, range?: ByteRange): void {
-    this.releaseEntries(range ? file.unsynced.settleRange(position, range) : file.unsynced.settle(position));
-    if (file.unsynced.entries.length === 0) this.dirtyFiles.delete(file);
+    const { unsynced } = file;
+    this.releaseEntries(range ? unsynced.settleRange(position, range) : unsynced.settle(position));
+    this.kernel.assert(
+      range !== undefined || unsynced.base >= position,
+      "a sync covers all earlier writes to its file",
+    );
+    if (unsynced.entries.length === 0 && this.dirtyFiles.delete(file))
+      this.kernel.assert(unsynced.durableSize === file.size, "a file without dirty pages has its size on the disk");
   }
 
   /** Makes the directory operations before `order` durable. */
@@ -233,6 +243,7 @@ export abstract class InodeTable {
   /** Drops a reference to an inode that the durable image, or an operation not yet applied to it, held. */
   dropDurable(inode: AnyInode): void {
     inode.durableLinks--;
+    this.kernel.assert(inode.durableLinks >= 0, "each durable name of a file is counted");
     this.release(inode);
   }
 
@@ -290,6 +301,17 @@ export abstract class InodeTable {
     this.usedPages = original.usedPages;
   }
 
+  /** A power loss looks only at what is listed as dirty, so any other unsynced change would never be at risk. */
+  assertDirtyListed(): void {
+    for (const inode of this.inodes.values()) {
+      const isListed =
+        inode.type === "file"
+          ? inode.unsynced.entries.length === 0 || this.dirtyFiles.has(inode)
+          : inode.unsynced.length === 0 || this.dirtyDirectories.has(inode);
+      this.kernel.assert(isListed, "each file and folder with unsynced changes is listed as dirty");
+    }
+  }
+
   /** Resets the volume to the state of a newly mounted disk: nothing is cached, open or dirty. */
   remount(): void {
     this.cache.clear();
@@ -298,6 +320,8 @@ export abstract class InodeTable {
     this.usedPages = 0;
     for (const inode of this.inodes.values()) {
       if (inode.type !== "file") continue;
+      const isCached = inode.resident !== undefined || inode.unsynced.entries.length > 0;
+      this.kernel.assert(!isCached, "a power loss leaves nothing in the page cache");
       // A crash may have undone the truncation that made a hole.
       inode.holes = holesOutside(inode.holes, inode.endPage, Infinity);
       this.usedPages += inode.usedPages;

@@ -91,22 +91,31 @@ export class IncomingStream {
 
   /** Handles the next segment in order. @returns whether the node has something new to read */
   private advance(segment: Segment): boolean {
+    const { kernel } = this;
+    const sender = this.connection.other.outgoing;
+    kernel.assert(segment.stream === sender, "a connection delivers only what its peer has sent");
+    kernel.assert(
+      segment.sequence === this.expected && !this.finished,
+      "a connection delivers in order, up to its FIN",
+    );
     this.expected = segment.sequence + 1;
     if (segment.kind === "ack") {
       this.connection.established();
       return false;
     }
     if (segment.kind === "fin") {
+      kernel.assert(this.expected === sender.segments, "a FIN follows all that was sent on its connection");
       this.finished = true;
       return true;
     }
+    kernel.assert(segment.content !== undefined, "a connection delivers each message only once");
     const bytes = segment.takeBytes();
     this.connection.host.handleMessage();
     if (this.discarding) {
-      this.connection.other.outgoing.read(bytes.length);
+      sender.read(bytes.length);
       return false;
     }
-    this.unread.push({ bytes, event: this.kernel.event });
+    this.unread.push({ bytes, event: kernel.event });
     return true;
   }
 

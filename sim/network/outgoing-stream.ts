@@ -73,6 +73,11 @@ export class OutgoingStream implements PacketStream {
     return this.senders.tasks;
   }
 
+  /** The number of segments so far, including the one of the handshake. */
+  get segments(): number {
+    return this.nextSequence;
+  }
+
   get requests(): OutgoingStream {
     return this.connection.accepted ? this.connection.other.outgoing : this;
   }
@@ -187,12 +192,14 @@ export class OutgoingStream implements PacketStream {
   /** Called when the peer's node has read a message of this length. */
   read(length: number): void {
     if (this.over) return;
+    const cost = messageCost(length);
+    this.kernel.assert(this.credit + cost <= this.outstanding, "a receive window opens only by what was sent into it");
     if (this.unsent.length === 0) {
-      this.outstanding -= messageCost(length);
+      this.outstanding -= cost;
       return;
     }
     // A sender may be waiting for the window, which opens when the window update has arrived.
-    this.credit += messageCost(length);
+    this.credit += cost;
     if (!this.creditPending) this.awaitCredit();
   }
 
@@ -247,6 +254,8 @@ export class OutgoingStream implements PacketStream {
       this.unsent.splice(0, count);
       this.restartWindowTimer();
     }
+    // Otherwise a sender could wait for ever, and its node would be blamed for the lack of progress.
+    this.kernel.assert(this.unsent.length > 0 || this.unsentBytes === 0, "an empty send buffer has all its room");
     if (this.unsentBytes < this.options.sendBuffer) this.senders.wakeAll();
   }
 

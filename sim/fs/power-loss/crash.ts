@@ -45,6 +45,7 @@ interface Tally {
  * @param outcome one number for each choice
  */
 export function applyCrash(volume: Volume, choices: readonly CrashChoice[], outcome: readonly number[]): CrashReport {
+  volume.assertDirtyListed();
   const { crashModel } = volume.options;
   if (crashModel === "none") settleEverything(volume);
   const operations = [...volume.dirtyDirectories].reduce((sum, directory) => sum + directory.unsynced.length, 0);
