@@ -1,4 +1,5 @@
 import type { Duration } from "../../../host/time.ts";
+import { assertRule } from "../../../sim/assertion.ts";
 import type { TreeEntry } from "../../process/file-tree.ts";
 import type { ControlMessage } from "../abi/control-messages.ts";
 import { codeOf, fail } from "../abi/errors.ts";
@@ -48,6 +49,8 @@ export abstract class Description {
   readonly watchers = new Set<Watcher>();
   /** Whether it has a position. Such a file is always ready, and epoll refuses it. */
   readonly isSeekable: boolean = false;
+  /** Whether its last reference has been released, which closes it for good. */
+  isReleased = false;
   protected readonly kernel: LinuxKernel;
   private references = 0;
 
@@ -120,7 +123,9 @@ export abstract class Description {
 
   /** @param _process the process that has closed a descriptor, if that is the reason */
   *release(_process?: Process): Task {
+    assertRule(this.references > 0, "an open file is released only as often as it was retained");
     if (--this.references > 0) return;
+    this.isReleased = true;
     for (const watcher of this.watchers) watcher.forget();
     yield* this.close();
   }

@@ -1,3 +1,4 @@
+import { assertRule } from "../../../sim/assertion.ts";
 import { codeOf, fail } from "../abi/errors.ts";
 import { O } from "../abi/flags.ts";
 import { has, int } from "../abi/words.ts";
@@ -25,7 +26,9 @@ export class DescriptorTable {
   }
 
   get(fd: number): Description | undefined {
-    return this.open.get(int(fd));
+    const description = this.open.get(int(fd));
+    assertRule(description?.isReleased !== true, "a file stays open while a descriptor refers to it");
+    return description;
   }
 
   find(fd: number): Description {
@@ -43,6 +46,7 @@ export class DescriptorTable {
     let fd = lowest;
     while (this.open.has(fd)) fd++;
     if (fd >= limitOf(this.process, RESOURCE.NOFILE)) fail("EMFILE");
+    assertRule(!this.closedOnExec.has(fd), "a new descriptor does not get the flags of an earlier one");
     this.open.set(fd, description.retain());
     if (has(flags, O.CLOEXEC)) this.closedOnExec.add(fd);
     return fd;
