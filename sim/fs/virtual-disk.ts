@@ -96,20 +96,16 @@ export class VirtualDisk implements MountableDisk {
   readonly followsRenames: boolean;
   volume: Volume;
   /** Called when a node's call begins, and when it has taken effect. */
-  onCall: ((host: string, call: DiskCall, edge: "begins" | "ends", path: string, wasCut?: boolean) => void) | undefined;
+  onCall: ((host: string, call: DiskCall, edge: "begins" | "ends", path: string) => void) | undefined;
   /**
    * Takes the place of `onCall` for calls that are not scheduled. If it returns a function, the caller must do nothing
    * more, and call that function to end its process.
    */
   onUnscheduledCall:
-    | ((
-        host: string,
-        call: DiskCall,
-        edge: "begins" | "ends",
-        path: string,
-        wasCut?: boolean,
-      ) => (() => void) | undefined)
+    | ((host: string, call: DiskCall, edge: "begins" | "ends", path: string) => (() => void) | undefined)
     | undefined;
+  /** Called after a write of which a fault has let only a part take effect. Its result is like that of the one above. */
+  onCutWrite: ((host: string) => (() => void) | undefined) | undefined;
   private readonly options: VirtualDiskOptions;
   private readonly crashRandom: RandomStream;
   private readonly killRandom: RandomStream;

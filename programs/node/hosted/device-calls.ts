@@ -111,7 +111,9 @@ export class DeviceCalls {
 
   private takeStep(taken: UnscheduledCall<unknown>, edge: "begins" | "ends"): void {
     const { disk, incarnation } = this.mount;
-    const crash = disk.onUnscheduledCall?.(incarnation.host, taken.call, edge, taken.path, taken.wasCut());
+    const crash =
+      disk.onUnscheduledCall?.(incarnation.host, taken.call, edge, taken.path) ??
+      (taken.wasCut() ? disk.onCutWrite?.(incarnation.host) : undefined);
     if (crash !== undefined) this.caller.halt(crash);
     this.requireAlive();
     // A pause that was aimed at this step cannot stop the job, but it holds back the job's answers.
