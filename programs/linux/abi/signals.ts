@@ -31,6 +31,8 @@ export interface SentSignal {
   readonly signal: number;
   /** Its siginfo_t. */
   readonly info: Buffer;
+  /** The id of the process on whose behalf it is sent. Undefined for a timer, a fault or SIGIO. */
+  readonly sender?: number;
 }
 
 export function setOf(...signals: number[]): bigint {
@@ -59,7 +61,7 @@ export function createSignal(signal: number, cause: number, details: Buffer = Bu
 }
 
 export function createSignalFrom(pid: number, signal: number, cause: number = CAUSE.USER, status = 0): SentSignal {
-  return createSignal(signal, cause, packInts(pid, USER, status));
+  return { ...createSignal(signal, cause, packInts(pid, USER, status)), sender: pid };
 }
 
 export function nameOfSignal(signal: number): string {

@@ -46,7 +46,7 @@ export function createAioCalls(kernel: LinuxKernel): SystemCalls {
     },
     *io_getevents(context, least, most, at, timeoutAt) {
       const events = findEvents(context);
-      yield* kernel.sleep(() => events.length >= least, readDeadline(kernel, timeoutAt));
+      yield* kernel.sleep(() => events.length >= least, readDeadline(kernel, timeoutAt), "fails-after-stop");
       const taken = events.splice(0, most);
       kernel.memory.write(at, Buffer.concat(taken));
       return taken.length;

@@ -8,7 +8,7 @@ import { Epoll, EVENT_BYTES } from "../descriptors/epoll.ts";
 import { decodeTime, encodeTime } from "../kernel/clocks.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import { limitOf, RESOURCE } from "../kernel/resource-limits.ts";
-import { NEVER, type Deadline, type SystemCalls, type Task } from "../kernel/task.ts";
+import { NEVER, type Deadline, type Interruption, type SystemCalls, type Task } from "../kernel/task.ts";
 import { readSignalSet } from "./signal-calls.ts";
 import { readDeadline } from "./time-calls.ts";
 
@@ -69,15 +69,15 @@ function findEpoll(kernel: LinuxKernel, fd: number): Epoll {
   return epoll instanceof Epoll ? epoll : fail("EINVAL");
 }
 
-function* awaitEvents(kernel: LinuxKernel, isReady: () => boolean, deadline: Deadline): Task {
+function* awaitEvents(kernel: LinuxKernel, isReady: () => boolean, deadline: Deadline, interruption?: Interruption): Task {
   kernel.refusals.noteWork();
-  yield* kernel.sleep(isReady, deadline);
+  yield* kernel.sleep(isReady, deadline, interruption);
 }
 
 function* awaitEpoll(kernel: LinuxKernel, fd: number, at: number, most: number, deadline: Deadline): Task<number> {
   const epoll = findEpoll(kernel, fd);
   if (most <= 0) fail("EINVAL");
-  yield* awaitEvents(kernel, () => epoll.events() !== 0, deadline);
+  yield* awaitEvents(kernel, () => epoll.events() !== 0, deadline, "fails-after-stop");
   return kernel.memory.write(at, epoll.take(most)) / EVENT_BYTES;
 }
 

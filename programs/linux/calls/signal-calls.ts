@@ -90,6 +90,7 @@ function createSendingCalls(kernel: LinuxKernel): SystemCalls {
   const readQueued = (signal: number, at: number): SentSignal => ({
     signal: checkSignal(signal),
     info: Buffer.concat([packInts(signal), kernel.memory.read(at + 4, SIGNAL_INFO_BYTES - 4)]),
+    sender: kernel.process.id,
   });
   const sendToProcesses = (pid: number, sent: SentSignal): void => {
     const { process } = kernel;
@@ -133,7 +134,8 @@ function createWaitingCalls(kernel: LinuxKernel): SystemCalls {
     *rt_sigtimedwait(at, infoAt, timeoutAt) {
       const { thread } = kernel;
       const wanted = readSignalSet(kernel, at);
-      yield* kernel.sleep(() => (signals.pendingFor(thread) & wanted) !== 0n, readDeadline(kernel, timeoutAt));
+      const isPending = (): boolean => (signals.pendingFor(thread) & wanted) !== 0n;
+      yield* kernel.sleep(isPending, readDeadline(kernel, timeoutAt), "fails-after-stop");
       const { signal, info } = signals.take(thread, wanted) ?? fail("EAGAIN");
       kernel.memory.writeIfWanted(infoAt, info);
       return signal;

@@ -146,7 +146,7 @@ export abstract class Description {
     const sleep =
       timeout === Infinity
         ? kernel.sleep(isReady, NEVER, "ERESTART")
-        : kernel.sleep(isReady, kernel.clocks.after(timeout));
+        : kernel.sleep(isReady, kernel.clocks.after(timeout), "fails-after-stop");
     if (!(yield* sleep)) fail("EAGAIN");
   }
 

@@ -29,7 +29,7 @@ import { Refusals } from "./refusals.ts";
 import { RunningPrograms } from "./running-programs.ts";
 import { Service } from "./service.ts";
 import { Signals } from "./signals.ts";
-import { NEVER, type Deadline, type Task } from "./task.ts";
+import { NEVER, type Deadline, type Interruption, type Task } from "./task.ts";
 
 /** Linux ends a sleep up to this much later. Without it, a loop of the shortest sleeps would hardly advance the time. */
 const TIMER_SLACK = 50 * MICROSECOND;
@@ -103,20 +103,18 @@ export class LinuxKernel {
     return new Uint8Array(length).map(() => this.random.program.uint32());
   }
 
-  /**
-   * Waits until a condition holds, and returns false if the deadline comes first.
-   *
-   * @param interruption how the call fails if a signal arrives; signal(7) says which calls can be restarted
-   */
+  /** Waits until a condition holds, and returns false if the deadline comes first. */
   *sleep(
     isOver: () => boolean,
     deadline: Deadline = NEVER,
-    interruption: "EINTR" | "ERESTART" = "EINTR",
+    interruption: Interruption = "EINTR",
   ): Task<boolean> {
+    const failsAfterStop = interruption === "fails-after-stop";
     while (!isOver()) {
-      if (this.signals.isDue(this.thread)) fail(interruption);
+      if (this.signals.isDue(this.thread)) fail(failsAfterStop ? "EINTR" : interruption);
       if (deadline() <= this.guest.now) return false;
-      yield { isOver, deadline: () => deadline() + TIMER_SLACK, isInterruptible: true };
+      yield { isOver, deadline: () => deadline() + TIMER_SLACK, isInterruptible: true, failsAfterStop };
+      if (this.thread.wasStoppedInCall) fail("EINTR");
     }
     return true;
   }

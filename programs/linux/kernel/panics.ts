@@ -100,17 +100,19 @@ export class Panics {
     this.report(process, "process", `${nameOfSignal(signal)} in ${place}`, stack);
   }
 
-  /** Call this when a server exits unasked and not with 0, and is not the main process. @throws ProgramStopped */
-  noteServerExit(process: Process, status: number): void {
+  /**
+   * Call this when a server that is not the main process has failed by its own doing.
+   *
+   * @param status in the form of wait(2)
+   * @throws ProgramStopped
+   */
+  noteServerEnd(process: Process, status: number): void {
     // A panic or an exception has a report of its own, which says more.
     if (this.pending.get(process)?.isUnwinding === true || this.exceptions.hasPending) return;
     this.kernel.refusals.stopIfRecent();
-    this.exits.push({
-      part: "process",
-      error: `status ${status} in ${nameProgram(process.program)}`,
-      frames: [],
-      status,
-    });
+    const [signal, code] = [status & 0x7f, status >> 8];
+    const error = `${signal === 0 ? `status ${code}` : nameOfSignal(signal)} in ${nameProgram(process.program)}`;
+    this.exits.push({ part: "process", error, frames: [], ...(signal === 0 && { status: code }) });
   }
 
   private report(process: Process, part: ProgramPart, error: string, stack: readonly number[]): void {

@@ -113,6 +113,8 @@ export class Thread {
   result: number | undefined;
   /** Whether it will run no more code of the program. It may still have to wait for the disk. */
   isEnding = false;
+  /** Whether a stop of its process has ended its wait, so that the call fails although no handler runs. */
+  wasStoppedInCall = false;
   /** How often it has given up the processor without making another call. */
   yields = 0;
   /** How often it has given way in a loop without the instruction PAUSE, since its last call. */

@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import type { ProgramFault, ProgramFaultKind, RunningProgram } from "../../../topologies/compiled-program.ts";
-import { SIGNAL } from "../abi/signals.ts";
+import { CAUSE, createSignal, SIGNAL } from "../abi/signals.ts";
 import type { LinuxKernel } from "./kernel.ts";
 import type { StartedProgram } from "./memory/loader.ts";
 import type { Process, Thread } from "./process.ts";
@@ -52,10 +52,13 @@ export class RunningPrograms {
     const hasMain = struck.some((process) => this.kernel.service.isMain(process));
     this.strikes.add(strike);
     if (how === "kill") for (const program of strike.started) this.killed.add(program);
+    else for (const { threads } of struck) threads.forEach(stopThread);
     this.hasKillsDue ||= how === "kill";
     return {
       end: () => {
         this.strikes.delete(strike);
+        if (how === "pause")
+          for (const process of struck) this.kernel.signals.send(process, createSignal(SIGNAL.SIGCONT, CAUSE.KERNEL));
         return { isWhole: how === "pause" || (!hasMain && this.list().some((each) => each.name === name)) };
       },
     };
@@ -88,6 +91,10 @@ export class RunningPrograms {
   private listSurvivors(): Process[] {
     return this.kernel.processes.living.filter((process) => !this.isKilled(process));
   }
+}
+
+function stopThread(thread: Thread): void {
+  thread.wasStoppedInCall ||= thread.wait?.failsAfterStop === true;
 }
 
 /** Returns the name by which plans and stories know a program. Unlike the title of a process, it never changes. */

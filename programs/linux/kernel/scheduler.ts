@@ -77,7 +77,7 @@ export class Scheduler {
   private canRun(thread: Thread): boolean {
     const { wait } = thread;
     if (wait === undefined || wait.isOver() || wait.deadline() <= this.kernel.guest.now) return true;
-    return wait.isInterruptible && this.kernel.signals.isDue(thread);
+    return thread.wasStoppedInCall || (wait.isInterruptible && this.kernel.signals.isDue(thread));
   }
 
   /** Runs a thread until it traps. Returns undefined if a signal has ended it instead. */

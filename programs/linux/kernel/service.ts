@@ -1,5 +1,5 @@
 import type { Ending, StopSignalName } from "../../program.ts";
-import { createSignalFrom, CRASHING, isIn, nameOfSignal, setOf, SIGNAL } from "../abi/signals.ts";
+import { createSignalFrom, CRASHING, isIn, nameOfSignal, setOf, SIGNAL, type SentSignal } from "../abi/signals.ts";
 import { nameFrames } from "../stack/name-frames.ts";
 import type { LinuxKernel } from "./kernel.ts";
 import type { StartedProgram } from "./memory/loader.ts";
@@ -28,8 +28,8 @@ export class Service {
   /** The processes that have outlived the server. None of them can be its next start. */
   private survivors: readonly Process[] = [];
   private isAskedToStop = false;
-  /** The start of the server that another process has asked to stop. */
-  private stoppedServer: StartedProgram | undefined;
+  /** The set of signals that other processes have sent to each start of the server. */
+  private readonly signalsFromOthers = new WeakMap<StartedProgram, bigint>();
 
   constructor(kernel: LinuxKernel) {
     this.kernel = kernel;
@@ -65,8 +65,9 @@ export class Service {
     if (this.isDetached) this.main = this.findHeir();
   }
 
-  noteSignal(process: Process, signal: number): void {
-    if (process === this.server && isIn(STOP_REQUESTS, signal)) this.stoppedServer = process.program;
+  noteSignal(process: Process, { signal, sender = process.id }: SentSignal): void {
+    if (process === this.server && sender !== process.id)
+      this.signalsFromOthers.set(process.program, this.sentToServer | setOf(signal));
   }
 
   /** Call this as soon as a process has its status. @throws ProgramStopped */
@@ -81,15 +82,22 @@ export class Service {
     if (this.ending === undefined) this.main ??= this.findHeir();
     if (isIn(CRASHING, status & 0x7f)) return panics.reportCrash(process, status);
     // A script may give up with an exception when a fault has taken away the program that it needs.
-    if ((status & 0x7f) !== 0 || programs.isStruck) return;
-    panics.exceptions.noteChildExit(status >> 8);
-    if (process === this.server && this.hasServerFailed) panics.noteServerExit(process, status >> 8);
+    if (programs.isStruck || programs.isKilled(process)) return;
+    const signal = status & 0x7f;
+    if (signal === 0) panics.exceptions.noteChildExit(status >> 8);
+    // A server may handle the signal of another process, and then raise it again to die of it.
+    else if (isIn(this.sentToServer, signal)) return;
+    if (process === this.server && this.hasServerFailed) panics.noteServerEnd(process, status);
+  }
+
+  private get sentToServer(): bigint {
+    return (this.server && this.signalsFromOthers.get(this.server.program)) ?? 0n;
   }
 
   /** Whether the server has ended with another status than 0, although nobody has asked it to end. */
   private get hasServerFailed(): boolean {
-    const { status = 0, program } = this.server ?? {};
-    return status !== 0 && !this.isAskedToStop && program !== this.stoppedServer;
+    const { status = 0 } = this.server ?? {};
+    return status !== 0 && !this.isAskedToStop && (this.sentToServer & STOP_REQUESTS) === 0n;
   }
 
   private askToStop(name: StopSignalName): void {

@@ -40,8 +40,8 @@ export class Signals {
   send(process: Process, sent: SentSignal, thread?: Thread): void {
     const { signal } = sent;
     if (process.status !== undefined) return;
+    this.kernel.service.noteSignal(process, sent);
     if (signal === SIGNAL.SIGKILL) return this.kernel.processes.end(process, signal);
-    this.kernel.service.noteSignal(process, signal);
     const { mask = 0n } = thread ?? process.threads[0] ?? {};
     const { pending } = thread ?? process;
     if (isIgnored(process, signal) && !isIn(mask, signal)) return;
@@ -104,7 +104,8 @@ export class Signals {
     if (!isInterrupted(thread)) restoreMask(thread);
     while (!thread.isEnding && this.isDue(thread)) this.act(thread, this.take(thread, ~thread.mask) as SentSignal);
     restoreMask(thread);
-    if (isInterrupted(thread)) repeatCall(thread);
+    if (isInterrupted(thread) && !thread.wasStoppedInCall) repeatCall(thread);
+    thread.wasStoppedInCall = false;
   }
 
   private act(thread: Thread, sent: SentSignal): void {

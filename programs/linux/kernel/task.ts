@@ -13,7 +13,15 @@ export interface Wait {
   readonly deadline: Deadline;
   /** As in Linux, neither a signal nor the end of the process interrupts a wait for the disk. */
   readonly isInterruptible: boolean;
+  /** Whether the call fails with EINTR if its process is stopped and continued. Default false. */
+  readonly failsAfterStop?: boolean;
 }
+
+/**
+ * What a signal does to a call that waits; signal(7) has the lists. A handler makes the call fail with "EINTR", and with
+ * "ERESTART" only if it lacks SA_RESTART. A call that "fails-after-stop" also gets EINTR from SIGSTOP and SIGCONT.
+ */
+export type Interruption = "EINTR" | "ERESTART" | "fails-after-stop";
 
 export type Task<Value = void> = Generator<Wait, Value, void>;
 

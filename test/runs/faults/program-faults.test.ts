@@ -3,7 +3,8 @@ import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
-import { SIGNAL } from "../../../programs/linux/abi/signals.ts";
+import { SA, SIGNAL } from "../../../programs/linux/abi/signals.ts";
+import { packWords } from "../../../programs/linux/abi/words.ts";
 import { designOfServer } from "../../../programs/server/adapter/server-design.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
@@ -56,9 +57,23 @@ const pause = (program: string) => fault(15, 100, { kind: "pause-process", progr
 const exitWith3: Script = function* (thread) {
   yield* thread.call("exit_group", 3);
 };
-const abort: Script = function* (thread) {
-  yield* thread.call("kill", yield* thread.call("getpid"), SIGNAL.SIGABRT);
+const abort = raise(SIGNAL.SIGABRT);
+
+const breakPipe: Script = function* (thread) {
+  const { reader, writer } = yield* thread.openPipe();
+  yield* thread.call("close", reader);
+  yield* thread.attempt("write", writer, "x", 1);
 };
+const missAlarm: Script = function* (thread) {
+  yield* thread.call("setitimer", 0, packWords(0, 0, 0, 1));
+  yield* idle(thread);
+};
+
+function raise(signal: number): Script {
+  return function* (thread) {
+    yield* thread.call("kill", yield* thread.call("getpid"), signal);
+  };
+}
 
 function summarize({ verdict, writes, events }: Awaited<ReturnType<typeof run>>) {
   const ends = events.map(({ kind }) => kind).filter((kind) => /^host-(stopped|killed|crashed)$/.test(kind));
@@ -141,6 +156,30 @@ describe("a pause of one program", () => {
     expect(await measureSecondWrite("scripted")).toBeLessThan(10 * MILLISECOND);
   });
 
+  test("fails only the calls that signal(7) lists for SIGSTOP, and ends with SIGCONT", async () => {
+    const results: Record<string, number | string> = {};
+    const timeout = packWords(0, 300 * MILLISECOND);
+    const calls: Record<string, (thread: ScriptedThread) => Steps<number | string>> = {
+      *epoll(thread) {
+        return yield* thread.attempt("epoll_wait", yield* thread.call("epoll_create1"), Buffer.alloc(12), 1, 300);
+      },
+      sigtimedwait: (thread) => thread.attempt("rt_sigtimedwait", packWords(0), 0, timeout, 8),
+      poll: (thread) => thread.attempt("poll", 0, 0, 300),
+      sleep: (thread) => thread.attempt("nanosleep", timeout),
+    };
+    const helper: Script = function* (main) {
+      for (const [name, call] of Object.entries(calls))
+        yield* main.startThread(function* (thread) {
+          results[name] = yield* call(thread);
+        });
+      yield* main.handle(SIGNAL.SIGCONT, function* () {});
+      results["pause"] = yield* main.attempt("pause");
+      yield* idle(main);
+    };
+    await run(designScriptedStore({ start: chooseByName({ scripted: createScript(0), helper }) }), [pause("helper")]);
+    expect(results).toEqual({ epoll: "EINTR", sigtimedwait: "EINTR", poll: 0, sleep: 0, pause: "EINTR" });
+  });
+
   test("does not protect it from its supervisor, and spares its next start", async () => {
     const impatient: Script = function* (thread) {
       const first = yield* startProgram(thread, "store");
@@ -183,9 +222,27 @@ describe("without a fault", () => {
   test.each([
     ["status 3 in store", exitWith3],
     ["SIGABRT in store", abort],
+    ["SIGPIPE in store", breakPipe],
+    ["SIGALRM in store", missAlarm],
+    ["SIGTERM in store", raise(SIGNAL.SIGTERM)],
+    ["SIGKILL in store", raise(SIGNAL.SIGKILL)],
   ])("a supervisor does not hide %s", async (error, fail) => {
     const { findings } = await run(designUnder(supervisor, fail));
     expect(findings).toMatchObject([{ kind: "handler-panicked", message: { params: { error } } }]);
+  });
+
+  test.each(["SIGHUP", "SIGKILL"] as const)("a server may die of the %s of its supervisor", async (name) => {
+    const restarting: Script = function* (thread) {
+      const first = yield* startProgram(thread, "store");
+      yield* thread.sleep(200 * MILLISECOND);
+      yield* thread.call("kill", first, SIGNAL[name]);
+      expect(yield* thread.awaitChild(first)).toBe(SIGNAL[name]);
+      yield* supervisor(thread);
+    };
+    // As many servers do, it raises the signal again after it has cleaned up.
+    const store: Script = (thread) => thread.handle(SIGNAL.SIGHUP, raise(SIGNAL.SIGHUP), SA.RESETHAND);
+    const design = designScriptedStore({ start: chooseByName({ scripted: restarting, store }) });
+    expect((await run(design)).verdict).toBe("holds");
   });
 
   test("a server may end with any status after its supervisor has asked it to stop", async () => {
