@@ -1,6 +1,7 @@
 /** Keeps results of slow work for later commands. Whatever goes wrong here, the caller only does that work again. */
 import { createHash, randomUUID } from "node:crypto";
 import {
+  chmodSync,
   lstatSync,
   mkdirSync,
   readdirSync,
@@ -72,9 +73,11 @@ function writeEntry(place: CacheFolder, name: string, value: unknown): void {
   const folder = cachePath(place);
   const body = serialize(value);
   mkdirSync(folder, { recursive: true });
+  // An entry may hold a copy of the user's private files, such as a disk image. So may one of an earlier version.
+  chmodSync(folder, 0o700);
   const fresh = join(folder, `${randomUUID()}.tmp`);
   try {
-    writeFileSync(fresh, Buffer.concat([computeChecksum(name, body), body]));
+    writeFileSync(fresh, Buffer.concat([computeChecksum(name, body), body]), { mode: 0o600 });
     renameSync(fresh, join(folder, name));
   } finally {
     rmSync(fresh, { force: true });

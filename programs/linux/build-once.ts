@@ -1,6 +1,18 @@
 /** Keeps what is compiled on the user's machine, for later commands. */
 
-import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, utimesSync } from "node:fs";
+import { randomBytes } from "node:crypto";
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { cachePath } from "../../files/cache.ts";
@@ -8,8 +20,12 @@ import { MessageError, text } from "../../terminal/usage-error.ts";
 
 const OTHERS_MAY_WRITE = 0o022;
 const UNUSED_MILLISECONDS = 7 * 24 * 3_600_000;
+/** The file beside a folder that lists its content. It is not inside, where a program would see it. */
+const LIST_SUFFIX = ".json";
+/** This is more than a failed compiler removes of its output. */
+const PROBE_BYTES = 1 << 20;
 
-/** Returns the cache's folder of this name. If there is none yet, `fill` makes its content. @throws MessageError */
+/** Returns the cache's folder of this name. If it is missing or incomplete, `fill` makes its content. @throws MessageError */
 export function buildOnce(name: string, fill: (folder: string) => void): string {
   const folder = buildIn(cachePath("linux"), name, fill) ?? buildIn(makeOwnFolder(), name, fill);
   if (folder === undefined) throw new MessageError(text("linux-no-cache", { path: cachePath("linux") }));
@@ -20,7 +36,7 @@ export function buildOnce(name: string, fill: (folder: string) => void): string 
 export function evictUnused(used: string, prefix: string): void {
   const now = new Date();
   try {
-    utimesSync(used, now, now);
+    for (const path of [used, used + LIST_SUFFIX]) utimesSync(path, now, now);
     for (const name of readdirSync(dirname(used)).filter((each) => each.startsWith(prefix))) {
       const folder = join(dirname(used), name);
       if (now.getTime() - lstatSync(folder).mtimeMs < UNUSED_MILLISECONDS) continue;
@@ -33,11 +49,11 @@ export function evictUnused(used: string, prefix: string): void {
   }
 }
 
-/** Many threads and processes may do this at once. Returns undefined if the parent folder cannot be written. */
+/** Many threads and processes may do this at once. Returns undefined if the parent folder cannot be written, or is full. */
 function buildIn(parent: string | undefined, name: string, fill: (folder: string) => void): string | undefined {
   if (parent === undefined) return undefined;
   const folder = join(parent, name);
-  if (existsSync(folder)) return folder;
+  if (isComplete(folder)) return folder;
   let fresh: string;
   try {
     mkdirSync(parent, { recursive: true });
@@ -47,13 +63,52 @@ function buildIn(parent: string | undefined, name: string, fill: (folder: string
   }
   try {
     fill(fresh);
-    renameSync(fresh, folder);
+    const entries = listEntries(fresh);
+    moveMissing(fresh, folder);
+    writeFileSync(folder + LIST_SUFFIX, JSON.stringify(entries));
+    return folder;
   } catch (error) {
-    if (!existsSync(folder)) throw error;
+    // A compiler reports a full disk only in words.
+    if (hasRoom(fresh)) throw error;
+    return undefined;
   } finally {
     rmSync(fresh, { recursive: true, force: true });
   }
-  return folder;
+}
+
+/** Tools that clean a cache delete files, and may leave their folders. */
+function isComplete(folder: string): boolean {
+  try {
+    const present = new Set(listEntries(folder));
+    return (JSON.parse(readFileSync(folder + LIST_SUFFIX, "utf8")) as string[]).every((entry) => present.has(entry));
+  } catch {
+    return false;
+  }
+}
+
+function listEntries(folder: string): string[] {
+  return readdirSync(folder, { recursive: true, encoding: "utf8" });
+}
+
+/** What is there already stays, because another thread may be using it. */
+function moveMissing(from: string, to: string): void {
+  try {
+    if (!existsSync(to)) return renameSync(from, to);
+  } catch (error) {
+    if (!existsSync(to)) throw error;
+  }
+  if (!lstatSync(from).isDirectory()) return;
+  for (const name of readdirSync(from)) moveMissing(join(from, name), join(to, name));
+}
+
+function hasRoom(folder: string): boolean {
+  try {
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, "probe"), randomBytes(PROBE_BYTES));
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** For a user without a home. Another user may have made the folder first, and must not supply the code that we run. */

@@ -67,3 +67,8 @@ test("a large file is hashed once, until its inode changes, and always while it 
   const now = Date.now();
   expect([1, 1, 2, now, now].map(hash)).toEqual(["hash 1", "hash 1", "hash 2", "hash 3", "hash 4"]);
 });
+
+test("only its user can read the cache", () => {
+  findCacheEntry("test", 1).write("private");
+  expect([cachePath("results"), ...listFiles()].map((path) => statSync(path).mode & 0o777)).toEqual([0o700, 0o600]);
+});

@@ -2,7 +2,7 @@
 
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { contentHash } from "../../../files/content-hash.ts";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
 import { buildOnce } from "../build-once.ts";
@@ -27,7 +27,13 @@ export function buildShim(sources: string): Record<keyof typeof COMMANDS, string
 }
 
 function compile(command: string, cwd: string, output: string): void {
-  const { error, status, stderr } = spawnSync("cc", [...command.split(" "), "-o", output], { cwd, encoding: "utf8" });
+  // The compiler then writes to one disk only, which is the one to blame if it is full.
+  const env = { ...process.env, TMPDIR: dirname(output) };
+  const { error, status, stderr } = spawnSync("cc", [...command.split(" "), "-o", output], {
+    cwd,
+    env,
+    encoding: "utf8",
+  });
   if (error !== undefined) throw new MessageError(text("linux-no-compiler"));
   if (status === 0) return;
   const lines = stderr.trim().split("\n");
