@@ -1,6 +1,6 @@
 /** The calls with which threads wait for each other, and keep their own state. */
 
-import { fail, stopAtGap } from "../abi/errors.ts";
+import { fail, refuse, stopAtGap } from "../abi/errors.ts";
 import { has, int } from "../abi/words.ts";
 import { CLOCK } from "../kernel/clocks.ts";
 import { ALL_BITS } from "../kernel/futexes.ts";
@@ -18,6 +18,8 @@ const FUTEX = {
   COMMAND: 127,
   REALTIME: 256,
 } as const;
+/** The operations from FUTEX_LOCK_PI to FUTEX_LOCK_PI2. */
+const INHERITING_PRIORITY = [6, 7, 8, 11, 12, 13];
 const ARCH = { SET_GS: 0x1001, SET_FS: 0x1002, GET_FS: 0x1003 } as const;
 
 export function createThreadCalls(kernel: LinuxKernel): SystemCalls {
@@ -59,6 +61,8 @@ function futex(
 ): number | Task {
   const { futexes, process } = kernel;
   const command = operation & FUTEX.COMMAND;
+  // glibc and musl probe for this feature, and expect this error from a Linux that lacks it.
+  if (INHERITING_PRIORITY.includes(command)) refuse("ENOSYS", "a mutex with priority inheritance");
   if (at % 4 !== 0) fail("EINVAL");
   switch (command) {
     case FUTEX.WAIT:

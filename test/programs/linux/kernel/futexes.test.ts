@@ -3,9 +3,9 @@ import { MILLISECOND, SECOND } from "../../../../host/time.ts";
 import { MAP, PROT } from "../../../../programs/linux/abi/flags.ts";
 import { packInts } from "../../../../programs/linux/abi/words.ts";
 import { encodeTime } from "../../../../programs/linux/kernel/clocks.ts";
-import { runScript } from "../support/linux-world.ts";
+import { LinuxWorld, runScript } from "../support/linux-world.ts";
 
-const FUTEX = { WAIT: 0, WAKE: 1, CMP_REQUEUE: 4, OWNER_DIED: 1 << 30 } as const;
+const FUTEX = { WAIT: 0, WAKE: 1, CMP_REQUEUE: 4, LOCK_PI: 6, UNLOCK_PI: 7, OWNER_DIED: 1 << 30 } as const;
 
 test("a wait fails at once if the word has changed, and otherwise at its timeout", () =>
   runScript(function* (main) {
@@ -61,3 +61,17 @@ test("a robust mutex is marked when its owner ends", () =>
     yield* owner.join();
     expect(main.memory.readInt(mutex + 8)).toBe(FUTEX.OWNER_DIED);
   }));
+
+test("the probes of musl and glibc learn that there is no priority inheritance", async () => {
+  const world = new LinuxWorld();
+  const results: unknown[] = [];
+  world.addNode([
+    function* (main) {
+      for (const command of [FUTEX.LOCK_PI, FUTEX.UNLOCK_PI])
+        results.push(yield* main.attempt("futex", packInts(0), command));
+      yield* main.call("pause");
+    },
+  ]);
+  await world.run();
+  expect(results).toEqual(["ENOSYS", "ENOSYS"]);
+});
