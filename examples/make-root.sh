@@ -31,7 +31,12 @@ done
 # The installation scripts would do the following.
 cp "$root/usr/share/base-passwd/passwd.master" "$root/etc/passwd"
 cp "$root/usr/share/base-passwd/group.master" "$root/etc/group"
-ln -s mawk "$root/usr/bin/awk"
+# Several packages may provide these commands, so update-alternatives would link one of them.
+for program in "$root"/usr/bin/{mawk,nc.openbsd,nc.traditional,which.debianutils} "$root"/usr/lib/jvm/java-*-openjdk-*/bin/*; do
+  name=$(basename "${program/%mawk/awk}")
+  link=$root/usr/bin/${name%.*}
+  [ ! -e "$program" ] || [ -e "$link" ] || ln -sr "$program" "$link"
+done
 rmdir "$root"/var/{lock,run}
 mkdir "$root/run/lock"
 ln -s /run /run/lock "$root/var"
