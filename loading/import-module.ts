@@ -34,7 +34,8 @@ export const load = async (url, context, next) =>
   (isTypeScript(url) && (await import(compiler)).load(url)) || next(url, context);
 export const resolve = async (specifier, context, next) => {
   if (specifier.startsWith("${OWN}")) {
-    try { return await next(specifier, context); } catch { return next(specifier, { ...context, parentURL: home }); }
+    const { parentURL } = context;
+    try { return await next(specifier, { ...context, parentURL: home }); } catch { return next(specifier, { ...context, parentURL }); }
   }
   const { parentURL } = context;
   if (isTypeScript(parentURL)) specifier = (await import(compiler)).completeSpecifier(specifier, parentURL);
@@ -52,7 +53,8 @@ const imports = new Map<string, Set<string>>();
 
 /**
  * Records what users' files import, compiles their TypeScript, and lets them import this package wherever they are.
- * Node looks for packages only in the folders above a file, so it would not find one that is installed globally.
+ * Node looks for packages only in the folders above a file. It would not find one that is installed globally, or would
+ * find another copy, whose code the guards would take for the user's and whose version may not fit this simulator.
  */
 function registerResolver(): void {
   if (ready) return;
@@ -88,10 +90,12 @@ function registerResolver(): void {
         recordImport(parentURL, resolved.url);
         return resolved;
       }
+      // Node writes the context that it is given into the original one.
+      const { parentURL } = context;
       try {
-        return next(specifier, context);
-      } catch {
         return next(specifier, { ...context, parentURL: home });
+      } catch {
+        return next(specifier, { ...context, parentURL });
       }
     },
   });

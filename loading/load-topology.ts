@@ -22,6 +22,7 @@ import { problemOfSettings } from "./check-settings.ts";
 import { importSettings } from "./import-module.ts";
 import { loadProblem } from "./load-problem.ts";
 import { misspeltFields } from "./misspelt-fields.ts";
+import { problemOfOtherCopy } from "./other-copy.ts";
 import { MessageError, text, UsageError, type Sentence, type Text } from "../terminal/usage-error.ts";
 import { wasiDesign } from "../programs/server/maelstrom/wasi-design.ts";
 import { fieldsOf } from "../host/message-name.ts";
@@ -61,7 +62,10 @@ async function load(word: string): Promise<void> {
     const hints = isProgram ? [text("wasi-hint")] : error instanceof MessageError ? [] : [HINT];
     throw refused(word, loadProblem(path, error), ...hints);
   }
-  ownTopologies.add(word, checkedTopology(word, exported));
+  const topology = checkedTopology(word, exported);
+  const ofCopy = realProgramOf(topology) && problemOfOtherCopy(path);
+  if (ofCopy !== undefined) throw refused(word, ofCopy);
+  ownTopologies.add(word, topology);
 }
 
 /**

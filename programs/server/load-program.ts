@@ -35,6 +35,7 @@ export function loadProgram(file: string | URL, use: ProgramUse): Program {
   const interpret = chooseInterpreter(path);
   if (interpret !== undefined) return loadInterpretedProgram(interpret, use);
   if (shebang !== undefined) return loadScript(path, shebang, hostFolders);
+  if (start.includes("\n") && !start.includes(0)) throw new MessageError(text("linux-no-shebang", { path }));
   return isElf ? loadLinuxProgram(path, hostFolders) : loadWasiProgram(path, hostFolders);
 }
 

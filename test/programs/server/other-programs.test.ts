@@ -45,7 +45,7 @@ test.each<[object, string | RegExp]>([
   [{ upgradeFrom: true }, "'upgradeFrom' must be the path or URL of the old build"],
   [
     { upgradeFrom: "README.md" },
-    pattern`^${saying("wasi-of-option", { option: "upgradeFrom", reason: saying("wasi-not-wasm") })}`,
+    pattern`^${saying("wasi-of-option", { option: "upgradeFrom", reason: saying("linux-no-shebang", { path: /\S+README\.md/ }) })}`,
   ],
   [{ rollback: true }, "'rollback' needs 'upgradeFrom'"],
 ])("the options %o are refused: %s", (options, words) => {

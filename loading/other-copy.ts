@@ -1,0 +1,20 @@
+import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
+import { text, type Sentence } from "../terminal/usage-error.ts";
+import { ownerOfCode } from "./code-owner.ts";
+
+/**
+ * Says if a file has loaded "faultline/server" from another copy of the package, whose calls the guards would refuse as
+ * the user's. Before Node 22.15, import-module.ts cannot lead require() to this copy.
+ */
+export function problemOfOtherCopy(path: string): Sentence | undefined {
+  const require = createRequire(path);
+  let other: string;
+  try {
+    other = require.resolve("faultline/server");
+  } catch {
+    return undefined;
+  }
+  if (!(other in require.cache) || ownerOfCode(other) === "faultline") return undefined;
+  return text("topology-other-copy", { other, own: fileURLToPath(new URL(".", import.meta.url)) });
+}
