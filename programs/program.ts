@@ -28,6 +28,8 @@ export interface Program {
   readonly hashFolders?: () => readonly (readonly [at: string, hash: string])[];
   /** Whether the program can listen on a port. */
   readonly hasSockets: boolean;
+  /** Whether the program can send datagrams to other nodes. Default false. */
+  readonly hasDatagrams?: boolean;
   /** Whether other tasks of the program run while one waits for the disk or is about to take a lock. */
   readonly interleaves: boolean;
   /** The faults whose effect the runtime cannot pass on. They never strike, and are reported as not tested. */
@@ -169,6 +171,8 @@ export interface ProgramArguments {
   readonly serverPort?: number | undefined;
   /** Default: the program finds its root folder unchanged at each start. */
   readonly keptRoot?: KeptRoot | undefined;
+  /** The ids that the node's processes and threads have had. The set outlives the process, which adds its own. Default none. */
+  readonly usedProcessIds?: Set<number> | undefined;
 }
 
 /** Passes a node's changes of its root folder on to its next start. The object outlives the process. */

@@ -44,6 +44,7 @@ export function loadLinuxProgram(
     libraries: Object.fromEntries([...linked.libraries].map(([name, image]) => [name, hashFile(image.file)])),
     hashFolders: () => hashHostFolders(listed),
     hasSockets: true,
+    hasDatagrams: true,
     interleaves: true,
     open(placement, slots) {
       const isLegacyCase = placement.nativeRules === 1;
@@ -84,6 +85,7 @@ export function loadRootProgram(
     libraries: {},
     hashFolders: () => [["/", root.folder.hash()], ...hashHostFolders(listed)],
     hasSockets: true,
+    hasDatagrams: true,
     interleaves: true,
     open: (placement, slots) => open({ ...program, language, user: root.user }, supervisor, placement, slots),
   };

@@ -67,6 +67,8 @@ interface ProgramDriver {
     "dropsPages" | "keepsConnections" | "shortensValues" | "lacksLeads" | "readsLines" | "takesInput" | "preparedDisks"
   >;
   readonly gracefulStop?: GracefulStop | undefined;
+  /** Whether the protocol promises that no message arrives twice, as Maelstrom's does. Default false. */
+  readonly deliversOnce?: boolean;
   readonly createRun: (settings: ClusterSettings, config: ClusterConfig, values: SettingsOfRun) => ProgramRun;
 }
 
@@ -124,7 +126,7 @@ const OPTIONAL_ROLES = ROLES.map((rule, index): RoleRule => ({
 export function createProgramDesign(
   program: Program,
   options: CompiledOptions,
-  { work, nameMessage, createRun, traits, gracefulStop }: ProgramDriver,
+  { work, nameMessage, createRun, traits, gracefulStop, deliversOnce = false }: ProgramDriver,
   others: OtherPrograms = {},
 ): Design {
   const { nodes, disk = "local", mount = {}, mountPoint = "/data", clients = "any", oldBuild, ...rest } = options;
@@ -153,6 +155,8 @@ export function createProgramDesign(
     // A runtime without signals can still end the input.
     .filter((kind) => kind !== "graceful-stop" || gracefulStop?.endsInput !== true);
   if (!canRollBack) unsupportedFaults.push("rollback");
+  // TCP drops duplicates, so only a program with datagrams can notice them.
+  const meetsDuplicates = !deliversOnce && all.some(({ hasDatagrams = false }) => hasDatagrams);
   const mounted = disk === "shared" ? "shared" : "local";
   const sharedDisk = disk === "shared" && mount.posix !== true ? "disk" : undefined;
   const listNodes = ({ replicas }: ClusterConfig): readonly string[] => nameNodes(nodes ?? replicas + 1);
@@ -191,7 +195,7 @@ export function createProgramDesign(
       ...defaultPromises(work),
       { property: "reads-answered", unless: "faults" },
     ]),
-    faultModel: chooseFaultModel({ faultModel: fields.faultModel, withoutFaults, disk, mount }),
+    faultModel: chooseFaultModel({ faultModel: fields.faultModel, withoutFaults, disk, mount }, meetsDuplicates),
     ...work,
     leaderless: clients !== "first",
     roles: (clients === "first" ? ROLES : OPTIONAL_ROLES).map((rule) =>

@@ -12,17 +12,17 @@ interface FaultOptions {
   readonly mount?: SharedMount | undefined;
 }
 
-export function chooseFaultModel(options: FaultOptions): FaultModel {
-  const { faultModel = tolerates(...listDefaultKinds(options)), withoutFaults } = options;
+/** @param meetsDuplicates whether the network may deliver a message of the program twice */
+export function chooseFaultModel(options: FaultOptions, meetsDuplicates: boolean): FaultModel {
+  const { faultModel = tolerates(...listDefaultKinds(options, meetsDuplicates)), withoutFaults } = options;
   if (withoutFaults === undefined) return faultModel;
   const removed = tolerates(...withoutFaults).within;
   return { ...faultModel, within: new Map([...faultModel.within].filter(([kind]) => !removed.has(kind))) };
 }
 
-function listDefaultKinds({ disk, mount }: FaultOptions): DrawnKind[] {
-  // Maelstrom's network never duplicates a message, so a correct program may apply a forwarded write each time it
-  // arrives. A server would not notice the fault, because TCP drops duplicates.
-  const spared: DrawnKind[] = disk === "none" ? ["duplication", "kill", "power-loss"] : ["duplication"];
+function listDefaultKinds({ disk, mount }: FaultOptions, meetsDuplicates: boolean): DrawnKind[] {
+  const spared: DrawnKind[] = disk === "none" ? ["kill", "power-loss"] : [];
+  if (!meetsDuplicates) spared.push("duplication");
   // Without a server, the nodes share one page cache. A power loss would empty it under the nodes that keep running.
   if (mount?.posix === true) spared.push("power-loss");
   return COMMON_FAULTS.filter((kind) => !spared.includes(kind));

@@ -14,7 +14,9 @@ import { followGuide, followSteps } from "../package/manual.js";
 import { pack } from "../package/tools.js";
 import { runParts } from "../support/run-parts.js";
 import { compareCalls } from "./calls/compare.js";
+import { checkOtherCopy } from "./copies.js";
 import { checkPlugins, checkPolling, checkPostgres } from "./databases.js";
+import { checkDatagrams } from "./datagrams.js";
 import { checkRedis, checkRocksDb } from "./examples.js";
 import {
   checkAssertions,
@@ -158,6 +160,8 @@ const SECOND_TIER = {
     checkScriptWithHelper(project);
     checkSingleProcesses(project);
   },
+  datagrams: () => checkDatagrams(project),
+  copies: () => checkOtherCopy(project),
   mappings: () => checkMappedLog(project),
   race: () => checkRace(project),
   mixed() {

@@ -77,6 +77,7 @@ export function wasiDesign(file: string | URL, options: WasiOptions = {}): Desig
   return createProgramDesign(program, common, {
     work: { operations },
     nameMessage,
+    deliversOnce: true,
     traits: { shortensValues: !strings },
     createRun: (settings, cluster, values) => new MaelstromCluster(settings, evaluate(cluster, values), strings),
   });

@@ -62,6 +62,15 @@ const MISHAPS: readonly Mishap[] = [
 /** The sender must have synced what it has said. */
 const POWER_LOST = failAtStep("sent", POWER_LOSS, measureRestart);
 
+/** The kinds without which a fault repeats no message. */
+const DUPLICATION: readonly FaultKind[] = ["unreliable-messages", "reordering", "duplication"];
+/** A copy arrives among the messages of the same operation, or of the next ones, or long after them. */
+const REPEATS: readonly Round[] = [
+  repeatDatagrams(({ hop }) => 2 * hop),
+  repeatDatagrams(({ approach }) => approach),
+  repeatDatagrams((cluster) => cluster.failovers(SHORT_OUTAGE)),
+];
+
 export function listMessageItems(subject: Subject): Item[] {
   const { messagePoints = [] } = subject;
   const points = chooseAbsence(subject) ? messagePoints : messagePoints.filter(({ phase }) => phase === "work");
@@ -71,7 +80,11 @@ export function listMessageItems(subject: Subject): Item[] {
       .filter(({ kinds }) => kinds.every((kind) => toleratesKind(subject.design.faultModel, kind)))
       .flatMap((mishap) => some.filter(({ edge }) => edge === mishap.edge).map((point) => meet(point, mishap)));
   const size = ROUNDS_PER_ITEM;
+  const meetsDuplicates =
+    points.some(({ isDatagram = false }) => isDatagram) &&
+    DUPLICATION.every((kind) => toleratesKind(subject.design.faultModel, kind));
   return [
+    ...packRounds(subject, meetsDuplicates ? REPEATS : [], { size, ranks: [0] }),
     ...packRounds(subject, listRounds(first, MISHAPS), { size, ranks: [0, 1, 1, 1, 1, 1, 2] }),
     ...packRounds(subject, listRounds(first, [POWER_LOST]), { size, ranks: [1, 2], needs: "power-loss" }),
     ...packRounds(subject, listRounds(others, MISHAPS), { size, ranks: [3] }),
@@ -116,6 +129,22 @@ function disturb(kinds: readonly FaultKind[], chooseRates: (cluster: ClusterCour
       const fault: Fault = { kind: "unreliable-messages", message, ...chooseRates(cluster) };
       cluster.strike(from, until - from, cluster.course.stores, fault);
     },
+  };
+}
+
+/** Every datagram arrives twice. A change that is applied again counts twice, or undoes the next change of its key. */
+function repeatDatagrams(measureDelay: (cluster: ClusterCourse) => Duration): Round {
+  return (cluster) => {
+    const { course, watchers, hop, replicas } = cluster;
+    cluster.beginRound();
+    const from = course.now;
+    const lasts = cluster.failovers(1);
+    const maxDelay = measureDelay(cluster);
+    cluster.strike(from, lasts, course.stores, { kind: "unreliable-messages", repeated: ALWAYS, maxDelay });
+    for (const member of replicas) watchers.change(from + 1, member, watchers.changes.createUnrepeatable());
+    for (const part of [0, 0.2, 0.4]) watchers.compete(from + 1 + cluster.failovers(part), 2 * hop);
+    course.now = from + lasts + maxDelay;
+    cluster.endRound();
   };
 }
 

@@ -24,6 +24,8 @@ export interface MessagePoint extends MessageStep {
   readonly phase: "work" | "takeover" | "return" | "healing";
   /** The role of the node that takes the step; undefined if no node reports one. */
   readonly role?: "primary" | "replica";
+  /** Whether the messages are datagrams. Default false. */
+  readonly isDatagram?: boolean;
   /** How often the survey saw the step. */
   readonly count: number;
 }
@@ -61,7 +63,8 @@ export function listMessagePoints(run: SurveyedRun): MessagePoint[] {
     if (phase === undefined) continue;
     const role: MessagePoint["role"] = node === leader ? "primary" : "replica";
     const message = messageKind({ name, ...(outcome && { outcome }) });
-    const point = { message, edge, phase, ...(leader !== undefined && phase !== "return" && { role }) } as const;
+    const step = { message, edge, ...(packet === "datagram" && { isDatagram: true }) };
+    const point = { ...step, phase, ...(leader !== undefined && phase !== "return" && { role }) } as const;
     const key = JSON.stringify(point);
     if (time < firstStrike) calm.add(message);
     points.set(key, { ...point, count: (points.get(key)?.count ?? 0) + 1 });
@@ -92,8 +95,8 @@ function separateHealing(points: readonly MessagePoint[], calm: ReadonlySet<stri
   const isRare = ({ message, phase, count }: MessagePoint): boolean =>
     phase === "work" && count < MIN_COUNT_OF_WORK && !calm.has(message);
   const found = points.filter((point) => !isRare(point));
-  for (const { message, edge, count } of points.filter(isRare))
-    if (!found.some((other) => other.message === message && other.edge === edge))
-      found.push({ message, edge, phase: "healing", count });
+  for (const { role: _, ...point } of points.filter(isRare))
+    if (!found.some((other) => other.message === point.message && other.edge === point.edge))
+      found.push({ ...point, phase: "healing" });
   return found;
 }

@@ -1,8 +1,14 @@
 import { expect, test } from "vitest";
 import { tolerates } from "../../../topologies/fault-model.ts";
+import { designScriptedStore } from "../linux/support/scripted-store.ts";
 import { designOf } from "../node/hosted/support.ts";
 
 const listKinds = (options: object) => [...(designOf("", options).faultModel?.within.keys() ?? [])];
+
+test("by default, only a program that can send datagrams must tolerate duplicates", () => {
+  expect(designScriptedStore({}).faultModel?.within.has("duplication")).toBe(true);
+  expect(listKinds({})).not.toContain("duplication");
+});
 
 test("withoutFaults removes its kinds from the default fault model, and those that they imply", () => {
   const left = listKinds({ withoutFaults: ["short-transfer", "reordering", "duplication"] });
