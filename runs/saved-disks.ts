@@ -19,6 +19,8 @@ export interface PreparedDisks {
   readonly files: SavedDisks;
   /** See `KernelOptions.age`. */
   readonly age: Duration;
+  /** The port of the next connection. The disks may hold those of earlier ones. */
+  readonly nextPort: number | undefined;
   /** See `ProgramRun.saveMemory`. */
   readonly memory: object;
 }
@@ -33,14 +35,14 @@ export function installDatabase({ files, objects }: PreparedDatabase, cluster: C
   for (const [key, item] of objects) cluster.objects.set(key, item);
 }
 
-/** Call this before the nodes start. The files keep their times, so the simulation must have the `age` of the disks. */
+/** Call this before the nodes start. The files keep their times and inodes, so the simulation must have the `age` of the disks. */
 export function installDisks({ files }: PreparedDisks, cluster: Cluster): void {
   restoreDisks(files, cluster, true);
 }
 
-function restoreDisks(saved: SavedDisks, { disks }: Cluster, keepsTimes: boolean): void {
+function restoreDisks(saved: SavedDisks, { disks }: Cluster, isSameDisk: boolean): void {
   for (const [name, { volume }] of disks) {
     const files = saved.get(name);
-    if (files !== undefined) restoreFiles(files, volume, keepsTimes);
+    if (files !== undefined) restoreFiles(files, volume, isSameDisk);
   }
 }

@@ -113,7 +113,8 @@ async function killAndSave({ world: { cluster, simulation }, program, runUntil }
   const problem = await runUntil(() => machines.every(({ running }) => !running), Infinity);
   const memory = program.saveMemory?.();
   if (problem !== undefined || memory === undefined) return { hasFailed: true };
-  return { disks: { files: saveDisks(cluster), age: simulation.kernel.now + DOWNTIME, memory } };
+  const nextPort = simulation.network.sharedPorts?.next;
+  return { disks: { files: saveDisks(cluster), age: simulation.kernel.now + DOWNTIME, nextPort, memory } };
 }
 
 function withCluster(

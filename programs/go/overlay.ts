@@ -63,7 +63,7 @@ const EDITS: Readonly<Record<string, readonly GoEdit[]>> = {
   "sync/mutex.go": [IMPORT_CALLER, prepend("Lock", PAUSE)],
   "sync/rwmutex.go": [IMPORT_CALLER, prepend("Lock", PAUSE), prepend("RLock", PAUSE)],
   "syscall/fs_wasip1.go": [parkDiskCalls, ...rename("Read", "Write", "Pread", "Pwrite")],
-  "syscall/syscall_wasip1.go": rename("Kill", "Syscall", "Sysctl"),
+  "syscall/syscall_wasip1.go": rename("Getpid", "Kill", "Syscall", "Sysctl"),
   "syscall/tables_wasip1.go": [lowerErrorTexts],
   // The simulated machine has no files of time zones.
   "time/embed.go": [replace(/^\/\/go:build timetzdata$/m, "")],

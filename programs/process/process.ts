@@ -3,6 +3,7 @@ import type { FileSystem } from "../../host/file-system.ts";
 import type { Host } from "../../host/host.ts";
 import { isNetworkError } from "../../host/network-error.ts";
 import { MINUTE } from "../../host/time.ts";
+import { takeFirstProcessId } from "../process-ids.ts";
 import {
   ProgramStopped,
   type Ending,
@@ -105,7 +106,7 @@ export class GuestProcess implements ProgramProcess {
     return this.setting.runner.listWaits?.() ?? [];
   }
 
-  async run({ args, env, files, serverPort, keptRoot }: ProgramArguments): Promise<Ending> {
+  async run({ args, env, files, serverPort, keptRoot, usedProcessIds = new Set() }: ProgramArguments): Promise<Ending> {
     const { host } = this;
     const { clock } = host;
     const { runner, isDiskAlsoRoot, hostTree, ...setting } = this.setting;
@@ -124,6 +125,7 @@ export class GuestProcess implements ProgramProcess {
       ...setting,
       hostName: host.name,
       serverPort,
+      usedProcessIds,
       isRecorded: host.recorder !== undefined,
       logsCalls: host.recorder?.logSystemCall !== undefined,
       // The program is not told the name of its file, so that renaming the file changes no run.
@@ -134,7 +136,7 @@ export class GuestProcess implements ProgramProcess {
     this.sockets = sockets;
     const answerAtOnce = (request: Request): Reply => {
       this.takeRequest(request, sockets);
-      return this.createReply(this.answer(request.call, sockets));
+      return this.createReply(this.answer(request.call, sockets, start));
     };
     for (let result: Result = { start }; ;) {
       const request = runner.resume(start.module, this.createReply(result), answerAtOnce, { tree, opened: this.files });
@@ -143,7 +145,7 @@ export class GuestProcess implements ProgramProcess {
       if (call.kind === "ended") return call;
       if (call.kind === "wait") result = await this.wait(call.until, call.forInput);
       else if (call.kind === "file") result = await this.callFiles(call);
-      else result = this.answer(call, sockets);
+      else result = this.answer(call, sockets, start);
     }
   }
 
@@ -178,8 +180,10 @@ export class GuestProcess implements ProgramProcess {
   }
 
   /** Answers a call that takes no simulated time. */
-  private answer(call: Call, sockets: OpenSockets): Result {
+  private answer(call: Call, sockets: OpenSockets, { usedProcessIds }: Launch): Result {
     if (call.kind === "random") return this.drawBytes(call.length);
+    if (call.kind === "process-id")
+      return { value: takeFirstProcessId(usedProcessIds, this.host.random("process id")) };
     if (call.kind === "listen" || call.kind === "connect") return openSocket(sockets, call);
     if (call.kind === "held-ports" && this.setting.timeWait) return { value: sockets.heldPorts };
     if (call.kind === "recovered") this.listener.recovered?.(call);

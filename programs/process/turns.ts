@@ -43,6 +43,7 @@ export type Call =
   /** Sleeps until the monotonic clock shows `until`, or with `forInput` until there is input or a notice. */
   | { readonly kind: "wait"; readonly until: number; readonly forInput: boolean }
   | { readonly kind: "random"; readonly length: number }
+  | { readonly kind: "process-id" }
   /** Only passes on what has been printed and ordered. */
   | { readonly kind: "flush" }
   | FileCall
@@ -140,6 +141,8 @@ export interface Launch<Code = object> {
   readonly hosts: readonly string[];
   readonly hostName: string;
   readonly serverPort?: number | undefined;
+  /** See `ProgramArguments`. A runner on another thread gets only a copy, so it must ask for a "process-id". */
+  readonly usedProcessIds: Set<number>;
   readonly isRecorded: boolean;
   readonly logsCalls: boolean;
 }

@@ -62,7 +62,8 @@ export abstract class InodeTable {
   onDirty: () => void = () => undefined;
   /** Returns the time for a changed file, or undefined for the true time. */
   readClock: () => WallTime | undefined = () => undefined;
-  protected nextInode: number;
+  /** The number of the next file or directory. No inode of the table may have it. */
+  nextInode: number;
   protected nextOrder = 0;
   private usedPages = 0;
   private maxUsedPages = 0;

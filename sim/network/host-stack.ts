@@ -9,14 +9,12 @@ import type { Processor } from "../processor.ts";
 import type { SimulatedConnection } from "./connection.ts";
 import type { ConnectionOptions } from "./connection-options.ts";
 import { SimulatedDatagramSocket } from "./datagram-socket.ts";
+import { EphemeralPorts, LAST_PORT } from "./ephemeral-ports.ts";
 import type { Fabric } from "./fabric.ts";
 import { HeldPorts } from "./held-ports.ts";
 import type { Link } from "./link.ts";
 import { SimulatedListener } from "./listener.ts";
 import type { NetworkTraceEvent } from "./network-events.ts";
-
-const FIRST_EPHEMERAL = 49_152;
-const LAST_PORT = 65_535;
 
 /**
  * Processor time for sending a message, and again for receiving it: system call, protocol stack, interrupt and wake-up.
@@ -46,7 +44,7 @@ export class HostStack {
   retireConnection: ((connection: SimulatedConnection) => void) | undefined;
   private readonly processor: Processor;
   private readonly datagramBuffer: number;
-  private nextEphemeral = FIRST_EPHEMERAL;
+  private readonly ports: EphemeralPorts;
 
   constructor(
     name: string,
@@ -55,6 +53,7 @@ export class HostStack {
     options: ConnectionOptions,
     datagramBuffer: number,
     find: (host: string) => HostStack | undefined,
+    ports = new EphemeralPorts(),
   ) {
     this.name = name;
     this.processor = processor;
@@ -64,6 +63,7 @@ export class HostStack {
     this.options = options;
     this.datagramBuffer = datagramBuffer;
     this.find = find;
+    this.ports = ports;
   }
 
   /**
@@ -96,10 +96,10 @@ export class HostStack {
 
   /** Returns an unused local endpoint for an outgoing connection. */
   ephemeralEndpoint(): Endpoint {
-    return endpoint(
-      this.name,
-      this.ephemeralPort(() => false),
-    );
+    const { ports, connections } = this;
+    const isTaken = (port: number): boolean =>
+      ports.hasWrapped && [...connections].some(({ local }) => local.port === port);
+    return endpoint(this.name, ports.take(isTaken));
   }
 
   /**
@@ -154,18 +154,9 @@ export class HostStack {
     if (!Number.isSafeInteger(port) || port < 0 || port > LAST_PORT) {
       throw new RangeError(`a port must be a whole number from 0 (any free one) to ${LAST_PORT}, got ${port}`);
     }
-    const local = endpoint(this.name, port === 0 ? this.ephemeralPort(taken) : port);
+    const local = endpoint(this.name, port === 0 ? this.ports.take(taken) : port);
     if (taken(local.port)) throw new NetworkError("EADDRINUSE", operation, formatEndpoint(local));
     return local;
-  }
-
-  private ephemeralPort(taken: (port: number) => boolean): number {
-    for (let tries = FIRST_EPHEMERAL; tries <= LAST_PORT; tries++) {
-      const port = this.nextEphemeral;
-      this.nextEphemeral = port === LAST_PORT ? FIRST_EPHEMERAL : port + 1;
-      if (!taken(port)) return port;
-    }
-    return FIRST_EPHEMERAL;
   }
 }
 

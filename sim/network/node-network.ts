@@ -42,6 +42,11 @@ export class NodeNetwork implements Network {
     return this.host.heldPorts;
   }
 
+  /** Returns the port of a connection within the node that does not use the network. */
+  takeLocalPort(): number {
+    return this.host.ephemeralEndpoint().port;
+  }
+
   bind(port: number): DatagramSocket {
     return this.host.bind(this.incarnation, port);
   }

@@ -21,7 +21,7 @@ export interface FileStatus {
 
 type Owner = readonly [userId: number, groupId: number];
 
-export const DEVICE = { tree: 1, system: 2, hostFolders: 3, memory: 4 } as const;
+export const DEVICE = { tree: 1, system: 2, hostFolders: 3, memory: 4, unnamed: 5 } as const;
 
 const BLOCK_BYTES = 4096;
 const STATX = { bytes: 256, basicFields: 0x7ff } as const;

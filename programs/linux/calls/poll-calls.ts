@@ -69,7 +69,12 @@ function findEpoll(kernel: LinuxKernel, fd: number): Epoll {
   return epoll instanceof Epoll ? epoll : fail("EINVAL");
 }
 
-function* awaitEvents(kernel: LinuxKernel, isReady: () => boolean, deadline: Deadline, interruption?: Interruption): Task {
+function* awaitEvents(
+  kernel: LinuxKernel,
+  isReady: () => boolean,
+  deadline: Deadline,
+  interruption?: Interruption,
+): Task {
   kernel.refusals.noteWork();
   yield* kernel.sleep(isReady, deadline, interruption);
 }

@@ -1,5 +1,5 @@
 import { fail } from "../abi/errors.ts";
-import type { FileStatus } from "../abi/file-status.ts";
+import { DEVICE, type FileStatus } from "../abi/file-status.ts";
 import { O, POLL, READABLE, WRITABLE } from "../abi/flags.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import type { Task } from "../kernel/task.ts";
@@ -13,17 +13,20 @@ const PIPE_BUF = 4096;
 /** One end of a pipe. */
 export class Pipe extends Description {
   private readonly channel: Channel;
+  private readonly inode: number;
 
-  private constructor(kernel: LinuxKernel, flags: number, channel: Channel) {
+  private constructor(kernel: LinuxKernel, flags: number, channel: Channel, inode: number) {
     super(kernel, flags);
     this.channel = channel;
+    this.inode = inode;
   }
 
   /** Returns the end for reading and the end for writing. */
   static create(kernel: LinuxKernel, flags: number): Description[] {
     const channel = new Channel(PIPE_CAPACITY);
-    channel.reader = new Pipe(kernel, flags | O.RDONLY, channel);
-    channel.writer = new Pipe(kernel, flags | O.WRONLY, channel);
+    const inode = kernel.takeUnnamedInode();
+    channel.reader = new Pipe(kernel, flags | O.RDONLY, channel, inode);
+    channel.writer = new Pipe(kernel, flags | O.WRONLY, channel, inode);
     return [channel.reader, channel.writer];
   }
 
@@ -47,7 +50,7 @@ export class Pipe extends Description {
   }
 
   override *stat(): Task<FileStatus> {
-    return { type: "pipe", permissions: 0o600 };
+    return { type: "pipe", permissions: 0o600, device: DEVICE.unnamed, inode: this.inode };
   }
 
   protected override *close(): Task {

@@ -1,6 +1,6 @@
 import type { Duration } from "../../../host/time.ts";
 import { fail, type Errno } from "../abi/errors.ts";
-import type { FileStatus } from "../abi/file-status.ts";
+import { DEVICE, type FileStatus } from "../abi/file-status.ts";
 import { O, READABLE, WRITABLE } from "../abi/flags.ts";
 import { decodeTime } from "../kernel/clocks.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
@@ -14,6 +14,7 @@ export abstract class Socket extends Description {
   readonly type: number;
   /** The options that the program has set, with the bytes that it gave. */
   readonly options = new Map<OptionName, Buffer>();
+  private readonly inode = this.kernel.takeUnnamedInode();
 
   constructor(kernel: LinuxKernel, family: number, type: number, flags: number) {
     super(kernel, O.RDWR | (flags & O.NONBLOCK));
@@ -60,7 +61,7 @@ export abstract class Socket extends Description {
   }
 
   override *stat(): Task<FileStatus> {
-    return { type: "socket", permissions: 0o777 };
+    return { type: "socket", permissions: 0o777, device: DEVICE.unnamed, inode: this.inode };
   }
 
   protected awaitReadable(flags = 0): Task {

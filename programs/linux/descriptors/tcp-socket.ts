@@ -18,11 +18,9 @@ import { has } from "../abi/words.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
 import { tolerate, type Task } from "../kernel/task.ts";
 import type { Transfer } from "./description.ts";
+import { drawFreePort } from "./free-ports.ts";
 import type { OptionName } from "./socket-options.ts";
 import { Socket } from "./socket.ts";
-
-/** Binding port 0 chooses a port from here on. The simulated network hands out higher ones to connections. */
-export const FIRST_FREE_PORT = 32_768;
 
 /** The options that the simulated connection needs, each with its name there and a function that reads its value. */
 const CARRIED: Partial<Record<OptionName, readonly [SocketOption, (value: Buffer) => number]>> = {
@@ -277,9 +275,9 @@ export class TcpSocket extends Socket implements PortHolder {
   }
 
   private findFreePort(): number {
-    let port = FIRST_FREE_PORT;
-    while (this.findRivals({ ...ANY, port }).length > 0 || this.findHeld({ ...ANY, port }).length > 0) port++;
-    return port;
+    const isFree = (port: number): boolean =>
+      this.findRivals({ ...ANY, port }).length === 0 && this.findHeld({ ...ANY, port }).length === 0;
+    return drawFreePort(this.kernel, isFree);
   }
 }
 

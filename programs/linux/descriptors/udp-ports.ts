@@ -4,7 +4,8 @@ import type { DatagramNotice } from "../../process/turns.ts";
 import { fail, refuse, stopAtGap } from "../abi/errors.ts";
 import { ANY, type InternetAddress } from "../abi/socket-address.ts";
 import type { LinuxKernel } from "../kernel/kernel.ts";
-import { FIRST_FREE_PORT, isOwnAddress, overlaps } from "./tcp-socket.ts";
+import { drawFreePort } from "./free-ports.ts";
+import { isOwnAddress, overlaps } from "./tcp-socket.ts";
 import type { UdpSocket } from "./udp-socket.ts";
 
 const DNS_PORT = 53;
@@ -46,9 +47,7 @@ export class UdpPorts {
   }
 
   findFreePort(): number {
-    let port = FIRST_FREE_PORT;
-    while (this.findBound({ ...ANY, port }).length > 0) port++;
-    return port;
+    return drawFreePort(this.kernel, (port) => this.findBound({ ...ANY, port }).length === 0);
   }
 
   /** A datagram for an address that no node has is lost. Only a resolver learns at once that no name server runs there. */

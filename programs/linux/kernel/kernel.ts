@@ -38,8 +38,8 @@ const TIMER_SLACK = 50 * MICROSECOND;
 export class LinuxKernel {
   readonly guest: Guest<SharedMemory>;
   readonly launch: Launch<LinuxProgram>;
-  /** The choices of the scheduler have a stream of their own, so that a program's random numbers do not shift them. */
-  readonly random: Readonly<Record<"scheduler" | "program", NamedStream>>;
+  /** The scheduler and the ports have streams of their own, so that they and a program's random numbers do not shift each other. */
+  readonly random: Readonly<Record<"scheduler" | "program" | "ports", NamedStream>>;
   readonly clocks = new Clocks(this);
   readonly files: Files;
   readonly mappedFiles: MappedFiles;
@@ -64,6 +64,7 @@ export class LinuxKernel {
   readonly unixSockets = new Map<number | string, UnixSocket>();
   /** The thread whose system call is being served. */
   thread!: Thread;
+  private lastUnnamedInode = 0;
 
   constructor(guest: Guest<SharedMemory>, launch: Launch<LinuxProgram>, files: ProcessFiles) {
     const seed = (guest.ask({ kind: "random", length: 8 }) as Uint8Array).join();
@@ -71,7 +72,11 @@ export class LinuxKernel {
     this.launch = launch;
     this.log = launch.logsCalls ? new CallLog(guest) : undefined;
     this.failedCalls = new FailedCalls(launch.isRecorded);
-    this.random = { scheduler: new NamedStream(`scheduler ${seed}`), program: new NamedStream(`program ${seed}`) };
+    this.random = {
+      scheduler: new NamedStream(`scheduler ${seed}`),
+      program: new NamedStream(`program ${seed}`),
+      ports: new NamedStream(`ports ${seed}`),
+    };
     this.heldPorts = guest.ask({ kind: "held-ports" }) as HeldPorts | undefined;
     this.files = new Files(this, files);
     this.mappedFiles = new MappedFiles(this);
@@ -99,16 +104,17 @@ export class LinuxKernel {
     return this.process.descriptors.find(fd);
   }
 
+  /** Programs compare the inodes of two descriptors to learn whether they refer to the same pipe or socket. */
+  takeUnnamedInode(): number {
+    return ++this.lastUnnamedInode;
+  }
+
   drawBytes(length: number): Uint8Array {
     return new Uint8Array(length).map(() => this.random.program.uint32());
   }
 
   /** Waits until a condition holds, and returns false if the deadline comes first. */
-  *sleep(
-    isOver: () => boolean,
-    deadline: Deadline = NEVER,
-    interruption: Interruption = "EINTR",
-  ): Task<boolean> {
+  *sleep(isOver: () => boolean, deadline: Deadline = NEVER, interruption: Interruption = "EINTR"): Task<boolean> {
     const failsAfterStop = interruption === "fails-after-stop";
     while (!isOver()) {
       if (this.signals.isDue(this.thread)) fail(failsAfterStop ? "EINTR" : interruption);

@@ -1,4 +1,5 @@
 import { basename } from "node:path";
+import { takeFirstProcessId, takeProcessId } from "../../process-ids.ts";
 import { ProgramStopped } from "../../program.ts";
 import { fail } from "../abi/errors.ts";
 import { CAUSE, createSignalFrom, HANDLER, SA, SIGNAL, type SentSignal } from "../abi/signals.ts";
@@ -13,8 +14,6 @@ import { Process, Thread } from "./process.ts";
 import { describeFirstProgram } from "./started-program.ts";
 import { NEVER, waitUninterruptibly, type Task } from "./task.ts";
 
-/** The first id differs between starts, so that the id in a pid file is seldom that of the restarted program. */
-const FIRST_IDS = [1000, 9000] as const;
 /** Linux keeps this many bytes of the name of a program. */
 const NAME_LENGTH = 15;
 
@@ -40,7 +39,7 @@ export class Processes {
 
   startProgram(): void {
     const { kernel } = this;
-    this.lastId = kernel.random.program.between(...FIRST_IDS);
+    this.lastId = takeFirstProcessId(kernel.launch.usedProcessIds, kernel.random.program);
     const program = describeFirstProgram(kernel.launch);
     const process = new Process(this.lastId, kernel.clocks.now, this.createAddressSpace(program));
     this.all.push(process);
@@ -57,7 +56,7 @@ export class Processes {
 
   /** Adds a copy of the current thread to its process. */
   startThread(): Thread {
-    return this.copyThread(++this.lastId, this.kernel.process, this.findFreeSlot());
+    return this.copyThread(this.takeId(), this.kernel.process, this.findFreeSlot());
   }
 
   /**
@@ -71,7 +70,7 @@ export class Processes {
       throw new ProgramStopped(`started more than ${MAX_PROCESSES} processes; configure fewer`);
     const slot = sharesMemory ? this.findFreeSlot() : thread.slot;
     const addressSpace = sharesMemory ? process.addressSpace.share() : process.addressSpace.fork();
-    const child = new Process(++this.lastId, clocks.now, addressSpace, process);
+    const child = new Process(this.takeId(), clocks.now, addressSpace, process);
     this.all.push(child);
     const copy = this.copyThread(child.id, child, slot);
     return Object.assign(copy, { signalStack: thread.signalStack, savedFloats: new Map(thread.savedFloats) });
@@ -118,7 +117,7 @@ export class Processes {
     for (const timer of process.timers.values()) timer.set(NEVER);
     this.endThreads(process.threads);
     // Closing files waits for the disk, so it needs a thread. This one never enters the program.
-    const closer = new Thread(++this.lastId, process, -1);
+    const closer = new Thread(this.takeId(), process, -1);
     this.threads.push(Object.assign(closer, { isEnding: true, task: this.cleanUp(process) }));
   }
 
@@ -139,6 +138,11 @@ export class Processes {
   endAll(): void {
     const left = this.all.splice(0).filter(({ isZombie }) => !isZombie);
     for (const sealed of new Set(left.map((process) => process.sealed))) sealed.end();
+  }
+
+  private takeId(): number {
+    this.lastId = takeProcessId(this.kernel.launch.usedProcessIds, this.lastId);
+    return this.lastId;
   }
 
   private createAddressSpace(program: StartedProgram): AddressSpace {

@@ -2,9 +2,11 @@ import { Readable } from "node:stream";
 import type { Host } from "../../../host/host.ts";
 import type { Duration } from "../../../host/time.ts";
 import type { LocalFileSystem } from "../../../sim/fs/local-file-system.ts";
+import type { NodeNetwork } from "../../../sim/network/node-network.ts";
 import { beginProcess, type ProcessMachine, type SimulatedProcess } from "../../crash/node-fs/scope.ts";
 import { MemoryTree } from "../../files/memory-tree.ts";
 import { TEMPORARY_FOLDER } from "../../files/outside-disk.ts";
+import { takeFirstProcessId } from "../../process-ids.ts";
 import {
   ASSERTION_FILE,
   type ByteChannel,
@@ -42,6 +44,7 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
   readonly world: HostedWorld;
   readonly program: Program;
   readonly isTest = false;
+  readonly pid: number;
   readonly device: DeviceCalls;
   readonly ending: Promise<Ending>;
   process: NodeProcess | undefined;
@@ -64,6 +67,7 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
     this.start = start;
     this.name = host.name;
     this.world = world;
+    this.pid = takeFirstProcessId(given.usedProcessIds ?? new Set(), host.random("process id"));
     this.program = {
       file: code.entry,
       args: given.args,
@@ -114,7 +118,9 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
     if (process === undefined || server === undefined) return undefined;
     // A program that takes connections has got over the failures of its start.
     this.lastFailure = undefined;
-    const handle = new DirectHandle(process, port, (run) => this.post(run));
+    // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- Hosted programs run only on simulated hosts.
+    const peerPort = (this.start.host.net as NodeNetwork).takeLocalPort();
+    const handle = new DirectHandle(process, port, peerPort, (run) => this.post(run));
     process.job(() => server.acceptHandle(handle));
     return handle.createChannel();
   }

@@ -6,13 +6,11 @@ import { StreamHandle, type Status } from "./stream-handle.ts";
 /** The size of the buffer into which Node reads. */
 const MAX_CHUNK = 64 * 1024;
 
-/** The port from which the node's connections seem to come. */
-const PEER_PORT = 49_152;
-
 /** A connection from the node itself to its program. It takes no time, has no faults, and is not traced. */
 export class DirectHandle extends StreamHandle {
   readonly writeQueueSize = 0;
   readonly #port: number;
+  readonly #peerPort: number;
   readonly #post: (run: () => void) => void;
   /** What the program has not read. A status comes last. */
   readonly #incoming: (Buffer | Status)[] = [];
@@ -25,9 +23,10 @@ export class DirectHandle extends StreamHandle {
   #isClosed = false;
 
   /** @param post runs code of the node, which must not run in a job of the program */
-  constructor(node: NodeProcess, port: number, post: (run: () => void) => void) {
+  constructor(node: NodeProcess, port: number, peerPort: number, post: (run: () => void) => void) {
     super(node);
     this.#port = port;
+    this.#peerPort = peerPort;
     this.#post = post;
   }
 
@@ -84,7 +83,7 @@ export class DirectHandle extends StreamHandle {
   }
 
   getpeername(found: object): Status {
-    Object.assign(found, socketAddress(LOOPBACK, PEER_PORT));
+    Object.assign(found, socketAddress(LOOPBACK, this.#peerPort));
     return 0;
   }
 

@@ -22,7 +22,7 @@ export function processObjectFor(node: NodeProcess): NodeJS.Process {
     execArgv: [],
     config: process.config,
     env: environmentOf(env),
-    pid: FIRST_PID + node.host.incarnation,
+    pid: node.node.pid ?? FIRST_PID + node.host.incarnation,
     ppid: 1,
     title: "node",
     exitCode: undefined,

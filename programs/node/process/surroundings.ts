@@ -31,6 +31,8 @@ export interface ProcessOwner {
   readonly process: NodeProcess | undefined;
   /** Whether it runs the function of a test. */
   readonly isTest: boolean;
+  /** The id of its process. Default: it counts the starts of the node. */
+  readonly pid?: number;
   /** Returns the state of `node:fs` for a process that starts. */
   attachFiles(process: NodeProcess): SimulatedProcess;
   openInput(process: NodeProcess): Readable;

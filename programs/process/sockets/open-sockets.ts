@@ -2,6 +2,7 @@
 import { isNetworkError } from "../../../host/network-error.ts";
 import { warnings } from "../../../host/warnings.ts";
 import type { SimulatedConnection } from "../../../sim/network/connection.ts";
+import { LAST_PORT } from "../../../sim/network/ephemeral-ports.ts";
 import type { HeldPorts } from "../../../sim/network/held-ports.ts";
 import type { SimulatedListener } from "../../../sim/network/listener.ts";
 import type { NodeNetwork } from "../../../sim/network/node-network.ts";
@@ -12,10 +13,6 @@ import { ConnectionAttempt } from "./connection-attempt.ts";
 import { DirectConnection } from "./direct-connection.ts";
 import { OpenUdpPorts } from "./open-udp-ports.ts";
 import { TcpStream, type StreamOwner } from "./tcp-stream.ts";
-
-/** Direct connections seem to come from ports below those that the simulated network hands out. */
-const DIRECT_PORTS = { first: 32_768, count: 16_384 } as const;
-const LAST_PORT = 65_535;
 
 /** A program may listen on one port with several sockets, such as one for loopback and one for its own address. */
 interface OpenPort {
@@ -105,7 +102,7 @@ export class OpenSockets {
     const connection = new DirectConnection(accepted, this.owner.notify);
     this.sockets.set(accepted, connection);
     const ip = isWildcard(binding.ip) ? LOOPBACK : binding.ip;
-    const peer = formatAddress(ip, DIRECT_PORTS.first + (accepted % DIRECT_PORTS.count));
+    const peer = formatAddress(ip, (this.owner.host.net as NodeNetwork).takeLocalPort());
     this.owner.notify({ kind: "accepted", fd: binding.fd, accepted, local: formatAddress(ip, port), peer });
     return connection;
   }

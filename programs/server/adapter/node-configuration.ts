@@ -13,6 +13,7 @@ export interface SavedConfiguration {
   readonly epoch: number | undefined;
   readonly files: SavedGivenFiles;
   readonly root: SavedEntry | undefined;
+  readonly usedProcessIds: readonly number[];
 }
 
 /** How the server of one node is started: by the adapter's options, and the operator's changes. It outlives restarts. */
@@ -27,6 +28,7 @@ export class NodeConfiguration {
   private readonly mountPoint: string;
   private readonly given = new GivenFiles();
   private readonly keptRoot: KeptRoot = {};
+  private usedProcessIds = new Set<number>();
   private args: readonly string[] | undefined;
   private env: ProgramArguments["env"] = {};
   private files: NodeFiles = {};
@@ -37,13 +39,15 @@ export class NodeConfiguration {
   }
 
   save(): SavedConfiguration {
-    return { epoch: this.epoch, files: this.given.save(), root: this.keptRoot.save?.() };
+    const { epoch, given, keptRoot, usedProcessIds } = this;
+    return { epoch, files: given.save(), root: keptRoot.save?.(), usedProcessIds: [...usedProcessIds] };
   }
 
-  restore({ epoch, files, root }: SavedConfiguration): void {
+  restore({ epoch, files, root, usedProcessIds }: SavedConfiguration): void {
     this.epoch = epoch;
     this.given.restore(files);
     this.keptRoot.save = () => root;
+    this.usedProcessIds = new Set(usedProcessIds);
   }
 
   change({ args = this.args, env, files = {} }: StartChanges): void {
@@ -66,6 +70,7 @@ export class NodeConfiguration {
       env: { ...evaluateOption("env", env, node), ...this.env },
       files: this.given.update({ ...evaluateOption("files", files, node), ...this.files }, this.mountPoint),
       keptRoot: this.keptRoot,
+      usedProcessIds: this.usedProcessIds,
     };
   }
 }

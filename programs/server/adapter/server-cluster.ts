@@ -23,11 +23,16 @@ import type { BoundMethods, FoundMethods } from "./adapter-methods.ts";
 import { UnknownOutcomes } from "./unknown-outcomes.ts";
 import { READ_BACK, CHECK_KEY } from "./adapted-operations.ts";
 
+/** The calls of the adapter's methods and those of the client program are numbered separately. */
+type Callee = "adapter" | "client";
+
 /** What a run that begins from prepared disks takes over from their set-up. */
 interface SavedMemory {
   readonly configurations: ReadonlyMap<string, SavedConfiguration>;
   readonly changes: AdapterCheck["changes"];
   readonly meaningfulErrors: readonly string[];
+  /** A server may have stored the ids of these calls, and would take a call with the same id for a repetition. */
+  readonly calls: Readonly<Record<Callee, number>>;
 }
 
 /** A run of a server that is reached through an adapter. */
@@ -53,8 +58,8 @@ export class ServerCluster extends ProgramCluster {
   readonly operator: ServerOperator | undefined;
   readonly clients: ClientPrograms | undefined;
   private readonly latestNodes = new Map<string, ServerNode>();
-  /** The number of calls of the adapter's methods so far. */
-  private calls = 0;
+  /** The number of calls so far. */
+  private calls = { adapter: 0, client: 0 };
 
   constructor(
     settings: ClusterSettings,
@@ -88,8 +93,8 @@ export class ServerCluster extends ProgramCluster {
     return { ...route, nodes: this.settings.nodes, callId: this.takeCallId(), login: this.adapter.postgres };
   }
 
-  takeCallId(): number {
-    return ++this.calls;
+  takeCallId(callee: Callee = "adapter"): number {
+    return ++this.calls[callee];
   }
 
   /** Carries out the operation of a client by means of `execute`. */
@@ -113,10 +118,11 @@ export class ServerCluster extends ProgramCluster {
     if (this.hasShownBug) return undefined;
     const { changes, meaningfulErrors } = this.adapterCheck;
     const configurations = new Map([...this.configurations].map(([node, each]) => [node, each.save()]));
-    return { configurations, changes, meaningfulErrors: [...meaningfulErrors] };
+    return { configurations, changes, meaningfulErrors: [...meaningfulErrors], calls: { ...this.calls } };
   }
 
-  restoreMemory({ configurations, changes, meaningfulErrors }: SavedMemory): void {
+  restoreMemory({ configurations, changes, meaningfulErrors, calls }: SavedMemory): void {
+    this.calls = { ...calls };
     this.beganPrepared = true;
     for (const [node, saved] of configurations) this.configurations.get(node)?.restore(saved);
     this.adapterCheck.changes = changes;

@@ -1,9 +1,12 @@
 import type { Host } from "../../../host/host.ts";
 import { warnings } from "../../../host/warnings.ts";
-import type { KeptRoot, ProgramArguments } from "../../program.ts";
+import type { ProgramArguments } from "../../program.ts";
 import { ProgramCluster, type ClusterSettings } from "../program-cluster.ts";
 import { MaelstromNode } from "./maelstrom-node.ts";
 import { LinKv } from "./protocol.ts";
+
+/** What each start of a node passes on to the next. */
+type KeptState = Pick<ProgramArguments, "keptRoot" | "usedProcessIds">;
 
 /** A run of a program that speaks Maelstrom's protocol. */
 export class MaelstromCluster extends ProgramCluster {
@@ -14,7 +17,7 @@ export class MaelstromCluster extends ProgramCluster {
   unknownNode: string | undefined;
   /** The first error reply that neither an election nor the disk explains. */
   firstError: string | undefined;
-  private readonly keptRoots = new Map<string, KeptRoot>();
+  private readonly keptStates = new Map<string, KeptState>();
   private lastId = 0;
 
   constructor(settings: ClusterSettings, given: MaelstromCluster["given"], strings: boolean) {
@@ -29,9 +32,9 @@ export class MaelstromCluster extends ProgramCluster {
     return ++this.lastId;
   }
 
-  findKeptRoot(node: string): KeptRoot {
-    const kept = this.keptRoots.get(node) ?? {};
-    this.keptRoots.set(node, kept);
+  findKeptState(node: string): KeptState {
+    const kept = this.keptStates.get(node) ?? { keptRoot: {}, usedProcessIds: new Set() };
+    this.keptStates.set(node, kept);
     return kept;
   }
 

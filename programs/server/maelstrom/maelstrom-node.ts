@@ -56,7 +56,7 @@ export class MaelstromNode extends ProgramNode<MaelstromCluster> {
 
   async run(): Promise<void> {
     const { host } = this;
-    this.startProgram({ ...this.shared.given, files: new Map(), keptRoot: this.shared.findKeptRoot(host.name) });
+    this.startProgram({ ...this.shared.given, files: new Map(), ...this.shared.findKeptState(host.name) });
     await this.stopOnMisuse(this.initialize());
     // Until now, messages have waited in the socket: many programs cannot handle one before they know their own id.
     host.spawn("receive", async () => {

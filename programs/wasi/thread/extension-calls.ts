@@ -20,9 +20,11 @@ export function createExtensionCalls(guest: Guest, launch: Launch, files: WasiCa
     ([name, call]) =>
       [name, (ticket: number, ...args: never[]) => guest.callWithTicket(ticket, () => call(...args))] as const,
   );
+  let processId: number | undefined;
   return {
     ...Object.fromEntries(parking),
     ...createSocketCalls(guest, launch),
+    process_id: () => (processId ??= guest.ask({ kind: "process-id" }) as number),
     unmap: (address: number) => tell(guest, "unmap", address),
     report_panic(cause: number, causeLength: number, stack: number, stackLength: number) {
       const frames = readRecoveredStack(guest.memory.text(stack, stackLength));

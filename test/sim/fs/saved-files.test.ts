@@ -8,7 +8,7 @@ import { Kernel } from "../../../sim/kernel.ts";
 
 const createVolume = (age = 0): Volume => new Volume(new Kernel({ seed: "", age }), volumeOptions({}));
 
-test("a copy of saved files replaces a disk's content, with their modes, times, links, holes and final zeros", () => {
+test("a copy of saved files replaces a disk's content, with their inodes, modes, times, links, holes and final zeros", () => {
   const original = writeImage(createVolume(), [
     { path: "/db", mode: 0o700 },
     { path: "/db/log", mode: 0o600, content: Uint8Array.of(1, 0, 2, 0, 0) },
@@ -25,6 +25,7 @@ test("a copy of saved files replaces a disk's content, with their modes, times, 
   restoreFiles(structuredClone(saved), copy, true);
   expect(saveFiles(copy)).toEqual(saved);
   expect(copy.resolve("/twin")).toBe(copy.resolve("/db/log"));
+  expect([...copy.inodes.values()].filter(({ links }) => links > 0)).toHaveLength(5);
   expect(copy.usedBytes).toBe(original.usedBytes);
   const bytes = new Uint8Array(8).fill(9);
   copy.read(copy.resolve("/twin") as FileInode, bytes, 0, 8, 0);

@@ -17,6 +17,7 @@ const CLUSTER = [
   "locks <nil> EAGAIN",
   "seen as 10.0.0.2",
   "waited <nil> n0",
+  "same process id false",
   "done",
 ];
 const RACES = ["input true", "race at a disk call true", "race at a lock true", "race at neither false", "done"];

@@ -36,6 +36,7 @@ func cluster() {
 		io.ReadAll(peer)
 		tryLock(file, syscall.LOCK_EX)
 		file.WriteString("n0")
+		os.WriteFile("pid", []byte(fmt.Sprint(os.Getpid())), 0o600)
 		fmt.Fprint(peer, peer.RemoteAddr().(*net.TCPAddr).IP)
 		peer.Close()
 		time.Sleep(100 * time.Millisecond)
@@ -53,6 +54,7 @@ func cluster() {
 	peer.CloseWrite()
 	say("seen as", string(must(io.ReadAll(peer))))
 	say("waited", syscall.Flock(int(file.Fd()), syscall.LOCK_EX), string(data))
+	say("same process id", string(must(os.ReadFile("pid"))) == fmt.Sprint(os.Getpid()))
 }
 
 func interleave() {

@@ -249,6 +249,12 @@ func Syscall(trap, a1, a2, a3 uintptr) (uintptr, uintptr, Errno) {
 // UnixRights lets the clients of systemd's journal compile. No other process could receive the descriptors.
 func UnixRights(...int) []byte { return nil }
 
+//go:wasmimport faultline process_id
+func faultlineProcessID() int32
+
+// Getpid is a constant in Go's own port, so a server would take the pid file of its last start for that of a living rival.
+func Getpid() int { return int(faultlineProcessID()) }
+
 func Kill(pid int, signal Signal) error {
 	isOwn := pid <= 0 || pid == Getpid()
 	if isOwn && (signal == 0 || signal != SIGKILL && FaultlineSignal != nil && FaultlineSignal(signal)) {

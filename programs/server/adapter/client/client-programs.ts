@@ -38,7 +38,6 @@ export class ClientPrograms implements ProgramClients {
   private machines: readonly ClientMachine[] = [];
   /** The machine of each call of the adapter check that is under way. */
   private readonly checkCalls = new Map<object, ClientMachine>();
-  private lastId = 0;
 
   constructor(cluster: ServerCluster, settings: ClientSettings) {
     this.cluster = cluster;
@@ -133,7 +132,7 @@ export class ClientPrograms implements ProgramClients {
     const { shortValues, settings } = cluster;
     const noteReply = cluster.watchOperation(node, operation);
     const line = {
-      id: ++this.lastId,
+      id: cluster.takeCallId("client"),
       operation: shortValues?.shorten(operation) ?? operation,
       server: this.addressOf(node),
       servers: settings.clientNodes.map((each) => this.addressOf(each)),

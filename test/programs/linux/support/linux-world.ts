@@ -87,7 +87,7 @@ function launchScript(
 /** Returns a program for a design, each start of which runs the script. */
 export function createScriptedProgram(script: Script, language?: Language): Program {
   const open = (placement: Placement) => Promise.resolve(launchScript(script, placement, language ? { language } : {}));
-  return { path: "/scripted", hash: "0", hasSockets: true, interleaves: true, open };
+  return { path: "/scripted", hash: "0", hasSockets: true, hasDatagrams: true, interleaves: true, open };
 }
 
 /** The nodes are n0 at 10.0.0.1, n1 at 10.0.0.2, and n2. Each begins in /data, which is its disk. */
@@ -106,13 +106,13 @@ export class LinuxWorld extends World {
     const lines: string[] = [];
     const print = (line: string): void => void lines.push(line);
     const files = new Map(Object.entries(options.files ?? {}).map(([path, text]) => [path, Buffer.from(text)]));
-    const keptRoot = {};
+    const kept = { keptRoot: {}, usedProcessIds: new Set<number>() };
     const machine = this.simulation.host(
       name,
       async (host) => {
         const process = launcher.createProcess(host, { stdout: print, stderr: print, ...options.listener });
         void host.stop.whenRequested.then(() => process.signal("SIGTERM"));
-        endings.push(await process.run({ args: [], env: {}, files, keptRoot }));
+        endings.push(await process.run({ args: [], env: {}, files, ...kept }));
       },
       { mounts: { local: disk } },
     );
