@@ -116,6 +116,7 @@ export function problemText(problem: ExpectationProblem, language: Language = "e
     case "nothing-judged":
     case "never-verified":
     case "never-stored":
+    case "outside-disk":
     case "fault-never-fired":
       return render(gapMessage(problem), language);
     case "situation-missing":
@@ -131,6 +132,7 @@ export function gapMessage(gap: Gap): Message {
     const id: MessageId = gap.ofProgram === true ? "gap-server-never-stored" : "gap-never-stored";
     return { id, params: { property: gap.property } };
   }
+  if (gap.kind === "outside-disk") return { id: "gap-outside-disk", params: { folders: gap.folders.join(", ") } };
   const { kind: _, ...params } = gap;
   const message = (id: MessageId): Message => ({ id, params });
   switch (gap.kind) {

@@ -10,8 +10,6 @@ export interface Warning {
     | "unknown-host"
     | "short-name"
     | "memory-only"
-    | "outside-disk"
-    | "data-in-root"
     | "integers-refused"
     | "no-leads"
     | "no-restart"

@@ -8,6 +8,7 @@ import type { Host } from "../host/host.ts";
 import type { ProgramControl } from "../topologies/compiled-program.ts";
 import type { FaultKind } from "../topologies/fault-model.ts";
 import type { MessageNamer } from "../host/message-name.ts";
+import type { OutsideFiles } from "./files/outside-disk.ts";
 
 /**
  * The file to which a program writes its assertions. Every runtime passes on what is written there, and stores nothing.
@@ -91,6 +92,8 @@ export interface ProcessListener {
   readonly refused?: (feature: string) => void;
   /** Called when the program writes to its disk, or syncs a file whose data may still be in its own buffer. */
   readonly wroteFile?: () => void;
+  /** Called at the start, with the record of what the program does with its files outside the disk. */
+  readonly watchOutside?: (files: OutsideFiles) => void;
   /** These two are called when a socket carries data to and from another machine. */
   readonly sent?: () => void;
   readonly received?: (connection: ReadConnection, bytes: Uint8Array) => void;

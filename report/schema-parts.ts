@@ -44,6 +44,7 @@ export const problem = v.variant("kind", [
     property: v.string(),
     ofProgram: v.exactOptional(v.literal(true)),
   }),
+  v.strictObject({ kind: v.literal("outside-disk"), folders: names }),
   v.strictObject({
     kind: v.literal("fault-never-fired"),
     class: v.string(),

@@ -76,6 +76,7 @@ const tested = v.strictObject({
   writtenAt: v.exactOptional(v.pipe(v.array(v.string()), v.readonly())),
   lacksNetwork: v.exactOptional(v.literal(true)),
   storage: v.exactOptional(rows({ name: v.string(), count })),
+  outsideDisk: v.exactOptional(rows({ folder: v.string(), has: v.picklist(["data", "growth"]), count })),
   builds: v.exactOptional(
     v.strictObject({ upgrades: count, rollbacks: count, upgradesWithCleanup: count, rollbacksAfterCleanup: count }),
   ),

@@ -160,6 +160,23 @@ export interface ProgramClients {
   divertRequests(host: Host): Host;
 }
 
+/** The disks of all nodes at the end of a run. */
+export interface DisksOfRun {
+  /** Whether a node has synced one of them while it was ready to serve. */
+  readonly hasSynced: boolean;
+  readFiles(): Iterable<Uint8Array>;
+}
+
+/** What the servers of a run have kept outside their disks. */
+export interface OutsideData {
+  /** The folders that have clients' data in place of a disk. */
+  readonly dataFolders: readonly string[];
+  /** The folders that grow with clients' changes, and may have their data in a form that cannot be recognised. */
+  readonly growingFolders: readonly string[];
+  /** Whether a restart has taken such data away although the server had synced it, which a real machine would not do. */
+  readonly isLostAtRestart: boolean;
+}
+
 /** A compiled program during one run. */
 export interface ProgramRun {
   /** Why the run must end without a verdict, such as a limit that the program has exceeded. */
@@ -174,6 +191,7 @@ export interface ProgramRun {
   readonly builds?: ReadonlyMap<string, NodeBuilds>;
   readonly operator?: ProgramOperator | undefined;
   readonly clients?: ProgramClients | undefined;
+  readonly outside?: { summarize(disks: DisksOfRun): OutsideData };
   /** Called before the run, with a function that tells whether any fault has struck so far. */
   watchFaults(hasStruck: () => boolean): void;
   /** Returns what the program has reported about its assertions so far. */

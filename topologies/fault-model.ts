@@ -147,6 +147,11 @@ export function toleratesKind(model: FaultModel, kind: FaultKind): boolean {
   return model.within.has(toleratedAs(kind));
 }
 
+/** Reports whether a fault model lets a node lose its memory. */
+export function toleratesCrashes({ within }: FaultModel): boolean {
+  return within.has("kill") || within.has("power-loss");
+}
+
 /** Lists the kinds of faults that a model tolerates, and that plans can draw with random settings. */
 export function listDrawnKinds(model: FaultModel): DrawnKind[] {
   return FAULT_KINDS.filter(

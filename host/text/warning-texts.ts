@@ -7,10 +7,6 @@ export const warningTexts = {
     "warning: {where} awaits import(), for which the simulation does not wait; import at the top of the file",
   "warning-integers-refused":
     "warning: {where} answers only with errors, such as '{key}'; if it expects strings as keys and values, give wasiDesign the option strings: true (docs/languages.md#maelstroms-protocol-and-wasi)",
-  "warning-outside-disk":
-    "warning: {where} is not on the server's disk, so a restart loses what it writes there; if that is data, give the design the option mountPoint",
-  "warning-data-in-root":
-    "warning: {where} is in the root folder and not on the server's disk, so no power loss or disk fault tests what it writes there; if that is data, give the design the option mountPoint",
   "warning-memory-only":
     'warning: {where} accepted changes and was restarted in a run in which it wrote no file. It may save only later, such as on a timer, and a crash before that loses data. Set disk: "none", which turns crashes off, only if it is meant to keep its data in memory (docs/servers.md)',
   "warning-short-sleeps":

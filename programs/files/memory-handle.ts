@@ -23,11 +23,13 @@ export class MemoryHandle implements FileHandle {
     this.path = path;
     this.flags = flags;
     tree.volume.hold(file);
+    tree.uses.noteOpen(file, path, (flags & OpenFlag.WRITE) !== 0);
   }
 
   read(buffer: Uint8Array, offset: number, length: number, position: number): Promise<number> {
     return this.tree.perform("pread", this.path, (volume) => {
       if ((this.flags & OpenFlag.READ) === 0) throw new Errno("EBADF");
+      this.tree.uses.noteRead(this.file);
       return volume.read(this.file, buffer, offset, length, position);
     });
   }
@@ -49,7 +51,7 @@ export class MemoryHandle implements FileHandle {
   sync(): Promise<void> {
     return this.tree.perform("fsync", this.path, () => {
       this.refuseNullDevice();
-      if (!this.tree.devices.has(this.file)) this.tree.warning.noteSync(this.path);
+      this.tree.uses.noteSync(this.file);
     });
   }
 

@@ -11,13 +11,7 @@ import { ProgramStopped, type KeptRoot } from "../program.ts";
 import type { HostTree } from "./host-tree.ts";
 import { checkSize, MemoryHandle } from "./memory-handle.ts";
 import type { MountedFiles } from "./mount-table.ts";
-import {
-  OutsideDiskWarning,
-  RootFolderWarning,
-  SHARED_MEMORY_FOLDER,
-  TEMPORARY_FOLDER,
-  type DataWarning,
-} from "./outside-disk.ts";
+import { OutsideFiles, SHARED_MEMORY_FOLDER, TEMPORARY_FOLDER } from "./outside-disk.ts";
 import { resolvePath } from "./resolve-path.ts";
 import type { RootFiles } from "./root-folder.ts";
 import { RootVolume } from "./root-volume.ts";
@@ -43,7 +37,6 @@ interface MemoryLayout {
   readonly keptRoot?: KeptRoot | undefined;
   /** Files of the real machine, each of which is copied when it is first looked up. */
   readonly originals?: {
-    includes(path: string): boolean;
     /** Returns the names in a folder, or the content of a file. */
     read(path: string): readonly string[] | Uint8Array | undefined;
   };
@@ -59,14 +52,14 @@ export class MemoryTree implements MountedFiles {
   readonly devices = new Map<AnyInode, Sink>();
   /** The single files that stay in memory even if they lie below the mount point. */
   readonly fixedPaths: readonly string[];
-  readonly warning: DataWarning;
+  readonly uses: OutsideFiles;
   private readonly layout: MemoryLayout;
   /** The paths that were looked up among the originals. A copy that the program has removed must not come back. */
   private readonly copied = new Set<string>();
 
   /** @param disk lends its clock, and its memory for copies of written data. @throws ProgramStopped */
   constructor(disk: Pick<Volume, "kernel" | "slabs" | "readClock">, layout: MemoryLayout) {
-    const { mountPoint, given, originals, root, keptRoot } = layout;
+    const { mountPoint, given, root, keptRoot } = layout;
     const devices = { "/dev/null": undefined, ...layout.devices };
     this.layout = layout;
     const saved = keptRoot?.save?.();
@@ -74,9 +67,7 @@ export class MemoryTree implements MountedFiles {
     this.volume = rootVolume ?? new Volume(disk.kernel, VOLUME, disk.slabs);
     this.volume.readClock = disk.readClock;
     this.fixedPaths = [...Object.keys(devices), ...given.keys()];
-    this.warning = root
-      ? new RootFolderWarning(given)
-      : new OutsideDiskWarning(given, (path) => originals?.includes(path) === true);
+    this.uses = new OutsideFiles(this.volume);
     for (const folder of [TEMPORARY_FOLDER, mountPoint, ...this.fixedPaths.map((path) => posix.dirname(path))])
       this.makeFolders(folder);
     this.makeFolders(SHARED_MEMORY_FOLDER);
@@ -143,7 +134,6 @@ export class MemoryTree implements MountedFiles {
         volume.copyUp(file, kept);
       }
       if ((flags & OpenFlag.TRUNCATE) !== 0) volume.truncate(file, 0);
-      if ((flags & OpenFlag.WRITE) !== 0 && !this.devices.has(file)) this.warning.noteWrite(path);
       return new MemoryHandle(this, file, path, flags);
     });
   }
@@ -175,7 +165,6 @@ export class MemoryTree implements MountedFiles {
   link(existing: string, created: string, unnamed?: FileInode): Promise<void> {
     return this.perform("link", existing, (volume) => {
       volume.link(unnamed ?? volume.resolve(existing), ...this.split(created));
-      if (unnamed !== undefined) this.warning.noteWrite(created);
       this.keep(this.findAt(created));
     });
   }

@@ -1,68 +1,55 @@
-import { posix } from "node:path";
-import { warnings } from "../../host/warnings.ts";
-import type { ProgramArguments } from "../program.ts";
-import { isWithin } from "./resolve-path.ts";
+import type { AnyInode, FileInode } from "../../sim/fs/inode.ts";
+import { pathOfEntry } from "../../sim/fs/path-of.ts";
+import type { Volume } from "../../sim/fs/volume.ts";
 
 export const TEMPORARY_FOLDER = "/tmp";
 export const SHARED_MEMORY_FOLDER = "/dev/shm";
 
-/** Where the Filesystem Hierarchy Standard and the images of containers put data, and where they put none. */
-const DATA = /^\/(data|srv|var\/(db|lib|spool))\//;
-const NO_DATA = /^\/(dev|etc|run|tmp|var\/(cache|log|run|tmp))\//;
-
-/** Learns what a process does with its files in memory. */
-export interface DataWarning {
-  noteWrite(path: string): void;
-  noteSync(path: string): void;
+/** A file outside the disk that a program has opened for writing. */
+export interface WrittenFile {
+  readonly inode: FileInode;
+  readonly openedAs: string;
+  isSynced: boolean;
 }
 
-/**
- * Warns once of a file in memory that a process probably takes for one on a disk, because its loss would look like the
- * program's bug. Temporary files and those beside the adapter's files are expected to be lost.
- */
-export class OutsideDiskWarning implements DataWarning {
-  private readonly given: ProgramArguments["files"];
-  private readonly isOfProgram: (path: string) => boolean;
-  private hasWarned = false;
+/** Records what one start of a program does with its files outside the disk. programs/server/outside-watch.ts judges that. */
+export class OutsideFiles {
+  readonly volume: Volume;
+  /** The paths of the files that the program has found at its start, and has read. */
+  readonly readPaths = new Set<string>();
+  private readonly written = new Map<AnyInode, WrittenFile>();
+  /** The paths of the open files that had content before the program could write to them. */
+  private readonly found = new WeakMap<AnyInode, string>();
 
-  /** @param isOfProgram whether a path lies among the program's own files, which are not temporary even in /tmp */
-  constructor(given: ProgramArguments["files"], isOfProgram: (path: string) => boolean) {
-    this.given = given;
-    this.isOfProgram = isOfProgram;
+  constructor(volume: Volume) {
+    this.volume = volume;
   }
 
-  noteWrite(path: string): void {
-    if (this.hasWarned || (isWithin(path, TEMPORARY_FOLDER) && !this.isOfProgram(path))) return;
-    if (isWithin(path, SHARED_MEMORY_FOLDER)) return;
-    const where = posix.dirname(path);
-    if ([...this.given.keys()].some((given) => posix.dirname(given) === where)) return;
-    this.hasWarned = true;
-    warnings.add({ kind: "outside-disk", where, key: "" });
+  noteOpen(inode: FileInode, path: string, writes: boolean): void {
+    const isUnwritten = !this.written.has(inode);
+    if (isUnwritten && inode.size > 0) this.found.set(inode, path);
+    if (isUnwritten && writes) this.written.set(inode, { inode, openedAs: path, isSynced: false });
   }
 
-  noteSync(): void {}
+  /** Call this also when a program maps a file. */
+  noteRead(inode: AnyInode): void {
+    const path = this.found.get(inode);
+    if (path !== undefined) this.readPaths.add(path);
+  }
+
+  noteSync(inode: AnyInode): void {
+    const file = this.written.get(inode);
+    if (file !== undefined) file.isSynced = true;
+  }
+
+  /** Lists the written files that still have a name. */
+  listWritten(): WrittenFile[] {
+    for (const inode of this.written.keys()) if (inode.type === "file" && inode.freed) this.written.delete(inode);
+    return [...this.written.values()].filter(({ inode }) => inode.links > 0);
+  }
 }
 
-/**
- * Warns once of data in a root folder. It survives every fault there, so a run would pass without testing it. Only a path
- * suggests what is data, so no verdict may depend on this guess.
- */
-export class RootFolderWarning implements DataWarning {
-  private readonly given: ProgramArguments["files"];
-  private hasWarned = false;
-
-  constructor(given: ProgramArguments["files"]) {
-    this.given = given;
-  }
-
-  noteWrite(path: string): void {
-    // A hidden file is a cookie, a password or the like in a home folder.
-    if (DATA.test(path) && !path.includes("/.")) this.noteSync(path);
-  }
-
-  noteSync(path: string): void {
-    if (this.hasWarned || NO_DATA.test(path) || this.given.has(path)) return;
-    this.hasWarned = true;
-    warnings.add({ kind: "data-in-root", where: posix.dirname(path), key: "" });
-  }
+/** Returns the latest path of a file, which may have been renamed. This is slow. */
+export function findPath({ inode: { lastEntry }, openedAs }: WrittenFile): string {
+  return lastEntry === undefined ? openedAs : pathOfEntry(lastEntry.directory, lastEntry.name);
 }

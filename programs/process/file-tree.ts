@@ -10,7 +10,7 @@ import type { RenameMode } from "../../sim/fs/volume.ts";
 import { HostTree } from "../files/host-tree.ts";
 import { MemoryTree } from "../files/memory-tree.ts";
 import { MountTable, type MountedFiles } from "../files/mount-table.ts";
-import { SHARED_MEMORY_FOLDER, TEMPORARY_FOLDER } from "../files/outside-disk.ts";
+import { SHARED_MEMORY_FOLDER, TEMPORARY_FOLDER, type OutsideFiles } from "../files/outside-disk.ts";
 import { isWithin, resolvePath } from "../files/resolve-path.ts";
 import type { RealFile } from "../files/real-file.ts";
 import { RootVolume } from "../files/root-volume.ts";
@@ -53,6 +53,7 @@ export class FileTree {
   readonly root: RootVolume | undefined;
   /** The files that the node was given, by their paths. */
   readonly given: ReadonlyMap<string, Uint8Array>;
+  readonly outside: OutsideFiles;
   /** The paths within the disk that given files cover. */
   private readonly covered: readonly string[];
 
@@ -71,6 +72,7 @@ export class FileTree {
     );
     this.root = memory.volume instanceof RootVolume ? memory.volume : undefined;
     this.given = given;
+    this.outside = memory.uses;
     mounts.mount("/", isDiskAlsoRoot ? this.disk : memory);
     mounts.mount(mountPoint, this.disk);
     this.covered = [...given.keys()].flatMap((path) => (isWithin(path, mountPoint) ? mounts.locate(path).path : []));

@@ -120,6 +120,7 @@ export class GuestProcess implements ProgramProcess {
       hostTree,
       wroteAssertions,
     });
+    this.listener.watchOutside?.(tree.outside);
     this.files = new OpenFiles(tree, host, (notice) => void this.notices.push(notice));
     const start: Launch = {
       ...setting,

@@ -10,6 +10,7 @@ import { ApplicationRoles, type Tiers } from "./application-roles.ts";
 import { RunAssertions } from "./assertions/run-assertions.ts";
 import type { GracefulStop } from "./graceful-stop.ts";
 import { LeaderGuess } from "./leader-guess.ts";
+import { OutsideWatch } from "./outside-watch.ts";
 import type { RunPrograms } from "./run-programs.ts";
 
 export interface ClusterSettings extends Placement {
@@ -40,6 +41,9 @@ export abstract class ProgramCluster implements ProgramRun {
   guess: LeaderGuess | undefined;
   readonly roles: ApplicationRoles;
   hasWrittenFile = false;
+  /** Whether a node has been ready for clients. Until then, all operations are those of the adapter check. */
+  hasServed = false;
+  readonly outside = new OutsideWatch();
   /** Whether a handler of any node has panicked. */
   hasPanicked = false;
   readonly assertions = new RunAssertions();
@@ -95,7 +99,9 @@ export abstract class ProgramCluster implements ProgramRun {
     recorder?: Recorder,
   ): (reply: ClientReply, from?: string) => void {
     const guessLeader = this.guess?.watchOperation(node, this.applications);
+    const noteEnd = this.hasServed ? this.outside.watchOperation(operation) : undefined;
     return (reply, from = node) => {
+      noteEnd?.(reply.ok);
       // A follower may answer reads locally, so use reads to guess the leader only while there is no guess yet.
       if (reply.ok && (!isReadOnly(operation) || this.likelyLeader === undefined)) guessLeader?.(from);
       this.hasTakenChange ||= reply.ok && !isReadOnly(operation);
@@ -116,7 +122,8 @@ export abstract class ProgramCluster implements ProgramRun {
   }
 
   async close(): Promise<void> {
-    if (this.hasRestarted && this.hasTakenChange && !this.hasWrittenFile) this.settings.onMemoryLost();
+    const hasSaved = this.hasWrittenFile || this.outside.hasFoundData;
+    if (this.hasRestarted && this.hasTakenChange && !hasSaved) this.settings.onMemoryLost();
     await this.settings.programs.close();
   }
 

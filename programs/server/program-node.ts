@@ -58,6 +58,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
         shared.hasWrittenFile = true;
         shared.roles.noteStored(host.name);
       },
+      watchOutside: (files) => shared.outside.addStart(host.name, files),
       sent: () => {
         shared.guess?.countSent(host.name);
         shared.roles.noteSent(host.name);
@@ -129,6 +130,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
 
   protected serve(execute: (operation: ClientOperation, client: string) => Promise<ClientReply>): Promise<void> {
     this.isReady = true;
+    this.shared.hasServed = true;
     this.log.refused.clear();
     const builds = this.shared.builds.get(this.host.name);
     if (builds !== undefined) builds.lastServed[builds.next] = this.host.incarnation;

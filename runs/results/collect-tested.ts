@@ -1,6 +1,7 @@
 /** Counts what one run has tested, from its operations, faults and findings. */
 
 import type { AssertionOutcome } from "../../topologies/assertion.ts";
+import type { OutsideData } from "../../topologies/compiled-program.ts";
 import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
@@ -10,7 +11,7 @@ import type { UpgradeCount } from "../faults/upgrade-count.ts";
 import type { Plan } from "../plans/plan.ts";
 import { unsupportedSteps } from "../plans/supported-operations.ts";
 import type { Finding } from "../scenario.ts";
-import { addTested, findIdleInvariants, NOTHING_TESTED } from "./tested.ts";
+import { addTested, findIdleInvariants, markUnstored, NOTHING_TESTED } from "./tested.ts";
 import type {
   AssertionCount,
   InvariantCount,
@@ -34,14 +35,12 @@ export interface JudgedRun {
   readonly sentKinds?: ReadonlySet<string> | undefined;
   /** Whether the data had a way to survive a crash; see storage-watch.ts. Default true. */
   readonly hasStored?: boolean;
+  readonly outside?: OutsideData | undefined;
   readonly observations?: readonly InvariantCount[];
   readonly storage?: readonly StorageCount[];
   readonly assertions?: readonly AssertionCount[];
   readonly builds?: UpgradeCount | undefined;
 }
-
-/** The promises that data survives crashes. */
-const OF_STORAGE: ReadonlySet<string> = new Set(["durable", "loss-bounded"]);
 
 /** Collects what one run tested. */
 export function testedBy({
@@ -53,6 +52,7 @@ export function testedBy({
   faults,
   sentKinds,
   hasStored = true,
+  outside,
   observations = [],
   storage = [],
   assertions = [],
@@ -70,14 +70,19 @@ export function testedBy({
     if (outcome === "ok") attempts.succeeded++;
     else if (error !== undefined) errors.set(error, (errors.get(error) ?? 0) + 1);
   }
+  const isOfProgram = realProgramOf(topology) !== undefined;
   const performed = listPerformedActions(faults);
   return addTested(NOTHING_TESTED, {
-    promises: withFindings(hasStored ? promises : promises.map((row) => markUnstored(row, topology)), findings),
+    promises: withFindings(hasStored ? promises : promises.map((row) => markUnstored(row, isOfProgram)), findings),
     invariants: faults.some(({ beyond }) => beyond)
       ? 0
       : topology.invariants.length - findIdleInvariants({ observations }).length,
     observations,
     storage,
+    outsideDisk: [
+      ...(outside?.dataFolders ?? []).map((folder) => ({ folder, has: "data", count: 1 }) as const),
+      ...(outside?.growingFolders ?? []).map((folder) => ({ folder, has: "growth", count: 1 }) as const),
+    ],
     assertions,
     ...(builds && { builds }),
     operations: [
@@ -102,11 +107,6 @@ export function testedBy({
       })),
     }),
   });
-}
-
-function markUnstored(row: PromiseCount, topology: Topology): PromiseCount {
-  if (row.status !== "judged" || !OF_STORAGE.has(row.property)) return row;
-  return { ...row, status: "not-stored", ...(realProgramOf(topology) && { ofProgram: true }) };
 }
 
 /** Counts a broken promise as judged. If a row of its property is judged already, the finding belongs to that row. */

@@ -7,7 +7,15 @@ import { activationsOf } from "../faults/fault-report.ts";
 import type { Verdict } from "../judge/verdict.ts";
 import type { RunReport } from "../run.ts";
 import type { Counts } from "./tally.ts";
-import { mostFrequent, total, withoutFindings, type MissedFaults, type MissReason, type Tested } from "./tested.ts";
+import {
+  findOutsideFolders,
+  mostFrequent,
+  total,
+  withoutFindings,
+  type MissedFaults,
+  type MissReason,
+  type Tested,
+} from "./tested.ts";
 
 /** A reason why runs without a violation show nothing. */
 export type Gap =
@@ -28,6 +36,8 @@ export type Gap =
    * not erase. A real program has no such variable, so no crash has put its data to the test.
    */
   | { readonly kind: "never-stored"; readonly property: string; readonly ofProgram?: true }
+  /** A server keeps clients' data in these folders outside its disk, where no fault strikes it. */
+  | { readonly kind: "outside-disk"; readonly folders: readonly string[] }
   /** No fault of any class struck, or no upgrade. There is one such gap for each class. Older reports give no reason. */
   | {
       readonly kind: "fault-never-fired";
@@ -42,6 +52,7 @@ const GAP_KINDS: ReadonlySet<string> = new Set<Gap["kind"]>([
   "nothing-judged",
   "never-verified",
   "never-stored",
+  "outside-disk",
   "fault-never-fired",
 ]);
 
@@ -101,6 +112,10 @@ function promiseGaps(tested: Tested): Gap[] {
   // A known finding must not close a gap: its runs do not show that the promise holds apart from that finding.
   const promises = withoutFindings(tested.promises);
   const judged = new Set(promises.flatMap(({ property, status }) => (status === "judged" ? [property] : [])));
+  const folders = findOutsideFolders(tested, "data");
+  // The judge of a user's workload looks for losses itself.
+  const caresForLoss = promises.some(({ property, status }) => status === "not-stored" || property === "workload");
+  if (folders.length > 0 && caresForLoss) return [{ kind: "outside-disk", folders }];
   const unstored = promises.filter(({ property, status }) => status === "not-stored" && !judged.has(property));
   if (unstored.length > 0)
     return unstored.map(({ property, ofProgram }) => ({

@@ -12,7 +12,8 @@ import { addUpgradeCounts, type UpgradeCount } from "../faults/upgrade-count.ts"
  * - `no-occasion`: nothing happened that it covers, such as a scan for "reads-whole", or a healing for "progress".
  * - `beyond-model`: faults went beyond the fault model, and lifted this promise.
  * - `no-final-reads`: it is judged by reading all data after the healing, and the cluster did not answer.
- * - `not-stored`: it says that data survives crashes, and the data did although no node wrote it to a disk.
+ * - `not-stored`: it says that data survives crashes, and the data did although no node wrote it to a disk, or
+ *   although a server keeps it in files outside its disk.
  */
 export const PROMISE_STATUSES = ["judged", "no-occasion", "beyond-model", "no-final-reads", "not-stored"] as const;
 
@@ -104,6 +105,13 @@ export interface StorageCount {
   readonly count: number;
 }
 
+/** In how many runs a server had clients' data in a folder outside its disk, or had files there that grew with their changes. */
+export interface OutsideCount {
+  readonly folder: string;
+  readonly has: "data" | "growth";
+  readonly count: number;
+}
+
 /** In how many runs an assertion inside a server was reached, and in how many it held at least once. */
 export interface AssertionCount extends Assertion {
   readonly reached: number;
@@ -134,6 +142,8 @@ export interface Tested {
   readonly lacksNetwork?: true;
   /** One row for each node that has no other place for data than its own disk. Only of a user's design with several. */
   readonly storage?: readonly StorageCount[];
+  /** Present only if a server may keep data outside its disk. */
+  readonly outsideDisk?: readonly OutsideCount[];
   /** One row for each assertion that a server has declared or reached. */
   readonly assertions?: readonly AssertionCount[];
   /** Present only for a server with an old build. */
@@ -145,6 +155,28 @@ export const NOTHING_TESTED: Tested = { promises: [], invariants: 0, operations:
 
 /** A design chooses its error codes, and may use a new one each time. Memory must not grow with the number of runs. */
 const MAX_ERROR_CODES = 30;
+/** The same holds for the folders of a server. */
+const MAX_FOLDERS = 10;
+
+/** The promises that data survives crashes. */
+const OF_STORAGE: ReadonlySet<string> = new Set(["durable", "loss-bounded"]);
+
+/** Takes back the judgement of a promise that data survives crashes, unless the runs have broken it. */
+export function markUnstored(row: PromiseCount, isOfProgram: boolean): PromiseCount {
+  if (row.status !== "judged" || row.brokenDespite !== undefined || !OF_STORAGE.has(row.property)) return row;
+  return { ...row, status: "not-stored", ...(isOfProgram && { ofProgram: true }) };
+}
+
+/** Names the folders outside the disk that have clients' data, or those that only grow with it. */
+export function findOutsideFolders(
+  { outsideDisk = [] }: Pick<Tested, "outsideDisk">,
+  wanted: OutsideCount["has"],
+): string[] {
+  const withData = outsideDisk.filter(({ has }) => has === "data").map(({ folder }) => folder);
+  return wanted === "data"
+    ? withData
+    : outsideDisk.map(({ folder }) => folder).filter((folder) => !withData.includes(folder));
+}
 
 /** Returns the rows as they would be if no run had broken a promise. */
 export function withoutFindings(promises: readonly PromiseCount[]): PromiseCount[] {
@@ -197,8 +229,16 @@ export function addTested(one: Tested, other: Tested): Tested {
   ).slice(0, MAX_ASSERTIONS);
   const builds = addUpgradeCounts(one.builds, other.builds);
   const writtenAt = [...new Set([...(one.writtenAt ?? []), ...(other.writtenAt ?? [])])].sort();
+  const outsideDisk = summed(
+    [...(one.outsideDisk ?? []), ...(other.outsideDisk ?? [])],
+    ({ has, folder }) => `${has} ${folder}`,
+    addCounts,
+  ).slice(0, MAX_FOLDERS);
+  // Only some runs show where a server keeps its data, such as those with a restart. The others have not tested it either.
+  const isOutside = outsideDisk.some(({ has }) => has === "data");
+  const promises = [...one.promises, ...other.promises].map((row) => (isOutside ? markUnstored(row, true) : row));
   return {
-    promises: sumPromises([...one.promises, ...other.promises]),
+    promises: sumPromises(promises),
     invariants: Math.max(one.invariants, other.invariants),
     ...(observations.length === 0 ? {} : { observations }),
     operations: summed(
@@ -222,6 +262,7 @@ export function addTested(one: Tested, other: Tested): Tested {
     ...(writtenAt.length === 0 ? {} : { writtenAt }),
     ...((one.lacksNetwork ?? other.lacksNetwork) && { lacksNetwork: true }),
     ...(storage.length === 0 ? {} : { storage }),
+    ...(outsideDisk.length === 0 ? {} : { outsideDisk }),
     ...(assertions.length === 0 ? {} : { assertions }),
     ...(builds && { builds }),
   };

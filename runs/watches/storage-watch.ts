@@ -1,4 +1,9 @@
+import { filesByPath } from "../../sim/fs/path-of.ts";
+import { readFileStart } from "../../sim/fs/read-file-start.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
+import type { DisksOfRun } from "../../topologies/compiled-program.ts";
+import { toleratesCrashes } from "../../topologies/fault-model.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
 import { usesObjectStore } from "../../topologies/uses-object-store.ts";
 import type { Cluster } from "../cluster.ts";
 import type { StorageCount } from "../results/tested.ts";
@@ -7,8 +12,12 @@ import type { StorageCount } from "../results/tested.ts";
  * Notices whether data had a way to survive a crash. All simulated nodes share one JavaScript heap, so a variable of a
  * design's module survives every power loss, and a design that keeps its data there would seem durable.
  */
-export class StorageWatch {
+export class StorageWatch implements DisksOfRun {
+  /** Only a real program is watched for this. */
+  hasSynced = false;
   private readonly cluster: Cluster;
+  private readonly watchesSyncs: boolean;
+  private syncs = 0;
   private calls = 0;
   private hasWritten = false;
   private readonly watchedNodes: readonly string[];
@@ -17,6 +26,7 @@ export class StorageWatch {
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
+    this.watchesSyncs = realProgramOf(cluster.topology) !== undefined;
     this.watchedNodes = listWatchedNodes(cluster);
     this.emptyNodes = new Map(this.watchedNodes.map((node) => [node, 0]));
   }
@@ -24,12 +34,18 @@ export class StorageWatch {
   /** Call after each step with the host that ran. Writes before a node is ready hold no client data, so are ignored. */
   stepped(host: string | undefined): void {
     if (this.emptyNodes.size > 0) this.noteWritesOfNodes();
+    if (this.watchesSyncs && !this.hasSynced) this.noteSyncs(host);
     if (this.hasWritten) return;
     let calls = this.cluster.serviceWrites;
     for (const { counters } of this.cluster.disks.values()) calls += counters.writes + counters.syncs;
     if (calls === this.calls) return;
     this.calls = calls;
-    this.hasWritten = host === undefined || this.cluster.sample().get(host)?.ready !== false;
+    this.hasWritten = this.mayBeServing(host);
+  }
+
+  *readFiles(): Iterable<Uint8Array> {
+    for (const { volume } of this.cluster.disks.values())
+      for (const file of filesByPath(volume).values()) yield readFileStart(volume, file);
   }
 
   /** Returns which nodes have stored something. An application need not. */
@@ -48,9 +64,20 @@ export class StorageWatch {
     const { topology, machines } = this.cluster;
     if ((["kill", "power-loss"] as const).some((kind) => topology.faultModel.within.get(kind) === "any")) return false;
     // Without a crash in the fault model, memory is as good as a disk.
-    if (!topology.faultModel.within.has("kill") && !topology.faultModel.within.has("power-loss")) return true;
+    if (!toleratesCrashes(topology.faultModel)) return true;
     const nodes = [...machines.keys()];
     return nodes.some((from) => nodes.some((to) => from !== to && network.counters({ from, to }).sent > 0));
+  }
+
+  private mayBeServing(host: string | undefined): boolean {
+    return host === undefined || this.cluster.sample().get(host)?.ready !== false;
+  }
+
+  private noteSyncs(host: string | undefined): void {
+    let syncs = 0;
+    for (const { counters } of this.cluster.disks.values()) syncs += counters.syncs;
+    this.hasSynced = syncs > this.syncs && this.mayBeServing(host);
+    this.syncs = syncs;
   }
 
   private noteWritesOfNodes(): void {

@@ -40,7 +40,11 @@ export class HostedFiles extends Descriptors {
     const fd = super.open(path, flags, mode);
     const file = this.get(fd, "open");
     const onDevice = this.disk.pathOnDevice(file.path);
-    if (onDevice === undefined || file.inode.type !== "file") return fd;
+    if (file.inode.type !== "file") return fd;
+    if (onDevice === undefined) {
+      this.memory.uses.noteOpen(file.inode, file.path, mayWrite(file.flags));
+      return fd;
+    }
     // The descriptor decides about appending and about permissions, and the folder serves only the simulator's watchers.
     const { mount } = this.device;
     const { root } = mount.disk.volume;
@@ -70,6 +74,7 @@ export class HostedFiles extends Descriptors {
   override beginSync(fd: number, syscall: "fsync" | "fdatasync"): () => void {
     const file = this.get(fd, syscall);
     const { inode } = file;
+    this.memory.uses.noteSync(inode);
     if (!this.disk.isMounted(inode)) return () => undefined;
     const complete = this.device.begin(() => {
       if (inode.type === "file") return (this.handles.get(file) as LocalFileHandle).sync();
@@ -88,6 +93,7 @@ export class HostedFiles extends Descriptors {
   protected override readAt(file: OpenFile, inode: FileInode, buffer: Uint8Array, position: number): number {
     if (this.disk.isInHostFolder(file.path)) return outside(() => this.disk.host.read(inode, buffer, position));
     const handle = this.handles.get(file);
+    this.memory.uses.noteRead(inode);
     if (handle === undefined) return super.readAt(file, inode, buffer, position);
     return this.device.perform(() => handle.read(buffer, 0, buffer.length, position));
   }
@@ -100,7 +106,7 @@ export class HostedFiles extends Descriptors {
     memory.devices.get(inode)?.(buffer);
     if (memory.devices.has(inode)) return buffer.length;
     if (handle === undefined) {
-      outside(() => memory.warning.noteWrite(path));
+      if (syncsWrites(flags)) memory.uses.noteSync(inode);
       const count = super.writeAt(file, inode, buffer, position);
       memory.volume.settleFile(inode, inode.unsynced.end);
       return count;

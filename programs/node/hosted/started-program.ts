@@ -87,6 +87,7 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
       },
     };
     const memory = new MemoryTree(mount.volume, { mountPoint, given: given.files, devices, originals: code });
+    listener.watchOutside?.(memory.uses);
     this.disk = new HostedDisk(memory, this.device, mountPoint, code.hostTree);
     mount.onEnd = () => {
       this.process = undefined;

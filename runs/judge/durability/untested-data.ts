@@ -31,6 +31,7 @@ export const REASON_OF_GAP: Readonly<Record<Gap["kind"], UntestedReason>> = {
   "nothing-judged": "undecided",
   "never-verified": "no-final-reads",
   "never-stored": "undecided",
+  "outside-disk": "undecided",
   "fault-never-fired": "no-fault",
 };
 

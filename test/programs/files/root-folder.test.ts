@@ -1,8 +1,7 @@
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { SECOND } from "../../../host/time.ts";
-import { warnings } from "../../../host/warnings.ts";
 import { RootFolder } from "../../../programs/files/root-folder.ts";
 import { O } from "../../../programs/linux/abi/flags.ts";
 import { findRoot } from "../../../programs/server/root-options.ts";
@@ -86,22 +85,6 @@ test("a node keeps its changes through a power loss, except in /run and /tmp, an
   ]);
   expect(readFileSync(join(rootFolder, "etc/conf"), "utf8")).toBe("a");
   expect(readdirSync(join(rootFolder, "opt"))).toEqual(["app"]);
-});
-
-test.each([
-  { path: "/var/lib/store/table", syncs: false, warned: ["/var/lib/store"] },
-  { path: "/opt/table", syncs: true, warned: ["/opt"] },
-  { path: "/opt/output", syncs: false, warned: [] },
-  { path: "/var/log/store", syncs: true, warned: [] },
-])("a write to $path is taken for data in $warned", async ({ path, syncs, warned }) => {
-  const rootFolder = folderWith({});
-  for (const folder of ["var/lib/store", "var/log", "opt"]) mkdirSync(join(rootFolder, folder), { recursive: true });
-  const write: Script = function* (main) {
-    const fd = yield* append(main, path, "x");
-    if (syncs) yield* main.call("fsync", fd);
-  };
-  const { added } = await warnings.collect(() => runScript(write, { root: findRoot({ rootFolder }) }));
-  expect(added).toEqual(warned.map((where) => ({ kind: "data-in-root", where, key: "" })));
 });
 
 test("a missing user is added, and root can become another user for good", async () => {

@@ -1,6 +1,6 @@
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { OpenFlag, type FileSystem } from "../../../host/file-system.ts";
-import { printToConsole, warnings } from "../../../host/warnings.ts";
+import { findPath } from "../../../programs/files/outside-disk.ts";
 import { FileTree } from "../../../programs/process/file-tree.ts";
 import { ASSERTION_FILE } from "../../../programs/program.ts";
 import { GivenFiles } from "../../../programs/server/adapter/given-files.ts";
@@ -93,22 +93,13 @@ test("the folders of a given file within the mount point exist, and can hold dat
     expect(await disk.readdir("/conf")).toEqual(["main", "state"]);
   }));
 
-test.each([false, true])(
-  "data outside the disk, /tmp and the given files' folders gets a warning (WASI: %s)",
-  (isWasi) => {
-    const warned: string[] = [];
-    warnings.printWith(({ kind, where }) => void warned.push(`${kind} ${where}`));
-    onTestFinished(() => warnings.printWith(printToConsole));
-    return onDisk(async (disk) => {
-      const tree = start(disk, new GivenFiles().update({ "/var/etc/conf": "given" }, "/data"), isWasi);
-      for (const path of ["/data/log", "/tmp/a", "/dev/null", "/var/etc/conf", "/var/etc/new"])
-        await save(tree, path, "text");
-      expect(warned).toEqual([]);
-      await tree.change("mkdir", "/var/lib");
-      await save(tree, "/var/lib/log", "entry");
-      expect(warned).toEqual(["outside-disk /var/lib"]);
-    });
-  },
+test.each([false, true])("the files that a program writes outside its disk are recorded (WASI: %s)", (isWasi) =>
+  onDisk(async (disk) => {
+    const tree = start(disk, new GivenFiles().update({ "/etc/conf": "given" }, "/data"), isWasi);
+    for (const path of ["/data/log", "/etc/conf", "/etc/new"]) await save(tree, path, "text");
+    await tree.rename("/etc/new", "/etc/log");
+    expect(tree.outside.listWritten().map(findPath)).toEqual(["/etc/conf", "/etc/log"]);
+  }),
 );
 
 test.each(["/data", "/"])("the file of assertions passes on its bytes, and stores none (disk at %s)", (mountPoint) =>

@@ -36,6 +36,7 @@ export class MappedFiles implements TurnListener {
   retain(inode: FileInode): MappedFile {
     const mapped = this.byInode.get(inode) ?? this.add(inode);
     mapped.users++;
+    this.kernel.files.tree.outside.noteRead(inode);
     return mapped;
   }
 
