@@ -11,7 +11,6 @@ export interface Warning {
     | "short-name"
     | "memory-only"
     | "integers-refused"
-    | "no-leads"
     | "no-restart"
     | "loopback-only"
     | "unknown-outcomes"

@@ -19,9 +19,17 @@ import { isGap } from "../runs/results/gaps.ts";
 import { planSize } from "../runs/shrink/items.ts";
 import { printDataOfRun, printDataOfRuns, printUntestedRuns } from "../terminal/print-data.ts";
 import { printStory } from "../terminal/print-story.ts";
-import { countRow, printShortList, printTested, printTestedSummary, withSeed } from "../terminal/print-tested.ts";
+import {
+  countRow,
+  printLimits,
+  printShortList,
+  printTested,
+  printTestedSummary,
+  withSeed,
+} from "../terminal/print-tested.ts";
 import { countLines, displayWidth, printWrapped, type Terminal } from "../terminal/terminal.ts";
 import { wordsOf } from "../terminal/usage-error.ts";
+import { listLimitsOfHunt } from "../report/hunt/untested.ts";
 import { listAdvice, repeatCommand } from "./advice.ts";
 import { printAssertions } from "./describe-assertions.ts";
 import { printChecklist, printUndecidedItems } from "./describe-checklist.ts";
@@ -91,6 +99,10 @@ function printEnding(out: Terminal, outcome: HuntOutcome, verbose: boolean): voi
   if (verdict === "failed" && attempt !== undefined) printFailed(out, attempt);
   else if (findings.length === 0) printSearched(out, outcome, verbose);
   if (verdict !== "failed" && !outcome.hasEndedAtFinding) printChecklist(out, outcome.checklist);
+  printLimits(
+    out,
+    listLimitsOfHunt({ ...outcome, scenarios: outcome.entries }, out.language).filter(({ isMajor }) => isMajor),
+  );
   out.write("\n");
   for (const advice of listAdvice(outcome, verbose)) printAdvice(out, advice);
   printAdvice(out, { message: checkedMessage("hunt-next-repeat"), lines: [repeatCommand(outcome)] });
@@ -170,7 +182,10 @@ function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): v
     const unused = [...untried.map(({ scenario }) => scenario), ...findEmptyScenarios(outcome)];
     printShortList(out, "summary-untested", [
       ...nameUntestedUpgrade(out, outcome),
-      ...outcome.untestedActions.map((name) => out.say("untested-action", { name })),
+      // The actions of a real program are among its major limits.
+      ...(realProgramOf(outcome.request.design) === undefined ? outcome.untestedActions : []).map((name) =>
+        out.say("untested-action", { name }),
+      ),
       ...listUntested(counts, out.language, unused),
     ]);
     printUnreached(out, outcome.unreached ?? {}, verbose);
@@ -191,11 +206,10 @@ function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): v
   }
 }
 
-/** Whoever names an old build takes its upgrade for tested, so this comes before all else that was not. */
-function nameUntestedUpgrade(out: Terminal, { request: { design }, counts }: HuntOutcome): string[] {
-  const hasUpgraded = counts.faults.some((fault) => fault.class === "upgrade" && fault.fired > 0);
-  if (realProgramOf(design)?.upgrade === undefined || hasUpgraded) return [];
-  return [out.say(toleratesKind(design.faultModel, "upgrade") ? "untested-upgrade" : "untested-upgrade-kills")];
+/** The limits name an upgrade that no run has made, but do not know that more runs would not help. */
+function nameUntestedUpgrade(out: Terminal, { request: { design } }: HuntOutcome): string[] {
+  const isRuledOut = realProgramOf(design)?.upgrade !== undefined && !toleratesKind(design.faultModel, "upgrade");
+  return isRuledOut ? [out.say("untested-upgrade-kills")] : [];
 }
 
 /** Lists the scenarios, promises and faults that the hunt tested, and those that it did not. */

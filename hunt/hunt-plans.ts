@@ -1,11 +1,7 @@
 /** The plans of one hunt, in their order. It makes each part of the survey only when the next run needs it. */
-import { basename } from "node:path";
-import { warnings } from "../host/warnings.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { isComplete, type DesignSurvey } from "../scenarios/design-survey.ts";
-import { isReplicated } from "../scenarios/node-roles.ts";
-import { realProgramOf } from "../topologies/real-program.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { measureChecklist, type ChecklistProgress } from "./checklist-progress.ts";
 import { surveyGuarded } from "./guarded-survey.ts";
@@ -41,7 +37,6 @@ export class HuntPlans {
       search.count(survey);
       return undefined;
     }
-    warnOfUnknownLeader(hunt.design, survey);
     const plans = new HuntPlans(hunt, survey);
     return plans.knownRuns > 0 || (await plans.complete(search)) ? plans : undefined;
   }
@@ -103,10 +98,4 @@ export class HuntPlans {
     const added = (this.survey.breakingPlans ?? []).slice(this.breakingPlans.size);
     for (const [place, plan] of added.entries()) this.breakingPlans.set(firstIndex + place, plan);
   }
-}
-
-function warnOfUnknownLeader(design: Topology, survey: DesignSurvey): void {
-  const program = realProgramOf(design);
-  if (program?.lacksLeads === true && isReplicated(survey))
-    warnings.add({ kind: "no-leads", where: program.name ?? basename(program.path), key: "leads" });
 }

@@ -9,6 +9,7 @@ import { dataResult } from "../explain/data-result.ts";
 import { problemText } from "../explain/describe-problem.ts";
 import { beginEntry, type Attempt } from "./search.ts";
 import { render, type Language } from "../messages/render.ts";
+import { listLimits } from "../report/limits.ts";
 import { nameFinding } from "../report/describe-known.ts";
 import { DataTally, type DataSummary } from "../runs/results/data-tally.ts";
 import type { HuntDetails } from "../report/hunt/hunt-schema.ts";
@@ -34,6 +35,7 @@ export function huntJson(outcome: HuntOutcome, language: Language): string {
     interrupted,
     ...resultOfHunt(outcome),
     suggestedInvariants: outcome.suggestedInvariants,
+    limits: listLimits(huntReport(outcome, new Date()), language),
     tested: counts.tested,
     faults: counts.faults,
     undecided: verdict === "undecided" ? problems.map((problem) => problemText(problem, language)) : [],
@@ -136,6 +138,7 @@ function detailsOf(outcome: HuntOutcome): HuntDetails {
       seed: plan.seed,
     })),
     ...(verdict === "failed" && attempt && { failure: describeFailure(attempt) }),
+    hasEndedAtFinding: outcome.hasEndedAtFinding,
     problems,
     tolerated: FAULT_KINDS.filter((kind) => toleratesKind(faultModel, kind)),
     untried,

@@ -25,7 +25,7 @@ import {
 import { checkedBuckets, DistributionError } from "../runs/metrics/distribution.ts";
 import type { MetricSummary, RatioSummary } from "../runs/metrics/metrics-tally.ts";
 import type { SeedSample } from "../runs/metrics/resampling.ts";
-import { PROMISE_STATUSES, type Tested } from "../runs/results/tested.ts";
+import { GOAL_KINDS, PROMISE_STATUSES, type Tested } from "../runs/results/tested.ts";
 import { ASSERTION_TYPES } from "../topologies/assertion.ts";
 
 /** The version of the format of `report.json`. Increase it whenever this build would misread an older report. */
@@ -77,6 +77,7 @@ const tested = v.strictObject({
   lacksNetwork: v.exactOptional(v.literal(true)),
   storage: v.exactOptional(rows({ name: v.string(), count })),
   outsideDisk: v.exactOptional(rows({ folder: v.string(), has: v.picklist(["data", "growth"]), count })),
+  goals: v.exactOptional(rows({ kind: v.picklist(GOAL_KINDS), name: v.string(), count })),
   builds: v.exactOptional(
     v.strictObject({ upgrades: count, rollbacks: count, upgradesWithCleanup: count, rollbacksAfterCleanup: count }),
   ),
@@ -345,6 +346,17 @@ const suiteReport = v.strictObject({
   engine: v.exactOptional(engine),
   /** Present only in the report of a hunt, and not in older ones. */
   hunt: v.exactOptional(huntSchema),
+  /** For the readers of a file. Faultline itself derives them from the other fields; see limits.ts. */
+  limits: v.exactOptional(
+    rows({
+      kind: v.string(),
+      design: v.exactOptional(v.string()),
+      isMajor: v.boolean(),
+      title: v.string(),
+      names,
+      remedy: v.string(),
+    }),
+  ),
   /** The cases that a hunt was to go on past, each with its finding and the number of runs that met it. */
   known: v.exactOptional(v.array(v.strictObject({ case: v.string(), ...namedFinding.entries, runs: count }))),
   /** The results of testing the Raft core alone on random clusters. Missing under the same conditions as `engine`. */

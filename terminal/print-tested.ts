@@ -1,4 +1,5 @@
 import { testedLines, type TestedCounts } from "../explain/describe-tested.ts";
+import { limitText, type Limit } from "../explain/describe-limits.ts";
 import { describeUpgrades } from "../explain/describe-upgrades.ts";
 import { summarizeTested } from "../explain/summarize-tested.ts";
 import type { MessageId } from "../messages/english.ts";
@@ -47,6 +48,10 @@ export function printTestedSummary(out: Terminal, counts: TestedCounts): void {
     "    ",
     out.dim,
   );
+}
+
+export function printLimits(out: Terminal, limits: readonly Limit[]): void {
+  for (const limit of limits) printWrapped(out, `  ! ${limitText(limit, out.language)}`, "    ", out.yellow);
 }
 
 /**

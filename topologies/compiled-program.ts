@@ -34,6 +34,8 @@ export interface CompiledProgram {
   readonly isScript?: boolean;
   /** The kinds of faults that cannot strike this kind of program. Results name them as not tested. Default none. */
   readonly unsupportedFaults?: readonly FaultKind[];
+  /** The kinds of faults that its adapter asks for. Results name those that no run has injected. Default none. */
+  readonly declaredFaults?: readonly FaultKind[];
   /** Whether a failed sync may drop its pages even if the fault model lacks that fault. Default false. */
   readonly dropsPages?: boolean;
   /** Which short transfers the built-in scenarios inject; see the option of this name. Default "linux". */

@@ -1,5 +1,6 @@
 import { nameHarm } from "../../explain/describe-data.ts";
 import { counted, gapMessage, titleOfFinding } from "../../explain/describe-problem.ts";
+import { describeLimitsOfRuns } from "../../explain/describe-limits.ts";
 import { listUntested } from "../../explain/summarize-tested.ts";
 import { formatMoment } from "../../messages/format.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
@@ -11,7 +12,7 @@ import type { Verdict } from "../../runs/judge/verdict.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { printDataOfRun } from "../../terminal/print-data.ts";
-import { printShortList, printTested, printTestedSummary } from "../../terminal/print-tested.ts";
+import { printLimits, printShortList, printTested, printTestedSummary } from "../../terminal/print-tested.ts";
 import { highlighted, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { nameOfFinding } from "./main-finding.ts";
 
@@ -45,6 +46,8 @@ export function printVerdict(out: Terminal, report: RunReport, { finding, isCase
   else if (others.length > 0) printShortList(out, "summary-other-findings", others.map(nameOfFinding));
   else if (isCase && verdict !== "violated") printWrapped(out, `  ${out.say("summary-one-run")}`, "    ", out.yellow);
   else printShortList(out, "summary-untested", listUntested(counts, out.language));
+  // Nobody expects a single run to reach every goal.
+  printLimits(out, describeLimitsOfRuns({ ...report.tested, goals: [] }, out.language));
   printLastLine(out, verdict, report);
 }
 

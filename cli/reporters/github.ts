@@ -1,5 +1,6 @@
 import { appendFileSync } from "node:fs";
 import { claimStatement, describeObservation } from "../../report/describe-claim.ts";
+import { limitText, type Limit } from "../../explain/describe-limits.ts";
 import { testedText } from "../../explain/describe-tested.ts";
 import { formatMomentCode } from "../../explain/timeline/moment-code.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
@@ -29,6 +30,7 @@ import {
 } from "../../report/describe-entry.ts";
 import { partFailures, replayOf } from "./wording.ts";
 import { describeKnown } from "../../report/describe-known.ts";
+import { listLimits } from "../../report/limits.ts";
 import { retestTexts } from "../../report/describe-retest.ts";
 
 /** GitHub shows at most ten errors and ten warnings of each step. */
@@ -59,8 +61,17 @@ export class GitHubReporter implements Reporter {
 
   end(whole: SuiteReport, { explained = [], exitCode = exitCodeOf(whole) }: ReportExtras = {}): void {
     const report = { ...whole, entries: whole.entries.filter((entry) => !repeatsFindings(entry, whole)) };
+    const { language } = this.out;
+    const limits = listLimits(whole, language);
     const all = [
-      ...describeUnfinished(report, this.out.language).map((message): Annotation => ({
+      ...limits
+        .filter(({ isMajor }) => isMajor)
+        .map((limit): Annotation => ({
+          level: "warning",
+          title: this.out.say("github-limit"),
+          message: limitText(limit, language),
+        })),
+      ...describeUnfinished(report, language).map((message): Annotation => ({
         level: "warning",
         title: this.out.say("hunt-unfinished"),
         message,
@@ -69,10 +80,10 @@ export class GitHubReporter implements Reporter {
       ...(report.known ?? []).map((known): Annotation => ({
         level: "warning",
         title: this.out.say("github-known"),
-        message: describeKnown(known, this.out.language),
+        message: describeKnown(known, language),
       })),
       ...report.claims.flatMap((claim) => annotationsOfClaim(report, claim, this.out)),
-      ...markProblems(report, this.out.language).map((message): Annotation => ({
+      ...markProblems(report, language).map((message): Annotation => ({
         level: "error",
         title: `${TEST_MARKS.missed} ${this.out.say("github-marks")}`,
         message,
@@ -103,7 +114,7 @@ export class GitHubReporter implements Reporter {
       const explanations = explained.map((seed) => explanation(report, seed, this.page, this.out));
       appendFileSync(
         this.summaryFile,
-        summary(report, exitCode, rest, textTerminal(this.out.language)) + explanations.join(""),
+        summary(report, exitCode, { limits, rest }, textTerminal(language)) + explanations.join(""),
       );
     } catch (error) {
       throw new OutputError(this.summaryFile, error);
@@ -195,8 +206,19 @@ function claimRows({ claims, shard }: SuiteReport, out: Terminal): string[] {
   ];
 }
 
+function limitLines(limits: readonly Limit[], { language }: Terminal): string[] {
+  // The names of folders and actions come from users, and Markdown would take their signs for emphasis or links.
+  const escape = (text: string): string => escapeCell(text.replaceAll(/[\\`*_[\]&~]/g, "\\$&"));
+  return limits.length === 0 ? [] : [...limits.map((limit) => `- ${escape(limitText(limit, language))}`), ""];
+}
+
 /** Formats the job's summary page in GitHub's Markdown. @param out a terminal without colours */
-function summary(report: SuiteReport, exitCode: number, rest: readonly Annotation[], out: Terminal): string {
+function summary(
+  report: SuiteReport,
+  exitCode: number,
+  { limits, rest }: { readonly limits: readonly Limit[]; readonly rest: readonly Annotation[] },
+  out: Terminal,
+): string {
   const { language } = out;
   const heads = (["entry", "data", "expected", "seeds", "found", "tested"] as const).map((head) =>
     out.say(head === "data" ? "data-row" : `github-head-${head}`),
@@ -212,6 +234,10 @@ function summary(report: SuiteReport, exitCode: number, rest: readonly Annotatio
     `### ${escapeCell(heading.join(" · "))}`,
     "",
     ...unfinished.flatMap((sentence) => [sentence, ""]),
+    ...limitLines(
+      limits.filter(({ isMajor }) => isMajor),
+      out,
+    ),
     row(["", ...heads]),
     "|---|---|---|---|---|---|---|",
     ...listResults(report).map((result) => {
@@ -231,6 +257,10 @@ function summary(report: SuiteReport, exitCode: number, rest: readonly Annotatio
       return row([TEST_MARKS[judgeResultAsTest(result)], ...cells.map(escapeCell)]);
     }),
     "",
+    ...limitLines(
+      limits.filter(({ isMajor }) => !isMajor),
+      out,
+    ),
     ...claimRows(report, out),
   ];
   if (rest.length > 0) {

@@ -1,4 +1,5 @@
 import { claimStatement, describeObservation } from "../../report/describe-claim.ts";
+import { limitText } from "../../explain/describe-limits.ts";
 import { testedText } from "../../explain/describe-tested.ts";
 import { english } from "../../messages/english.ts";
 import type { SuiteReport, SuiteReportEntry, UnexpectedRun } from "../../report/suite-report.ts";
@@ -20,11 +21,13 @@ import {
   listUnexpected,
   markProblems,
   outOfTimeTexts,
+  untestedTexts,
   worstSeed,
 } from "../../report/describe-entry.ts";
 import { isMetUntested, judgeClaimAsTest } from "./test-marks.ts";
 import { partFailures, replayOf } from "./wording.ts";
 import { describeFinding, describeKnown } from "../../report/describe-known.ts";
+import { listLimits } from "../../report/limits.ts";
 import { retestTexts } from "../../report/describe-retest.ts";
 
 /**
@@ -47,7 +50,7 @@ export class JUnitReporter implements Reporter {
     const cases = results.map((result) =>
       modeCase(report, result, timings.entrySeconds[report.entries.indexOf(result.entry)] ?? 0, explained),
     );
-    cases.push(...knownCases(report), ...unfinishedCases(report));
+    cases.push(...knownCases(report), ...unfinishedCases(report), ...limitCases(report));
     // Claims are judged only after merging all shards.
     if (report.shard === null) cases.push(...report.claims.map(claimCase));
     if (report.marks !== undefined && report.marks.withinSeeds !== null)
@@ -75,6 +78,7 @@ function modeCase(
     ...dataTexts(entry, "en").map((text) => `data: ${text}`),
     ...outOfTimeTexts(report, [entry]),
     ...retestTexts(entry, "en"),
+    ...untestedTexts(entry),
     ...replay,
     ...testedText(counts, "en"),
   ];
@@ -174,6 +178,15 @@ function unfinishedCases(report: SuiteReport): TestCase[] {
   const text = describeUnfinished(report, "en").join(" ");
   const outcome: JunitResult = { element: "skipped", type: "unfinished", message: text, text };
   return text === "" ? [] : [{ classname: "hunt", name: "the rest of the hunt", time: 0, outcome, output: text }];
+}
+
+function limitCases(report: SuiteReport): TestCase[] {
+  return listLimits(report, "en").map((limit) => {
+    const text = limitText(limit, "en");
+    const classname = limit.design === undefined ? "limits" : `limits.${classOf(limit.design)}`;
+    const outcome: JunitResult = { element: "skipped", type: "untested", message: text, text };
+    return { classname, name: limit.title, time: 0, outcome, output: text };
+  });
 }
 
 function claimCase(claim: JudgedClaim): TestCase {

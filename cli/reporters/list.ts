@@ -10,7 +10,7 @@ import { printClaims } from "./print-claims.ts";
 import { paintOf, printDataOfEntry, printDataOfSuite } from "../../terminal/print-data.ts";
 import { printLastEvents } from "./print-last-events.ts";
 import { printTables } from "./print-tables.ts";
-import { countRow, printTested, withSeed } from "../../terminal/print-tested.ts";
+import { countRow, printLimits, printTested, withSeed } from "../../terminal/print-tested.ts";
 import { displayWidth, wrap, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import type { SeedResult } from "../workers/worker-messages.ts";
 import type { Reporter, RunTitle } from "./reporter.ts";
@@ -29,6 +29,7 @@ import {
 } from "../../report/describe-entry.ts";
 import { judgeResultAsTest, paintMark, TEST_MARKS } from "./test-marks.ts";
 import { nextCommand, replayOf } from "./wording.ts";
+import { listLimits } from "../../report/limits.ts";
 import { retestTexts } from "../../report/describe-retest.ts";
 
 const FAILURES_SHOWN = 3;
@@ -81,6 +82,7 @@ export class ListReporter implements Reporter {
       out.write(`  ${this.headline(only, [], out.width - 2)}\n`);
       this.problems(only, "    ");
     }
+    printLimits(out, listLimits(report, out.language));
     const missed = listFailures(report).find(({ entry }) => entry.unexpected.length > 0);
     const against = missed && againstCommand(report, missed.entry, listUnexpected(missed.entry)[0]?.seed ?? 0);
     if (against !== undefined) out.write(`\n${out.say("twin-hint")}\n  ${out.cyan(against)}\n`);

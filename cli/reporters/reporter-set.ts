@@ -1,3 +1,4 @@
+import { listLimits } from "../../report/limits.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { oneOf } from "../../terminal/arguments.ts";
 import { checkOutput, OutputError, writeOutput } from "../../files/output-file.ts";
@@ -20,7 +21,7 @@ const REPORTERS: ReadonlyMap<string, MakeReporter> = new Map<string, MakeReporte
   ["dot", (out) => new DotReporter(out)],
   // Print the page without escaping, because its Content-Security-Policy has the hashes of its scripts and styles.
   ["html", (out) => ({ end: (report, extras) => out.command(reportPage(report, extras?.own)) })],
-  ["json", (out) => ({ end: (report) => out.write(`${JSON.stringify(report, null, 2)}\n`) })],
+  ["json", (out) => ({ end: (report) => out.write(`${JSON.stringify(withLimits(report), null, 2)}\n`) })],
   ["junit", (out) => new JUnitReporter(out)],
   ["github", (out) => new GitHubReporter(out, process.env["GITHUB_STEP_SUMMARY"], process.env["FAULTLINE_REPORT_URL"])],
 ]);
@@ -136,6 +137,11 @@ export class ReporterSet {
     if (printing.length === 0) printConclusion(err, report, exitCode, laterSeconds);
     else printLastLine(out, report, exitCode, laterSeconds);
   }
+}
+
+function withLimits(report: SuiteReport): SuiteReport {
+  const limits = listLimits(report, "en");
+  return limits.length === 0 ? report : { ...report, limits };
 }
 
 function printLastLine(out: Terminal, report: SuiteReport, exitCode: number, laterSeconds = 0): void {

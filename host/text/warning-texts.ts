@@ -14,8 +14,6 @@ export const warningTexts = {
   "warning-short-duration": "warning: {where} is {key} nanoseconds; for milliseconds, write {key} * MILLISECOND",
   "warning-unknown-host": "warning: {where} names '{key}', which is no host; the hosts are {known}",
   "warning-ignored-key": "warning: {where}: '{key}' is ignored; the known keys are {known}",
-  "warning-no-leads":
-    "warning: the adapter of {where} has no 'leads'. With it, the hunt would also interrupt elections, and ask each new leader in its first moment. If the cluster has no leader, write leads: () => false (docs/hunting.md)",
   "warning-loopback-only":
     "warning: {known} listens only on {where}:{key}, so other nodes cannot reach it; make each node listen on :{key}, for example through the adapter's 'args' (docs/servers.md)",
   "warning-change-not-shown":

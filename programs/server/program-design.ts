@@ -18,7 +18,7 @@ import type { GracefulStop } from "./graceful-stop.ts";
 import { FOLDER_RULES, isPath, type FolderOptions } from "./folder-options.ts";
 import { CLIENT_ID } from "./maelstrom/protocol.ts";
 import type { ClusterSettings } from "./program-cluster.ts";
-import { checkRemovedKinds, chooseFaultModel } from "./program-faults.ts";
+import { checkRemovedKinds, chooseFaultModel, listChosenKinds } from "./program-faults.ts";
 import { RunPrograms, type OtherPrograms } from "./run-programs.ts";
 
 /** The options of every compiled program. The fields taken from `Design` have the same meaning as in any design. */
@@ -216,6 +216,12 @@ export function createProgramDesign(
       clientNodes,
       mayHaveApplications: tiers !== undefined,
       unsupportedFaults,
+      declaredFaults: [
+        ...listChosenKinds(options, deliversOnce),
+        ...(gracefulStop === undefined ? [] : (["graceful-stop"] as const)),
+        ...(others.upgradeFrom === undefined ? [] : (["upgrade"] as const)),
+        ...(canRollBack ? (["rollback"] as const) : []),
+      ],
       others: describeOthers(others),
       hasClientProgram: ofClients.length > 0,
       upgrade: others.upgradeFrom && { canRollBack },

@@ -1,7 +1,13 @@
 /** The fault model of a real program: its default, and the kinds that the option `withoutFaults` removes from it. */
 import * as v from "valibot";
 import { similarNames } from "../../host/similar-names.ts";
-import { COMMON_FAULTS, tolerates, type DrawnKind, type FaultModel } from "../../topologies/fault-model.ts";
+import {
+  COMMON_FAULTS,
+  tolerates,
+  type DrawnKind,
+  type FaultKind,
+  type FaultModel,
+} from "../../topologies/fault-model.ts";
 import type { SharedMount } from "../../topologies/topology.ts";
 
 /** See `CompiledOptions`. */
@@ -12,12 +18,30 @@ interface FaultOptions {
   readonly mount?: SharedMount | undefined;
 }
 
+const WITH_KINDS = v.looseObject({ within: v.instance(Map) });
+
 /** @param meetsDuplicates whether the network may deliver a message of the program twice */
 export function chooseFaultModel(options: FaultOptions, meetsDuplicates: boolean): FaultModel {
   const { faultModel = tolerates(...listDefaultKinds(options, meetsDuplicates)), withoutFaults } = options;
   if (withoutFaults === undefined) return faultModel;
   const removed = tolerates(...withoutFaults).within;
   return { ...faultModel, within: new Map([...faultModel.within].filter(([kind]) => !removed.has(kind))) };
+}
+
+/**
+ * Lists the kinds that the option `faultModel` adds to the default, or all its kinds if it has picked only some.
+ *
+ * @param deliversOnce whether the program's protocol rules out duplicates, so that naming them is a choice. Servers mostly
+ * name them only as a part of the common faults
+ */
+export function listChosenKinds(options: FaultOptions, deliversOnce: boolean): FaultKind[] {
+  const { faultModel } = options;
+  // A model of the wrong type is refused when the design is loaded.
+  if (!v.is(WITH_KINDS, faultModel)) return [];
+  const kinds = [...chooseFaultModel(options, false).within.keys()];
+  if (!listDefaultKinds(options, false).every((kind) => faultModel.within.has(kind))) return kinds;
+  const usual = tolerates(...listDefaultKinds(options, !deliversOnce)).within;
+  return kinds.filter((kind) => !usual.has(kind));
 }
 
 function listDefaultKinds({ disk, mount }: FaultOptions, meetsDuplicates: boolean): DrawnKind[] {
@@ -35,7 +59,7 @@ function listDefaultKinds({ disk, mount }: FaultOptions, meetsDuplicates: boolea
  */
 export function checkRemovedKinds(where: string, { faultModel, withoutFaults }: FaultOptions): void {
   if (withoutFaults === undefined) return;
-  if (faultModel !== undefined && !v.is(v.looseObject({ within: v.instance(Map) }), faultModel))
+  if (faultModel !== undefined && !v.is(WITH_KINDS, faultModel))
     throw new TypeError(`${where}: 'faultModel' must be made by tolerates() of "faultline/topologies"`);
   const known = [...new Set([...tolerates(...COMMON_FAULTS).within.keys(), ...(faultModel?.within.keys() ?? [])])];
   const stranger = withoutFaults.find((kind) => !known.includes(kind));

@@ -1,10 +1,12 @@
 import { useEffect } from "preact/hooks";
 import { describeHarm } from "../../explain/describe-data.ts";
+import { limitText } from "../../explain/describe-limits.ts";
 import { counted, problemText } from "../../explain/describe-problem.ts";
 import { render, say, type Language } from "../../messages/render.ts";
 import { describeKnown } from "../../report/describe-known.ts";
 import { describeUnfinishedChecklist, isUnfinished } from "../../report/hunt/checklist-result.ts";
 import type { HuntSummary } from "../../report/hunt/hunt-summary.ts";
+import { listLimitsOfHunt } from "../../report/hunt/untested.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { NOTHING_TESTED, total } from "../../runs/results/tested.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
@@ -90,6 +92,7 @@ function listNotes({ verdict, ended, known = [] }: SuiteReport, hunt: HuntSummar
     ...(verdict === "failed" ? [failure ? render(failure, language) : say(language, "results-unreliable")] : []),
     ...(ended === "interrupted" ? [say(language, "hunt-page-interrupted")] : []),
     ...(verdict === "undecided" ? problems.map((problem) => problemText(problem, language)) : []),
+    ...listLimitsOfHunt(hunt, language).flatMap((limit) => (limit.isMajor ? limitText(limit, language) : [])),
     ...(unfinished === undefined ? [] : [unfinished]),
     ...known.map((each) => describeKnown(each, language)),
     ...(findings.length === 0 ? harms : []),

@@ -6,7 +6,7 @@ import { faultName, wordFor } from "../../messages/render.ts";
 import { withoutChecklist } from "../../report/hunt/checklist-result.ts";
 import type { HuntSummary } from "../../report/hunt/hunt-summary.ts";
 import { listPromiseResults } from "../../report/hunt/promise-results.ts";
-import { listUntestedParts } from "../../report/hunt/untested.ts";
+import { listLimitsOfHunt } from "../../report/hunt/untested.ts";
 import { Fold } from "../shell/fold.tsx";
 import { usePage } from "../shell/page.ts";
 import { HuntChecklist } from "./hunt-checklist.tsx";
@@ -111,7 +111,8 @@ function Faults({ hunt: { counts } }: Props) {
 
 function Untested({ hunt }: Props) {
   const page = usePage();
-  const parts = listUntestedParts(hunt, page.language.value);
+  // The head of the page has the major limits.
+  const parts = listLimitsOfHunt(hunt, page.language.value).filter(({ isMajor }) => !isMajor);
   if (parts.length === 0) return null;
   return (
     <section class="hunt-untested">

@@ -1,11 +1,13 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { claimText, markProblems, outOfTimeTexts } from "../../report/describe-entry.ts";
+import { limitText } from "../../explain/describe-limits.ts";
 import { counted } from "../../explain/describe-problem.ts";
 import { ownDesignsOf } from "../../topologies/family.ts";
 import type { EntryResult } from "../../report/entry-result.ts";
 import { claimAgreement } from "../../report/judge-suite.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { shellWord } from "../../explain/replay-command.ts";
+import { listLimits } from "../../report/limits.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { Tally } from "../../runs/results/tally.ts";
 import { total } from "../../runs/results/tested.ts";
@@ -108,6 +110,7 @@ function describeLimits(report: SuiteReport, language: Language): string[] {
     ...(ended === "interrupted" ? [say(language, "console-interrupted")] : []),
     ...(ended === "bail" ? [say(language, "run-bailed")] : []),
     ...outOfTimeTexts(report, entries, language),
+    ...listLimits(report, language).map((limit) => limitText(limit, language)),
     ...leftOut.map((name) => say(language, `run-${name}-left-out`)),
   ];
 }

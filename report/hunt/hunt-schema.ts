@@ -34,6 +34,8 @@ export const huntSchema = v.strictObject({
     scenario: v.string(),
     seed: count,
   }),
+  /** Whether a finding has ended the search before its limit. Missing in older reports. */
+  hasEndedAtFinding: v.exactOptional(v.boolean()),
   /** Why a run could not be judged or repeated. */
   failure: v.exactOptional(message),
   /** Why all runs together are no pass. */

@@ -1,12 +1,18 @@
-/** Lists all that a hunt did not test, each with its remedy. The terminal has only one line for this. */
+/** Lists all that a hunt did not test, each with its remedy. The terminal has one line for the minor limits. */
 import { describeUntestedRuns } from "../../explain/describe-data.ts";
+import { createLimit, describeLimitsOfRuns, type Limit, type LimitKind } from "../../explain/describe-limits.ts";
 import { problemText } from "../../explain/describe-problem.ts";
 import { listMainFailures } from "../../explain/summarize-tested.ts";
-import type { IdAfter } from "../../messages/english.ts";
 import { faultName, say, type Language } from "../../messages/render.ts";
 import { countUntestedRuns } from "../../runs/results/data-tally.ts";
 import { isGap, missesByClass } from "../../runs/results/gaps.ts";
-import { findEmptyNodes, findIdleInvariants, NOTHING_TESTED, type MissReason } from "../../runs/results/tested.ts";
+import {
+  findEmptyNodes,
+  findIdleInvariants,
+  GOAL_KINDS,
+  NOTHING_TESTED,
+  type MissReason,
+} from "../../runs/results/tested.ts";
 import { describePlace } from "../../topologies/assertion.ts";
 import { withoutChecklist } from "./checklist-result.ts";
 import type { HuntSummary } from "./hunt-summary.ts";
@@ -14,16 +20,19 @@ import { listPromiseResults } from "./promise-results.ts";
 import { listUnmetAssertions } from "./unmet-assertions.ts";
 import { describeUncalled } from "./unreached.ts";
 
-export interface UntestedPart {
-  readonly title: string;
-  readonly names: readonly string[];
-  readonly remedy: string;
-}
+/** The part of a hunt's summary that shows its limits. */
+type EndedHunt = Pick<
+  HuntSummary,
+  "counts" | "scenarios" | "tolerated" | "untried" | "untestedActions" | "hasEndedAtFinding"
+> & {
+  readonly findings: readonly unknown[];
+  readonly checklist?: HuntSummary["checklist"] | undefined;
+  readonly unreached?: HuntSummary["unreached"] | undefined;
+};
 
-type Topic = IdAfter<"hunt-gap-title-">;
-type Named = readonly [topic: Topic, names: readonly string[]];
+type Named = readonly [kind: LimitKind, names: readonly string[]];
 
-const TOPIC_OF_MISS: Readonly<Record<MissReason, Topic>> = {
+const KIND_OF_MISS: Readonly<Record<MissReason, LimitKind>> = {
   vain: "faults-missed",
   "not-due": "faults-missed",
   withheld: "faults-beyond",
@@ -35,41 +44,47 @@ const TOPIC_OF_MISS: Readonly<Record<MissReason, Topic>> = {
 };
 
 /** These mostly need more runs. More time gives none to a hunt that stops at a finding. */
-const NEEDING_RUNS: ReadonlySet<Topic> = new Set([
+const NEEDING_RUNS: ReadonlySet<LimitKind> = new Set([
   "points",
   "promises",
   "assertions",
   "faults-missed",
+  "declared-faults",
   "actions",
   "scenarios-empty",
 ]);
 
-export function listUntestedParts(hunt: HuntSummary, language: Language): UntestedPart[] {
+export function listLimitsOfHunt(hunt: EndedHunt, language: Language): Limit[] {
+  const major = describeLimitsOfRuns(hunt.counts.tested ?? NOTHING_TESTED, language);
   const all = [
     ...findCode(hunt),
     ...findChecks(hunt, language),
     ...findFaults(hunt, language),
     ...findWork(hunt, language),
   ];
-  const topics = new Set(all.flatMap(([topic, names]) => (names.length > 0 ? topic : [])));
-  return [...topics].map((topic) => ({
-    title: say(language, `hunt-gap-title-${topic}`),
-    names: [...new Set(all.flatMap(([own, names]) => (own === topic ? names : [])))],
-    remedy: say(
-      language,
-      hunt.findings.length > 0 && NEEDING_RUNS.has(topic) ? "hunt-page-repair-first" : `hunt-gap-remedy-${topic}`,
-    ),
+  const kinds = new Set(all.flatMap(([kind, names]) => (names.length > 0 ? kind : [])));
+  const minor = [...kinds]
+    .filter((kind) => !major.some((limit) => limit.kind === kind))
+    .map((kind) =>
+      createLimit(kind, [...new Set(all.flatMap(([own, names]) => (own === kind ? names : [])))], language),
+    );
+  return [...major, ...minor].map((limit) => ({
+    ...limit,
+    // A hunt that ends at its first finding has had no time for its goals, and claims nothing about them.
+    ...(hunt.hasEndedAtFinding === true && GOAL_KINDS.some((kind) => kind === limit.kind) && { isMajor: false }),
+    ...(hunt.findings.length > 0 &&
+      NEEDING_RUNS.has(limit.kind) && { remedy: say(language, "hunt-page-repair-first") }),
   }));
 }
 
-function findCode({ unreached }: HuntSummary): Named[] {
+function findCode({ unreached }: EndedHunt): Named[] {
   return [
     ["functions", (unreached?.functions?.uncalled ?? []).map(describeUncalled)],
     ["points", unreached?.points?.unreached ?? []],
   ];
 }
 
-function findChecks({ counts, scenarios }: HuntSummary, language: Language): Named[] {
+function findChecks({ counts, scenarios }: EndedHunt, language: Language): Named[] {
   const { tested = NOTHING_TESTED } = counts;
   const untested = listPromiseResults(counts).filter(({ state }) => state === "untested");
   const promises = tested.promises
@@ -96,7 +111,7 @@ function findChecks({ counts, scenarios }: HuntSummary, language: Language): Nam
   ];
 }
 
-function findFaults({ counts, tolerated }: HuntSummary, language: Language): Named[] {
+function findFaults({ counts, tolerated }: EndedHunt, language: Language): Named[] {
   const { faults, tested = NOTHING_TESTED } = counts;
   const struck = new Set(faults.filter(({ fired }) => fired > 0).map((fault) => fault.class));
   const misses = missesByClass(tested.missedFaults).filter((miss) => !struck.has(miss.class));
@@ -110,18 +125,21 @@ function findFaults({ counts, tolerated }: HuntSummary, language: Language): Nam
       const isTolerated = kinds.some((kind) => tolerated?.includes(kind) !== false);
       return [isTolerated ? "faults-missed" : "faults-beyond", [say(language, `untested-${name}`)]];
     }),
-    ...misses.map((miss): Named => [TOPIC_OF_MISS[miss.reason], [faultName(miss.class, language)]]),
+    ...misses.map((miss): Named => [KIND_OF_MISS[miss.reason], [faultName(miss.class, language)]]),
   ];
 }
 
-function findWork(hunt: HuntSummary, language: Language): Named[] {
+function findWork(hunt: EndedHunt, language: Language): Named[] {
   const { counts, scenarios, checklist, untried = [], untestedActions = [] } = hunt;
   const { operations, writtenAt = [] } = counts.tested ?? NOTHING_TESTED;
   const working = new Set(operations.filter(({ succeeded }) => succeeded > 0).map(({ op }) => op));
   const idle = operations.filter(({ op }) => !working.has(op));
   const empty = withoutChecklist(scenarios, checklist).flatMap(({ scenario: names, problems }) => {
     const gap = problems.find(isGap);
-    return gap === undefined ? [] : say(language, "tested-because", { names, reason: problemText(gap, language) });
+    // More runs would not help with data outside the disk, which is a limit of its own.
+    return gap === undefined || gap.kind === "outside-disk"
+      ? []
+      : say(language, "tested-because", { names, reason: problemText(gap, language) });
   });
   return [
     ...idle.map(({ op, attempted }): Named => [attempted > 0 ? "operations-failed" : "operations-skipped", [op]]),

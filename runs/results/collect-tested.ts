@@ -4,13 +4,13 @@ import type { AssertionOutcome } from "../../topologies/assertion.ts";
 import type { OutsideData } from "../../topologies/compiled-program.ts";
 import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
-import type { RecordedOperation } from "../clients/operation-log.ts";
 import { listPerformedActions, type FaultReport } from "../faults/fault-report.ts";
 import { programOfFault } from "../faults/program-faults.ts";
 import type { UpgradeCount } from "../faults/upgrade-count.ts";
 import type { Plan } from "../plans/plan.ts";
 import { unsupportedSteps } from "../plans/supported-operations.ts";
 import type { Finding } from "../scenario.ts";
+import { countGoals, type RunWithGoals } from "./goals.ts";
 import { addTested, findIdleInvariants, markUnstored, NOTHING_TESTED } from "./tested.ts";
 import type {
   AssertionCount,
@@ -19,45 +19,26 @@ import type {
   MissedFaults,
   MissReason,
   PromiseCount,
-  StorageCount,
   Tested,
 } from "./tested.ts";
 
 /** What is known about a judged run. */
-export interface JudgedRun {
-  readonly topology: Topology;
-  readonly plan: Plan;
-  readonly promises: readonly PromiseCount[];
+export interface JudgedRun extends RunWithGoals {
   readonly findings: readonly Finding[];
-  readonly operations: readonly RecordedOperation[];
-  readonly faults: readonly FaultReport[];
   /** The kinds of messages that were sent before the healing, if they were counted. */
   readonly sentKinds?: ReadonlySet<string> | undefined;
   /** Whether the data had a way to survive a crash; see storage-watch.ts. Default true. */
   readonly hasStored?: boolean;
   readonly outside?: OutsideData | undefined;
   readonly observations?: readonly InvariantCount[];
-  readonly storage?: readonly StorageCount[];
   readonly assertions?: readonly AssertionCount[];
   readonly builds?: UpgradeCount | undefined;
 }
 
 /** Collects what one run tested. */
-export function testedBy({
-  topology,
-  plan,
-  promises,
-  findings,
-  operations,
-  faults,
-  sentKinds,
-  hasStored = true,
-  outside,
-  observations = [],
-  storage = [],
-  assertions = [],
-  builds,
-}: JudgedRun): Tested {
+export function testedBy(run: JudgedRun): Tested {
+  const { topology, plan, promises, findings, operations, faults, sentKinds, outside, builds } = run;
+  const { hasStored = true, observations = [], storage = [], assertions = [] } = run;
   const [reads, changes] = [new Map<string, Attempts>(), new Map<string, Attempts>()];
   const errors = new Map<string, number>();
   for (const { by, op: planned, f, readOnly, outcome, error } of operations) {
@@ -70,10 +51,13 @@ export function testedBy({
     if (outcome === "ok") attempts.succeeded++;
     else if (error !== undefined) errors.set(error, (errors.get(error) ?? 0) + 1);
   }
-  const isOfProgram = realProgramOf(topology) !== undefined;
+  const program = realProgramOf(topology);
   const performed = listPerformedActions(faults);
   return addTested(NOTHING_TESTED, {
-    promises: withFindings(hasStored ? promises : promises.map((row) => markUnstored(row, isOfProgram)), findings),
+    promises: withFindings(
+      hasStored ? promises : promises.map((row) => markUnstored(row, program !== undefined)),
+      findings,
+    ),
     invariants: faults.some(({ beyond }) => beyond)
       ? 0
       : topology.invariants.length - findIdleInvariants({ observations }).length,
@@ -83,6 +67,7 @@ export function testedBy({
       ...(outside?.dataFolders ?? []).map((folder) => ({ folder, has: "data", count: 1 }) as const),
       ...(outside?.growingFolders ?? []).map((folder) => ({ folder, has: "growth", count: 1 }) as const),
     ],
+    goals: program === undefined ? [] : countGoals(program, run),
     assertions,
     ...(builds && { builds }),
     operations: [

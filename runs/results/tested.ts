@@ -112,6 +112,23 @@ export interface OutsideCount {
   readonly count: number;
 }
 
+/**
+ * - `declared-faults`: to inject a kind of fault that the adapter has asked for.
+ * - `actions`: to carry out an action of the adapter.
+ * - `replicas`: to compare the data of a node with that of another.
+ * - `elections`: to aim faults at the elections of a cluster, which needs the named option of its adapter.
+ */
+export const GOAL_KINDS = ["declared-faults", "actions", "replicas", "elections"] as const;
+
+export type GoalKind = (typeof GOAL_KINDS)[number];
+
+/** In how many runs a goal was reached; see goals.ts. */
+export interface GoalCount {
+  readonly kind: GoalKind;
+  readonly name: string;
+  readonly count: number;
+}
+
 /** In how many runs an assertion inside a server was reached, and in how many it held at least once. */
 export interface AssertionCount extends Assertion {
   readonly reached: number;
@@ -144,6 +161,8 @@ export interface Tested {
   readonly storage?: readonly StorageCount[];
   /** Present only if a server may keep data outside its disk. */
   readonly outsideDisk?: readonly OutsideCount[];
+  /** Only of a real program. */
+  readonly goals?: readonly GoalCount[];
   /** One row for each assertion that a server has declared or reached. */
   readonly assertions?: readonly AssertionCount[];
   /** Present only for a server with an old build. */
@@ -208,6 +227,11 @@ export function findEmptyNodes({ storage = [] }: Pick<Tested, "storage">): strin
   return empty.length < storage.length ? empty : [];
 }
 
+/** Names the goals of a kind that no run has reached. */
+export function findMissedGoals({ goals = [] }: Pick<Tested, "goals">, wanted: GoalKind): string[] {
+  return goals.filter(({ kind, count }) => kind === wanted && count === 0).map(({ name }) => name);
+}
+
 /** Adds the evidence of other runs. The sum does not depend on the order of runs, or on how they were grouped. */
 export function addTested(one: Tested, other: Tested): Tested {
   const messages = summed(
@@ -229,6 +253,11 @@ export function addTested(one: Tested, other: Tested): Tested {
   ).slice(0, MAX_ASSERTIONS);
   const builds = addUpgradeCounts(one.builds, other.builds);
   const writtenAt = [...new Set([...(one.writtenAt ?? []), ...(other.writtenAt ?? [])])].sort();
+  const goals = summed(
+    [...(one.goals ?? []), ...(other.goals ?? [])],
+    ({ kind, name }) => `${kind} ${name}`,
+    addCounts,
+  );
   const outsideDisk = summed(
     [...(one.outsideDisk ?? []), ...(other.outsideDisk ?? [])],
     ({ has, folder }) => `${has} ${folder}`,
@@ -263,6 +292,7 @@ export function addTested(one: Tested, other: Tested): Tested {
     ...((one.lacksNetwork ?? other.lacksNetwork) && { lacksNetwork: true }),
     ...(storage.length === 0 ? {} : { storage }),
     ...(outsideDisk.length === 0 ? {} : { outsideDisk }),
+    ...(goals.length === 0 ? {} : { goals }),
     ...(assertions.length === 0 ? {} : { assertions }),
     ...(builds && { builds }),
   };

@@ -99,7 +99,7 @@ test("JUnit and GitHub's summary say that a hunt has ended within its checklist"
   const unfinished = saying("hunt-checklist-unfinished", { tried: 2, passed: 2 });
   const [junit, annotations] = [textTerminal(), textTerminal()];
   new JUnitReporter(junit).end(report);
-  expect(junit.text.match(/<skipped /g)).toHaveLength(1);
+  expect(junit.text.match(/<skipped [^>]*type="unfinished"/g)).toHaveLength(1);
   expect(junit.text).toMatch(unfinished);
   const file = join(folderWith({}), "summary.md");
   new GitHubReporter(annotations, file).end(report);

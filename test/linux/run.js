@@ -35,6 +35,7 @@ import { checkInterpretedInput, checkNativeInput } from "./input/check.js";
 import { checkJepsenCases } from "./jepsen/replay.js";
 import { checkMappedLog } from "./mappings.js";
 import { checkNativeUpgrade, checkProxy } from "./mixed.js";
+import { checkDataOutside } from "./outside-disk.js";
 import { checkScriptWithHelper, checkSingleProcesses } from "./processes.js";
 import { Project } from "./project.js";
 import { checkCase, checkRace, checkRepeats, checkSpins, checkWithoutHome } from "./repeats.js";
@@ -107,6 +108,7 @@ const SECOND_TIER = {
     checkStartScripts(project);
     checkStartedPrograms(project);
   },
+  outside: () => checkDataOutside(project),
   polling: () => checkPolling(project),
   postgresql: () => checkPostgres(project),
   beanstalkd: () => followSteps("examples/beanstalkd/README.md", project.folder),

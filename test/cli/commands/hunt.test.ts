@@ -157,7 +157,7 @@ describe("a hunt that goes on past findings", () => {
     expect(entries.filter(({ agreement }) => agreement === "missed")).toEqual(violated);
     const xml = readFileSync(junit, "utf8");
     // The scenarios that met the findings do not count them again.
-    expect([xml.match(/<testcase /g)?.length, xml.match(/<failure /g)?.length]).toEqual([
+    expect([xml.match(/<testcase classname="(?!limits")/g)?.length, xml.match(/<failure /g)?.length]).toEqual([
       entries.length - violated.length + 3,
       3,
     ]);
