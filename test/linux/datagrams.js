@@ -1,4 +1,4 @@
-/** Hunts a pair of servers that exchange datagrams. */
+/** Tests a pair of servers that exchange datagrams. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { check } from "../package/tools.js";
@@ -31,14 +31,10 @@ export function checkDatagrams(project) {
   /** @type {(name: string, options: object) => ReturnType<typeof project.faultline>} */
   const run = (name, options) => {
     writeFileSync(join(project.folder, `${name}.mjs`), createAdapter(options));
-    return project.faultline(["run", "check-message", "--design", `./${name}.mjs`, "--seeds", "1", "--workers", "1"]);
+    return project.faultline(["replay", "check-message", "--design", `./${name}.mjs`, "--seed", "0"]);
   };
   const repeated = run("repeated", {});
   check("the first item for messages shows that a datagram is applied twice", repeated.status === 1, repeated.text);
   const once = run("once", { withoutFaults: ["duplication"] });
-  check(
-    "without duplicates, a new socket gets no reply that was meant for an earlier one",
-    once.status === 0,
-    once.text,
-  );
+  check("without duplicates, the same servers hold in their first item", once.status === 0, once.text);
 }
