@@ -5,7 +5,7 @@ import { ownerOfCode } from "./code-owner.ts";
 
 /**
  * Says if a file has loaded "faultline/server" from another copy of the package, whose calls the guards would refuse as
- * the user's. Before Node 22.15, import-module.ts cannot lead require() to this copy.
+ * the user's. import-module.ts leads only `import` to this copy, and not require().
  */
 export function problemOfOtherCopy(path: string): Sentence | undefined {
   const require = createRequire(path);

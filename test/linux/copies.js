@@ -1,6 +1,5 @@
 /** Runs the command of one copy of Faultline on designs in a project that has another. */
 import { cpSync, writeFileSync } from "node:fs";
-import * as nodeModule from "node:module";
 import { join } from "node:path";
 import { check } from "../package/tools.js";
 import { saying } from "../support/bundled-saying.js";
@@ -18,7 +17,5 @@ export function checkOtherCopy(project) {
   const adapter = `{ port: 8080, nodes: 1, read: async () => undefined, write: async () => undefined }`;
   writeFileSync(design, `module.exports = require("faultline/server").serverDesign("${store}", ${adapter});`);
   const { text } = project.replay(design, [], { command });
-  const hasHooks = "registerHooks" in nodeModule;
-  const isNamed = saying("topology-other-copy").test(text);
-  check("if Node cannot lead require() there, the two copies are named", isNamed !== hasHooks, text);
+  check("if a design uses require(), the two copies are named", saying("topology-other-copy").test(text), text);
 }
