@@ -70,13 +70,13 @@ export class OutsideWatch {
     let found: ReadonlySet<string> | undefined;
     // Reading the disks takes long, and most runs need not.
     const findOnDisks = (): ReadonlySet<string> => (found ??= this.labels.findIn(disks.readFiles()));
-    // Values that no disk shows may be compressed or encrypted there. A server that syncs its disk is believed to keep them
-    // in that way, until it fetches one of them from outside.
-    const data = suspects.filter(({ values, later }) =>
-      disks.hasSynced
-        ? later === "read" && [...values].some((value) => !findOnDisks().has(value))
-        : later === "read" || (values.size > 0 && findOnDisks().size === 0),
-    );
+    const data = suspects.filter(({ values, later }) => {
+      // Values that no disk shows may be compressed or encrypted there. A server that syncs its disk is believed to keep
+      // them in that way, until it fetches one of them from outside.
+      if (disks.hasSynced) return later === "read" && [...values].some((value) => !findOnDisks().has(value));
+      const signs = [values.size > 0, later === "read"];
+      return signs.every(Boolean) || (signs.some(Boolean) && findOnDisks().size === 0);
+    });
     const growing = suspects.filter(
       ({ growsWithChanges, later }) =>
         growsWithChanges && (later === "read" || !disks.hasSynced || findOnDisks().size === 0),
@@ -116,13 +116,16 @@ export class OutsideWatch {
     const firstSizes = this.firstSizes.get(files);
     if (firstSizes === undefined || this.answers.changes === 0) return undefined;
     const values = this.labels.findIn([readFileStart(files.volume, inode)]);
-    if (values.size === 0 && inode.size <= (firstSizes.get(file) ?? 0)) return undefined;
+    const growsWithChanges = [openedAs, posix.dirname(openedAs)].some((each) => this.growsWithChanges(each));
+    // A new file alone shows nothing, because a runtime may write a cache of its code at any time.
+    const hasGrown = growsWithChanges || inode.size > (firstSizes.get(file) ?? Infinity);
+    if (values.size === 0 && !hasGrown) return undefined;
     const path = findPath(file);
     const isRead = laterStarts.some(({ readPaths }) => readPaths.has(path));
     return {
       folder: posix.dirname(path),
       values,
-      growsWithChanges: [openedAs, posix.dirname(openedAs)].some((each) => this.growsWithChanges(each)),
+      growsWithChanges,
       isSynced,
       later: laterStarts.length === 0 ? undefined : isRead ? "read" : "unread",
     };
@@ -132,7 +135,7 @@ export class OutsideWatch {
   private growsWithChanges(path: string): boolean {
     const { changes = 0, reads = 0 } = this.growth.get(path) ?? {};
     const share = changes / this.answers.changes;
-    return changes >= MIN_CHANGES && share >= 1 / 4 && reads < (share / 2) * this.answers.reads;
+    return changes >= MIN_CHANGES && share >= 1 / 2 && reads < (share / 2) * this.answers.reads;
   }
 }
 

@@ -86,6 +86,12 @@ test("a store with one encrypted file for each key outside is named", async () =
   expect(await judge(design)).toMatchObject({ growth: ["/opt"] });
 });
 
+test("a given file that grows and is read at each start is no data if the disk has the values", async () => {
+  const logs = 'fs.appendFileSync("/etc/visits", "1");';
+  const source = `require("node:fs").readFileSync("/etc/visits"); ${storeIn("/data", { save: NEVER_SYNCS, logs })}`;
+  expect(await judge(designOf(source, { files: { "/etc/visits": "" } }), RESTART)).toEqual(PASSED);
+});
+
 test("a synced log outside does not excuse a store that loses writes on its disk", async () => {
   const logsWrite = 'fs.appendFileSync("/tmp/audit", value, { flush: true });';
   const design = designOf(storeIn("/data", { save: NEVER_SYNCS, logsWrite }));
