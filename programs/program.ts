@@ -8,7 +8,8 @@ import type { Host } from "../host/host.ts";
 import type { ProgramControl } from "../topologies/compiled-program.ts";
 import type { FaultKind } from "../topologies/fault-model.ts";
 import type { MessageNamer } from "../host/message-name.ts";
-import type { OutsideFiles } from "./files/outside-disk.ts";
+import type { FileInode } from "../sim/fs/inode.ts";
+import type { Volume } from "../sim/fs/volume.ts";
 
 /**
  * The file to which a program writes its assertions. Every runtime passes on what is written there, and stores nothing.
@@ -93,10 +94,26 @@ export interface ProcessListener {
   /** Called when the program writes to its disk, or syncs a file whose data may still be in its own buffer. */
   readonly wroteFile?: () => void;
   /** Called at the start, with the record of what the program does with its files outside the disk. */
-  readonly watchOutside?: (files: OutsideFiles) => void;
+  readonly watchOutside?: (files: OutsideRecord) => void;
   /** These two are called when a socket carries data to and from another machine. */
   readonly sent?: () => void;
   readonly received?: (connection: ReadConnection, bytes: Uint8Array) => void;
+}
+
+/** What one start of a program has done with its files outside the disk so far. */
+export interface OutsideRecord {
+  readonly volume: Volume;
+  /** The paths of the files that the program has found at its start, and has read. */
+  readonly readPaths: ReadonlySet<string>;
+  /** Lists the written files that still have a name. */
+  listWritten(): WrittenFile[];
+}
+
+/** A file outside the disk that a program has opened for writing. */
+export interface WrittenFile {
+  readonly inode: FileInode;
+  readonly openedAs: string;
+  isSynced: boolean;
 }
 
 /** A connection from which a program has read. */

@@ -1,21 +1,14 @@
 import type { AnyInode, FileInode } from "../../sim/fs/inode.ts";
 import { pathOfEntry } from "../../sim/fs/path-of.ts";
 import type { Volume } from "../../sim/fs/volume.ts";
+import type { OutsideRecord, WrittenFile } from "../program.ts";
 
 export const TEMPORARY_FOLDER = "/tmp";
 export const SHARED_MEMORY_FOLDER = "/dev/shm";
 
-/** A file outside the disk that a program has opened for writing. */
-export interface WrittenFile {
-  readonly inode: FileInode;
-  readonly openedAs: string;
-  isSynced: boolean;
-}
-
 /** Records what one start of a program does with its files outside the disk. programs/server/outside-watch.ts judges that. */
-export class OutsideFiles {
+export class OutsideFiles implements OutsideRecord {
   readonly volume: Volume;
-  /** The paths of the files that the program has found at its start, and has read. */
   readonly readPaths = new Set<string>();
   private readonly written = new Map<AnyInode, WrittenFile>();
   /** The paths of the open files that had content before the program could write to them. */
@@ -42,7 +35,6 @@ export class OutsideFiles {
     if (file !== undefined) file.isSynced = true;
   }
 
-  /** Lists the written files that still have a name. */
   listWritten(): WrittenFile[] {
     for (const inode of this.written.keys()) if (inode.type === "file" && inode.freed) this.written.delete(inode);
     return [...this.written.values()].filter(({ inode }) => inode.links > 0);

@@ -2,7 +2,8 @@ import { posix } from "node:path";
 import { readFileStart } from "../../sim/fs/read-file-start.ts";
 import type { DisksOfRun, OutsideData } from "../../topologies/compiled-program.ts";
 import { isReadOnly, type ClientOperation } from "../../topologies/operation.ts";
-import { findPath, type OutsideFiles, type WrittenFile } from "../files/outside-disk.ts";
+import { findPath } from "../files/outside-disk.ts";
+import type { OutsideRecord, WrittenFile } from "../program.ts";
 import { ValueLabels } from "./value-labels.ts";
 
 /** A file that has grown during fewer changes may have done so by chance. */
@@ -33,18 +34,18 @@ export class OutsideWatch {
   /** Whether {@link summarize} has found data outside. */
   hasFoundData = false;
   /** The files of each start of each node, the latest last. */
-  private readonly starts = new Map<string, OutsideFiles[]>();
+  private readonly starts = new Map<string, OutsideRecord[]>();
   private readonly labels = new ValueLabels();
   private readonly answers: Answers = { changes: 0, reads: 0 };
   /** How many of those answers came after a file had grown. New files count under their folders. */
   private readonly growth = new Map<string, Answers>();
   /** The size of each file when the first operation after its node's start began. Later files are missing. */
-  private readonly firstSizes = new Map<OutsideFiles, ReadonlyMap<WrittenFile, number>>();
+  private readonly firstSizes = new Map<OutsideRecord, ReadonlyMap<WrittenFile, number>>();
   private changesBegun = 0;
   /** The numbers of the changes under way. One that a crash cuts off never ends, so each start of a node empties this. */
   private readonly pending = new Set<number>();
 
-  addStart(node: string, files: OutsideFiles): void {
+  addStart(node: string, files: OutsideRecord): void {
     this.pending.clear();
     this.starts.set(node, [...(this.starts.get(node) ?? []), files]);
   }
@@ -55,7 +56,7 @@ export class OutsideWatch {
     const hadChange = this.pending.size > 0;
     const changesBegun = isChange ? ++this.changesBegun : this.changesBegun;
     if (isChange) this.pending.add(changesBegun);
-    const before = [...this.starts.values()].map((starts) => this.measure(starts.at(-1) as OutsideFiles));
+    const before = [...this.starts.values()].map((starts) => this.measure(starts.at(-1) as OutsideRecord));
     return (isOk) => {
       if (isChange) this.pending.delete(changesBegun);
       const overlapsChange = hadChange || this.changesBegun > changesBegun;
@@ -89,7 +90,7 @@ export class OutsideWatch {
     };
   }
 
-  private measure(files: OutsideFiles): Measurement {
+  private measure(files: OutsideRecord): Measurement {
     const sizes = new Map(files.listWritten().map((file) => [file, file.inode.size]));
     if (!this.firstSizes.has(files)) this.firstSizes.set(files, sizes);
     return { files, sizes };
@@ -111,7 +112,7 @@ export class OutsideWatch {
     );
   }
 
-  private examine(files: OutsideFiles, file: WrittenFile, laterStarts: readonly OutsideFiles[]): Suspect | undefined {
+  private examine(files: OutsideRecord, file: WrittenFile, laterStarts: readonly OutsideRecord[]): Suspect | undefined {
     const { inode, openedAs, isSynced } = file;
     const firstSizes = this.firstSizes.get(files);
     if (firstSizes === undefined || this.answers.changes === 0) return undefined;
@@ -140,7 +141,7 @@ export class OutsideWatch {
 }
 
 interface Measurement {
-  readonly files: OutsideFiles;
+  readonly files: OutsideRecord;
   readonly sizes: ReadonlyMap<WrittenFile, number>;
 }
 
