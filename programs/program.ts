@@ -10,6 +10,7 @@ import type { FaultKind } from "../topologies/fault-model.ts";
 import type { MessageNamer } from "../host/message-name.ts";
 import type { FileInode } from "../sim/fs/inode.ts";
 import type { Volume } from "../sim/fs/volume.ts";
+import type { ProcessIds } from "./process-ids.ts";
 
 /**
  * The file to which a program writes its assertions. Every runtime passes on what is written there, and stores nothing.
@@ -191,8 +192,8 @@ export interface ProgramArguments {
   readonly serverPort?: number | undefined;
   /** Default: the program finds its root folder unchanged at each start. */
   readonly keptRoot?: KeptRoot | undefined;
-  /** The ids that the node's processes and threads have had. The set outlives the process, which adds its own. Default none. */
-  readonly usedProcessIds?: Set<number> | undefined;
+  /** The ids of the node's earlier processes. The object outlives the process, which adds its own. Default none. */
+  readonly processIds?: ProcessIds | undefined;
 }
 
 /** Passes a node's changes of its root folder on to its next start. The object outlives the process. */

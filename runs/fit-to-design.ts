@@ -37,7 +37,11 @@ export function fitToOperations(scenario: Scenario, design: Topology): Scenario 
 function withPresentTargets(scenario: Scenario, design: Topology): Scenario {
   const program = realProgramOf(design);
   if (program === undefined) return scenario;
-  const rules = { followsRenames: true, ...((program.clientNodes?.length ?? 0) > 1 && { followsClients: true }) };
+  const rules = {
+    followsRenames: true,
+    followsReboots: true,
+    ...((program.clientNodes?.length ?? 0) > 1 && { followsClients: true }),
+  };
   return {
     ...scenario,
     plan(random, seed) {

@@ -17,6 +17,8 @@ export interface ClockOptions {
  * The clocks of a machine: a monotonic clock that may drift, and a wall clock that drifts with it and may be stepped.
  */
 export class MachineClock {
+  /** The number of calls of {@link reboot}. */
+  reboots = 0;
   private readonly kernel: Kernel;
   private drift: number;
   /** The true time, and the reading of the clock, at which the current drift began. */
@@ -93,6 +95,7 @@ export class MachineClock {
   /** Restarts the monotonic clock at zero, because the machine was switched on again. */
   reboot(): void {
     this.bootReading = this.reading();
+    this.reboots++;
   }
 }
 

@@ -21,6 +21,10 @@ export class ForwardingHost implements Host {
     return this.host.incarnation;
   }
 
+  get reboots(): number | undefined {
+    return this.host.reboots;
+  }
+
   get clock(): Clock {
     return this.host.clock;
   }

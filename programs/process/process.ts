@@ -106,7 +106,14 @@ export class GuestProcess implements ProgramProcess {
     return this.setting.runner.listWaits?.() ?? [];
   }
 
-  async run({ args, env, files, serverPort, keptRoot, usedProcessIds = new Set() }: ProgramArguments): Promise<Ending> {
+  async run({
+    args,
+    env,
+    files,
+    serverPort,
+    keptRoot,
+    processIds = { used: new Set() },
+  }: ProgramArguments): Promise<Ending> {
     const { host } = this;
     const { clock } = host;
     const { runner, isDiskAlsoRoot, hostTree, ...setting } = this.setting;
@@ -126,7 +133,7 @@ export class GuestProcess implements ProgramProcess {
       ...setting,
       hostName: host.name,
       serverPort,
-      usedProcessIds,
+      processIds,
       isRecorded: host.recorder !== undefined,
       logsCalls: host.recorder?.logSystemCall !== undefined,
       // The program is not told the name of its file, so that renaming the file changes no run.
@@ -181,10 +188,9 @@ export class GuestProcess implements ProgramProcess {
   }
 
   /** Answers a call that takes no simulated time. */
-  private answer(call: Call, sockets: OpenSockets, { usedProcessIds }: Launch): Result {
+  private answer(call: Call, sockets: OpenSockets, { processIds }: Launch): Result {
     if (call.kind === "random") return this.drawBytes(call.length);
-    if (call.kind === "process-id")
-      return { value: takeFirstProcessId(usedProcessIds, this.host.random("process id")) };
+    if (call.kind === "process-id") return { value: takeFirstProcessId(processIds, this.host.random("process id")) };
     if (call.kind === "listen" || call.kind === "connect") return openSocket(sockets, call);
     if (call.kind === "held-ports" && this.setting.timeWait) return { value: sockets.heldPorts };
     if (call.kind === "recovered") this.listener.recovered?.(call);

@@ -18,6 +18,7 @@ import type {
 import type { ErrorCode } from "./calls.ts";
 import type { FileTree } from "./file-tree.ts";
 import type { OpenFiles } from "./open-files.ts";
+import type { ProcessIds } from "../process-ids.ts";
 
 export const TURN = { SIMULATOR: 0, PROGRAM: 1 } as const;
 
@@ -142,7 +143,7 @@ export interface Launch<Code = object> {
   readonly hostName: string;
   readonly serverPort?: number | undefined;
   /** See `ProgramArguments`. A runner on another thread gets only a copy, so it must ask for a "process-id". */
-  readonly usedProcessIds: Set<number>;
+  readonly processIds: ProcessIds;
   readonly isRecorded: boolean;
   readonly logsCalls: boolean;
 }

@@ -172,8 +172,8 @@ export function createProgramDesign(
   async function open(config: ClusterConfig): Promise<ProgramRun> {
     const ids = listNodes(config);
     const primary = clients === "first" || ids.length === 1 ? ids[0] : undefined;
-    const { timeWait, nativeRules } = config;
-    const placement = { nodes: ids, mount: mounted, mountPoint, timeWait, nativeRules } as const;
+    const { timeWait, nativeRules, followsReboots } = config;
+    const placement = { nodes: ids, mount: mounted, mountPoint, timeWait, nativeRules, followsReboots } as const;
     const values = resolveSettings(config, fields.settings ?? {});
     const programs = new RunPrograms(program, others);
     try {

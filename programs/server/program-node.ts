@@ -125,6 +125,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     const { build, fileName: program } = this.program;
     if (this.shared.settings.programs.hasSeveral)
       trace(this.host, { kind: build === undefined ? "program-started" : `${build}-build-started`, program });
+    if (this.shared.settings.followsReboots === true && given.processIds) given.processIds.reboots = this.host.reboots;
     this.host.spawn("program", () => this.stopOnMisuse(this.runProgram(given)));
   }
 

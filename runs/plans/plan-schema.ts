@@ -173,6 +173,7 @@ export const planSchema = v.strictObject({
     settings: v.exactOptional(v.record(name, v.union([v.boolean(), v.number(), text]))),
     keepsConnections: v.exactOptional(v.boolean()),
     followsRenames: v.exactOptional(v.boolean()),
+    followsReboots: v.exactOptional(v.boolean()),
     followsClients: v.exactOptional(v.boolean()),
     timeWait: v.exactOptional(v.boolean()),
     nativeRules: v.exactOptional(v.picklist([1, 2])),

@@ -39,7 +39,7 @@ export class Processes {
 
   startProgram(): void {
     const { kernel } = this;
-    this.lastId = takeFirstProcessId(kernel.launch.usedProcessIds, kernel.random.program);
+    this.lastId = takeFirstProcessId(kernel.launch.processIds, kernel.random.program);
     const program = describeFirstProgram(kernel.launch);
     const process = new Process(this.lastId, kernel.clocks.now, this.createAddressSpace(program));
     this.all.push(process);
@@ -141,7 +141,7 @@ export class Processes {
   }
 
   private takeId(): number {
-    this.lastId = takeProcessId(this.kernel.launch.usedProcessIds, this.lastId);
+    this.lastId = takeProcessId(this.kernel.launch.processIds.used, this.lastId);
     return this.lastId;
   }
 

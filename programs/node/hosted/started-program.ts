@@ -67,7 +67,7 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
     this.start = start;
     this.name = host.name;
     this.world = world;
-    this.pid = takeFirstProcessId(given.usedProcessIds ?? new Set(), host.random("process id"));
+    this.pid = takeFirstProcessId(given.processIds ?? { used: new Set() }, host.random("process id"));
     this.program = {
       file: code.entry,
       args: given.args,

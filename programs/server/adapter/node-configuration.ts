@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import * as v from "valibot";
 import { checkKeys } from "../../../host/check-keys.ts";
+import type { ProcessIds } from "../../process-ids.ts";
 import type { KeptRoot, ProgramArguments, SavedEntry } from "../../program.ts";
 import { excerpt } from "../maelstrom/protocol.ts";
 import type { NodeFiles, StartChanges, StartingNode, StartOptions } from "./adapter.ts";
@@ -28,7 +29,7 @@ export class NodeConfiguration {
   private readonly mountPoint: string;
   private readonly given = new GivenFiles();
   private readonly keptRoot: KeptRoot = {};
-  private usedProcessIds = new Set<number>();
+  private processIds: ProcessIds = { used: new Set() };
   private args: readonly string[] | undefined;
   private env: ProgramArguments["env"] = {};
   private files: NodeFiles = {};
@@ -39,15 +40,15 @@ export class NodeConfiguration {
   }
 
   save(): SavedConfiguration {
-    const { epoch, given, keptRoot, usedProcessIds } = this;
-    return { epoch, files: given.save(), root: keptRoot.save?.(), usedProcessIds: [...usedProcessIds] };
+    const { epoch, given, keptRoot, processIds } = this;
+    return { epoch, files: given.save(), root: keptRoot.save?.(), usedProcessIds: [...processIds.used] };
   }
 
   restore({ epoch, files, root, usedProcessIds }: SavedConfiguration): void {
     this.epoch = epoch;
     this.given.restore(files);
     this.keptRoot.save = () => root;
-    this.usedProcessIds = new Set(usedProcessIds);
+    this.processIds = { used: new Set(usedProcessIds) };
   }
 
   change({ args = this.args, env, files = {} }: StartChanges): void {
@@ -70,7 +71,7 @@ export class NodeConfiguration {
       env: { ...evaluateOption("env", env, node), ...this.env },
       files: this.given.update({ ...evaluateOption("files", files, node), ...this.files }, this.mountPoint),
       keptRoot: this.keptRoot,
-      usedProcessIds: this.usedProcessIds,
+      processIds: this.processIds,
     };
   }
 }

@@ -6,7 +6,7 @@ import { MaelstromNode } from "./maelstrom-node.ts";
 import { LinKv } from "./protocol.ts";
 
 /** What each start of a node passes on to the next. */
-type KeptState = Pick<ProgramArguments, "keptRoot" | "usedProcessIds">;
+type KeptState = Pick<ProgramArguments, "keptRoot" | "processIds">;
 
 /** A run of a program that speaks Maelstrom's protocol. */
 export class MaelstromCluster extends ProgramCluster {
@@ -33,7 +33,7 @@ export class MaelstromCluster extends ProgramCluster {
   }
 
   findKeptState(node: string): KeptState {
-    const kept = this.keptStates.get(node) ?? { keptRoot: {}, usedProcessIds: new Set() };
+    const kept = this.keptStates.get(node) ?? { keptRoot: {}, processIds: { used: new Set() } };
     this.keptStates.set(node, kept);
     return kept;
   }

@@ -106,7 +106,7 @@ export class LinuxWorld extends World {
     const lines: string[] = [];
     const print = (line: string): void => void lines.push(line);
     const files = new Map(Object.entries(options.files ?? {}).map(([path, text]) => [path, Buffer.from(text)]));
-    const kept = { keptRoot: {}, usedProcessIds: new Set<number>() };
+    const kept = { keptRoot: {}, processIds: { used: new Set<number>() } };
     const machine = this.simulation.host(
       name,
       async (host) => {
