@@ -19,7 +19,10 @@ import { fitToTransactions } from "./workloads/fit-transactions.ts";
  */
 export function fitToDesign(scenario: Scenario, design: Topology, wasEngineOpened = false): Scenario {
   const fitted = withGracefulStops(fitToOperations(withoutBuiltInTuning(scenario, design), design), design);
-  const ofServer = withOperator(withKeptConnections(withPresentTargets(fitted, design), design), design);
+  const ofServer = withOperator(
+    withKeptConnections(withPresentTargets(withHangUps(fitted, design), design), design),
+    design,
+  );
   const withFaults = withLinuxTransfers(withAnotherMachine(ofServer, design), design);
   const withSettings = withDrawnSettings(withFaults, design, design.opensEngine ?? wasEngineOpened);
   return withPreparedDisks(withSettings, design, scenario.drawsSettings === true);
@@ -61,6 +64,19 @@ function withKeptConnections(scenario: Scenario, design: Topology): Scenario {
       const plan = scenario.plan(random, seed);
       if (random("kept-connections").chance(1, 8)) return plan;
       return { ...plan, cluster: { keepsConnections: true, ...plan.cluster } };
+    },
+  };
+}
+
+/** Real clients give up at any moment, whereas an adapter waits for each reply, so no server would meet a closed connection. */
+function withHangUps(scenario: Scenario, design: Topology): Scenario {
+  if (scenario.drawsSettings !== true || realProgramOf(design) === undefined) return scenario;
+  return {
+    ...scenario,
+    plan(random, seed) {
+      const plan = scenario.plan(random, seed);
+      if ("schema" in plan || random("hang-ups").chance(1, 2)) return plan;
+      return { ...plan, cluster: { hangsUp: true, ...plan.cluster } };
     },
   };
 }

@@ -101,6 +101,7 @@ export type CommonEvent = Events<{
   "program-signalled": { signal: string };
   /** A graceful stop ends the standard input of a program instead, after the operations that have arrived. */
   "input-closing": NoFields;
+  "client-hung-up": NoFields;
   /** A program has ended without a crash after either. `status` is missing if a signal has ended it. */
   "program-exited": { signal: string | undefined; status: number | undefined };
   /** The operator of an adapter has sent a request, or has got a reply. Only recorded runs have these two. */

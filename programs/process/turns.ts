@@ -107,7 +107,8 @@ export type SocketNotice = { readonly fd: number } & (
   | { readonly kind: "connected"; readonly local: string; readonly peer: string }
   | { readonly kind: "data"; readonly bytes: Uint8Array; readonly isFull: boolean }
   | { readonly kind: "room" }
-  | { readonly kind: "end" }
+  /** `isGone` says that a peer on the same machine has closed its socket, and so resets the connection within the next write. */
+  | { readonly kind: "end"; readonly isGone?: boolean }
   | { readonly kind: "broken"; readonly error: ErrorCode }
 );
 

@@ -172,6 +172,7 @@ export const planSchema = v.strictObject({
     engine,
     settings: v.exactOptional(v.record(name, v.union([v.boolean(), v.number(), text]))),
     keepsConnections: v.exactOptional(v.boolean()),
+    hangsUp: v.exactOptional(v.boolean()),
     followsRenames: v.exactOptional(v.boolean()),
     followsReboots: v.exactOptional(v.boolean()),
     followsClients: v.exactOptional(v.boolean()),

@@ -27,6 +27,8 @@ export function* coarseSimplifications(plan: Plan): Generator<Plan> {
   }
   const { keepsConnections, ...reconnecting } = plan.cluster;
   if (keepsConnections === true) yield { ...plan, cluster: reconnecting };
+  const { hangsUp, ...waiting } = plan.cluster;
+  if (hangsUp === true) yield { ...plan, cluster: waiting };
   const { healing, ...unhealed } = plan;
   if (healing !== undefined) yield unhealed;
   if (healing?.calmSteps !== undefined) {

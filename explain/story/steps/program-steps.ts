@@ -108,6 +108,7 @@ export function programClues(
     ...clueAt(message?.id === "story-answer" ? undefined : findAdapterResult(run, at), Weight.ESSENTIAL),
     ...startClues(run, at, node, write),
     ...errorClues(run, at, node),
+    ...clueAt(findHangUp(run, at), Weight.IMPORTANT),
     ...lines.reverse().map((record, age) => ({ record, weight: age === 0 ? Weight.IMPORTANT : Weight.HELPFUL })),
   ];
 }
@@ -156,6 +157,15 @@ function errorClues(run: ToldRun, at: StoryRecord, node: string | undefined): Cl
   return [stack, error?.event === told ? undefined : error].flatMap((record) =>
     record === at ? [] : clueAt(record, weight),
   );
+}
+
+/** Returns the last hang-up of a client, if the program has then ended of a broken connection. */
+function findHangUp(run: ToldRun, at: StoryRecord): StoryRecord | undefined {
+  if (!is(at, "program-ended")) return undefined;
+  const own = recordsIn(run, 0, at.time).filter(({ host }) => host === at.host);
+  const lastWords = own.filter(({ time }) => time === at.time).map(({ data }) => data);
+  if (!/SIGPIPE|EPIPE|broken ?pipe/i.test(JSON.stringify(lastWords))) return undefined;
+  return own.findLast((record) => is(record, "client-hung-up"));
 }
 
 /** Returns the lines that a program has logged since it started, without a panic and the stack that follows it. */

@@ -20,6 +20,8 @@ export class DirectHandle extends StreamHandle {
   #wantsData = false;
   #isReadDue = false;
   #hasPeerClosed = false;
+  /** A closed peer answers the first write with a reset, so only the later ones fail. */
+  #isReset = false;
   #isClosed = false;
 
   /** @param post runs code of the node, which must not run in a job of the program */
@@ -46,7 +48,10 @@ export class DirectHandle extends StreamHandle {
   }
 
   send(bytes: Buffer): Status {
-    if (bytes.length > 0) this.#leave(new Uint8Array(bytes));
+    if (this.#isReset) return statusOf("EPIPE");
+    if (bytes.length === 0) return 0;
+    this.#isReset = this.#hasPeerClosed;
+    this.#leave(new Uint8Array(bytes));
     return 0;
   }
 

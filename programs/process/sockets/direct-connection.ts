@@ -43,7 +43,9 @@ export class DirectConnection {
     if (this.isClosed) return;
     const { fd } = this;
     this.isClosed = true;
-    this.notify(this.unread.length > 0 ? { kind: "broken", fd, error: "ECONNRESET" } : { kind: "end", fd });
+    this.notify(
+      this.unread.length > 0 ? { kind: "broken", fd, error: "ECONNRESET" } : { kind: "end", fd, isGone: true },
+    );
     this.perform({ kind: "shutdown", fd });
   }
 

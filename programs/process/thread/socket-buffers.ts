@@ -22,6 +22,7 @@ export class SocketBuffer {
   private readonly unread: Uint8Array[] = [];
   private room = SOCKET_WINDOW;
   private isFull = false;
+  private isPeerGone = false;
 
   constructor(fd: number, orders: Order[]) {
     this.fd = fd;
@@ -62,6 +63,7 @@ export class SocketBuffer {
     else if (notice.kind === "end") {
       this.hasEnded = true;
       this.hasPeerEnded ||= !this.isBroken;
+      this.isPeerGone = notice.isGone === true;
     } else if (!this.isBroken) {
       if (!this.isDisconnected) this.error = this.hasPeerEnded ? "EPIPE" : notice.error;
       this.isBroken = true;
@@ -106,6 +108,7 @@ export class SocketBuffer {
     const bytes = new Uint8Array(buffer.subarray(0, this.room));
     this.room -= bytes.length;
     this.orders.push({ kind: "send", fd: this.fd, bytes });
+    if (this.isPeerGone) this.take({ kind: "broken", fd: this.fd, error: "EPIPE" });
     return bytes.length;
   }
 

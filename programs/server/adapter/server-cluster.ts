@@ -44,6 +44,7 @@ export class ServerCluster extends ProgramCluster {
   readonly readsLines: boolean;
   readonly settingValues: SettingsOfRun;
   readonly keepsConnections: boolean;
+  readonly hangsUp: boolean;
   readonly adapterCheck: AdapterCheck;
   /** The keys that the adapter check of this run may write. */
   readonly checkKeys: readonly string[];
@@ -66,7 +67,7 @@ export class ServerCluster extends ProgramCluster {
     adapter: StartOptions,
     { methods, readsLines }: FoundMethods,
     settingValues: SettingsOfRun,
-    { trial: checkVersion, keepsConnections = false }: ClusterConfig,
+    { trial: checkVersion, keepsConnections = false, hangsUp = false }: ClusterConfig,
   ) {
     super(settings);
     this.adapter = adapter;
@@ -74,6 +75,7 @@ export class ServerCluster extends ProgramCluster {
     this.readsLines = readsLines;
     this.settingValues = settingValues;
     this.keepsConnections = keepsConnections && adapter.keepsConnections !== false;
+    this.hangsUp = hangsUp;
     this.configurations = new Map(
       settings.nodes.map((node) => [node, new NodeConfiguration(this.adapter, settings.mountPoint)]),
     );

@@ -1,5 +1,5 @@
 import { fieldsOf } from "../../../host/message-name.ts";
-import { MINUTE, SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
+import { MILLISECOND, MINUTE, SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
 import type { ProgramControl } from "../../../topologies/compiled-program.ts";
 import { trace, type CommonEvent } from "../../../topologies/events.ts";
 import { isReadOnly, type ClientOperation } from "../../../topologies/operation.ts";
@@ -33,6 +33,8 @@ import type { MethodDefinition } from "./adapted-operations.ts";
 const OPERATION_TIMEOUT = MINUTE;
 /** A program that has made its node wait for less time at the end of a run may only be slow. */
 const HANG = 5 * SECOND;
+/** In a run with hang-ups, one of so many reads has one. */
+const READS_PER_HANG_UP = 8;
 
 /** One incarnation of a node that runs an ordinary server, and the adapter that passes it the operations of clients. */
 export class ServerNode extends ProgramNode<ServerCluster> {
@@ -50,6 +52,7 @@ export class ServerNode extends ProgramNode<ServerCluster> {
   private notListening: { readonly port: number | undefined; readonly since: MonotonicTime } | undefined;
   /** The beginning of the first call that the program has got since its last answer. */
   private silentSince: MonotonicTime | undefined;
+  private reads = 0;
 
   /** A script that starts a killed program again passes on the same streams, on which the open call would wait forever. */
   override get programControl(): ProgramControl | undefined {
@@ -219,6 +222,9 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     const isCheckChange = askedBy === undefined && !isReadOnly(operation);
     const noteChange = isCheckChange ? this.shared.roles.watchChange(this.host.name) : undefined;
     const given = { ...(shortValues?.shorten(operation) ?? operation) };
+    const mayHangUp = this.shared.hangsUp && this.streams === undefined && askedBy !== undefined;
+    if (mayHangUp && isReadOnly(operation) && this.reads++ % READS_PER_HANG_UP === 0)
+      await this.hangUp(method, { ...given });
     this.silentSince ??= this.host.clock.monotonic();
     const result = await (call instanceof LineCall
       ? this.lines?.perform(call, given)
@@ -237,6 +243,24 @@ export class ServerNode extends ProgramNode<ServerCluster> {
       this.checkReply(op, method, reply, call);
     }
     return reply.ok && shortValues ? { ...reply, value: shortValues.restore(reply.value) } : reply;
+  }
+
+  /** Sends a read, and closes its connection instead of waiting for the reply. A read changes nothing that is judged. */
+  private async hangUp(method: BoundMethod, read: ClientOperation): Promise<void> {
+    const { host, configuration } = this;
+    const pool = new ConnectionPool(host.clock, (port) => {
+      const channel = this.process.connect(port);
+      if (channel === undefined) return undefined;
+      const receive = (): Promise<undefined> => {
+        trace(host, { kind: "client-hung-up" });
+        channel.close();
+        return Promise.resolve(undefined);
+      };
+      return { send: (bytes) => channel.send(bytes), receive, close: () => channel.close() };
+    });
+    const access = this.shared.createAccess({ host, node: host.name, port: configuration.port, pool });
+    // A method may wait and try again, which must not hold up the client.
+    await new AdapterCall(access, MILLISECOND).run(read.op, (client) => method.call(read, client));
   }
 
   private checkReply(op: string, method: MethodDefinition, reply: ClientReply, call: CallRecord): void {
