@@ -36,6 +36,7 @@ import { checkJepsenCases } from "./jepsen/replay.js";
 import { checkMappedLog } from "./mappings.js";
 import { checkNativeUpgrade, checkProxy } from "./mixed.js";
 import { checkDataOutside } from "./outside-disk.js";
+import { checkOrdinaryServers } from "./ordinary/check.js";
 import { checkScriptWithHelper, checkSingleProcesses } from "./processes.js";
 import { Project } from "./project.js";
 import { checkCase, checkRace, checkRepeats, checkSpins, checkWithoutHome } from "./repeats.js";
@@ -163,6 +164,7 @@ const SECOND_TIER = {
     checkSingleProcesses(project);
   },
   datagrams: () => checkDatagrams(project),
+  ordinary: () => checkOrdinaryServers(project),
   copies: () => checkOtherCopy(project),
   mappings: () => checkMappedLog(project),
   race: () => checkRace(project),
