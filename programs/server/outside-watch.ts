@@ -71,10 +71,12 @@ export class OutsideWatch {
     let found: ReadonlySet<string> | undefined;
     // Reading the disks takes long, and most runs need not.
     const findOnDisks = (): ReadonlySet<string> => (found ??= this.labels.findIn(disks.readFiles()));
-    const data = suspects.filter(({ values, later }) => {
+    const data = suspects.filter(({ values, growsWithChanges, later }) => {
       // Values that no disk shows may be compressed or encrypted there. A server that syncs its disk is believed to keep
       // them in that way, until it fetches one of them from outside.
       if (disks.hasSynced) return later === "read" && [...values].some((value) => !findOnDisks().has(value));
+      // Values on a disk that is never synced may be only a log, beside encrypted data that grows outside.
+      if (growsWithChanges && later === "read") return true;
       const signs = [values.size > 0, later === "read"];
       return signs.every(Boolean) || (signs.some(Boolean) && findOnDisks().size === 0);
     });
