@@ -26,8 +26,9 @@ function nameFault(fault: Fault, language: Language): string {
   return say(language, `planned-message-${fate}`, { kind, from: only.from, to: only.to });
 }
 
-function describeTrigger({ step, nth, after, delay = 0 }: Trigger, language: Language): string {
-  const once = describeStep(step, language);
+function describeTrigger({ step, nth, after, unusual, delay = 0 }: Trigger, language: Language): string {
+  const any = describeStep(step, language);
+  const once = unusual === undefined ? any : say(language, "planned-unusual", { step: any });
   const times = nth === 1 ? once : say(language, "planned-times", { step: once, nth });
   const counted =
     after === undefined ? times : say(language, "planned-since", { step: times, since: describeStep(after, language) });

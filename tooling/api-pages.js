@@ -142,6 +142,7 @@ export const PAGES = {
         "Range",
         "ClientPlan",
         "ClientStep",
+        "ReadTarget",
         "Load",
       ],
       Faults: [
@@ -150,6 +151,7 @@ export const PAGES = {
         "FaultSubject",
         "KEPT_PARTS",
         "Trigger",
+        "UnusualSteps",
         "Step",
         "MessageStep",
         "CallStep",

@@ -1,5 +1,6 @@
 import type { PlannedFault } from "./fault.ts";
 import { stepsOfMoment } from "./moment.ts";
+import { isUnusual, StepHistory, type StepUsage } from "./step-history.ts";
 import { addressedHosts, hostsOf, struckHosts, type TargetCluster } from "./targets.ts";
 import { isAwaited, sortOf, type Step } from "./trigger.ts";
 
@@ -28,8 +29,12 @@ export class StepWatch {
   private waiting: WaitingFault[] = [];
   /** The sorts of steps that any fault has waited for. Dozens of faults may wait, and most steps concern none. */
   private readonly awaitedSorts = new Set<string>();
+  /** Undefined unless a fault of the plan waits for an unusual step. */
+  private readonly history: StepHistory | undefined;
 
-  constructor(world: TargetCluster, strike: StrikeWith) {
+  constructor(world: TargetCluster, faults: readonly PlannedFault[], strike: StrikeWith) {
+    const needsHistory = faults.some(({ trigger }) => trigger?.unusual !== undefined);
+    this.history = needsHistory ? new StepHistory(world.simulation.kernel) : undefined;
     this.world = world;
     this.strike = strike;
   }
@@ -49,24 +54,30 @@ export class StepWatch {
   }
 
   noteStep(step: Step, host: string): void {
+    const usage = this.history?.note(step, host);
     if (!this.awaitedSorts.has(sortOf(step))) return;
-    const isCounted = this.waiting.some((fault) => waitsFor(fault, step));
+    const isCounted = this.waiting.some((fault) => waitsFor(fault, step, usage));
     this.beginCounts(step);
     if (!isCounted) return;
     // Strike after the node's own step, but before anything else can happen to it.
     this.world.simulation.at(0, () => {
-      for (const { planned, only } of this.count(step, host)) this.strike(planned, only);
+      for (const { planned, only } of this.count(step, host, usage)) this.strike(planned, only);
     });
+  }
+
+  /** Like {@link noteStep}, but returns the faults that must strike now, and leaves that to the caller. */
+  listDue(step: Step, host: string): DueFault[] {
+    return [...this.count(step, host, this.history?.note(step, host))];
   }
 
   /**
    * Counts a step for the faults that wait for it, and yields those that must strike now. The others for which it is
    * the last step strike after their delays.
    */
-  *count(step: Step, host: string): Generator<DueFault, void> {
+  private *count(step: Step, host: string, usage: StepUsage | undefined): Generator<DueFault, void> {
     if (!this.awaitedSorts.has(sortOf(step))) return;
     const due = this.waiting.filter((fault) => {
-      if (!waitsFor(fault, step)) return false;
+      if (!waitsFor(fault, step, usage)) return false;
       const { on, trigger } = fault.planned;
       const counted = hostsOf(trigger?.by ?? on, this.world.population);
       if (trigger?.by === undefined)
@@ -88,6 +99,8 @@ export class StepWatch {
   }
 }
 
-function waitsFor({ steps, after }: WaitingFault, taken: Step): boolean {
-  return after === undefined && steps.some((step) => isAwaited(taken, step));
+function waitsFor({ steps, after, planned }: WaitingFault, taken: Step, usage: StepUsage | undefined): boolean {
+  if (after !== undefined || !steps.some((step) => isAwaited(taken, step))) return false;
+  const unusual = planned.trigger?.unusual;
+  return unusual === undefined || (usage !== undefined && isUnusual(usage, unusual));
 }

@@ -47,6 +47,21 @@ export const ANY_MESSAGE = "*";
 /** A short transfer has cut a write to a node's own disk. The process has not seen its count yet. */
 export const WRITE_CUT: EventStep = { event: "write-cut" };
 
+/**
+ * Selects the steps that mark the short moments in which a cluster changes its state, also those that no survey has seen.
+ * Two steps are of the same kind if they differ only in numbers.
+ */
+export interface UnusualSteps {
+  /** The host has taken no step of the same kind for this long. */
+  readonly quiet: Duration;
+  /** All hosts together have taken at most this many steps of the kind in the run. Default: no limit. */
+  readonly maxCount?: number;
+  /** Only one in this many kinds counts, so that a fault can pass the first unusual steps and meet a later one. Default 1. */
+  readonly oneIn?: number;
+  /** Chooses those kinds. Default 0. */
+  readonly salt?: number;
+}
+
 /** Lets a fault wait for a step. */
 export interface Trigger {
   readonly step: Step;
@@ -57,6 +72,8 @@ export interface Trigger {
    * example. Default: all steps count.
    */
   readonly after?: Step;
+  /** Lets only unusual steps count. Default: all steps count. */
+  readonly unusual?: UnusualSteps;
   /** The time between the step and the fault. Default 0: before anything else happens to the host. */
   readonly delay?: Duration;
   /** The hosts whose steps count. Default those that the fault is addressed to. */

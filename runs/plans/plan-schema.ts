@@ -149,6 +149,14 @@ const plannedFault = v.strictObject({
       step: awaitedStep,
       nth: positive,
       after: v.exactOptional(awaitedStep),
+      unusual: v.exactOptional(
+        v.strictObject({
+          quiet: duration,
+          maxCount: v.exactOptional(positive),
+          oneIn: v.exactOptional(positive),
+          salt: v.exactOptional(natural),
+        }),
+      ),
       delay: v.exactOptional(duration),
       by: v.exactOptional(subject),
       there: v.exactOptional(v.boolean()),
