@@ -2,7 +2,8 @@
 import { fieldsOf } from "../../host/message-name.ts";
 import { encodeUtf8 } from "../../host/utf8.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
-import { paddedValue, parsePaddedValue } from "../../runs/plans/plan.ts";
+import { headOf, TextSearch } from "../../runs/copies/text-search.ts";
+import { paddedValue } from "../../runs/plans/plan.ts";
 import type { FileEdit } from "../contents/file-journal.ts";
 import { is, recordsIn, type StoryRecord } from "./events.ts";
 import type { MessageFacts } from "./exchanges.ts";
@@ -84,11 +85,6 @@ function findOwnValue({ operations }: RunWithFiles, change: RecordedOperation): 
   return listValues(change).find((text) => !taken.has(text));
 }
 
-/** Leaves out the filler of a value, which a program may compress, or split at the end of a page. */
-function headOf(value: string): string {
-  return parsePaddedValue(value) === undefined ? value : value.slice(0, value.lastIndexOf("|") + 1);
-}
-
 function locateValue({ operations, trace }: RunWithFiles, value: string, { invoked }: RecordedOperation): Locator {
   const whole = encodeUtf8(value);
   const find = createSearch(headOf(value), operations.flatMap(listValues).map(headOf));
@@ -104,8 +100,8 @@ function locateValue({ operations, trace }: RunWithFiles, value: string, { invok
 
 function storesPlainValues({ operations }: RunWithFiles, edits: readonly FileEdit[]): boolean {
   const values = operations.filter(({ outcome, readOnly }) => outcome === "ok" && !readOnly).flatMap(listValues);
-  const searches = values.slice(0, SAMPLED_VALUES).map((value) => createSearch(headOf(value)));
-  return edits.some(({ bytes }) => searches.some((find) => find(bytes).length > 0));
+  const search = new TextSearch(values.slice(0, SAMPLED_VALUES).map(headOf));
+  return edits.some(({ bytes }) => search.findIn(bytes).length > 0);
 }
 
 /** Returns the part of a write that differs from what the file had. */
@@ -119,16 +115,6 @@ export function findChanged({ position, bytes }: FileEdit, former: Uint8Array): 
 
 /** Returns a search for the positions of a text, except where it is a part of one of `others`, as "k1" is of "k12". */
 function createSearch(text: string, others: readonly string[] = []): (bytes: Uint8Array) => number[] {
-  const wanted = encodeUtf8(text);
-  const longer = [...new Set(others)]
-    .filter((other) => other !== text && other.includes(text))
-    .map((other) => ({ whole: encodeUtf8(other), offset: encodeUtf8(other.slice(0, other.indexOf(text))).length }));
-  const [first = -1] = wanted;
-  return (bytes) => {
-    const has = (part: Uint8Array, at: number): boolean => countMatching(bytes, at, part) === part.length;
-    const found: number[] = [];
-    for (let at = bytes.indexOf(first); at >= 0; at = bytes.indexOf(first, at + 1))
-      if (has(wanted, at) && !longer.some(({ whole, offset }) => has(whole, at - offset))) found.push(at);
-    return found;
-  };
+  const search = new TextSearch([text, ...others]);
+  return (bytes) => search.findIn(bytes).flatMap((found) => (found.text === text ? found.position : []));
 }

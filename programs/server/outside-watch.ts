@@ -1,10 +1,11 @@
 import { posix } from "node:path";
+import { headOf, TextSearch } from "../../runs/copies/text-search.ts";
+import { parsePaddedValue } from "../../runs/plans/plan.ts";
 import { readFileStart } from "../../sim/fs/read-file-start.ts";
 import type { DisksOfRun, OutsideData } from "../../topologies/compiled-program.ts";
 import { isReadOnly, type ClientOperation } from "../../topologies/operation.ts";
 import { findPath } from "../files/outside-disk.ts";
 import type { OutsideRecord, WrittenFile } from "../program.ts";
-import { ValueLabels } from "./value-labels.ts";
 
 /** A file that has grown during fewer changes may have done so by chance. */
 const MIN_CHANGES = 3;
@@ -35,7 +36,7 @@ export class OutsideWatch {
   hasFoundData = false;
   /** The files of each start of each node, the latest last. */
   private readonly starts = new Map<string, OutsideRecord[]>();
-  private readonly labels = new ValueLabels();
+  private readonly values = new TextSearch();
   private readonly answers: Answers = { changes: 0, reads: 0 };
   /** How many of those answers came after a file had grown. New files count under their folders. */
   private readonly growth = new Map<string, Answers>();
@@ -61,7 +62,7 @@ export class OutsideWatch {
       if (isChange) this.pending.delete(changesBegun);
       const overlapsChange = hadChange || this.changesBegun > changesBegun;
       if (!isOk || (!isChange && overlapsChange)) return;
-      if (isChange) this.labels.add(operation);
+      if (isChange) for (const value of listValues(operation)) this.values.add(headOf(value));
       this.countAnswer(isChange ? "changes" : "reads", new Set(before.flatMap(listGrown)));
     };
   }
@@ -70,7 +71,7 @@ export class OutsideWatch {
     const suspects = this.listSuspects();
     let found: ReadonlySet<string> | undefined;
     // Reading the disks takes long, and most runs need not.
-    const findOnDisks = (): ReadonlySet<string> => (found ??= this.labels.findIn(disks.readFiles()));
+    const findOnDisks = (): ReadonlySet<string> => (found ??= this.findValues(disks.readFiles()));
     const data = suspects.filter(({ values, growsWithChanges, later }) => {
       // Values that no disk shows may be compressed or encrypted there. A server that syncs its disk is believed to keep
       // them in that way, until it fetches one of them from outside.
@@ -114,11 +115,17 @@ export class OutsideWatch {
     );
   }
 
+  private findValues(files: Iterable<Uint8Array>): Set<string> {
+    const found = new Set<string>();
+    for (const bytes of files) for (const { text } of this.values.findIn(bytes)) found.add(text);
+    return found;
+  }
+
   private examine(files: OutsideRecord, file: WrittenFile, laterStarts: readonly OutsideRecord[]): Suspect | undefined {
     const { inode, openedAs, isSynced } = file;
     const firstSizes = this.firstSizes.get(files);
     if (firstSizes === undefined || this.answers.changes === 0) return undefined;
-    const values = this.labels.findIn([readFileStart(files.volume, inode)]);
+    const values = this.findValues([readFileStart(files.volume, inode)]);
     const growsWithChanges = [openedAs, posix.dirname(openedAs)].some((each) => this.growsWithChanges(each));
     // A new file alone shows nothing, because a runtime may write a cache of its code at any time.
     const hasGrown = growsWithChanges || inode.size > (firstSizes.get(file) ?? Infinity);
@@ -159,4 +166,10 @@ function listGrown({ files, sizes }: Measurement): string[] {
 function listFolders(suspects: readonly Suspect[]): string[] {
   const folders = [...new Set(suspects.map(({ folder }) => folder))];
   return folders.filter((folder) => !folders.some((other) => folder.startsWith(`${other}/`)));
+}
+
+/** Lists the values of an operation. Numbers and other short values are left out, because any file may have them. */
+function listValues(part: unknown): string[] {
+  if (typeof part === "string") return parsePaddedValue(part) === undefined ? [] : [part];
+  return typeof part === "object" && part !== null ? Object.values(part).flatMap(listValues) : [];
 }
