@@ -73,7 +73,12 @@ async function surveyProgram(
   options: FailoverSurveyOptions,
 ): Promise<FailoverSurvey> {
   const brief = await observe(design, victims, OUTAGE, options);
-  if (brief.movesPrimary) return brief;
+  if (brief.movesPrimary) {
+    if ((brief.takeover ?? 0) < OUTAGE / 2) return brief;
+    // An outage hides every takeover that is longer than itself, so this one may have been the quickest of many.
+    const patient = await observe(design, [PRIMARY, PRIMARY], 3 * OUTAGE, options);
+    return patient.movesPrimary ? patient : brief;
+  }
   // Many programs take up to four seconds to notice the loss of their leader.
   const outage = brief.hasStalled ? 3 * OUTAGE : OUTAGE;
   const again = brief.hasSparedLeader ? [PRIMARY, PRIMARY] : victims;
@@ -150,7 +155,6 @@ async function observe(
     readyAt: report.faultsFrom ?? 0,
     nodes: stores,
     takeover,
-    returnTime: CALM,
   };
   return {
     takeover,

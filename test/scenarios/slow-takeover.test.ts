@@ -39,6 +39,7 @@ function createLeasingProgram(lease: Duration): Program {
 }
 
 test.each([
+  [3, 30],
   [7, 30],
   [35, 60],
 ])("the survey measures a lease of %d s, if progress is promised within %d s", async (lease, within) => {

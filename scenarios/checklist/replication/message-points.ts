@@ -38,8 +38,6 @@ export interface SurveyedRun {
   readonly nodes: readonly string[];
   /** Undefined if no node takes over from another. */
   readonly takeover: Duration | undefined;
-  /** The time after a crash's end that counts as the node's return. */
-  readonly returnTime: Duration;
 }
 
 /** A successor's first messages come this much later than the survey's time for a takeover, at most. */
@@ -50,6 +48,9 @@ const MIN_COUNT_OF_WORK = 10;
 export function listMessagePoints(run: SurveyedRun): MessagePoint[] {
   const points = new Map<string, MessagePoint>();
   const calm = new Set<string>();
+  /** For each point, the failures of a leader after which it was seen. */
+  const seenAfter = new Map<string, Set<number>>();
+  const failures = run.faults.flatMap(({ strike }) => (strike?.primary === true ? strike.from : []));
   const firstStrike = run.faults[0]?.strike?.from ?? Infinity;
   let leader: string | undefined;
   for (const { data, host, time } of run.records) {
@@ -68,20 +69,27 @@ export function listMessagePoints(run: SurveyedRun): MessagePoint[] {
     const key = JSON.stringify(point);
     if (time < firstStrike) calm.add(message);
     points.set(key, { ...point, count: (points.get(key)?.count ?? 0) + 1 });
+    seenAfter.set(key, (seenAfter.get(key) ?? new Set<number>()).add(failures.findLastIndex((from) => from <= time)));
   }
-  return separateHealing([...points.values()], calm);
+  // A step that only some takeovers had belongs to a slow timer, or to the return of the node that had failed before.
+  const isRepeatable = (key: string, { phase }: MessagePoint): boolean =>
+    phase !== "takeover" || seenAfter.get(key)?.size === failures.length;
+  return separateHealing(
+    [...points].flatMap(([key, point]) => (isRepeatable(key, point) ? point : [])),
+    calm,
+  );
 }
 
 /** Returns undefined for a step that no item can bring about, such as a message to a node that is down. */
 function findPhase(run: SurveyedRun, time: number, node: string, peer: string): MessagePoint["phase"] | undefined {
-  const { faults, takeover, returnTime } = run;
+  const { faults, takeover } = run;
   const { planned, strike } = faults.findLast((fault) => fault.strike !== undefined && fault.strike.from <= time) ?? {};
   if (planned === undefined || strike === undefined) return "work";
   const { hosts, primary, from, to } = strike;
   if (!hosts.includes(node) && !hosts.includes(peer))
     return primary && takeover !== undefined && time < from + TAKEOVER_MARGIN * takeover ? "takeover" : "work";
   if (time < to) return undefined;
-  if (time > to + returnTime || definitionOf(planned.fault.kind).crash !== true) return "work";
+  if (definitionOf(planned.fault.kind).crash !== true) return "work";
   return hosts.includes(node) ? "return" : undefined;
 }
 
