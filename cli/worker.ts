@@ -67,6 +67,7 @@ async function runSeed(job: SeedJob, watched: Watched): Promise<SeedResult> {
     unmeasured,
     countsMessages,
     isRepetition,
+    followUps: job.followUps,
     ...limit,
   };
   let report = await runPlan(plan, options);

@@ -67,10 +67,19 @@ export function resultOfHunt(outcome: HuntOutcome): HuntResult {
 }
 
 /** Names a run that broke a promise, and its finding: by default the gravest. */
-export function describeAttempt(out: Terminal, { number, plan, run }: Attempt, finding?: FindingIdentity): string {
+export function describeAttempt(
+  out: Terminal,
+  { number, plan, run, followsUp }: Attempt,
+  finding?: FindingIdentity,
+): string {
   const { scenario, seed } = plan;
   const title = titleOfFinding(finding ?? gravestFinding(run.findings) ?? {}, out.language);
-  return out.say("hunt-attempt", { number, scenario, seed, title });
+  return out.say(followsUp === undefined ? "hunt-attempt" : "hunt-attempt-follow-up", {
+    number,
+    scenario,
+    seed,
+    title,
+  });
 }
 
 /** Prints the evidence of a hunt, and the commands with which to go on. Its findings are listed last, to stay on the screen. */

@@ -13,6 +13,7 @@ import type { Topology } from "../topologies/topology.ts";
 import type { ChecklistProgress } from "./checklist-progress.ts";
 import { avoidNeeds } from "./avoid-needs.ts";
 import { reviseNeed } from "./examine-need.ts";
+import { FollowUps } from "./follow-ups.ts";
 import { CaseCollector, knownAs, type SavedFinding } from "./case-collector.ts";
 import { startReruns, tellFailure, type Shrinking } from "./make-case.ts";
 import { addNeeds, type PlanRunner } from "./plan-runner.ts";
@@ -96,7 +97,9 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   const search = new Search({ endsAtStall: request.known !== undefined, known: new KnownFindings(named) });
   const plans = await HuntPlans.begin(request, search);
   const collector = new CaseCollector({ ...request, run: addNeeds(request.run, request.design) }, search);
-  if (plans !== undefined && plans.schedule.tried.length > 0) await findCases(request, plans, search, collector);
+  const followUps = new FollowUps(addNeeds(request.run, request.design), search.known);
+  if (plans !== undefined && plans.schedule.tried.length > 0)
+    await findCases(request, plans, search, collector, followUps);
   await collector.examineRules();
   const found: FoundCase[] = [];
   for (const saved of collector.listRanked()) found.push(await tellCase(saved, request));
@@ -157,6 +160,7 @@ async function findCases(
   plans: HuntPlans,
   search: Search,
   collector: CaseCollector,
+  followUps: FollowUps,
 ): Promise<void> {
   const { design, workers, interrupted } = request;
   const avoiding = new WeakMap<Plan, readonly Need[]>();
@@ -169,7 +173,8 @@ async function findCases(
       return plan;
     },
     listAvoided: (plan: Plan) => avoiding.get(plan),
-    run: addNeeds(request.run, design),
+    run: addNeeds((plan) => request.run(plan, undefined, { followUps: plans.followUpPace }), design),
+    followUp: (attempt: Attempt) => followUps.follow(attempt),
     workers,
     onCounted(attempt: Attempt): void {
       request.onCounted?.(attempt);

@@ -1,7 +1,10 @@
 /** The plans of one hunt, in their order. It makes each part of the survey only when the next run needs it. */
+import type { FollowUpPace } from "../runs/copies/follow-up.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { isComplete, type DesignSurvey } from "../scenarios/design-survey.ts";
+import { isRealCluster } from "../scenarios/node-roles.ts";
+import { paceOfFailover, paceOfWrites } from "../scenarios/pace.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { measureChecklist, type ChecklistProgress } from "./checklist-progress.ts";
 import { surveyGuarded } from "./guarded-survey.ts";
@@ -55,6 +58,13 @@ export class HuntPlans {
     if (isComplete(design, this.survey)) return Infinity;
     const opening = this.schedule.countOpeningRuns(seed);
     return opening === 0 ? 0 : opening + this.breakingPlans.size;
+  }
+
+  /** Undefined unless the design is a cluster of real servers. A model has invariants that see its copies. */
+  get followUpPace(): FollowUpPace | undefined {
+    const { survey } = this;
+    if (!isRealCluster(this.hunt.design, survey)) return undefined;
+    return { failover: paceOfWrites(survey.storage, paceOfFailover(survey)).outage, downtime: survey.storage.downtime };
   }
 
   /** Makes the rest of the survey. Returns false if that was interrupted, or if a run failed, which `search` records. */

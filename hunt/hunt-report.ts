@@ -72,8 +72,9 @@ function assertionJson({ kind, host: node, time, message: { params } }: Finding)
   return { id, message, type, file, line, function: params["function"], details, node, time };
 }
 
-function attemptJson({ plan: { scenario, seed }, avoided, run, otherFingerprint }: Attempt): object {
-  return { scenario, seed, avoided, fingerprint: run.fingerprint, otherFingerprint, error: run.failure?.message };
+function attemptJson({ plan: { scenario, seed }, avoided, followsUp, run, otherFingerprint }: Attempt): object {
+  const { fingerprint, failure } = run;
+  return { scenario, seed, avoided, followsUp, fingerprint, otherFingerprint, error: failure?.message };
 }
 
 const VERDICTS = {

@@ -36,6 +36,9 @@ export interface SearchedRun extends EntryRun {
   readonly itemizedFaults?: Plan["faults"] | undefined;
   /** See `RunReport`. */
   readonly beganPrepared?: boolean;
+  /** See `RunReport`. */
+  readonly followUps?: RunReport["followUps"];
+  readonly events?: number;
   /** Whether a watchdog has found that the run never ends. */
   readonly repeated?: boolean;
   /** For a slow program that has run on another thread: the whole report, and that thread's copy of the plan. */
@@ -52,12 +55,15 @@ export type SurveyRequest = true | "begin" | DesignSurvey;
 /**
  * Runs a plan for at most `maxEvents`. Resolves with undefined if the user has interrupted the run. With `surveys`, it
  * surveys the design, and the survey's first run takes the place of the plan's, unless it could not be judged. With
- * `triesOnce`, a run that hangs is not repeated to find out where. For `isRepetition`, see `RunPlanOptions`.
+ * `triesOnce`, a run that hangs is not repeated to find out where. For the others, see `RunPlanOptions`.
  */
 export type PlanRunner = (
   plan: Plan,
   maxEvents?: number,
-  more?: { readonly surveys?: SurveyRequest; readonly triesOnce?: boolean; readonly isRepetition?: boolean },
+  more?: { readonly surveys?: SurveyRequest; readonly triesOnce?: boolean } & Pick<
+    RunPlanOptions,
+    "isRepetition" | "followUps"
+  >,
 ) => Promise<SearchedRun | undefined>;
 
 export const thisThread = { drain: new NodeDrain(), databases: new PreparedDatabases() };
@@ -76,7 +82,8 @@ export function runOnThisThread(design: Topology): (...given: Parameters<PlanRun
       : { firstRun: undefined };
     if (firstRun !== undefined) return { ...firstRun, ...surveyed, seed: plan.seed };
     const limit = maxEvents === undefined ? {} : { maxEvents };
-    const report = await runQuickly(design, plan, { onEnd, isRepetition: more?.isRepetition === true, ...limit });
+    const { isRepetition = false, followUps } = more ?? {};
+    const report = await runQuickly(design, plan, { onEnd, isRepetition, followUps, ...limit });
     return { ...summarizeRun(plan, report, crashes), ...surveyed };
   };
 }
@@ -165,6 +172,8 @@ export function summarizeRun(plan: Plan, report: RunReport, crashes: readonly No
     failure,
     fingerprint,
     nodeDigest,
+    events: report.events,
+    ...(report.followUps && { followUps: report.followUps }),
     ...(report.beganPrepared === true && { beganPrepared: true }),
   };
 }

@@ -1,5 +1,6 @@
 import { judgeCounts, type ExpectationProblem } from "../runs/results/agreement.ts";
 import { DataTally, type HarmCount } from "../runs/results/data-tally.ts";
+import type { HintKind } from "../runs/copies/hints.ts";
 import type { Need } from "../runs/faults/needs.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import type { PlanRunner, SearchedRun } from "./plan-runner.ts";
@@ -27,6 +28,8 @@ export interface Attempt {
   readonly plan: Plan;
   /** The needs of earlier findings that were taken out of the plan that its scenario and its seed draw. */
   readonly avoided?: readonly Need[] | undefined;
+  /** If the plan is the follow-up of the run that its scenario and its seed draw: the kind of that run's hint. */
+  readonly followsUp?: HintKind;
   readonly run: SearchedRun;
   /** The fingerprint of a second run of the plan, if that run went differently. */
   readonly otherFingerprint?: string;
@@ -36,6 +39,8 @@ export interface SearchOptions {
   readonly planAt: (index: number) => Plan;
   readonly listAvoided?: (plan: Plan) => Attempt["avoided"];
   readonly run: PlanRunner;
+  /** Gets the runs in their order, and returns the one that counts in the place of each. Default: the run itself. */
+  readonly followUp?: (attempt: Attempt) => Promise<Attempt>;
   readonly runs: number;
   /** The number of plans that may run at the same time. */
   readonly workers: number;
@@ -133,10 +138,12 @@ export class Search {
         arrived.set(attempt.number, attempt);
         for (let next = arrived.get(this.runs + 1); next !== undefined; next = arrived.get(this.runs + 1)) {
           arrived.delete(next.number);
-          this.count(next);
-          options.onCounted?.(next);
+          // Other workers go on meanwhile, but none of them counts a run before this one.
+          const counted = options.followUp === undefined || options.isTimeUp() ? next : await options.followUp(next);
+          this.count(counted);
+          options.onCounted?.(counted);
           // The runs that are still under way cannot change the outcome, and one of them might hang.
-          isOver = this.endsWith(next);
+          isOver = this.endsWith(counted);
           if (isOver) return finish();
         }
       }
@@ -234,10 +241,13 @@ export class Search {
 }
 
 /** A fault that never struck leaves the question of its plan open, even if the other faults have put the data at risk. */
-function isClearPass({ run, otherFingerprint }: Attempt): boolean {
+function isClearPass({ plan, run, otherFingerprint }: Attempt): boolean {
   const { verdict, data, faults, tested, idleFaults = [] } = run;
   const hasHeld = verdict === "holds" && otherFingerprint === undefined && data?.state !== "untested";
-  return hasHeld && idleFaults.length === 0 && tested !== undefined && gapsOf({ faults, tested }).length === 0;
+  // An action cannot succeed if the next fault is there to interrupt it.
+  const isInterrupted = (place: number): boolean =>
+    plan.faults[place]?.fault.kind === "operator" && plan.faults[place + 1]?.trigger !== undefined;
+  return hasHeld && idleFaults.every(isInterrupted) && tested !== undefined && gapsOf({ faults, tested }).length === 0;
 }
 
 /** Joins the runs of a scenario in one entry, for which those with known findings are as expected. */
@@ -275,6 +285,6 @@ async function makeAttempt(number: number, options: SearchOptions): Promise<Atte
 }
 
 /** Whether the scenario and the seed of a run draw its plan. */
-export function isReplayedBySeed({ avoided, plan }: Attempt): boolean {
-  return avoided === undefined && plan.scenario !== SURVEY_SCENARIO;
+export function isReplayedBySeed({ avoided, followsUp, plan }: Attempt): boolean {
+  return avoided === undefined && followsUp === undefined && plan.scenario !== SURVEY_SCENARIO;
 }

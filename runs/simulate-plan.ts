@@ -10,6 +10,8 @@ import type { ProgramRun } from "../topologies/compiled-program.ts";
 import type { StepInvariant } from "../topologies/step-invariant.ts";
 import type { ClusterConfig, NodeState, Topology } from "../topologies/topology.ts";
 import type { Cluster } from "./cluster.ts";
+import { CopyWatch, type Copy } from "./copies/copy-watch.ts";
+import type { FollowUpPace } from "./copies/follow-up.ts";
 import { GUARD } from "./design-guard.ts";
 import { EffectWatch } from "./watches/effect-watch.ts";
 import type { FaultReport } from "./faults/fault-report.ts";
@@ -74,6 +76,8 @@ export interface SimulatePlanOptions {
    * takes half the time if its attempts are not judged.
    */
   readonly answersOnly?: boolean;
+  /** Watches the clients' values on the nodes' disks, so that the report can plan follow-ups at this pace. */
+  readonly followUps?: FollowUpPace | undefined;
   /** Leaves out every check that repeats the run, because a debugger would stop in each repetition. */
   readonly runsOnce?: boolean;
   /** Ends the run at the first broken invariant, for a caller that only asks whether there is any finding. */
@@ -107,6 +111,8 @@ export interface SimulatedRun extends EndedRun {
   /** The kinds of messages that were sent, if the option `countsMessages` is set. */
   readonly sentKinds: ReadonlySet<string> | undefined;
   readonly storage: StorageWatch;
+  /** Empty without the option `followUps`. */
+  readonly copies: readonly Copy[];
   readonly invariants: InvariantWatch;
 }
 
@@ -155,6 +161,7 @@ async function simulateOnce(
   const { kernel } = simulation;
   showFaults(program, world);
   const storage = new StorageWatch(cluster);
+  const copies = options.followUps && new CopyWatch(world, plan);
   const inspect = (): ReturnType<Cluster["sample"]> => cluster.sample();
   // In an unbounded plan, faults beyond the fault model may excuse a broken invariant, so the run must go on.
   const isCutShort = (): boolean =>
@@ -167,6 +174,7 @@ async function simulateOnce(
       const host = kernel.current?.incarnation.host;
       cluster.stepped(kernel.current);
       storage.stepped(host);
+      copies?.stepped();
       invariants.stepped(host, kernel.now, inspect);
       options.onStep?.(inspect, kernel.now, host, kernel.event);
       return isEnded?.() === true || world.finished() || isCutShort() || program?.stopped !== undefined;
@@ -187,6 +195,7 @@ async function simulateOnce(
     isCutShort: isCutShort(),
     sentKinds,
     storage,
+    copies: copies?.copies ?? [],
     invariants,
   };
 }

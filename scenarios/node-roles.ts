@@ -1,6 +1,7 @@
 /** Tells scenarios which nodes keep the data of a design. An application is no replica of its database. */
 
 import { ALL_DATABASES, ALL_NODES, type FaultSubject } from "../runs/faults/fault.ts";
+import { realProgramOf, type WithRealProgram } from "../topologies/real-program.ts";
 
 /** What a survey has seen of the nodes of a design with applications. */
 export interface NodeRoles {
@@ -16,6 +17,11 @@ interface WithRoles {
 
 export function isReplicated({ nodes, application }: WithRoles & { readonly nodes: number }): boolean {
   return (application?.replicas ?? nodes) > 1;
+}
+
+/** Whether the nodes are real servers whose replication is the subject of a hunt. */
+export function isRealCluster(design: WithRealProgram, survey: WithRoles & { readonly nodes: number }): boolean {
+  return realProgramOf(design) !== undefined && isReplicated(survey) && !hasApplicationNodes(survey);
 }
 
 export function hasApplicationNodes({ application }: WithRoles): boolean {

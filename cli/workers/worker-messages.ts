@@ -1,5 +1,6 @@
 import type { Warning } from "../../host/warnings.ts";
 import type { ThreadCoverage } from "../../loading/function-coverage.ts";
+import type { FollowUpPace } from "../../runs/copies/follow-up.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunFailure } from "../../runs/simulate-plan.ts";
 import type { OperationTrace } from "../../scenarios/traces/trace-table.ts";
@@ -35,6 +36,8 @@ export interface SeedJob {
   readonly triesOnce?: boolean;
   /** See `RunPlanOptions`. */
   readonly isRepetition?: boolean;
+  /** See `RunPlanOptions`. */
+  readonly followUps?: FollowUpPace | undefined;
   /** Run the seed twice more and report where the two runs diverge. */
   readonly compare?: boolean;
 }

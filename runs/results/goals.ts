@@ -17,11 +17,13 @@ export interface RunWithGoals {
   readonly storage?: readonly StorageCount[];
   /** The nodes that keep their data on other nodes. */
   readonly applications?: readonly string[] | undefined;
+  /** Whether a client's value was found on any disk; undefined if the run has not looked. */
+  readonly seesValues?: boolean | undefined;
 }
 
 /** Lists the goals that apply to a run, each with the count 1 if the run has reached it. */
 export function countGoals(program: CompiledProgram, run: RunWithGoals): GoalCount[] {
-  const { topology, plan, faults, promises, operations, storage = [], applications = [] } = run;
+  const { topology, plan, faults, promises, operations, storage = [], applications = [], seesValues } = run;
   const injected = faults.flatMap(({ planned, fate }) => (fate === "fired" ? planned.fault.kind : []));
   const performed = listPerformedActions(faults);
   const isCluster = topology.place(plan.cluster).nodes.length - applications.length > 1;
@@ -34,6 +36,7 @@ export function countGoals(program: CompiledProgram, run: RunWithGoals): GoalCou
     ...topology.actions.map(({ name }) => goal("actions", name, performed.includes(name))),
     ...replicas.map((node) => goal("replicas", node, hasCompared)),
     ...(isCluster && program.lacksLeads === true ? [goal("elections", "leads", false)] : []),
+    ...(seesValues === undefined ? [] : replicas.map((node) => goal("copies", node, seesValues))),
   ];
 }
 

@@ -117,8 +117,9 @@ export interface OutsideCount {
  * - `actions`: to carry out an action of the adapter.
  * - `replicas`: to compare the data of a node with that of another.
  * - `elections`: to aim faults at the elections of a cluster, which needs the named option of its adapter.
+ * - `copies`: to find a client's value on the disk of the named node. Only a hunt looks for those.
  */
-export const GOAL_KINDS = ["declared-faults", "actions", "replicas", "elections"] as const;
+export const GOAL_KINDS = ["declared-faults", "actions", "replicas", "elections", "copies"] as const;
 
 export type GoalKind = (typeof GOAL_KINDS)[number];
 

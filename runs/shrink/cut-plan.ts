@@ -1,4 +1,5 @@
-import type { Plan } from "../plans/plan.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
+import type { ClientPlan, ClientStep, Plan } from "../plans/plan.ts";
 import type { RunReport } from "../run.ts";
 
 /**
@@ -6,15 +7,32 @@ import type { RunReport } from "../run.ts";
  * was, so a race survives this cut, although it seldom survives any other.
  */
 export function cutPlanAfter(plan: Plan, { operations, faults }: RunReport, time: number): Plan {
-  const begun = operations.filter(({ by, invoked }) => by === "client" && invoked <= time);
   const later = new Set(faults.flatMap(({ planned, strike }) => ((strike?.from ?? Infinity) > time ? planned : [])));
   return {
     ...plan,
     clients: plan.clients.map((client, place) => {
-      const count = begun.filter(({ process }) => process === place).length;
+      const count = countBegunSteps(client, place, operations, time);
       // A client without steps would not wait for its first one, and that would change the order of earlier events.
       return { ...client, steps: client.steps.slice(0, Math.max(1, count)) };
     }),
     faults: plan.faults.filter((fault) => !later.has(fault)),
   };
+}
+
+/** Returns how many steps a client had begun or skipped by a true time. A step whose aim never came has no operation. */
+export function countBegunSteps(
+  { steps }: ClientPlan,
+  process: number,
+  operations: readonly RecordedOperation[],
+  time: number,
+): number {
+  let count = 0;
+  for (const { op, key, ...begun } of operations) {
+    if (begun.by !== "client" || begun.process !== process || begun.invoked > time) continue;
+    const isOwn = ({ operation }: ClientStep): boolean =>
+      operation.op === op && (!("key" in operation) || operation.key === key);
+    // One step of a user's workload may make several calls.
+    count += 1 + Math.max(0, steps.slice(count).findIndex(isOwn));
+  }
+  return count;
 }

@@ -58,6 +58,8 @@ export abstract class InodeTable {
   capacity: number;
   /** Grows whenever a call fails, or writes only a part, because the disk was full. */
   refusals = 0;
+  /** Grows whenever a name or the data of a file changes, is synced, or is lost. */
+  changes = 0;
   /** Called when a clean file or directory becomes dirty. */
   onDirty: () => void = () => undefined;
   /** Returns the time for a changed file, or undefined for the true time. */
@@ -134,11 +136,13 @@ export abstract class InodeTable {
   protected touch(inode: AnyInode): void {
     inode.modified = this.readClock() ?? this.kernel.beginning + Math.floor(this.kernel.now / 1_000);
     inode.change++;
+    this.changes++;
     inode.changedBy = this.kernel.event;
   }
 
   /** Releases the slabs of log entries that are no longer needed. */
   releaseEntries(entries: readonly DataEntry[]): void {
+    this.changes++;
     for (const { slab } of entries) {
       if (slab === undefined) continue;
       this.kernel.assert(slab.users > 0, "the memory of unsynced data is not reused before that data is written");

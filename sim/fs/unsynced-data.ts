@@ -32,6 +32,9 @@ export class UnsyncedData {
   onAppend: ((entry: DataEntry) => void) | undefined;
   /** The lowest byte position that any entry touches. */
   private touchedFrom = Infinity;
+  /** The bytes that may have changed since the last call of {@link takeChangedRange}. */
+  private changedFrom = Infinity;
+  private changedTo = 0;
   private index: PageIndex | undefined;
   /** For each page, the position up to which entries were written to the disk before a direct transfer. */
   private flushed: Map<number, number> | undefined;
@@ -74,7 +77,16 @@ export class UnsyncedData {
     if (this.entries.length === 0) this.entries = [entry];
     else this.entries.push(entry);
     if (entry.position < this.touchedFrom) this.touchedFrom = entry.position;
+    this.noteChange(entry.position, entry.length === TRUNCATION ? Infinity : entry.position + entry.length);
     this.onAppend?.(entry);
+  }
+
+  /** Returns a range around all bytes of the live image that have changed since the last call; undefined if none has. */
+  takeChangedRange(): ByteRange | undefined {
+    const { changedFrom: from, changedTo: to } = this;
+    this.changedFrom = Infinity;
+    this.changedTo = 0;
+    return from < to ? { from, to } : undefined;
   }
 
   /** Returns a position after which the live image has only zeros. */
@@ -213,7 +225,13 @@ export class UnsyncedData {
   reset(size: number): readonly DataEntry[] {
     const given = this.takeFirst(this.entries.length);
     this.durable.reset(size);
+    this.noteChange(0, Infinity);
     return given;
+  }
+
+  private noteChange(from: number, to: number): void {
+    if (from < this.changedFrom) this.changedFrom = from;
+    if (to > this.changedTo) this.changedTo = to;
   }
 
   private takeFirst(count: number): readonly DataEntry[] {
