@@ -40,6 +40,8 @@ export interface ProgramBlend {
 const UPGRADE_EVERY = 3;
 /** The checklist gets this many times the work of the random runs. */
 const CHECKLIST_WEIGHT = 2;
+/** In a cluster, both find mistakes that the other misses, so they take turns. */
+const WEIGHT_IN_CLUSTER = 1;
 /** The random runs of a cluster mostly test its replication, so the items for its disks get only half of their work. */
 const WEIGHT_OF_CLUSTER_DISKS = 0.5;
 /** The plans of these seeds show what the runs of a scenario usually cost. */
@@ -56,7 +58,7 @@ export class ProgramRuns {
   readonly items: readonly ChecklistItem[];
   private readonly blend: ProgramBlend;
   private readonly firstSeed: number;
-  /** The number of items up to the end of the first round, which run before any random run. */
+  /** The number of items that run before any random run. */
   private readonly earlyItems: number;
   private readonly runs: ScheduledRun[] = [];
   private accounts: readonly Account[] | undefined;
@@ -69,7 +71,8 @@ export class ProgramRuns {
     this.blend = blend;
     this.items = items;
     this.firstSeed = firstSeed;
-    this.earlyItems = items.filter(({ stage }) => stage === "opening" || stage === "first-round").length;
+    const early = blend.isCluster === true ? ["opening"] : ["opening", "first-round"];
+    this.earlyItems = items.filter(({ stage }) => early.includes(stage)).length;
   }
 
   /** Returns the run with an index, counted from 0. */
@@ -123,7 +126,8 @@ export class ProgramRuns {
   private takeItem(item: ChecklistItem): ScheduledRun {
     const work = this.blend.countWork(item);
     const isEarly = this.takenItems++ < this.earlyItems;
-    const weight = this.blend.isCluster === true && item.stage === "rest" ? WEIGHT_OF_CLUSTER_DISKS : CHECKLIST_WEIGHT;
+    const inCluster = item.stage === "rest" ? WEIGHT_OF_CLUSTER_DISKS : WEIGHT_IN_CLUSTER;
+    const weight = this.blend.isCluster === true ? inCluster : CHECKLIST_WEIGHT;
     this.spent[isEarly ? "firstRound" : "laterItems"] += work;
     if (!isEarly) this.randomShare += work / weight;
     return item;

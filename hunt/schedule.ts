@@ -14,7 +14,7 @@ import { hasNoLeader } from "../scenarios/competing-operations/scenario.ts";
 import type { DesignSurvey } from "../scenarios/design-survey.ts";
 import { calmPlan } from "../scenarios/survey-plan.ts";
 import { fitToSurvey } from "../scenarios/fitted.ts";
-import { hasApplicationNodes, isReplicated } from "../scenarios/node-roles.ts";
+import { isRealCluster, isReplicated } from "../scenarios/node-roles.ts";
 import { listSafeActions } from "../scenarios/operator-actions/scenario.ts";
 import { modeOf } from "../topologies/family.ts";
 import { usesObjectStore } from "../topologies/uses-object-store.ts";
@@ -76,6 +76,9 @@ type TurnTable = Readonly<Record<string, Turns>>;
 /** With a workload of its own, a design would only repeat scenario `register` in those of the other kinds of data. */
 const hasBuiltInData = ({ workload }: Topology): boolean => workload === undefined;
 
+/** On real clusters, `fault-chains` finds all that these scenarios find; see bench/README.md. */
+const lacksChains = (design: Topology, survey: DesignSurvey): boolean => !isRealCluster(design, survey);
+
 const hasSafeActions = (design: Topology): boolean => listSafeActions(design).length > 0;
 
 const hasSharedDisk = (design: Topology): boolean => design.place(calmPlan(design).cluster).sharedDisk !== undefined;
@@ -85,7 +88,7 @@ const hasSharedDisk = (design: Topology): boolean => design.place(calmPlan(desig
  * or its kind of fault. `failover` has none because `tolerated-faults` includes it.
  */
 const TURNS: TurnTable = {
-  "repeated-failovers": { failover: 24, fixedRoles: 36, oneNode: 8 },
+  "repeated-failovers": { failover: 24, fixedRoles: 36, oneNode: 8, isFor: lacksChains },
   "hot-key": { failover: 6, fixedRoles: 20, oneNode: 8 },
   blackouts: { failover: 3, fixedRoles: 5, oneNode: 5 },
   register: { failover: 3, fixedRoles: 8, oneNode: 5 },
@@ -98,7 +101,7 @@ const TURNS: TurnTable = {
   "broken-disk": { failover: 1, fixedRoles: 1, oneNode: 1 },
   "compaction-race": { failover: 8, fixedRoles: 8, oneNode: 0, isFor: hasSharedDisk },
   "stale-manifest": { failover: 8, fixedRoles: 8, oneNode: 0, isFor: hasSharedDisk },
-  "interrupted-reactions": { failover: 10, fixedRoles: 6, oneNode: 0 },
+  "interrupted-reactions": { failover: 10, fixedRoles: 6, oneNode: 0, isFor: lacksChains },
   "storage-faults": { failover: 4, fixedRoles: 8, oneNode: 60 },
   "tolerated-faults": { failover: 4, fixedRoles: 4, oneNode: 3 },
   "dense-faults": { failover: 220, fixedRoles: 60, oneNode: 20 },
@@ -140,6 +143,9 @@ const RACE_SHARES: TurnTable = {
 const FIRST_RACE = "busy-clients";
 /** A server with one thread can answer before its sync too, so this scenario has its share for every server. */
 const RACE_WITH_DISK = "stalled-disk";
+
+/** The turns are the work that the chains get for each unit that all other random runs get together. */
+const CHAIN_TURNS: TurnTable = { "fault-chains": { failover: 2, fixedRoles: 1, oneNode: 0, isFor: isRealCluster } };
 
 const CONTENTION_TURNS: TurnTable = { contention: { failover: 1, fixedRoles: 1, oneNode: 1, isFor: hasTransactions } };
 /**
@@ -190,6 +196,7 @@ interface ScenarioTurns {
 interface Blend {
   readonly usual: readonly ScenarioTurns[];
   readonly races: readonly ScenarioTurns[];
+  readonly chains: readonly ScenarioTurns[];
   readonly contention: ScenarioShare | undefined;
   readonly upgrade: Scenario | undefined;
 }
@@ -258,12 +265,14 @@ function spreadTurns(tried: readonly Omit<ScenarioTurns, "reason">[]): Scenario[
 export function huntSchedule(design: Topology, survey: DesignSurvey): HuntSchedule {
   const usual = fitTurns({ ...TURNS, ...takeFromSuite(design) }, design, survey);
   const races = fitTurns(RACE_TURNS, design, survey);
+  const chains = fitTurns(CHAIN_TURNS, design, survey);
   const upgrades = fitTurns(UPGRADE_TURNS, design, survey);
   const contention = fitTurns(CONTENTION_TURNS, design, survey);
-  const all = [...usual, ...races, ...contention, ...upgrades];
+  const all = [...usual, ...races, ...chains, ...contention, ...upgrades];
   const blend: Blend = {
     usual: keepTried(usual),
     races: keepTried(races),
+    chains: keepTried(chains),
     contention: shareWithContention(contention, design),
     upgrade: keepTried(upgrades)[0]?.scenario,
   };
@@ -292,15 +301,24 @@ function takeTurns({ usual, races, contention }: Blend, design: Topology): RunOr
 }
 
 /** A real program gets few runs, of very different cost, so its checklist and its scenarios share the work. */
-function shareWork({ usual, races, contention, upgrade }: Blend, design: Topology, survey: DesignSurvey): RunOrder {
+function shareWork(
+  { usual, races, chains, contention, upgrade }: Blend,
+  design: Topology,
+  survey: DesignSurvey,
+): RunOrder {
   const { nodes, traffic = UNKNOWN_TRAFFIC } = survey;
   // If the survey could not tell, it is safer to assume overlaps wherever the runtime allows them.
   const overlaps = traffic.requestsOverlap ?? realProgramOf(design)?.interleaves === true;
+  const others = weighScenarios(usual, races, { shape: shapeOf(survey), overlaps });
+  const weight = total(others, (each) => each.weight);
   const blend = {
-    scenarios: weighScenarios(usual, races, { shape: shapeOf(survey), overlaps }),
+    scenarios: [
+      ...chains.map(({ scenario, turns }) => ({ scenario, weight: turns * weight, comesFirst: true })),
+      ...others,
+    ],
     contention,
     upgrade,
-    isCluster: isReplicated(survey) && !hasApplicationNodes(survey),
+    isCluster: isRealCluster(design, survey),
     countWork: ({ scenario, seed }: ScheduledRun) => countWork(drawPlan(scenario, design.id, seed), nodes, traffic),
   };
   const runsBySeed = new Map<number, ProgramRuns>();

@@ -7,6 +7,7 @@ import { competingOperationsOf } from "./competing-operations/scenario.ts";
 import { contentionOf } from "./contention/scenario.ts";
 import { denseFaultsOf } from "./dense-faults/scenario.ts";
 import type { DesignSurvey, SurveyedDesign } from "./design-survey.ts";
+import { faultChainsOf } from "./fault-chains/scenario.ts";
 import { interruptedReactionsOf } from "./interrupted-reactions.ts";
 import { COMMON_FAULTS, MILLISECOND, SECOND, type Scenario } from "./kit.ts";
 import { operatorActionsOf } from "./operator-actions/scenario.ts";
@@ -32,6 +33,7 @@ const FITS: readonly FitScenario[] = [
   stalledDiskOf,
   pausedReadsOf,
   denseFaultsOf,
+  faultChainsOf,
   competingOperationsOf,
   operatorActionsOf,
   rollingUpgradeOf,

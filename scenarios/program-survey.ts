@@ -1,10 +1,12 @@
-/** Notes the long-lived programs of the nodes that run several, such as a supervisor and its server. */
+/** Notes the long-lived programs of the nodes, such as a supervisor and its server. */
 
 import type { RunningProgram } from "../topologies/compiled-program.ts";
 
 export interface SurveyedProgram extends RunningProgram {
   /** The nodes that run it. */
   readonly nodes: readonly string[];
+  /** Whether those nodes run no other. */
+  readonly isAlone: boolean;
 }
 
 /** Counts in how many samples of a run each node had each program. */
@@ -25,14 +27,15 @@ export class ProgramSurvey {
     }
   }
 
-  /** Lists those that ran most of the time. A node's only program is left out, because the faults of nodes test it. */
+  /** Lists those that ran most of the time. */
   listLongLived(): SurveyedProgram[] {
     const lasting = [...this.seen.values()].filter(({ count }) => 2 * count > this.samples);
     const listed = new Map<string, SurveyedProgram>();
     for (const { node, program } of lasting) {
-      if (lasting.filter((each) => each.node === node).length === 1) continue;
-      const known = listed.get(program.name) ?? { ...program, nodes: [] };
-      listed.set(program.name, { ...known, nodes: [...known.nodes, node] });
+      const isAlone = lasting.filter((each) => each.node === node).length === 1;
+      const key = JSON.stringify([program.name, isAlone]);
+      const known = listed.get(key) ?? { ...program, nodes: [], isAlone };
+      listed.set(key, { ...known, nodes: [...known.nodes, node] });
     }
     return [...listed.values()];
   }

@@ -11,3 +11,9 @@ export type WithRealProgram = Pick<Topology, "wasiProgram">;
 export function realProgramOf(design: WithRealProgram): CompiledProgram | undefined {
   return design.wasiProgram;
 }
+
+/**
+ * The keys that the check of an adapter may leave on a server. They have the characters of a scenario's keys and sort after
+ * them, so that few scans meet them. Other names would change the fingerprints of saved cases.
+ */
+export const ADAPTER_CHECK_KEYS = ["~trial-0", "~trial-2", "~trial-3", "~trial-4"] as const;

@@ -66,14 +66,18 @@ export function listFolders(calls: readonly CallStep[]): ReadonlySet<string> {
  *
  * @param calls both edges of each call of the phase
  */
-export function listPoints(calls: readonly CallStep[], folders: ReadonlySet<string>): CallPoint[] {
+export function listPoints(
+  calls: readonly CallStep[],
+  folders: ReadonlySet<string>,
+  maxSyncs = MAX_SYNCS,
+): CallPoint[] {
   const changes = findChanges(calls);
   const ofCall = groupPlaces(calls, ({ call, edge }) => `${call} ${edge}`);
   const ofKind = groupPlaces(calls, (step, place) =>
     step.edge === "ends" ? `${nameKind(step)} ${changes.has(place)}` : undefined,
   );
   const chosen = [...ofKind.values()].flatMap((all) => {
-    const leading = all.slice(0, calls[all[0] as number]?.call === "fsync" ? MAX_SYNCS - 1 : 1);
+    const leading = all.slice(0, calls[all[0] as number]?.call === "fsync" ? maxSyncs - 1 : 1);
     return [...new Set([...leading, all.at(-1) as number])].map((place, order) => ({ place, isRepeat: order > 0 }));
   });
   return chosen

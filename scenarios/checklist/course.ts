@@ -157,7 +157,7 @@ export class Course {
   }
 
   /** Carries out an operation now, and leaves it the time that it needs. */
-  perform(operation: PlannedOperation, client?: string, workload?: WorkloadKind): void {
+  perform(operation: PlannedOperation, client?: string, workload?: ClientWorkload): void {
     this.addStep({ at: this.now, wait: 0, operation }, client, workload);
     this.now += this.period;
   }

@@ -102,9 +102,10 @@ function listLossesInGrowth(subject: DiskSubject, phase: Phase, point: CallPoint
 function createKill(subject: DiskSubject, phase: Phase, point: CallPoint): Item {
   const { call } = point.kind;
   const best = DESTRUCTIVE.has(call) || (call === "pwrite" && phase.kind === "write") ? 1 : 2;
+  const endsStepOfAction = phase.kind === "action" && (call === "fsync" || NAMING.has(call));
   return {
     // A sync changes nothing that a kill leaves.
-    rank: call === "fsync" ? 3 : worsen(best, Number(point.isRepeat)),
+    rank: endsStepOfAction ? 0 : call === "fsync" ? 3 : worsen(best, Number(point.isRepeat)),
     plan(course) {
       killAfterCall(course, subject, phase, point);
       writeAndRestart(course);

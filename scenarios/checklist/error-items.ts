@@ -37,6 +37,7 @@ const PERIODS = 4;
 const TRANSFERS: ReadonlySet<DiskCall> = new Set(["pwrite", "pread", "fsync"]);
 const RANK_OF_PHASE: Readonly<Record<Phase["kind"], Item["rank"]>> = {
   write: 0,
+  action: 2,
   compaction: 1,
   recovery: 1,
   timer: 1,
@@ -50,9 +51,12 @@ function listAims({ phases }: DiskSubject, isStruck: (point: CallPoint) => boole
   );
 }
 
-/** A first start has no data that a failed read could lose, and nothing relies on the closing of a file there. */
+/**
+ * A first start has no data that a failed read could lose, and nothing relies on the closing of a file there. An action
+ * repeats its calls for each of its batches.
+ */
 function isCovered({ kind }: Phase, point: CallPoint): boolean {
-  if (kind === "first-start") return !point.isChange || point.isRepeat;
+  if (kind === "first-start" || kind === "action") return !point.isChange || point.isRepeat;
   return point.kind.call === "close" && (point.isRepeat || point.isOnFolder || kind === "recovery");
 }
 

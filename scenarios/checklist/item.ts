@@ -4,6 +4,7 @@ import type { Need } from "../../runs/faults/needs.ts";
 import type { CallStep, Trigger } from "../../runs/faults/trigger.ts";
 import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
 import { ALL_NODES, SECOND } from "../kit.ts";
+import { actAfterChange, measureWait, performActions } from "./action-survey.ts";
 import {
   changeOtherWorkloads,
   crashInWrite,
@@ -31,6 +32,8 @@ export interface Item {
   readonly rank: 0 | 1 | 2 | 3 | 4;
   /** What a failure of the item needs. Default "kill-or-network". */
   readonly needs?: Need;
+  /** Whether it is the first to try a fault or an action that the adapter has asked for. Default false. */
+  readonly isDeclared?: boolean;
   readonly plan: (course: Course) => void;
 }
 
@@ -60,7 +63,7 @@ export function awaitAnswer(nth: number, after?: CallStep): Trigger {
 
 /** Returns how often one run should go through a phase. Each repetition saves a first start, and a last restart. */
 export function countRounds(phase: Phase): number {
-  if (phase.kind === "first-start") return 1;
+  if (phase.kind === "first-start" || phase.kind === "action") return 1;
   if (phase.kind === "compaction")
     return Math.max(1, Math.min(MAX_ROUNDS, Math.floor(MAX_WRITES / phase.filling.writes)));
   return phase.kind === "write" ? MAX_ROUNDS : 2;
@@ -100,6 +103,8 @@ export function enterPhase(
       course.write();
       crashInWrite(course, () => addFaults({ afterPrevious: true }));
       return course.awaitRecovery();
+    case "action":
+      return interruptAction(course, phase, addFaults);
     case "stop":
       course.crash({ kind: "graceful-stop" });
       addFaults({ afterPrevious: true });
@@ -109,6 +114,21 @@ export function enterPhase(
       course.writeOldData();
       addFaults({});
       course.now += phase.wait + SECOND;
+  }
+}
+
+/** The adapter's other actions come before and after it, as in the survey, because `add` may need `remove`, for example. */
+function interruptAction(course: Course, phase: Phase & { kind: "action" }, addFaults: (due: Timing) => void): void {
+  const { on, changes, actions } = phase;
+  course.node = on;
+  for (const change of changes) {
+    performActions(course, on, actions);
+    for (const action of actions)
+      actAfterChange(course, { action, on, change }, () => {
+        if (action !== phase.action) return;
+        addFaults({ until: course.now + measureWait(course) });
+        course.awaitRecovery();
+      });
   }
 }
 

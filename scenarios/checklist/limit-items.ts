@@ -1,18 +1,25 @@
 /** The items that pass the usual limits of buffers, length fields and tables, each before a restart. */
 
 import type { Need } from "../../runs/faults/needs.ts";
+import { chooseSmallestSettings } from "../../runs/plans/drawn-settings.ts";
 import { LARGEST_VALUE } from "../../runs/plans/plan.ts";
 import { toleratesKind } from "../../topologies/fault-model.ts";
 import { OPERATION_LIMITS } from "../../topologies/operation-fields.ts";
+import { ADAPTER_CHECK_KEYS } from "../../topologies/real-program.ts";
 import { SECOND } from "../kit.ts";
+import { listSafeActions } from "../operator-actions/scenario.ts";
+import { performActions } from "./action-survey.ts";
 import { chooseHardestCrash, getMainWorkload, getsLargeValues, hasRegisterOperation, type Course } from "./course.ts";
-import type { Item, Subject } from "./item.ts";
+import { writeAndRestart, type Item, type Subject } from "./item.ts";
+import { pickInTurn } from "./replication/members.ts";
 
 /** A record's key and header take up to this many bytes, so one of the sizes below a limit fills it exactly. */
 const MAX_OVERHEAD = 40;
 /** Each eighth change goes to one key, whose version then outgrows a byte. */
 const HOT_EVERY = 8;
 const DELETE_EVERY = 50;
+const EMPTIED_KEYS = 4;
+const MAX_CHANGES_TO_COMPACT = 400;
 
 export function listLargeValueItems({ design }: Subject): Item[] {
   if (!getsLargeValues(design)) return [];
@@ -71,6 +78,33 @@ function endCalm(course: Course): void {
   if (chooseHardestCrash(design) !== undefined || !toleratesKind(design.faultModel, "pause")) return;
   course.strikeOn(course.node, { kind: "pause" }, period);
   course.now += 2 * period;
+}
+
+/**
+ * Deletes every key, also those of the adapter check, and goes on deleting until the server has compacted. A compaction
+ * that has nothing to write may otherwise never be tested.
+ */
+export function listEmptyStoreItems({ design, storage }: Subject): Item[] {
+  if (!hasRegisterOperation(design, "delete")) return [];
+  const changes = Math.min(MAX_CHANGES_TO_COMPACT, storage.writesUntilCleanup ?? 0) + EMPTIED_KEYS;
+  const plan = (course: Course): void => {
+    const settings = chooseSmallestSettings(design);
+    if (settings.drawn.length > 0) course.settings = settings;
+    const keys = course.reuseKeys(EMPTIED_KEYS);
+    const compactAndRestart = (): void => {
+      performActions(course, course.node, listSafeActions(design));
+      course.now += course.patience;
+      course.restart();
+    };
+    for (let place = 0; place < changes; place++) course.write(pickInTurn(keys, place), storage.valueBytes);
+    compactAndRestart();
+    for (const key of ADAPTER_CHECK_KEYS) course.perform({ op: "delete", key });
+    for (let place = 0; place < changes; place++) course.perform({ op: "delete", key: pickInTurn(keys, place) });
+    compactAndRestart();
+    course.reuseKeys(EMPTIED_KEYS);
+    writeAndRestart(course);
+  };
+  return [{ rank: 1, plan }];
 }
 
 /** The operations of a cluster cost several times as much as those of one node. */

@@ -10,9 +10,10 @@ import type { Item } from "./item.ts";
 /**
  * The parts of a checklist, in their order.
  *
- * - `opening`: the basic items for an application's routes, a cluster's replication and the isolation of transactions.
- *   They aim at no disk call, so they run before the survey of the phases.
- * - `first-round`: one item of every other cheap kind, so that a plain mistake of any kind is found in seconds.
+ * - `opening`: what the adapter has asked for, and the basic items for an application's routes, a cluster's replication and
+ *   the isolation of transactions. They aim at no disk call, so they run before the survey of the phases.
+ * - `first-round`: one item of every other cheap kind, so that a plain mistake of any kind is found in seconds. In a
+ *   cluster, they take turns with the next items for its replication.
  * - `subject`: the other items for the routes or the replication.
  * - `rest`: all other cheap items.
  * - `costly`: the items of which each takes as long as many others.
@@ -27,12 +28,14 @@ export interface KindTraits {
   readonly tests?: "application" | "replication" | "isolation";
   /** Whether even its cheapest item takes as long as many others. Default false. */
   readonly isCostly?: boolean;
+  /** Whether its items aim at the disk calls that the survey of the phases has seen. */
+  readonly needsPhases: boolean;
 }
 
 /** What the traits of a kind mean for one design. */
-interface Urgency {
-  /** Whether the kind tests what the users of the design care about most. */
-  readonly isSubject: boolean;
+interface Urgency extends Pick<KindTraits, "needsPhases"> {
+  /** What the kind tests, if that is what the users of the design care about most. */
+  readonly subject: KindTraits["tests"];
   /** Whether its most basic item belongs to the opening, whatever its rank is. */
   readonly opens: boolean;
   readonly isCostly: boolean;
@@ -40,6 +43,7 @@ interface Urgency {
 
 interface RankedItem extends Pick<Item, "rank"> {
   readonly needs: Need;
+  readonly isDeclared: boolean;
 }
 
 interface ListedKind<Listed> {
@@ -49,6 +53,7 @@ interface ListedKind<Listed> {
 
 interface Placed<Listed> {
   readonly item: Listed & { readonly stage: Stage };
+  readonly isSubject: boolean;
   /** Whether it is the most basic item of its kind. */
   readonly isFirst: boolean;
   /** The number of earlier items of its kind with the same need and rank, by which the kinds take turns. */
@@ -56,8 +61,8 @@ interface Placed<Listed> {
 }
 
 const COSTLY_RANK = 4;
-/** The items of the subject up to this rank belong to the opening. */
-const MAX_OPENING_RANK = 1;
+/** The items of the subject up to this rank run before most items for disks. */
+const MAX_EARLY_RANK = 1;
 
 export function orderItems<Listed extends RankedItem>(
   kinds: readonly ListedKind<Listed>[],
@@ -65,21 +70,35 @@ export function orderItems<Listed extends RankedItem>(
   survey: DesignSurvey,
 ): (Listed & { readonly stage: Stage })[] {
   // The sort is stable, so the kinds of the subject come before others that are equally urgent.
-  return kinds
+  const placed = kinds
     .map(({ traits, items }) => ({ urgency: findUrgency(traits, design, survey), items }))
-    .sort((a, b) => Number(b.urgency.isSubject) - Number(a.urgency.isSubject))
+    .sort((a, b) => Number(a.urgency.subject === undefined) - Number(b.urgency.subject === undefined))
     .flatMap(({ urgency, items }) => placeItems(items, urgency))
-    .sort(comparePlaces)
-    .map(({ item }) => item);
+    .sort(comparePlaces);
+  return STAGES.flatMap((stage) => {
+    const own = placed.filter(({ item }) => item.stage === stage);
+    return (stage === "first-round" ? mixWithSubject(own) : own).map(({ item }) => item);
+  });
 }
 
-function findUrgency({ tests, isCostly = false }: KindTraits, design: Topology, survey: DesignSurvey): Urgency {
+/** Spreads the items of other kinds evenly between those of the subject. */
+function mixWithSubject<Listed>(placed: readonly Placed<Listed>[]): Placed<Listed>[] {
+  return [true, false]
+    .map((isSubject) => placed.filter((each) => each.isSubject === isSubject))
+    .flatMap((group) => group.map((each, place) => ({ each, due: place / group.length })))
+    .sort((a, b) => a.due - b.due)
+    .map(({ each }) => each);
+}
+
+function findUrgency(traits: KindTraits, design: Topology, survey: DesignSurvey): Urgency {
+  const { tests, isCostly = false, needsPhases } = traits;
   const subject = findSubject(survey);
   // The runs of an application or a cluster are so costly that a short hunt may not get past its opening.
   const opensWithRoute = tests === "application" && subject !== undefined;
   // A flaw of isolation needs no fault, so it is the first thing that the users of transactions would meet.
   const opensWithIsolation = tests === "isolation" && hasTransactions(design);
-  return { isSubject: tests !== undefined && tests === subject, opens: opensWithRoute || opensWithIsolation, isCostly };
+  const opens = opensWithRoute || opensWithIsolation;
+  return { subject: tests === subject ? subject : undefined, opens, isCostly, needsPhases };
 }
 
 function placeItems<Listed extends RankedItem>(items: readonly Listed[], urgency: Urgency): Placed<Listed>[] {
@@ -87,16 +106,21 @@ function placeItems<Listed extends RankedItem>(items: readonly Listed[], urgency
   const first = sorted.find(({ needs }) => needs !== "strict-posix");
   return sorted.map((item, place) => ({
     item: { ...item, stage: findStage(item, item === first, urgency) },
+    isSubject: urgency.subject !== undefined,
     isFirst: item === first,
     turn: place - sorted.findIndex(({ rank, needs }) => rank === item.rank && needs === item.needs),
   }));
 }
 
-function findStage({ rank }: RankedItem, isFirst: boolean, { isSubject, opens, isCostly }: Urgency): Stage {
+function findStage({ rank, isDeclared }: RankedItem, isFirst: boolean, urgency: Urgency): Stage {
+  const { subject, opens, isCostly, needsPhases } = urgency;
+  if (isDeclared) return needsPhases ? "first-round" : "opening";
   if (isCostly || rank === COSTLY_RANK) return "costly";
   if (isFirst && opens) return "opening";
-  if (isSubject) return rank <= MAX_OPENING_RANK ? "opening" : "subject";
-  return isFirst ? "first-round" : "rest";
+  if (subject === undefined) return isFirst ? "first-round" : "rest";
+  if (rank > MAX_EARLY_RANK) return "subject";
+  // Random runs wait for the opening, and they find the mistakes of a cluster that no item foresees.
+  return rank === 0 || subject === "application" ? "opening" : "first-round";
 }
 
 /** A client program mostly serves to test its servers, so it is not the subject. */
@@ -108,6 +132,7 @@ function findSubject(survey: DesignSurvey): KindTraits["tests"] {
 function comparePlaces(a: Placed<RankedItem>, b: Placed<RankedItem>): number {
   return (
     STAGES.indexOf(a.item.stage) - STAGES.indexOf(b.item.stage) ||
+    Number(b.item.isDeclared) - Number(a.item.isDeclared) ||
     Number(b.isFirst) - Number(a.isFirst) ||
     compareNeeds(a.item.needs, b.item.needs) ||
     a.item.rank - b.item.rank ||

@@ -5,12 +5,15 @@ import { findStopTimeout } from "../../runs/faults/graceful-stop.ts";
 import { chooseSmallestSettings, type ChosenSettings } from "../../runs/plans/drawn-settings.ts";
 import type { RunPlanOptions, RunReport } from "../../runs/run.ts";
 import type { DrawnPlan } from "../../runs/scenario.ts";
+import type { StepListener } from "../../runs/world.ts";
 import { NamedStream } from "../../sim/random.ts";
 import { toleratesKind } from "../../topologies/fault-model.ts";
 import type { Topology } from "../../topologies/topology.ts";
 import { SECOND, type Duration } from "../kit.ts";
 import { isApplication } from "../node-roles.ts";
+import { listSafeActions } from "../operator-actions/scenario.ts";
 import { SURVEYED_KEYS, type StorageSurvey } from "../storage-faults/survey.ts";
+import { listActionPhases, planActionSurvey } from "./action-survey.ts";
 import { crashInWrite, fill, listChanges, prepareChange, type Change, type Filling } from "./activities.ts";
 import { isChanging, isSameFile } from "./call-points.ts";
 import { Course, type Speeds } from "./course.ts";
@@ -26,7 +29,7 @@ export interface PhaseSurvey {
   readonly idle: { readonly time: Duration; readonly isBusy: boolean };
 }
 
-type Observers = Required<Pick<RunPlanOptions, "onStepTaken" | "observe" | "reportsFirstStart">>;
+type Observers = Pick<RunPlanOptions, "onStepTaken" | "observe" | "reportsFirstStart">;
 
 interface SurveyedRun {
   readonly filling: Filling;
@@ -63,7 +66,18 @@ export async function surveyPhases(design: Topology, speeds: Speeds, run: RunPha
   const usual = await observePhases(design, speeds, run, filling);
   // Frequent compactions would repair what the fault of an item has damaged, so only the phases that need them get them.
   const added = small.filter((phase) => addsCalls(phase, usual.phases)).map((phase) => ({ ...phase, settings }));
-  return { ...usual, phases: [...usual.phases, ...added] };
+  return { ...usual, phases: [...usual.phases, ...added, ...(await observeActions(design, speeds, run))] };
+}
+
+/** Actions get a run of their own, because one that removes a node or moves the leader would change the other phases. */
+async function observeActions(design: Topology, speeds: Speeds, run: RunPhases): Promise<Phase[]> {
+  if (listSafeActions(design).length === 0) return [];
+  const course = new Course(design, speeds, new NamedStream("survey/actions"));
+  const spans = planActionSurvey(course);
+  const { healing: _, ...plan } = course.finish();
+  const seen: SeenCall[] = [];
+  const onStepTaken: StepListener = (step, host, at) => "call" in step && seen.push({ step, host, at, operations: 0 });
+  return listActionPhases(seen, spans, await run(plan, { onStepTaken }, plan));
 }
 
 /** Whether small limits have caused a compaction or a timer's work, or have given a recovery further files to read. */

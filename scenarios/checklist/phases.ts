@@ -3,9 +3,10 @@
 import type { CallStep } from "../../runs/faults/trigger.ts";
 import type { ChosenSettings } from "../../runs/plans/drawn-settings.ts";
 import type { RunReport } from "../../runs/run.ts";
-import { MILLISECOND, type Duration } from "../kit.ts";
+import { MILLISECOND, type Duration, type FaultSubject } from "../kit.ts";
 import type { Change, Filling } from "./activities.ts";
 import { listFolders, listPoints, type CallPoint } from "./call-points.ts";
+import type { ChangeKind } from "./change-kinds.ts";
 import { listRareWork, listUsualKinds } from "./rare-work.ts";
 
 /** A time in which a server uses its disk for one purpose. `last` is the call with which that work is done. */
@@ -17,6 +18,14 @@ export type Phase = {
   | { readonly kind: "first-start" | "recovery" }
   | { readonly kind: "write"; readonly change: Change }
   | { readonly kind: "compaction"; readonly filling: Filling; readonly last: CallStep }
+  | {
+      readonly kind: "action";
+      readonly action: string;
+      /** All actions that this node has accepted, in their order. */
+      readonly actions: readonly string[];
+      readonly on: FaultSubject;
+      readonly changes: readonly ChangeKind[];
+    }
   | { readonly kind: "stop"; readonly lasts: Duration }
   | { readonly kind: "timer"; readonly wait: Duration; readonly last: CallStep }
 );

@@ -10,7 +10,7 @@ import type { Course } from "./course.ts";
 import type { Item, Subject } from "./item.ts";
 import { LONG_OUTAGE } from "./replication/cluster-course.ts";
 import { findLeadership, listNodeNames } from "./replication/members.ts";
-import { packRounds, type Round } from "./replication/rounds.ts";
+import { packRounds, type Packing, type Round } from "./replication/rounds.ts";
 
 /** One run then asks all questions about a leader with a server and a supervisor. */
 const ROUNDS_PER_ITEM = 4;
@@ -38,33 +38,40 @@ interface Question {
 export function listProcessItems(subject: Subject): Item[] {
   const { design, programs = [] } = subject;
   const questions = QUESTIONS.filter(({ kind }) => toleratesKind(design.faultModel, kind)).flatMap(({ job, kind }) =>
-    programs.flatMap((program) => (program.job === job ? { program, fault: { kind, program: program.name } } : [])),
+    programs
+      // The kill of a node's only program is that of the node. But only a program's own pause interrupts its calls.
+      .filter((program) => program.job === job && (!program.isAlone || kind === "pause-process"))
+      .map((program) => ({ program, fault: { kind, program: program.name } })),
   );
   const isOfReplica = ({ program }: Question): boolean =>
     isReplicated(subject) && program.nodes.some((node) => !isApplication(subject, node));
-  const isOfHelper = ({ program }: Question): boolean => program.job === "helper";
+  const isMinor = ({ program }: Question): boolean => program.job === "helper" || program.isAlone;
   const ofReplicas = questions.filter(isOfReplica);
-  const main = ofReplicas.filter((question) => !isOfHelper(question));
+  const main = ofReplicas.filter((question) => !isMinor(question));
   return [
-    ...listClusterItems(subject, main, [0, 1]),
-    ...listClusterItems(subject, ofReplicas.filter(isOfHelper), [2]),
+    ...listClusterItems(subject, main, { ranks: [0], further: 1 }),
+    ...listClusterItems(subject, ofReplicas.filter(isMinor), { ranks: [], further: 2 }),
     ...questions
       .filter((question) => !isOfReplica(question))
       .map((question): Item => ({
-        rank: isOfHelper(question) ? 2 : question.program.job === "server" ? 0 : 1,
+        rank: isMinor(question) ? 2 : question.program.job === "server" ? 0 : 1,
         plan: (course) => strikeLoneNode(course, selectFirstNode(subject, question.program), question.fault),
       })),
   ];
 }
 
 /** The rounds on the leader come before those on a follower. */
-function listClusterItems(subject: Subject, questions: readonly Question[], ranks: readonly Item["rank"][]): Item[] {
+function listClusterItems(
+  subject: Subject,
+  questions: readonly Question[],
+  order: Pick<Packing, "ranks" | "further">,
+): Item[] {
   const follower: FaultSubject = { role: "replica", choice: 0 };
   const rounds =
     findLeadership(subject) === "none"
       ? questions.map(({ program, fault }) => watchFault(selectFirstNode(subject, program), fault))
       : [PRIMARY, follower].flatMap((on) => questions.map(({ fault }) => watchFault(on, fault)));
-  return packRounds(subject, rounds, { size: ROUNDS_PER_ITEM, ranks });
+  return packRounds(subject, rounds, { size: ROUNDS_PER_ITEM, ...order });
 }
 
 function watchFault(on: FaultSubject, fault: Fault): Round {

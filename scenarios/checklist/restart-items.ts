@@ -232,6 +232,7 @@ export function listItemsAfterStops(subject: DiskSubject): Item[] {
     return [
       {
         rank: 0,
+        isDeclared: true,
         needs: findRarestNeed([STOP, ...losses].map(needOfFault)),
         plan(course) {
           for (const loss of losses) stop(course, loss);

@@ -38,6 +38,13 @@ test("one item of every kind comes first, and then random runs get a third of th
   expect(after.every(isRandom)).toBe(true);
 });
 
+test("after its opening, the random runs of a cluster get half of the work", () => {
+  const items = ITEMS.map((item, place): ChecklistItem => ({ ...item, stage: place < 10 ? "opening" : "first-round" }));
+  const { during } = schedule({ cheap: 1, costly: 1 }, { isCluster: true }, items);
+  expect(during.findIndex(isRandom)).toBe(10);
+  expect(shareOf(during.slice(10), isRandom)).toBeCloseTo(1 / 2, 1);
+});
+
 test("once only the items for its disks are left, the random runs of a cluster get two thirds of the work", () => {
   const { during } = schedule({ cheap: 1, costly: 1 }, { isCluster: true });
   expect(shareOf(during.slice(KINDS.length), isRandom)).toBeCloseTo(2 / 3, 1);

@@ -7,14 +7,14 @@ import { NamedStream } from "../../../sim/random.ts";
 import { CONFLICT } from "../../../topologies/conflict.ts";
 import type { ClientOperation } from "../../../topologies/operation.ts";
 import type { ClientReply } from "../../../topologies/protocol.ts";
+import { ADAPTER_CHECK_KEYS } from "../../../topologies/real-program.ts";
 import type { Workload, WorkloadOperation } from "../../../topologies/workload.ts";
 import { STEPS } from "../maelstrom/protocol.ts";
 import type { AdaptedOperation, AdapterResult } from "./adapter.ts";
 
 // The keys, values and streams of the adapter check say "trial". Another word would change the fingerprints of saved cases.
 
-/** It has the characters of a scenario's keys and sorts after them, so that few scans meet it. */
-export const CHECK_KEY = "~trial-0";
+export const [CHECK_KEY] = ADAPTER_CHECK_KEYS;
 const MISSING_KEY = "~trial-1";
 /** Many queue servers allow only letters and digits in a name. */
 const CUSTOM_CHECK_KEY = "trial0";

@@ -4,6 +4,7 @@
  * blamed only if the server's replies contradict it.
  */
 import type { ClientOperation } from "../../../topologies/operation.ts";
+import { ADAPTER_CHECK_KEYS } from "../../../topologies/real-program.ts";
 import { ProgramStopped } from "../../program.ts";
 import type { CallRecord, Exchange } from "./call-record.ts";
 import { describeReply } from "./adapter-check.ts";
@@ -12,7 +13,7 @@ import { describeReply } from "./adapter-check.ts";
  * Only one node uses these keys, and it makes one call at a time. A single odd result may come from an election, so a
  * change is then tried again with the next key.
  */
-export const CHANGED_KEYS = ["~trial-2", "~trial-3", "~trial-4"];
+export const CHANGED_KEYS = ADAPTER_CHECK_KEYS.slice(1);
 
 const SHORT = 16;
 /** The longest values of the scenarios for any cluster. They need more than one TCP segment. */

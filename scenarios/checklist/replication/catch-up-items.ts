@@ -87,10 +87,9 @@ export function listCatchUpItems(subject: Subject): Item[] {
     : [];
   const ofSnapshots = { size: 2, hasSmallLimits };
   return [
-    ...packRounds(subject, listRounds(pastLog, [undefined, ...byKill]), { ...ofSnapshots, ranks: [0, 1, 1, 2] }),
-    ...packRounds(subject, listRounds(pastLog, byPowerLoss), { ...ofSnapshots, ranks: [1, 2], needs: "power-loss" }),
-    ...packRounds(subject, listRounds(WITHIN_LOG, [undefined, ...byKill]), { size: 3, ranks: [1, 2] }),
-    ...packRounds(subject, listRounds(WITHIN_LOG, byPowerLoss), { size: 3, ranks: [2], needs: "power-loss" }),
+    ...packRounds(subject, listRounds(pastLog, [undefined, ...byKill]), { ...ofSnapshots, ranks: [0, 1, 1] }),
+    ...packRounds(subject, listRounds(pastLog, byPowerLoss), { ...ofSnapshots, ranks: [1], needs: "power-loss" }),
+    ...packRounds(subject, listRounds(WITHIN_LOG, [undefined, ...byKill]), { size: 3, ranks: [1] }),
     ...packRounds(subject, listRoundsWithSuccessor(subject), { size: 2, ranks: [0, 1] }),
     ...LONG_ABSENCES.flatMap((time, place) => listSingle(place === 0 ? 1 : 3, { ...pastLog, time })),
     ...WRITES_PAST_LARGE_LIMITS.flatMap((writes) =>
@@ -113,7 +112,7 @@ function listStoringPoints({ storage }: Subject): StoringPoint[] {
   return points.filter(({ step }) => makes(step.call));
 }
 
-/** The first interruptions differ in both their fault and their step. Together they have each pair. */
+/** The first interruptions differ in both their fault and their step. */
 function listInterruptions(subject: Subject): Interruption[] {
   const { design } = subject;
   const made = listStoringPoints(subject);

@@ -17,8 +17,13 @@ import { packRounds, type Round } from "./rounds.ts";
 
 /** With three successors, the first leader can return, lead again, and meet the entries of the second. */
 const SUCCESSORS = 3;
-/** A successor fails before its first message, before the answers to it, or after it has acknowledged a change. */
-const HOPS_UNTIL_FAILURE = [0, 1.5, 3.5, 6];
+/**
+ * The times, in failovers, at which the leader fails in any case. A former leader that returns may lead on without an
+ * election, and the later successors would then never come.
+ */
+const FAILURES_OF_LEADERS = [0, 5, 7.5];
+/** A successor fails before its first message, or before the answers to it. */
+const HOPS_UNTIL_FAILURE = [0, 1.5];
 
 export function listElectionItems(subject: Subject): Item[] {
   const promotion = findTakeover(subject);
@@ -38,9 +43,9 @@ export function listElectionItems(subject: Subject): Item[] {
       promotion ? HOPS_UNTIL_FAILURE.map((hops) => interruptSuccessors(promotion, fault, hops)) : [],
     );
   return [
-    ...packRounds(subject, listVotes(KILL), { size: 3, ranks: [0, 2] }),
-    ...packRounds(subject, interruptions, { size: 2, ranks: [1, 2, 1, 2] }),
-    ...packRounds(subject, listVotes(POWER_LOSS), { size: 3, ranks: [1, 2], needs: "power-loss" }),
+    ...packRounds(subject, listVotes(KILL), { size: 3, ranks: [0] }),
+    ...packRounds(subject, interruptions, { size: 2, ranks: [1, 1] }),
+    ...packRounds(subject, listVotes(POWER_LOSS), { size: 3, ranks: [1], needs: "power-loss" }),
   ];
 }
 
@@ -123,7 +128,7 @@ function interruptSuccessors(promotion: Step, fault: Fault, hops: number): Round
     const [from, until] = [course.now, course.now + (SUCCESSORS + 2) * cluster.failovers(2)];
     cluster.slowLinks(from - cluster.approach, until);
     watchers.changeUntil(from, hop);
-    cluster.strike(from, lasts, PRIMARY, fault);
+    for (const time of FAILURES_OF_LEADERS) cluster.strike(from + cluster.failovers(time), lasts, PRIMARY, fault);
     for (let nth = 1; nth <= SUCCESSORS; nth++)
       cluster.strike(
         from,

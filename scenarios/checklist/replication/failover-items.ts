@@ -1,5 +1,6 @@
 /** The items in which the leader of a whole cluster fails, while clients watch every node. Without a leader, each node does. */
 
+import { findStopTimeout } from "../../../runs/faults/graceful-stop.ts";
 import type { Item, Subject } from "../item.ts";
 import { LONG_OUTAGE, SHORT_OUTAGE } from "./cluster-course.ts";
 import {
@@ -23,6 +24,7 @@ import {
   RESTARTED,
   RESTARTED_BEFORE_SYNC,
   RESTARTED_WHILE_CUT_OFF,
+  STOPPED,
   UNHEARD,
   type Failure,
 } from "./failures.ts";
@@ -52,7 +54,7 @@ export function listWatchedIsolations(subject: Subject): Item[] {
   ];
   const quiet = keepTolerated(subject, [CUT_OFF, ANSWERED_LATE, DISCONNECTED, PAUSED, ANSWERED_LATE, CUT_OFF]);
   return [
-    ...listItems(subject, failures, [0, 1, 1, 2]),
+    ...listItems(subject, failures, [0, 1, 1]),
     ...packRounds(
       subject,
       quiet.map((failure, place) => failLeaderQuietly(failure, place < ROUNDS_PER_ITEM)),
@@ -62,25 +64,27 @@ export function listWatchedIsolations(subject: Subject): Item[] {
 }
 
 export function listFailoverItems(subject: Subject): Item[] {
+  const stops = keepTolerated(subject, findStopTimeout(subject.design) === undefined ? [] : [STOPPED]);
+  const ofStops = stops.flatMap((stop) => [failLeader(stop, SHORT_OUTAGE), failLeader(stop, LONG_OUTAGE)]);
   return [
+    ...packRounds(subject, ofStops, { size: ROUNDS_PER_ITEM, ranks: [0] }).map((item) => ({
+      ...item,
+      isDeclared: true,
+    })),
     ...listItems(subject, [KILLED, RESTARTED, killWithOthers(RESTARTED), CUT_OFF_THEN_KILLED, KILLED, KILLED], [0, 1]),
     ...listItems(subject, [RESTARTED_BEFORE_SYNC, killWithOthers(RESTARTED_BEFORE_SYNC), POWER_LOST_BEFORE_SYNC], [1]),
   ];
 }
 
-/** Short and long outages take turns. Later items give each failure the other length, and the server small limits. */
+/** Short and long outages take turns. A later item gives the first failures the other length, and the server small limits. */
 function listItems(subject: Subject, wanted: readonly Failure[], ranks: readonly Item["rank"][]): Item[] {
   const failures = keepTolerated(subject, wanted);
   const listRounds = (lengths: readonly number[]): Round[] =>
     failures.map((failure, place) => failLeader(failure, pickInTurn(lengths, place)));
   const packing = { size: ROUNDS_PER_ITEM, needs: needOfFailures(failures) };
   return [
-    ...packRounds(subject, listRounds([SHORT_OUTAGE, LONG_OUTAGE]), { ...packing, ranks }),
-    ...packRounds(subject, listRounds([LONG_OUTAGE, SHORT_OUTAGE]), {
-      ...packing,
-      ranks: [1, 2, 2, 3],
-      hasSmallLimits: true,
-    }),
+    ...packRounds(subject, listRounds([SHORT_OUTAGE, LONG_OUTAGE]), { ...packing, ranks, further: 2 }),
+    ...packRounds(subject, listRounds([LONG_OUTAGE, SHORT_OUTAGE]), { ...packing, ranks: [1], hasSmallLimits: true }),
   ];
 }
 

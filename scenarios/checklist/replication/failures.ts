@@ -49,6 +49,7 @@ export function slowSyncs(time: Duration): Fault {
 
 export const KILLED = failBy(KILL);
 export const RESTARTED = shorten(KILLED);
+export const STOPPED = failBy({ kind: "graceful-stop" });
 export const PAUSED = failBy({ kind: "pause" });
 export const DISK_STALLED = failBy({ kind: "disk-stall" });
 /** What the node has sent meanwhile arrives at the end, over its old connections. */

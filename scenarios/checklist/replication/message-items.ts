@@ -74,35 +74,33 @@ const REPEATS: readonly Round[] = [
 export function listMessageItems(subject: Subject): Item[] {
   const { messagePoints = [] } = subject;
   const points = chooseAbsence(subject) ? messagePoints : messagePoints.filter(({ phase }) => phase === "work");
-  const [first, others] = splitByNovelty(points);
-  const listRounds = (some: readonly MessagePoint[], mishaps: readonly Mishap[]): Round[] =>
+  const first = keepNew(points);
+  const listRounds = (mishaps: readonly Mishap[]): Round[] =>
     mishaps
       .filter(({ kinds }) => kinds.every((kind) => toleratesKind(subject.design.faultModel, kind)))
-      .flatMap((mishap) => some.filter(({ edge }) => edge === mishap.edge).map((point) => meet(point, mishap)));
+      .flatMap((mishap) => first.filter(({ edge }) => edge === mishap.edge).map((point) => meet(point, mishap)));
   const size = ROUNDS_PER_ITEM;
   const meetsDuplicates =
     points.some(({ isDatagram = false }) => isDatagram) &&
     DUPLICATION.every((kind) => toleratesKind(subject.design.faultModel, kind));
   return [
     ...packRounds(subject, meetsDuplicates ? REPEATS : [], { size, ranks: [0] }),
-    ...packRounds(subject, listRounds(first, MISHAPS), { size, ranks: [0, 1, 1, 1, 1, 1, 2] }),
-    ...packRounds(subject, listRounds(first, [POWER_LOST]), { size, ranks: [1, 2], needs: "power-loss" }),
-    ...packRounds(subject, listRounds(others, MISHAPS), { size, ranks: [3] }),
+    ...packRounds(subject, listRounds(MISHAPS), { size, ranks: [0, 1, 1, 1, 1, 1], further: 2 }),
+    ...packRounds(subject, listRounds([POWER_LOST]), { size, ranks: [1], further: 2, needs: "power-loss" }),
   ];
 }
 
 /**
- * Returns the first point of each name and edge, and the others. A name that is the only one of its role and phase says
+ * Returns the first point of each name and edge. A name that is the only one of its role and phase says
  * nothing about its messages, so each of its points counts as new.
  */
-function splitByNovelty(points: readonly MessagePoint[]): [MessagePoint[], MessagePoint[]] {
-  const isNew = (point: MessagePoint): boolean => {
+function keepNew(points: readonly MessagePoint[]): MessagePoint[] {
+  return points.filter((point) => {
     const { message, edge, phase, role } = point;
     const ofEdge = points.filter((other) => other.edge === edge);
     const isAlone = ofEdge.filter((other) => other.phase === phase && other.role === role).length === 1;
     return isAlone || ofEdge.find((other) => other.message === message) === point;
-  };
-  return [points.filter(isNew), points.filter((point) => !isNew(point))];
+  });
 }
 
 function failAtStep(edge: Mishap["edge"], fault: Fault, measure: (cluster: ClusterCourse) => Duration): Mishap {

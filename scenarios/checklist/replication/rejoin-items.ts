@@ -25,22 +25,31 @@ import { packRounds, type Round } from "./rounds.ts";
 const OUTAGES = 5;
 /** A change is read during this many outages, in each of which another node must answer for it. */
 const READS_PER_CHANGE = 3;
+/** The later failures only stand in for those that a design does not tolerate. */
+const MAX_FAILURES = 4;
 
 export function listRejoinItems(subject: Subject): Item[] {
   const wanted = [CUT_OFF_THEN_KILLED, DISCONNECTED, KILLED, POWER_LOST_BEFORE_SYNC, CUT_OFF, PAUSED];
-  const inTurn = keepTolerated(subject, wanted).flatMap((failure, place) =>
-    [false, true].flatMap((hasSmallLimits) => {
-      const later = Math.floor(place / 2) + Number(hasSmallLimits);
-      const rank = place === 0 && !hasSmallLimits ? 0 : (Math.max(1, later) as Item["rank"]);
-      const packing = { size: 1, ranks: [rank], needs: needOfFailures([failure]), hasSmallLimits };
-      return packRounds(subject, [failInTurn(failure)], packing);
-    }),
-  );
+  const failures = keepTolerated(subject, wanted).slice(0, MAX_FAILURES);
+  const listInTurn = (some: readonly Failure[], hasSmallLimits: boolean): Item[] =>
+    some.flatMap((failure, place) => {
+      const ranks = [place === 0 && !hasSmallLimits ? 0 : 1] as const;
+      return packRounds(subject, [failInTurn(failure)], {
+        size: 1,
+        ranks,
+        needs: needOfFailures([failure]),
+        hasSmallLimits,
+      });
+    });
   const dwindling = keepTolerated(subject, [KILLED, DISCONNECTED]).flatMap((failure) => [
     dwindle(failure, 1),
     dwindle(failure, Infinity),
   ]);
-  return [...inTurn, ...packRounds(subject, dwindling, { size: 2, ranks: [1, 2] })];
+  return [
+    ...listInTurn(failures, false),
+    ...listInTurn(failures.slice(0, MAX_FAILURES / 2), true),
+    ...packRounds(subject, dwindling, { size: 2, ranks: [1] }),
+  ];
 }
 
 /**

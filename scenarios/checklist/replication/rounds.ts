@@ -9,11 +9,16 @@ import { ClusterCourse } from "./cluster-course.ts";
 /** A part of a plan that asks one question, and leaves the cluster whole. */
 export type Round = (cluster: ClusterCourse) => void;
 
-interface Packing {
+export interface Packing {
   /** The number of rounds in one item. */
   readonly size: number;
-  /** The rank of each item. The last also applies to all further ones. */
+  /** The rank of each of the first items. */
   readonly ranks: readonly Item["rank"][];
+  /**
+   * The rank of the further items. By default there are none, and their rounds are left out: later variants of a question
+   * find less than `fault-chains` does in the same time.
+   */
+  readonly further?: Item["rank"];
   readonly needs?: Need;
   /** Whether the runs have the smallest limits that the adapter declares. Default false. */
   readonly hasSmallLimits?: boolean;
@@ -21,12 +26,13 @@ interface Packing {
 
 export function packRounds(subject: Subject, rounds: readonly Round[], packing: Packing): Item[] {
   if (!isReplicated(subject)) return [];
-  const { size, ranks, needs = "kill-or-network", hasSmallLimits = false } = packing;
+  const { size, ranks, further, needs = "kill-or-network", hasSmallLimits = false } = packing;
   // Each client that waits takes a process of a client program. The items of cluster-items.ts, which have
   // fewer clients, then come first.
   const best = realProgramOf(subject.design)?.hasClientProgram === true ? 2 : 0;
-  return Array.from({ length: Math.ceil(rounds.length / size) }, (_, place) => ({
-    rank: Math.max(best, ranks[Math.min(place, ranks.length - 1)] ?? best) as Item["rank"],
+  const length = Math.min(Math.ceil(rounds.length / size), further === undefined ? ranks.length : Infinity);
+  return Array.from({ length }, (_, place) => ({
+    rank: Math.max(best, ranks[place] ?? further ?? best) as Item["rank"],
     needs,
     plan(course) {
       const cluster = new ClusterCourse(course, subject);

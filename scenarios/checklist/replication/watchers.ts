@@ -111,6 +111,12 @@ export class Watchers {
     this.addSteps(workload, at, steps);
   }
 
+  /** Makes a change at a node, and reads it at another as soon as it is answered. */
+  changeAndRead(at: Duration, member: Member, watched = this.changes.createNext()): void {
+    const { workload, change, read } = this.note(watched);
+    this.addSteps(workload, at, [changeAt(member, change), readAt(this.chooseOther(member), read)]);
+  }
+
   /**
    * Waits for the next node that takes over. It is asked at once for what its predecessor may have acknowledged last, and
    * each node is asked for the first changes that it acknowledges itself.

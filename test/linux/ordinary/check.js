@@ -27,7 +27,6 @@ export default serverDesign("${program}", {
 });`;
 
 /** A hunt pauses a program by itself only if its node runs several. */
-const PAUSE = `export default { plan: { faults: [{ fault: { kind: "pause-process", program: "ordinary" } }] } };`;
 
 /** @type {(habit: string) => [string, object]} */
 const onDisk = (habit) => ["./ordinary", { args: [habit, "8080", "/data"] }];
@@ -40,19 +39,17 @@ const hunt = (runs) => ["hunt", "--seed", "1", "--runs", String(runs), "--tries"
 const UNTIL_FOUND = hunt(40);
 /** The broken servers show their flaws within as many runs. */
 const AS_LONG = hunt(11);
-const PAUSED = ["run", "./pause.mjs", "--seeds", "2", "--design"];
 
 /** The name, the program with its options, the command, its exit code, and what its output must quote. */
 const SERVERS = /** @type {const} */ ([
   ["request-ids", ["./ids.mjs", { preparedDisks: true }], AS_LONG, 0, ""],
   ["locked-pid", onDisk("locked-pid"), AS_LONG, 0, ""],
   ["supervised", onDisk("supervised"), AS_LONG, 0, ""],
-  ["supervised", onDisk("supervised"), PAUSED, 0, "pause-process"],
   ["datagrams", onDisk("datagrams"), AS_LONG, 0, ""],
   ["log-outside", inRoot("log-outside", "/data", "/var/log/store.log"), AS_LONG, 0, ""],
   ["stale-pid", onDisk("stale-pid"), UNTIL_FOUND, 1, "already running"],
   ["sigpipe", onDisk("sigpipe"), UNTIL_FOUND, 1, "SIGPIPE"],
-  ["eintr", onDisk("eintr"), PAUSED, 1, "Interrupted system call"],
+  ["eintr", onDisk("eintr"), UNTIL_FOUND, 1, "Interrupted system call"],
   ["spool", ["./spool.py", { args: ["8080"] }], UNTIL_FOUND, 1, "lost-write"],
   ["encoded-outside", inRoot("encoded-outside", "/var/lib/store", "/data/log"), AS_LONG, 2, "/var/lib/store"],
 ]);
@@ -64,7 +61,6 @@ export function checkOrdinaryServers(project) {
     mkdirSync(join(folder, "ordinary-root", each), { recursive: true });
   copyFileSync(project.compile("ordinary", "cc -static ordinary/store.c"), join(folder, "ordinary-root/bin/store"));
   for (const file of ["ids.mjs", "spool.py"]) copyFileSync(join(import.meta.dirname, file), join(folder, file));
-  writeFileSync(join(folder, "pause.mjs"), PAUSE);
   for (const [name, [program, options], command, exitCode, quoted] of SERVERS) {
     const design = `./ordinary-${name}.mjs`;
     writeFileSync(join(folder, design), createAdapter(program, options));

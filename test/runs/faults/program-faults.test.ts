@@ -269,7 +269,7 @@ describe("the checklist", () => {
 
   test("kills and pauses each long-lived program, and a correct node holds", async () => {
     const { design, survey, plans } = await listItems(designUnder(createScript(0)));
-    expect(survey.programs).toEqual([
+    expect(survey.programs).toMatchObject([
       { name: "scripted", job: "supervisor", nodes: ["n0"] },
       { name: "helper", job: "helper", nodes: ["n0"] },
       { name: "store", job: "server", nodes: ["n0"] },
@@ -281,9 +281,8 @@ describe("the checklist", () => {
     }
   });
 
-  test("has no such item for a node with one program", async () => {
-    const { survey, plans } = await listItems(designScriptedStore({}));
-    expect(survey).not.toHaveProperty("programs");
-    expect(plans).toEqual([]);
+  test("only pauses a node's only program, because its kill is that of the node", async () => {
+    const { plans } = await listItems(designScriptedStore({}));
+    expect(plans.map(({ faults }) => faults.map(({ fault }) => fault.kind))).toEqual([["pause-process"]]);
   });
 });

@@ -10,7 +10,7 @@ import { scenarios, topologies } from "../../../scenarios/catalogue.ts";
 import { listChecklist, type ChecklistItem } from "../../../scenarios/checklist/checklist.ts";
 import { surveyDesign, type DesignSurvey } from "../../../scenarios/design-survey.ts";
 import { fitToSurvey } from "../../../scenarios/fitted.ts";
-import { tolerates } from "../../../topologies/fault-model.ts";
+import { COMMON_FAULTS, tolerates } from "../../../topologies/fault-model.ts";
 import type { Topology } from "../../../topologies/topology.ts";
 import { designOf } from "../../programs/node/hosted/support.ts";
 import { THOROUGH } from "../../support/thorough.ts";
@@ -21,8 +21,10 @@ const sourceWith = (flaw: string) => `
   const flaw = ${JSON.stringify(flaw)}, data = new Map();
   const sum = (text) => createHash("md5").update(text).digest("hex").slice(0, 8);
   const encode = (pair) => sum(JSON.stringify(pair)) + JSON.stringify(pair) + "\\n";
+  const apply = (key, value) => (value === null ? data.delete(key) : data.set(key, value));
   let log, appended = 0, queue = Promise.resolve();
   function rewrite(reason) {
+    if (flaw === "empty" && reason === "compaction" && data.size === 0) throw new Error("no first key");
     const path = flaw === reason + " in place" ? "/data/log" : "/data/new";
     log = fs.openSync(path, "w");
     fs.writeFileSync(log, [...data].slice(0, flaw === "2,048 keys" ? 2048 : undefined).map(encode).join(""));
@@ -35,7 +37,7 @@ const sourceWith = (flaw: string) => `
   try { text = fs.readFileSync("/data/log", "utf8"); } catch (error) { if (error.code !== "ENOENT" && flaw !== "unreadable log") throw error; }
   for (const line of text.split("\\n")) {
     if (sum(line.slice(8)) !== line.slice(0, 8) || (flaw === "16 bits" && line.length > 65535)) break;
-    data.set(...JSON.parse(line.slice(8)));
+    apply(...JSON.parse(line.slice(8)));
   }
   rewrite("recovery");
   async function commit(key, value) {
@@ -47,7 +49,7 @@ const sourceWith = (flaw: string) => `
       throw error;
     }
     await promisify(fs.fsync)(log).catch((error) => { if (flaw !== "failed sync") throw error; });
-    data.set(key, value);
+    apply(key, value);
     if (++appended >= Math.max(12, data.size / 4)) rewrite("compaction");
     return 200;
   }
@@ -57,9 +59,10 @@ const sourceWith = (flaw: string) => `
   require("node:http").createServer(async (request, response) => {
     const key = request.url;
     if (request.method === "GET") return response.writeHead(data.has(key) ? 200 : 404).end(data.get(key));
-    let value = "";
+    if (request.method === "POST") return inTurn(() => rewrite("action")).then(() => response.end());
+    let value = request.method === "DELETE" ? null : "";
     try { for await (const chunk of request) value += chunk; } catch { return; }
-    response.writeHead(value.length > 100_000 ? 413 : await inTurn(() => commit(key, value))).end();
+    response.writeHead(value?.length > 100_000 ? 413 : await inTurn(() => commit(key, value))).end();
   }).listen(80);`;
 
 const createStore = (flaw = "", options = {}) =>
@@ -102,8 +105,9 @@ test("one item of every cheap kind comes first, and the first seed chooses the o
   expect(aims[1].toSorted()).toEqual(aims[0].toSorted());
 });
 
-test("the items come in the order of what a failure needs, and the costly ones last", async () => {
-  const items = listChecklist(createStore(), await surveyCorrectStore(), 1);
+test("the stop that the adapter asks for comes first, then the items by what a failure needs, and the costly ones last", async () => {
+  const [first, ...items] = listChecklist(createStore(), await surveyCorrectStore(), 1);
+  expect(first.kind).toBe("check-stop");
   const listNeeds = (wanted: string) => items.flatMap(({ stage, needs }) => (stage === wanted ? needs : []));
   for (const stage of ["first-round", "rest"])
     expect(listNeeds(stage)).toEqual(listNeeds(stage).toSorted(compareNeeds));
@@ -191,6 +195,44 @@ test.each([
   ...(THOROUGH ? [["2,048 keys", "check-many-keys"]] : []),
 ])("the flaw '%s' fails an item of %s", async (flaw, wanted) => {
   expect(await findFirstViolation(createStore(flaw), await surveyCorrectStore(), wanted)).toBeDefined();
+});
+
+test("a fault that the adapter adds is injected in the first run", async () => {
+  const design = createStore("", { faultModel: tolerates(...COMMON_FAULTS, "bit-rot", "disk-full", "suspend") });
+  const items = listChecklist(design, await surveyCorrectStore(), 1).slice(0, 2);
+  const reports = [await runQuickly(design, planOf(items[0])), await runQuickly(design, planOf(items[1]))];
+  const injected = reports.flatMap(({ faults }) => faults.filter(({ strike }) => strike !== undefined));
+  expect(injected.map(({ planned }) => planned.fault.kind)).toEqual(
+    expect.arrayContaining(["bit-rot", "disk-full", "suspend"]),
+  );
+});
+
+test("an action is interrupted at its disk calls, and fails only if it rewrites the log in place", async () => {
+  const compact = async (node, { ask }) => (await ask(node, ({ http }) => http("POST", "/")))?.status === 200;
+  const [correct, flawed] = ["", "action in place"].map((flaw) => createStore(flaw, { actions: { compact } }));
+  const kind = "check-interrupted-action";
+  const survey = await surveyDesign(correct, thisThread);
+  const kills = listChecklist(correct, survey, 1).filter(
+    (item) => item.kind === kind && item.needs === "kill-or-network",
+  );
+  const calls = [];
+  for (const item of kills) {
+    const { verdict, faults } = await runQuickly(correct, planOf(item));
+    const kill = faults.find(({ planned }) => planned.trigger !== undefined);
+    expect([verdict, kill.fate]).toEqual(["holds", "fired"]);
+    calls.push(kill.planned.trigger.step["call"]);
+  }
+  expect(new Set(calls)).toEqual(new Set(["open", "pwrite", "fsync", "rename"]));
+  expect(await findFirstViolation(flawed, await surveyDesign(flawed, thisThread), kind)).toBeDefined();
+});
+
+test("a compaction of an empty store is tried, although the adapter check has left keys behind", async () => {
+  const remove = async ({ key }, { http }) =>
+    (await http("DELETE", `/${key}`)).status === 200 ? { ok: true } : undefined;
+  const [correct, flawed] = ["", "empty"].map((flaw) => createStore(flaw, { delete: remove }));
+  const survey = await surveyDesign(correct, thisThread);
+  expect(await findFirstViolation(correct, survey, "check-large-values")).toBeUndefined();
+  expect(await findFirstViolation(flawed, survey, "check-large-values")).toBeDefined();
 });
 
 test("a compaction that truncates its only file fails an item, although it renames and removes nothing else", async () => {

@@ -2,19 +2,22 @@
 import { expect, test } from "vitest";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { runQuickly, thisThread } from "../../../hunt/plan-runner.ts";
+import { huntSchedule } from "../../../hunt/schedule.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
 import type { HttpReply, Operator } from "../../../programs/server/adapter/adapter.ts";
+import type { ServerOptions } from "../../../programs/server/index.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import { fitToDesign } from "../../../runs/fit-to-design.ts";
 import { parseCase } from "../../../runs/plans/case.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
+import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { listChecklist, type ChecklistItem } from "../../../scenarios/checklist/checklist.ts";
 import { surveyDesign, type DesignSurvey, type SurveyedDesign } from "../../../scenarios/design-survey.ts";
 import { calmPlan } from "../../../scenarios/survey-plan.ts";
 import { primaryCrash } from "../../../scenarios/hazards/primary-reads.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
-import { tolerates } from "../../../topologies/fault-model.ts";
+import { COMMON_FAULTS, tolerates } from "../../../topologies/fault-model.ts";
 import { keysOf } from "../../../topologies/operation.ts";
 import type { Topology } from "../../../topologies/topology.ts";
 import { designOf } from "../../programs/node/hosted/support.ts";
@@ -46,7 +49,7 @@ const SOURCE = `
     response.end();
   }).listen(80);`;
 
-function createPair(copiesAll: boolean, placement: { nodes?: string[]; clients?: string[] } = {}) {
+function createPair(copiesAll: boolean, options: Partial<ServerOptions> = {}) {
   async function switchover(_node: string, { state, ask, sleep }: Operator) {
     if (state.isDone === true) return false;
     state.isDone = true;
@@ -64,7 +67,7 @@ function createPair(copiesAll: boolean, placement: { nodes?: string[]; clients?:
     status === 421 ? { unavailable: "a replica" } : { ok: true, value: status === 200 ? text : null };
   const design = designOf(SOURCE, {
     nodes: 2,
-    ...placement,
+    ...options,
     args: ({ id }) => [id],
     leads: (line) => (line.startsWith("leads ") ? line === "leads true" : undefined),
     read: async ({ key }, { http }) => decode(await http("GET", `/${key}`)),
@@ -203,6 +206,22 @@ test("the hunt of a cluster begins with its replication, and needs no survey of 
   expect(opening.map(({ scenario }) => scenario)).toContain("check-isolated-leader");
   expect(listChecklist(design, survey, 1)[0].stage).toBe("opening");
   expect(listOpening({ ...survey, phases: undefined, traffic: undefined })).toEqual(opening);
+});
+
+test("what the adapter declares comes within five runs, and chains of faults take turns with the items after a short opening", async () => {
+  const design = createPair(true, { gracefulStop: true, faultModel: tolerates(...COMMON_FAULTS, "bit-rot") });
+  const schedule = huntSchedule(design, await surveyPair());
+  const runs = Array.from({ length: 40 }, (_, index) => schedule.runAt(index, 1));
+  const plans = runs.map(({ scenario, seed }) =>
+    parsePlan(JSON.parse(JSON.stringify(drawPlan(scenario, design.id, seed)))),
+  );
+  expect(plans.slice(0, 5).flatMap(({ faults }) => faults.map(({ fault }) => fault.kind))).toEqual(
+    expect.arrayContaining(["bit-rot", "graceful-stop", "operator"]),
+  );
+  const opening = schedule.countOpeningRuns(1);
+  expect(opening).toBeLessThanOrEqual(15);
+  expect(runs[opening].scenario.name).toBe("fault-chains");
+  expect(new Set(runs.slice(opening).map(({ kind }) => kind === undefined))).toEqual(new Set([true, false]));
 });
 
 test("after a blackout, no node is back before its last calls have reached a shared disk", () => {

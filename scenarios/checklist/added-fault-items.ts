@@ -1,0 +1,67 @@
+/** The items for the faults that an adapter adds to the common ones. They are the user's own questions, so they run first. */
+
+import { drawFaultOf } from "../../runs/faults/draw-faults.ts";
+import { findRarestNeed, needOfKind } from "../../runs/faults/needs.ts";
+import { COMMON_FAULTS, listDrawnKinds, tolerates, type DrawnKind } from "../../topologies/fault-model.ts";
+import type { SurveyedDesign } from "../design-survey.ts";
+import type { Fault, RandomStream } from "../kit.ts";
+import { isReplicated } from "../node-roles.ts";
+import type { Course } from "./course.ts";
+import type { Item, Subject } from "./item.ts";
+import { ClusterCourse } from "./replication/cluster-course.ts";
+import { relyOn } from "./replication/reliance.ts";
+
+/** However many kinds an adapter adds, they must leave room for its other questions among the first five runs. */
+const MAX_ITEMS = 2;
+const ALWAYS = 1_000_000;
+
+export function listAddedKinds({ faultModel }: SurveyedDesign): DrawnKind[] {
+  const common = tolerates(...COMMON_FAULTS).within;
+  return listDrawnKinds(faultModel).filter((kind) => !common.has(kind));
+}
+
+/** Draws a fault that is sure to make a difference, because a real server gets too few runs to leave that to chance. */
+export function drawAddedFault(random: RandomStream, kind: DrawnKind): Fault {
+  const fault = drawFaultOf(random, kind);
+  if (fault.kind === "disk-full") return { ...fault, untilRefused: true };
+  return "perMillion" in fault ? { ...fault, perMillion: ALWAYS } : fault;
+}
+
+export function listAddedFaultItems(subject: Subject): Item[] {
+  const kinds = listAddedKinds(subject.design);
+  const size = Math.ceil(kinds.length / MAX_ITEMS);
+  return Array.from({ length: Math.min(MAX_ITEMS, kinds.length) }, (_, part): Item => {
+    const own = kinds.slice(part * size, (part + 1) * size);
+    return {
+      rank: 0,
+      isDeclared: true,
+      needs: findRarestNeed(own.map(needOfKind)),
+      plan(course) {
+        if (!isReplicated(subject)) return injectEach(course, own);
+        const cluster = new ClusterCourse(course, subject);
+        // All kinds go to one node, because a fault model may allow damage to only one node in a run.
+        const node = cluster.chooseReplica();
+        course.node = node.subject;
+        course.sharesMachine = true;
+        injectEach(course, own);
+        relyOn(cluster, node, () => cluster.readBack([node], course.listReads()));
+      },
+    };
+  });
+}
+
+/** Clients write during each fault. The node then restarts, because only then does a server read most of its files. */
+function injectEach(course: Course, kinds: readonly DrawnKind[]): void {
+  course.strikesOneNode = true;
+  for (const kind of kinds) {
+    course.writeOldData();
+    const end = course.now + course.outage + course.patience;
+    course.strike(drawAddedFault(course.random, kind), end - course.now);
+    course.now += course.period;
+    course.writeOldData();
+    course.now = Math.max(course.now, end);
+    course.awaitRecovery();
+    course.restart();
+  }
+  course.writeOldData();
+}
