@@ -13,10 +13,11 @@ const MISTAKES = "bench/mistakes";
 const SETS: ReadonlyMap<string, readonly string[]> = new Map([
   ["storage", ["c", "java", "python"]],
   ["replication", ["backups", "paxos"]],
+  ["unseen", ["zab", "chain"]],
 ]);
 
 const USAGE = `usage: npm run bench mistakes -- [options]
-  --set NAME         the twenty mistakes of storage (default), or the twelve of replication
+  --set NAME         storage (default) has twenty mistakes; replication and unseen have twelve each
   --seed S           the first seed of each hunt (default 1)
   --seconds N        the most processor seconds of each hunt (default 120)
   --only NAME,...    only mistakes whose names begin so, such as java or c-3
