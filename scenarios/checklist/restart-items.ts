@@ -232,7 +232,6 @@ export function listItemsAfterStops(subject: DiskSubject): Item[] {
     return [
       {
         rank: 0,
-        isDeclared: true,
         needs: findRarestNeed([STOP, ...losses].map(needOfFault)),
         plan(course) {
           for (const loss of losses) stop(course, loss);
@@ -243,6 +242,7 @@ export function listItemsAfterStops(subject: DiskSubject): Item[] {
       },
       {
         rank: 1,
+        isDeclared: true,
         plan(course) {
           course.writeOldData();
           for (const client of OTHER_WRITERS)

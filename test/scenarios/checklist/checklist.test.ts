@@ -94,7 +94,8 @@ test("one item of every cheap kind comes first, and the first seed chooses the o
   const [design, survey] = [createStore(), await surveyCorrectStore()];
   const [one, other] = [1, 2].map((seed) => listChecklist(design, survey, seed));
   const kinds = new Set(one.map(({ kind }) => kind).filter((kind) => kind !== "check-many-keys"));
-  expect(new Set(one.slice(0, kinds.size).map(({ kind }) => kind))).toEqual(kinds);
+  // The declared stop comes before them all.
+  expect(new Set(one.slice(1, 1 + kinds.size).map(({ kind }) => kind))).toEqual(kinds);
   expect(other).toHaveLength(one.length);
   const names = [...one, ...other].map(({ kind, seed }) => `${kind} ${seed}`);
   expect(new Set(names).size).toBe(names.length);
