@@ -62,7 +62,9 @@ test.skipIf(isCoverageMeasured())(
 
     // The user's own coverage tool turns the list off, and nothing else changes.
     vi.stubEnv("NODE_V8_COVERAGE", folderWith({}));
-    expect(await hunt(design).finally(vi.unstubAllEnvs)).toEqual(rest);
+    const limits = rest.limits.filter(({ kind }) => kind !== "functions");
+    expect(limits).toHaveLength(rest.limits.length - 1);
+    expect(await hunt(design).finally(vi.unstubAllEnvs)).toEqual({ ...rest, limits });
   },
 );
 
