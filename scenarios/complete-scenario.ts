@@ -127,7 +127,9 @@ function completePlan(draft: PlanDraft, random: (purpose: string) => RandomStrea
   const hardware = machines("ssd");
   // A complete plan runs exactly as written, so only an incomplete plan with faults gets an operator and healing.
   const struck = faults.length > 0 && WHOLE.some((field) => !(field in draft));
-  const healing = "healing" in draft ? draft.healing : { after: 3 * last + CLIENT_TIMEOUT, core: 0 };
+  const usualHealing = { after: 3 * last + CLIENT_TIMEOUT, core: 0 };
+  // A file in JavaScript may turn the healing off with `healing: undefined`.
+  const healing = ("healing" in draft ? draft.healing : usualHealing) as HealingPlan | undefined;
   return {
     ...hardware,
     limit: DEFAULT_LIMIT,

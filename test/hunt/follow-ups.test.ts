@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { FollowUps } from "../../hunt/follow-ups.ts";
 import type { SearchedRun } from "../../hunt/plan-runner.ts";
-import { isReplayedBySeed, Search } from "../../hunt/search.ts";
+import { isReplayedBySeed, Search, type Attempt } from "../../hunt/search.ts";
 import type { HintKind } from "../../runs/copies/hints.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 
@@ -65,11 +65,15 @@ test("a rare kind of hint is followed up although another kind has been in vain 
 
 test("a failed follow-up takes the place of its run, with any number of workers", async () => {
   const course = { runs: 40, hintsOf: (seed: number) => (seed % 2 === 0 ? (["few"] as const) : []) };
-  const failing = (await hunt(course)).followed[3];
-  const [one, several] = await Promise.all([1, 5].map((workers) => hunt({ ...course, workers, failing })));
+  const failing = Number((await hunt(course)).followed[3]);
+  const one = await hunt({ ...course, failing });
+  const several = await hunt({ ...course, failing, workers: 5 });
   expect(several.followed).toEqual(one.followed);
   for (const { search } of [one, several]) {
     expect(search.decisive).toMatchObject({ number: failing + 1, followsUp: "few", plan: { salt: 1 } });
-    expect([isReplayedBySeed(search.decisive), search.summarize().counts.seeds]).toEqual([false, failing + 1]);
+    expect([isReplayedBySeed(search.decisive as Attempt), search.summarize().counts.seeds]).toEqual([
+      false,
+      failing + 1,
+    ]);
   }
 });

@@ -39,10 +39,15 @@ const SERVER = {
 
 beforeAll(bundled, 120_000);
 
-async function hunt(design: string, limits = "--runs 4 --workers 2"): Promise<{ unreached?: UnreachedCode }> {
+interface Hunted {
+  readonly unreached?: UnreachedCode;
+  readonly limits: readonly { readonly kind: string }[];
+}
+
+async function hunt(design: string, limits = "--runs 4 --workers 2"): Promise<Hunted> {
   const { code, out, err } = await faultline(`hunt ${design} --seed 1 ${limits} --json`);
   expect(code, err).toBe(0);
-  return JSON.parse(out) as { unreached?: UnreachedCode };
+  return JSON.parse(out) as Hunted;
 }
 
 // While this project measures its own coverage, a hunt lists no functions.

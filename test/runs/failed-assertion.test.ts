@@ -18,7 +18,7 @@ const breakSyncs = () => vi.spyOn(UnsyncedData.prototype, "settle").mockReturnVa
 const UNJUDGED = {
   verdict: "failed",
   findings: [],
-  failure: { message: expect.stringContaining("a bug of Faultline") },
+  failure: { message: expect.stringContaining("a bug of Faultline") as unknown },
 };
 
 test.each(["acknowledge", "stop"] as const)(

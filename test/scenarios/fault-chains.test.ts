@@ -50,6 +50,6 @@ test("a chain gives several actions to one node, and has only the faults that th
 test("without a leader, no fault waits for one, and every run has late messages", async () => {
   for (const { faults } of await drawPlans(completeTopology(quorum), 12)) {
     expect(new Set(faults.map(({ on }) => on.role))).toEqual(new Set(["node"]));
-    expect(faults.at(-1)?.fault).toMatchObject({ kind: "unreliable-messages", late: expect.any(Number) });
+    expect(faults.at(-1)?.fault).toMatchObject({ kind: "unreliable-messages", late: expect.any(Number) as unknown });
   }
 });

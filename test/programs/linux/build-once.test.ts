@@ -45,5 +45,5 @@ test("a build that fails because the cache takes no more data is made in the fol
     throw new Error("no space left on device");
   });
   expect(folder.startsWith(temporary)).toBe(true);
-  expect(() => buildOnce("other", () => JSON.parse(""))).toThrow(SyntaxError);
+  expect(() => buildOnce("other", () => void JSON.parse(""))).toThrow(SyntaxError);
 });

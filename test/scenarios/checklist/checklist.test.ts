@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { runQuickly, thisThread } from "../../../hunt/plan-runner.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
+import type { AdapterMethod, Operator } from "../../../programs/server/adapter/adapter.ts";
 import { compareNeeds, NEEDS } from "../../../runs/faults/needs.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { PlanError } from "../../../runs/plans/plan-error.ts";
@@ -209,7 +210,8 @@ test("a fault that the adapter adds is injected in the first run", async () => {
 });
 
 test("an action is interrupted at its disk calls, and fails only if it rewrites the log in place", async () => {
-  const compact = async (node, { ask }) => (await ask(node, ({ http }) => http("POST", "/")))?.status === 200;
+  const compact = async (node: string, { ask }: Operator) =>
+    (await ask(node, ({ http }) => http("POST", "/")))?.status === 200;
   const [correct, flawed] = ["", "action in place"].map((flaw) => createStore(flaw, { actions: { compact } }));
   const kind = "check-interrupted-action";
   const survey = await surveyDesign(correct, thisThread);
@@ -228,7 +230,7 @@ test("an action is interrupted at its disk calls, and fails only if it rewrites 
 });
 
 test("a compaction of an empty store is tried, although the adapter check has left keys behind", async () => {
-  const remove = async ({ key }, { http }) =>
+  const remove: AdapterMethod<"delete"> = async ({ key }, { http }) =>
     (await http("DELETE", `/${key}`)).status === 200 ? { ok: true } : undefined;
   const [correct, flawed] = ["", "empty"].map((flaw) => createStore(flaw, { delete: remove }));
   const survey = await surveyDesign(correct, thisThread);
