@@ -129,7 +129,7 @@ function completePlan(draft: PlanDraft, random: (purpose: string) => RandomStrea
   const struck = faults.length > 0 && WHOLE.some((field) => !(field in draft));
   const usualHealing = { after: 3 * last + CLIENT_TIMEOUT, core: 0 };
   // A file in JavaScript may turn the healing off with `healing: undefined`.
-  const healing = ("healing" in draft ? draft.healing : usualHealing) as HealingPlan | undefined;
+  const healing = ("healing" in rest ? rest.healing : usualHealing) as HealingPlan | undefined;
   return {
     ...hardware,
     limit: DEFAULT_LIMIT,
