@@ -1,5 +1,6 @@
 /** Plans the verifier's operations: the probe that shows whether a cluster works, and the final reads. */
 import { keysOf } from "../../topologies/operation.ts";
+import { ADAPTER_CHECK_KEYS } from "../../topologies/real-program.ts";
 import type { ClientPlan, ClientWorkload, PlannedOperation } from "../plans/plan.ts";
 import { WORKLOADS, type WorkloadEntry } from "../plans/workload-table.ts";
 import type { WorkloadRun } from "../workloads/workload-run.ts";
@@ -11,13 +12,17 @@ export interface FinalRead {
   readonly operation: PlannedOperation;
 }
 
-/** Returns every key that the listed steps of clients use. */
-export function keysOfSteps(clients: readonly ClientPlan[]): UsedKeys {
+/**
+ * Returns the keys that the listed steps of clients use. A step may delete a key of the adapter check, but nobody may read
+ * it, because its value is in no history.
+ */
+export function keysOfSteps(clients: readonly Pick<ClientPlan, "workload" | "steps">[]): UsedKeys {
   const keys = new Map<ClientWorkload, Set<string>>();
   for (const { workload, steps } of clients) {
     const known = keys.get(workload) ?? new Set<string>();
     keys.set(workload, known);
     for (const { operation } of steps) for (const key of keysOf(operation)) known.add(key);
+    for (const key of ADAPTER_CHECK_KEYS) known.delete(key);
   }
   return keys;
 }

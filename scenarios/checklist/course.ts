@@ -1,5 +1,6 @@
 /** Builds the plan of one item of the checklist, step by step along a clock. */
 
+import { keysOfSteps } from "../../runs/clients/verifier-operations.ts";
 import type { ChosenSettings } from "../../runs/plans/drawn-settings.ts";
 import { CLIENTS } from "../../runs/plans/machine-names.ts";
 import { WORKLOAD_KINDS, type ClientWorkload } from "../../runs/plans/plan.ts";
@@ -8,7 +9,6 @@ import { keyedOperations } from "../../runs/plans/workload-table.ts";
 import type { DrawnPlan } from "../../runs/scenario.ts";
 import { DEFAULT_WRITE_BACK } from "../../sim/fs/virtual-disk.ts";
 import { toleratedAs, type FaultKind } from "../../topologies/fault-model.ts";
-import { keysOf } from "../../topologies/operation.ts";
 import { realProgramOf } from "../../topologies/real-program.ts";
 import { DEFAULT_LIMIT } from "../define-scenario.ts";
 import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
@@ -173,11 +173,10 @@ export class Course {
 
   /** Returns a read of each key that the clients have used so far. */
   listReads(): KeyRead[] {
-    return WORKLOAD_KINDS.flatMap((workload) => {
-      const steps = [...this.clients.values()].flatMap((client) => (client.workload === workload ? client.steps : []));
-      const keys = new Set(steps.flatMap(({ operation }) => keysOf(operation)));
-      return [...keys].map((key) => ({ workload, read: keyedOperations(workload).read(key) }));
-    });
+    const used = keysOfSteps([...this.clients.values()]);
+    return WORKLOAD_KINDS.flatMap((workload) =>
+      [...(used.get(workload) ?? [])].map((key) => ({ workload, read: keyedOperations(workload).read(key) })),
+    );
   }
 
   /**

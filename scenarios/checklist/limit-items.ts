@@ -98,7 +98,8 @@ export function listEmptyStoreItems({ design, storage }: Subject): Item[] {
     };
     for (let place = 0; place < changes; place++) course.write(pickInTurn(keys, place), storage.valueBytes);
     compactAndRestart();
-    for (const key of ADAPTER_CHECK_KEYS) course.perform({ op: "delete", key });
+    // The first request after a restart may meet a dead connection, so it deletes a key that is deleted again later.
+    for (const key of [pickInTurn(keys, 0), ...ADAPTER_CHECK_KEYS]) course.perform({ op: "delete", key });
     for (let place = 0; place < changes; place++) course.perform({ op: "delete", key: pickInTurn(keys, place) });
     compactAndRestart();
     course.reuseKeys(EMPTIED_KEYS);

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { runQuickly, thisThread } from "../../../hunt/plan-runner.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
 import type { AdapterMethod, Operator } from "../../../programs/server/adapter/adapter.ts";
+import { keysOfSteps } from "../../../runs/clients/verifier-operations.ts";
 import { compareNeeds, NEEDS } from "../../../runs/faults/needs.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { PlanError } from "../../../runs/plans/plan-error.ts";
@@ -12,6 +13,7 @@ import { listChecklist, type ChecklistItem } from "../../../scenarios/checklist/
 import { surveyDesign, type DesignSurvey } from "../../../scenarios/design-survey.ts";
 import { fitToSurvey } from "../../../scenarios/fitted.ts";
 import { COMMON_FAULTS, tolerates } from "../../../topologies/fault-model.ts";
+import { ADAPTER_CHECK_KEYS } from "../../../topologies/real-program.ts";
 import type { Topology } from "../../../topologies/topology.ts";
 import { designOf } from "../../programs/node/hosted/support.ts";
 import { THOROUGH } from "../../support/thorough.ts";
@@ -229,13 +231,23 @@ test("an action is interrupted at its disk calls, and fails only if it rewrites 
   expect(await findFirstViolation(flawed, await surveyDesign(flawed, thisThread), kind)).toBeDefined();
 });
 
+const remove: AdapterMethod<"delete"> = async ({ key }, { http }) =>
+  (await http("DELETE", `/${key}`)).status === 200 ? { ok: true } : undefined;
+
 test("a compaction of an empty store is tried, although the adapter check has left keys behind", async () => {
-  const remove: AdapterMethod<"delete"> = async ({ key }, { http }) =>
-    (await http("DELETE", `/${key}`)).status === 200 ? { ok: true } : undefined;
   const [correct, flawed] = ["", "empty"].map((flaw) => createStore(flaw, { delete: remove }));
   const survey = await surveyDesign(correct, thisThread);
   expect(await findFirstViolation(correct, survey, "check-large-values")).toBeUndefined();
   expect(await findFirstViolation(flawed, survey, "check-large-values")).toBeDefined();
+});
+
+test("the end of a run reads no key of the adapter check, whose deletion may have failed", async () => {
+  const design = createStore("", { delete: remove });
+  const items = listChecklist(design, await surveyDesign(design, thisThread), 1);
+  const clients = items.filter(({ kind }) => kind === "check-large-values").flatMap((item) => planOf(item).clients);
+  const [key] = ADAPTER_CHECK_KEYS;
+  expect(clients.flatMap(({ steps }) => steps.map(({ operation }) => operation))).toContainEqual({ op: "delete", key });
+  expect(keysOfSteps(clients).get("register")).not.toContain(key);
 });
 
 test("a compaction that truncates its only file fails an item, although it renames and removes nothing else", async () => {
