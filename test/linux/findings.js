@@ -31,7 +31,7 @@ export default serverDesign("/usr/bin/redis-server", {
 });`;
 
 /** The runs in which a hunt of the template tries all items of its checklist. */
-const CHECKLIST_RUNS = 128;
+const CHECKLIST_RUNS = 130;
 
 /** Three bugs for the template of a Node server: no checksum, no sync, and a cache that outlives a write. */
 const THREE_BUGS = [
