@@ -97,9 +97,7 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   const search = new Search({ endsAtStall: request.known !== undefined, known: new KnownFindings(named) });
   const plans = await HuntPlans.begin(request, search);
   const collector = new CaseCollector({ ...request, run: addNeeds(request.run, request.design) }, search);
-  const followUps = new FollowUps(addNeeds(request.run, request.design), search.known);
-  if (plans !== undefined && plans.schedule.tried.length > 0)
-    await findCases(request, plans, search, collector, followUps);
+  if (plans !== undefined && plans.schedule.tried.length > 0) await findCases(request, plans, search, collector);
   await collector.examineRules();
   const found: FoundCase[] = [];
   for (const saved of collector.listRanked()) found.push(await tellCase(saved, request));
@@ -160,9 +158,9 @@ async function findCases(
   plans: HuntPlans,
   search: Search,
   collector: CaseCollector,
-  followUps: FollowUps,
 ): Promise<void> {
   const { design, workers, interrupted } = request;
+  const followUps = new FollowUps(addNeeds(request.run, design), search.known);
   const avoiding = new WeakMap<Plan, readonly Need[]>();
   const options = {
     planAt(index: number): Plan {
