@@ -9,11 +9,11 @@ import { isReplicated } from "../node-roles.ts";
 import type { Course } from "./course.ts";
 import type { Item, Subject } from "./item.ts";
 import { ClusterCourse } from "./replication/cluster-course.ts";
+import { ALWAYS } from "./replication/failures.ts";
 import { relyOn } from "./replication/reliance.ts";
 
 /** However many kinds an adapter adds, they must leave room for its other questions among the first five runs. */
 const MAX_ITEMS = 2;
-const ALWAYS = 1_000_000;
 
 export function listAddedKinds({ faultModel }: SurveyedDesign): DrawnKind[] {
   const common = tolerates(...COMMON_FAULTS).within;

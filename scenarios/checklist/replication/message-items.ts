@@ -6,6 +6,7 @@ import { ALL, FROM_NODES, PRIMARY } from "../../schedules/schedule.ts";
 import type { Item, Subject } from "../item.ts";
 import { SHORT_OUTAGE, type ClusterCourse } from "./cluster-course.ts";
 import {
+  ALWAYS,
   chooseAbsence,
   CUT_OFF,
   CUT_OFF_THEN_KILLED,
@@ -38,7 +39,6 @@ const ROUNDS_PER_ITEM = 5;
 /** A fault aims at one of the first messages of its phase, which differ most from each other. */
 const MAX_NTH = 3;
 const HALF = 500_000;
-const ALWAYS = 1_000_000;
 const FAILURES_OF_PHASES = { takeover: KILLED, return: CUT_OFF_THEN_KILLED, healing: CUT_OFF };
 
 /** In the order in which they run. */
