@@ -123,9 +123,8 @@ test("a hunt finds a shutdown that saves the data in a form which the next start
     shrinking: { runs: 40, seconds: Infinity },
     run: runOnThisThread(design),
   });
-  const { attempt, plan, story } = findings[0]!;
-  expect(plan.faults.length).toBeLessThan(attempt.plan.faults.length);
-  expect(plan.faults.map((each) => each.fault)).toContainEqual(STOP.fault);
+  const { plan, story } = findings[0]!;
+  expect(plan.faults.map((each) => each.fault)).toEqual([STOP.fault]);
   expect(JSON.stringify(storyJson(story, "en"))).toMatch(saying("event-graceful-stop-begins"));
   expect(JSON.stringify(storyJson(story, "zh-CN"))).toContain("开始优雅停机");
   const killed = plan.faults.map((each) => ({ ...each, fault: { kind: "kill" } as const }));
