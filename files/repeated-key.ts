@@ -40,6 +40,7 @@ export function refuseRepeatedKey(source: string): void {
   if (found !== undefined) throw new UsageError(text("file-repeated-key", { ...found }));
 }
 
+// oxlint-disable-next-line complexity
 function findRepeatedKey(source: string): RepeatedKey | undefined {
   const open: Bracket[] = [];
   let [beforeLast, last, lastAt] = ["", "", 0];

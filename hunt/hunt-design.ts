@@ -92,6 +92,7 @@ export interface HuntOutcome
 }
 
 /** Searches for runs that break a promise. Saves a small case of each new finding, and tells the stories afterwards. */
+// oxlint-disable-next-line complexity
 export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   const named = request.known ?? [];
   const search = new Search({ endsAtStall: request.known !== undefined, known: new KnownFindings(named) });

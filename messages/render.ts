@@ -79,6 +79,7 @@ function describeKeyAs(form: "set" | "queue" | "from", key: string | number | un
 }
 
 /** Formats a parameter. */
+// oxlint-disable-next-line complexity
 function shown(
   name: string,
   value: string | number | undefined,

@@ -90,6 +90,7 @@ export class EntryOrder {
    * @throws HistoryFormatError if it has a time and others have none, if a whole operation has no valid time, or if a
    *   process invoked operations in another order
    */
+  // oxlint-disable-next-line complexity
   add(record: OperationRecord, process: number, line: number, whole: boolean): number | undefined {
     const { type, index = -Infinity } = record;
     this.lastIndex = !whole && index > (this.lastIndex ?? Infinity) ? index : undefined;

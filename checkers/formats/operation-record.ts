@@ -61,6 +61,7 @@ export interface EntryOrderHint {
  *
  * @throws HistoryFormatError naming the invalid field
  */
+// oxlint-disable-next-line complexity
 export function operationRecord(data: unknown, line: number): OperationRecord {
   if (data === null || typeof data !== "object" || Array.isArray(data)) {
     throw new HistoryFormatError(line, msg`expected an operation: a map with type, f, process and value`);

@@ -99,6 +99,7 @@ export class TimedOperations {
 /** Not validated yet. */
 type Time = number | string;
 
+// oxlint-disable-next-line complexity
 function split(given: Fields, begin: Time, end: Time | undefined, clock: string, line: number): WholeOperation {
   // The function may stand among the arguments.
   const { input } = given;

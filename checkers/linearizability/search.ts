@@ -77,6 +77,7 @@ export class Search {
   private seenAt = new Int32Array(16);
   private stamp = 0;
 
+  // oxlint-disable-next-line complexity
   run({ operations, required }: Subject, machine: Machine, limits: SearchLimits): SearchResult {
     this.load({ operations, required }, machine);
     if (machine.impossible()) return { answer: "nonlinearizable", steps: 0, order: [], completed: 0 };

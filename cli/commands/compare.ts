@@ -82,6 +82,7 @@ export const compare = defineCommand({
   ],
   maxWords: Infinity,
 
+  // oxlint-disable-next-line complexity
   async run({ values, lists, words: typed }, context) {
     const words = [...new Set([...lists.design, ...typed].map(nameOfDesign))];
     const files = words.filter(isOwnDesign);

@@ -45,6 +45,7 @@ export const why = defineCommand({
   maxWords: 2,
   notes: [{ term: "METRIC", help: "help-why-metric", params: { metrics: METRIC_NAMES.join(", ") } }],
 
+  // oxlint-disable-next-line complexity
   async run({ values, lists, words }, context) {
     const { scenario, system, report: place = REPORT_PATH } = values;
     const { out } = context;

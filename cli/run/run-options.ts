@@ -44,6 +44,7 @@ export interface RunOptions {
 }
 
 /** Checks the arguments of `faultline run`. @throws UsageError */
+// oxlint-disable-next-line complexity
 export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions> {
   const { bail, ...values } = parsed.values;
   const { suite, seed, shard, cases } = values;

@@ -350,6 +350,7 @@ function sampleLog(store: Store, when: When): void {
   history.replicatedLogs.push({ ...when, value });
 }
 
+// oxlint-disable-next-line complexity
 function sampleMember({ history, appended }: Store, node: NodeState | undefined, when: When, now: number): void {
   const { group, members, entries, timers } = history;
   const state = group === undefined ? node : (node as Partial<GroupedNodeState> | undefined)?.groups?.get(group);

@@ -146,6 +146,7 @@ export class StoreFilm {
     };
   }
 
+  // oxlint-disable-next-line complexity
   private tablesAt(
     database: DatabaseState,
     { moment, files, running }: Viewing,

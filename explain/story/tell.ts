@@ -63,6 +63,7 @@ function needsExperiments(run: ToldRun, { kind }: Finding, { why }: Trail, isMis
  *
  * @param isBroken false if it is only the evidence of a harm that the mode allows
  */
+// oxlint-disable-next-line complexity
 export async function tellFinding(
   run: ToldRun,
   finding: Finding,

@@ -65,6 +65,7 @@ export function bookkeepingOf(
       ownPaths.add(path).add(directory);
     }
   }
+  // oxlint-disable-next-line complexity
   return ({ index, host, data: traced }) => {
     const data = traced as Padded<RunEvent>;
     if (IMPLIED.has(data.kind)) return true;

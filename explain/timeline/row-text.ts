@@ -85,6 +85,7 @@ function isPlainEvent(id: unknown): boolean {
 }
 
 /** Returns the sentence of a record with the run's own names. The reasons of a decision are left to its content. */
+// oxlint-disable-next-line complexity
 export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
   const { host, data } = record;
   const event = messageOf(data);

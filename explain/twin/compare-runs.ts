@@ -74,6 +74,7 @@ export interface TwinComparison {
  * @param story the records of the steps of a story. Give it if the two designs differ in much, as modes do: then
  *   differences that lead directly to these steps are preferred
  */
+// oxlint-disable-next-line complexity
 export function compareRuns(
   one: readonly Act[],
   twin: readonly Act[],

@@ -26,6 +26,7 @@ interface Props {
 }
 
 /** Shows one run of a hunt: its plot or its lanes, its story or its log, and the command that replays it. */
+// oxlint-disable-next-line complexity
 export function RunPanel({ design, run, origin: { scenario, seed }, finding }: Props) {
   const page = usePage();
   const language = page.language.value;

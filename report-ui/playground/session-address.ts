@@ -78,6 +78,7 @@ function isWithin(text: string, min: number, max: number): boolean {
   return /^\d+$/.test(text) && Number(text) >= min && Number(text) <= max;
 }
 
+// oxlint-disable-next-line complexity
 function actOf(code: string, session: Session, { nodes, all, withDisk, linked }: Servers): Act | undefined {
   const [time = "", kind, first = "", second = ""] = code.split(".");
   if (!isWithin(time, 0, MAX_UNTIL)) return undefined;

@@ -23,6 +23,7 @@ interface Props {
 /**
  * Tells what has happened to the data up to the time shown. The judged run goes further, to a repair and a final check.
  */
+// oxlint-disable-next-line complexity
 export function Verdict({ live, outcome, until }: Props) {
   const page = usePage();
   const language = page.language.value;

@@ -117,6 +117,7 @@ function describeUnseen(story: Story, { message }: StoryStep, kind: string, word
 }
 
 /** Points at what a step is about, and says what is wrong there. */
+// oxlint-disable-next-line complexity
 export function marksOf(film: StoryFilm, step: StoryStep, words: Words): Mark[] {
   const { story, write, result } = film.focus;
   const record = film.index.run.records[step.record];

@@ -37,6 +37,7 @@ const FAST = 2;
 const STEP_KEYS: Readonly<Record<string, 1 | -1>> = { ArrowRight: 1, PageDown: 1, ArrowLeft: -1, PageUp: -1 };
 
 /** Shows a run as a picture, with the steps that led to its finding. */
+// oxlint-disable-next-line complexity
 export function StoryScreen({
   view,
   outcome,

@@ -62,6 +62,7 @@ function scopeOf(promise: ModePromise): Pick<PromiseCount, "of" | "between" | "l
   return { ...ofPrimary, ...(promise.between !== undefined && { between: promise.between }) };
 }
 
+// oxlint-disable-next-line complexity
 function statusOf(promise: ModePromise, evidence: Evidence, custom: WorkloadJudgement): PromiseStatus {
   const { operations, observed, healing, calmUntil, clientsPaused } = evidence;
   const judgedIf = (condition: boolean): PromiseStatus => (condition ? "judged" : "no-occasion");

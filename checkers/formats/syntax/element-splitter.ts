@@ -63,6 +63,7 @@ export class ElementSplitter implements TextParts {
     this.line = line;
   }
 
+  // oxlint-disable-next-line complexity
   push(text: string): void {
     /** Where the current part begins in this piece of text. */
     let from = 0;

@@ -23,6 +23,7 @@ export function heldBackRead(run: SafeRun, outages?: readonly StoryRecord[]): Pr
 }
 
 /** Tells what became of a read if its node had an older value than the last acknowledged one. */
+// oxlint-disable-next-line complexity
 function explainOldRead(run: SafeRun, { operation: read, arrival, reply }: ReceivedRequest) {
   const { host, index, time } = arrival;
   const lineage = run.lineageOf({ space: "register", key: read.key ?? "" });

@@ -173,6 +173,7 @@ function proofClues(run: ToldRun, proof: readonly RecordedOperation[]): Clue[] {
   return clues.map((clue, at) => ({ ...clue, wrong: at === 0 }));
 }
 
+// oxlint-disable-next-line complexity
 async function followLack(run: ToldRun, { read, at, lineage, version, change, witness }: Lack): Promise<Trail> {
   const isTorn = witness?.read === read;
   const miss = { lineage, change, host: read.node ?? "", shown: version, at, since: read.invoked };

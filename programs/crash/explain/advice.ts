@@ -9,6 +9,7 @@ const TOLERATE_TAIL = msg`give each record a checksum, and drop an incomplete la
 /**
  * Suggests a change to the library that prevents a failure. Returns undefined if the calls do not show what is missing.
  */
+// oxlint-disable-next-line complexity
 export function adviceFor(failure: Failure): Translatable | undefined {
   const { where, problem, before, found, recording, point } = failure;
   if (problem.kind === "hangs") return msg`pass on the error of this call: reject the promise, or call the callback.`;

@@ -22,6 +22,7 @@ export interface FailureEvent {
 }
 
 /** Lists what happened up to a failure. */
+// oxlint-disable-next-line complexity
 export function eventsOf({ where, recording, point, afterFault }: Failure): FailureEvent[] {
   const [first, second] = where.crashes;
   // After a fault, list the calls up to the end of the run: even calls that changed nothing show how the library

@@ -44,6 +44,7 @@ class Lowering {
     else forEachChild(node, (child) => this.visit(child, node));
   }
 
+  // oxlint-disable-next-line complexity
   private lowerClass(node: Syntax, members: readonly Syntax[], parent: Syntax): void {
     const { edits } = this;
     const { id, decorators = [], superClass } = node;
@@ -72,6 +73,7 @@ class Lowering {
     edits.insert(node.end, `)${close}${isDefault && variable !== undefined ? `export default ${variable};` : ""}`);
   }
 
+  // oxlint-disable-next-line complexity
   private lowerMember(member: Syntax, index: number): void {
     const { edits } = this;
     const key = member.key as Syntax;

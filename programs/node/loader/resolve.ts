@@ -71,6 +71,7 @@ const exportsForImport: (folder: string) => boolean = oncePerFile((folder) => {
   return existsSync(manifest) && /"import"\s*:/.test(readFileSync(manifest, "utf8"));
 });
 
+// oxlint-disable-next-line complexity
 function search(specifier: string, from: string, request: ImportKind, isExact: boolean): string {
   if (isExact && PATH.test(specifier)) return exactFile(fileURLToPath(new URL(specifier, pathToFileURL(from))), from);
   const wanted = specifier.startsWith("file:") ? fileURLToPath(specifier) : specifier;

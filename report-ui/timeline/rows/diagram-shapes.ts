@@ -76,6 +76,7 @@ const DROP = 4;
 const LABEL_ROWS = 4;
 
 /** Computes the shapes that reach into a window of rows. */
+// oxlint-disable-next-line complexity
 export function layOutDiagram(shown: DiagramWindow, texts: DiagramTexts): DiagramShapes {
   const { sequence, lanes, positions, first, end } = shown;
   const isInView = (each: SequenceArrow): boolean => each.start < end && each.end > first - 1;

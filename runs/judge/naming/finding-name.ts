@@ -43,6 +43,7 @@ export class FindingNames {
     return name === undefined || name === finding.kind ? finding : { ...finding, name };
   }
 
+  // oxlint-disable-next-line complexity
   private choose(finding: Finding): FindingName | undefined {
     const { kind, operation, host, promise } = finding;
     const harm = this.harms.find(({ evidence }) => isSame(evidence.finding, finding));

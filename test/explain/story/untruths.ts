@@ -53,6 +53,7 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
     shown.startsWith("[") ? String(value).endsWith(shown.replaceAll(/^\[(… )?|\]$/g, "")) : value === shown;
 
   const fields: Field[] = [];
+  // oxlint-disable-next-line complexity
   story.steps.forEach(({ record: index, time, hosts }, at) => {
     const [record, text] = [records[index], texts[at]];
     // A step that has left no record lies next to the record that stands for it.

@@ -14,6 +14,7 @@ type Lies = Generator<string>;
 type Records = readonly TraceRecord[];
 
 /** @param healedAt from then on, a partition may be repaired in part, which leaves no record */
+// oxlint-disable-next-line complexity
 export function* liesOfStory(run: Recording, story: Story, healedAt = Infinity): Lies {
   const film = new StoryFilm(run, focusOf(run, story));
   const words = wordsOf(film, "en");

@@ -158,6 +158,7 @@ interface Envelope {
  * @param fields the whole list, head included
  * @returns undefined if the fields do not fit the kind
  */
+// oxlint-disable-next-line complexity
 function messageOf(kind: MessageKind, { from, to, term }: Envelope, fields: readonly unknown[]): Message | undefined {
   const a = fields[HEAD];
   const b = fields[HEAD + 1];

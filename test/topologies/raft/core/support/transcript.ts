@@ -65,6 +65,7 @@ class Stage {
     return this.lines;
   }
 
+  // oxlint-disable-next-line complexity
   private command(line: string, [verb, first, second]: readonly [string, ...string[]]): void {
     switch (verb) {
       case "cluster":
