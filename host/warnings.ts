@@ -35,8 +35,10 @@ class Warnings {
   private readonly given = new Set<string>();
   private readonly collections = new Set<Map<string, Warning>>();
   private print = printToConsole;
+  private isMuted = false;
 
   add(warning: Warning): void {
+    if (this.isMuted) return;
     const id = `${warning.kind} ${warning.where} ${warning.key}`;
     for (const collection of this.collections) if (!collection.has(id)) collection.set(id, warning);
     if (this.given.has(id)) return;
@@ -53,6 +55,12 @@ class Warnings {
     } finally {
       this.collections.delete(collection);
     }
+  }
+
+  /** Drops the warnings of some work that is not what the user has configured. */
+  async mute<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.isMuted = true;
+    return work().finally(() => void (this.isMuted = false));
   }
 
   /** Lets the command line warn in the user's language. */

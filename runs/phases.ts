@@ -8,6 +8,7 @@ import { hasFailedDiskCalls, toleratesRestarts } from "./faults/excuse.ts";
 import { FOR_GOOD, type PlannedFault } from "./faults/fault.ts";
 import type { FaultReport } from "./faults/fault-report.ts";
 import type { Nemesis } from "./faults/nemesis.ts";
+import type { PlanClock } from "./plan-clock.ts";
 import type { Plan } from "./plans/plan.ts";
 
 /** How often a run checks whether its next phase can begin. */
@@ -31,6 +32,7 @@ interface Healing {
 /** What the phases of a run act on. */
 interface Participants {
   readonly simulation: Pick<Simulation, "at" | "kernel">;
+  readonly clock: PlanClock;
   readonly cluster: Cluster;
   readonly nemesis: Nemesis;
   readonly clients: readonly Machine[];
@@ -71,10 +73,10 @@ export class Phases {
 
   /** Lets a machine's code wait until the time `at`, counted from the moment at which the cluster was ready. */
   until(at: Duration, machine: Machine): Promise<void> {
-    const { kernel } = this.participants.simulation;
+    const { clock } = this.participants;
     return new Promise((resolve) => {
       const wakeAfter = machine.alarm(resolve);
-      const arm = (begunAt: number): void => wakeAfter(Math.max(0, begunAt + at - kernel.now));
+      const arm = (begunAt: number): void => clock.wait(Math.max(0, begunAt + at - clock.now), wakeAfter);
       if (this.begunAt === undefined) this.awaitingBegin.push(arm);
       else arm(this.begunAt);
     });
@@ -99,7 +101,7 @@ export class Phases {
 
   /** Begins the next phase if it is time, and checks again soon if there is another one. */
   watch(): void {
-    const { cluster, nemesis, clients, simulation } = this.participants;
+    const { cluster, nemesis, clients, simulation, clock } = this.participants;
     const { healing, disks } = this.plan;
     const hadBegun = this.faultsBegan;
     if (!hadBegun && (cluster.ready || this.isStartOverdue())) {
@@ -107,27 +109,27 @@ export class Phases {
       if (disks.syncsFirstStart === true) for (const { volume } of cluster.disks.values()) volume.settleAll();
       nemesis.begin();
       for (const arm of this.awaitingBegin) arm(this.begunAt);
-      if (healing !== undefined) simulation.at(healing.after, () => this.heal());
+      if (healing !== undefined) clock.at(healing.after, () => this.heal());
     }
-    const mayHeal = this.begunAt !== undefined && simulation.kernel.now >= this.begunAt + (healing?.notBefore ?? 0);
+    const mayHeal = this.begunAt !== undefined && clock.now >= this.begunAt + (healing?.notBefore ?? 0);
     if (mayHeal && clients.every((client) => client.mainFinished)) return this.healAfterLateFaults();
     if (hadBegun) simulation.kernel.noteIdle();
     if (!this.faultsBegan || (healing !== undefined && this.healed === undefined))
-      simulation.at(this.timeUntilNextCheck(), () => this.watch());
+      clock.at(this.timeUntilNextCheck(), () => this.watch());
   }
 
   private healAfterLateFaults(): void {
-    const { simulation } = this.participants;
-    const { now } = simulation.kernel;
+    const { clock } = this.participants;
+    const { now } = clock;
     const end =
       this.plan.healing?.awaitsFaults === true ? findEndOfLateFaults(this.plan, this.begunAt ?? now, now) : undefined;
     if (end === undefined) this.heal();
-    else simulation.at(end - now + POLL, () => this.heal());
+    else clock.at(end - now + POLL, () => this.heal());
   }
 
   private timeUntilNextCheck(): Duration {
     const { notBefore = 0 } = this.plan.healing ?? {};
-    const { now } = this.participants.simulation.kernel;
+    const { now } = this.participants.clock;
     return this.begunAt === undefined ? POLL : Math.max(POLL, this.begunAt + notBefore - now);
   }
 
@@ -154,7 +156,7 @@ export class Phases {
 }
 
 /**
- * Returns the true time at which the faults are over that have a fixed time between now and the limit. A fault that is
+ * Returns the time at which the faults are over that have a fixed time between now and the limit. A fault that is
  * meant to last until the healing only has to begin.
  */
 function findEndOfLateFaults({ faults, limit }: Plan, begunAt: number, now: number): number | undefined {

@@ -159,7 +159,8 @@ export function createProgramDesign(
   const meetsDuplicates = !deliversOnce && all.some(({ hasDatagrams = false }) => hasDatagrams);
   const mounted = disk === "shared" ? "shared" : "local";
   const sharedDisk = disk === "shared" && mount.posix !== true ? "disk" : undefined;
-  const listNodes = ({ replicas }: ClusterConfig): readonly string[] => nameNodes(nodes ?? replicas + 1);
+  const listNodes = ({ replicas, isLone }: ClusterConfig): readonly string[] =>
+    nameNodes(nodes ?? replicas + 1).slice(0, isLone === true ? 1 : undefined);
   const clientNodes = typeof clients === "object" ? clients : undefined;
   // A client program is the application of all nodes.
   const asked = ofClients.length > 0 ? [] : (clientNodes ?? []);
@@ -176,10 +177,11 @@ export function createProgramDesign(
     const placement = { nodes: ids, mount: mounted, mountPoint, timeWait, nativeRules, followsReboots } as const;
     const values = resolveSettings(config, fields.settings ?? {});
     const programs = new RunPrograms(program, others);
+    const askedIds = clientNodes?.filter((id) => ids.includes(id)) ?? ids;
     try {
       await programs.open(placement, config.build ?? "new");
       return createRun(
-        { ...placement, name, programs, primary, clientNodes: clientNodes ?? ids, tiers, onMemoryLost, gracefulStop },
+        { ...placement, name, programs, primary, clientNodes: askedIds, tiers, onMemoryLost, gracefulStop },
         config,
         values,
       );

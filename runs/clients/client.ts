@@ -35,6 +35,8 @@ export interface ClientSurroundings extends OperationRecorder {
   readonly until: (at: Duration) => Promise<void>;
   /** Waits for the `aim` of a step, and returns the node to ask first; undefined if the step is left out. */
   readonly findPrimary: (aim: StepAim) => Promise<string | undefined>;
+  /** Called after a step with the aim "recovered". */
+  readonly endWait: () => Promise<void>;
   /** Whether all faults are over. */
   readonly isCalm: () => boolean;
   /** Returns the number of faults that have struck so far. */
@@ -78,6 +80,7 @@ export async function runClient(
     if (custom === undefined || step.operation.op !== "custom")
       await carryOut(host, observed, resolved, caller, surroundings);
     else await custom.runStep(host, step.operation, performerOf(host, client, resolved, caller, surroundings));
+    if (step.aim?.node === "recovered") await surroundings.endWait();
   }
 }
 

@@ -49,7 +49,7 @@ function planFollowUp(run: SimulatedRun, hint: Hint, { failover, downtime }: Fol
   const { plan, world, topology } = run;
   const { holders, unsynced, lacking, write } = hint;
   const nodes = [...world.cluster.machines.keys()];
-  const at = hint.time - (world.faultsFrom() ?? 0);
+  const at = world.clock.convert(hint.time) - (world.faultsFrom() ?? 0);
   const stage = FAILOVERS_PER_STAGE * failover + downtime;
   const others = [...lacking, ...unsynced];
   // If the nodes without the value are no majority, they may lead only once the leader's followers are back.
@@ -92,10 +92,10 @@ function planFollowUp(run: SimulatedRun, hint: Hint, { failover, downtime }: Fol
 }
 
 /** Keeps the faults that had been injected by a true time, and ends them just before it. */
-function cutFaults({ faults }: SimulatedRun, time: number): PlannedFault[] {
+function cutFaults({ faults, world: { clock } }: SimulatedRun, time: number): PlannedFault[] {
   return faults.flatMap(({ planned, strike }) => {
     if (strike === undefined || strike.from >= time) return [];
-    return { ...planned, lasts: Math.min(planned.lasts, time - 1 - strike.from) };
+    return { ...planned, lasts: Math.min(planned.lasts, clock.convert(time) - 1 - clock.convert(strike.from)) };
   });
 }
 

@@ -59,7 +59,7 @@ const step = v.strictObject({
   untilFault: v.exactOptional(v.boolean()),
   aim: v.exactOptional(
     v.strictObject({
-      node: v.picklist(["primary", "next-primary"]),
+      node: v.picklist(["primary", "next-primary", "recovered"]),
       choice: v.exactOptional(natural),
       until: duration,
     }),
@@ -181,6 +181,7 @@ export const planSchema = v.strictObject({
     settings: v.exactOptional(v.record(name, v.union([v.boolean(), v.number(), text]))),
     keepsConnections: v.exactOptional(v.boolean()),
     hangsUp: v.exactOptional(v.boolean()),
+    isLone: v.exactOptional(v.boolean()),
     followsRenames: v.exactOptional(v.boolean()),
     followsReboots: v.exactOptional(v.boolean()),
     followsClients: v.exactOptional(v.boolean()),
@@ -240,6 +241,7 @@ export const planSchema = v.strictObject({
       core: natural,
       rest: v.exactOptional(v.boolean()),
       calmSteps: v.exactOptional(natural),
+      confirmsAllowedHarm: v.exactOptional(v.boolean()),
     }),
   ),
   chanceSeed: v.exactOptional(natural),

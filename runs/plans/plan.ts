@@ -50,8 +50,10 @@ export interface StepAim {
   /**
    * - `primary`: a node that acts as the primary, even a deposed one that has not noticed yet.
    * - `next-primary`: the next node that takes over.
+   * - `recovered`: the leader of a cluster that seems to have recovered from its faults. If the step's change succeeds and
+   *   reaches every replica's disk, the plan goes on at once, as if the time were `until`.
    */
-  readonly node: "primary" | "next-primary";
+  readonly node: "primary" | "next-primary" | "recovered";
   /**
    * For "primary", it picks one of several, modulo their number. For "next-primary", the steps with the same choice wait
    * in line, and each takeover starts only the first of them. Default 0.
@@ -144,6 +146,11 @@ export interface HealingPlan {
    * an `at`. Default all.
    */
   readonly calmSteps?: number;
+  /**
+   * Whether final reads that lack a write are repeated even if the design allows that loss, to tell it from a stale read.
+   * Default true.
+   */
+  readonly confirmsAllowedHarm?: boolean;
 }
 
 /** A setting whose value was drawn from the design's extremes, or several that depend on each other. */

@@ -2,6 +2,7 @@ import type { Duration } from "../../host/time.ts";
 import type { Machine } from "../../sim/machine.ts";
 import type { Cluster } from "../cluster.ts";
 import { stepsOfMoment } from "../faults/moment.ts";
+import type { PlanClock } from "../plan-clock.ts";
 import type { StepAim } from "../plans/plan.ts";
 
 /** The trace events with which a node takes over. */
@@ -24,9 +25,11 @@ interface Waiting {
  */
 export class PrimaryWatch {
   private readonly cluster: Cluster;
+  private readonly clock: PlanClock;
   private waiting: Waiting[] = [];
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, clock: PlanClock) {
+    this.clock = clock;
     this.cluster = cluster;
   }
 
@@ -46,7 +49,7 @@ export class PrimaryWatch {
   /**
    * Lets a machine's code wait for a primary. Returns undefined if there is none in time.
    *
-   * @param timeout the true time that is left until the aim's `until`
+   * @param timeout the time that is left until the aim's `until`
    */
   async find({ node: wanted, choice = 0 }: StepAim, timeout: Duration, machine: Machine): Promise<string | undefined> {
     if (timeout <= 0) return undefined;
@@ -56,7 +59,7 @@ export class PrimaryWatch {
     this.waiting.push(step);
     await new Promise<void>((resolve) => {
       step.wake = machine.alarm(resolve);
-      step.wake(timeout);
+      this.clock.wait(timeout, step.wake);
     });
     this.waiting = this.waiting.filter((other) => other !== step);
     return step.promoted;

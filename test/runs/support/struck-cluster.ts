@@ -3,6 +3,7 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
 import { Cluster } from "../../../runs/cluster.ts";
 import type { Fault, FaultSubject, PlannedFault } from "../../../runs/faults/fault.ts";
+import { PlanClock } from "../../../runs/plan-clock.ts";
 import { Nemesis } from "../../../runs/faults/nemesis.ts";
 import type { FaultFate } from "../../../runs/faults/fault-report.ts";
 import type { Machine } from "../../../sim/machine.ts";
@@ -92,6 +93,7 @@ export class StruckCluster {
       model,
       faults,
       unbounded,
+      new PlanClock(simulation, false),
     );
   }
 
