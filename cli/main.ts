@@ -1,4 +1,5 @@
 import { ExitCode } from "./shell/exit-code.ts";
+import { interruption } from "./shell/interruption.ts";
 import { languageOf } from "./shell/language.ts";
 import { redirectConsole } from "./shell/user-console.ts";
 import { runCommand } from "./run-command.ts";
@@ -21,7 +22,6 @@ watchOutput(process.stdout);
 watchOutput(process.stderr);
 redirectConsole();
 
-const interruption = new AbortController();
 process.on("SIGINT", () => {
   // A second Ctrl-C exits at once.
   if (interruption.signal.aborted) process.exit(ExitCode.INTERRUPTED);

@@ -48,6 +48,7 @@ export async function runCommand(words: readonly string[], context: Omit<Command
     checkTimeoutFactor();
     return await runExplainingMistakes(command, rest, { ...context, out, err, namedLanguage, commands });
   } catch (error) {
+    if (context.interrupted.aborted && error === context.interrupted.reason) return ExitCode.INTERRUPTED;
     if (error instanceof UsageError) {
       err.write(`${labelled(err.say("error-label"), err.red, wordsOf(error.said, err.language))}\n`);
       for (const hint of [...suggestReporterFile(words), ...error.hints]) {

@@ -1,6 +1,7 @@
 /** What to do after a hunt. The page shows all of it, and the terminal only the next steps. */
 import { basename } from "node:path";
 import { fileReplay, seedReplay, shellWord } from "../explain/replay-command.ts";
+import { SECOND } from "../host/time.ts";
 import { checkedMessage } from "../messages/english.ts";
 import type { HuntAdvice } from "../report/hunt/hunt-schema.ts";
 import { mayHideHarm } from "../runs/judge/data-outcome.ts";
@@ -11,7 +12,7 @@ import { SURVEY_SCENARIO } from "../scenarios/survey-plan.ts";
 import { roughly } from "../terminal/roughly.ts";
 import { realProgramOf } from "../topologies/real-program.ts";
 import { knownOptions } from "./describe-known.ts";
-import type { HuntOutcome, NewFinding } from "./hunt-design.ts";
+import type { HuntOutcome, HuntRequest, NewFinding } from "./hunt-design.ts";
 import { isReplayedBySeed, type Attempt } from "./search.ts";
 
 /** A plan with this many operations and faults is easy to read, so more shrinking is not worth the wait. */
@@ -20,15 +21,34 @@ const SMALL_ENOUGH = 10;
 const WANTED_RUNS = 1000;
 /** The estimate for a checklist is rough, and a second hunt should not end just before the last item. */
 const TIME_MARGIN = 1.3;
+/** The items allow at least 300 ms for a failover, so a user can gain little below this time. */
+const LONG_FAILOVER = SECOND;
+const TIMEOUT_SETTINGS = "--election-timeout (etcd), down-after-milliseconds (Redis Sentinel), tickTime (ZooKeeper)";
 /** A program in these folders comes from a package of the system, so the user does not build it. */
 const OF_PACKAGE = /^\/usr\/(s?bin|lib\w*|share)\//;
 
-/** Returns a command that repeats the hunt exactly. It limits runs and tries, even if the hunt had a time limit. */
+/** Whether the runs of a hunt depend on its file of `--resume`, which it has changed since. */
+export function isResumed({ earlier }: HuntRequest): boolean {
+  return (earlier?.runs ?? 0) > 0;
+}
+
+/** @param limits they begin with a space */
+function formatHunt(request: HuntRequest, limits: string): string {
+  const { word, shard, resume } = request;
+  const part = shard === undefined ? "" : ` --shard ${shard.index}/${shard.of}`;
+  const file = resume === undefined ? "" : ` --resume ${shellWord(resume)}`;
+  return `npx faultline hunt ${shellWord(word)}${limits}${part}${file}${knownOptions(request)}`;
+}
+
+/**
+ * Returns a command that repeats the hunt exactly. It limits runs and tries, even if the hunt had a time limit. No command
+ * repeats a resumed hunt, so for that it returns the one that goes on.
+ */
 export function repeatCommand({ request, runs, findings }: HuntOutcome): string {
+  if (isResumed(request)) return formatHunt(request, "");
   const needed = findings.map(({ tries, minimal }) => tries + Number(minimal));
   const tries = needed.length === 0 ? "" : ` --tries ${Math.max(...needed)}`;
-  const limits = `--seed ${request.seed} --runs ${Math.max(1, runs)}${tries}`;
-  return `npx faultline hunt ${shellWord(request.word)} ${limits}${knownOptions(request)}`;
+  return formatHunt({ ...request, resume: undefined }, ` --seed ${request.seed} --runs ${Math.max(1, runs)}${tries}`);
 }
 
 /** @param isComplete whether to go beyond the next steps */
@@ -42,6 +62,7 @@ export function listAdvice(outcome: HuntOutcome, isComplete: boolean): HuntAdvic
     ...adviseOnUntested(outcome, isComplete),
     ...adviseInvariants(outcome),
     ...(adviseRestOfChecklist(outcome) ?? adviseLongerHunt(outcome)),
+    ...adviseTimeouts(outcome),
   ].filter(({ lines }) => lines.length > 0);
 }
 
@@ -134,18 +155,32 @@ function adviseInvariants({ suggestedInvariants: names }: HuntOutcome): HuntAdvi
   return [{ message: checkedMessage("hunt-next-invariants"), lines: [`invariants: [${names.join(", ")}],`] }];
 }
 
-/** Returns undefined unless the hunt has ended within its checklist, and no single run has ended it. */
+/** Returns undefined unless the hunt has ended within its checklist. */
 function adviseRestOfChecklist(outcome: HuntOutcome): HuntAdvice[] | undefined {
   const { request, verdict, checklist, checklistSeconds } = outcome;
-  if (checklist === undefined || checklistSeconds === undefined) return undefined;
-  if (outcome.hasEndedAtFinding || verdict === "failed") return undefined;
+  if (checklist === undefined || checklistSeconds === undefined || verdict === "failed") return undefined;
   const { spent, left } = checklistSeconds;
+  const time = roughly(left);
+  const past = { ...request, known: request.known ?? (outcome.hasEndedAtFinding ? [] : undefined) };
+  // Without the items for disks, nobody knows the limit that would reach the end.
+  if (checklist.isPartial)
+    return [
+      { message: checkedMessage("hunt-next-checklist-partial", { time }), lines: [formatHunt(past, " --time 1h")] },
+    ];
+  // A hunt with a file goes on where this one has ended.
+  const [seconds, runs] = request.resume === undefined ? [spent, 0] : [0, outcome.runs];
   const limit =
     request.search.seconds === Infinity
-      ? `--seed ${request.seed} --runs ${checklist.runsNeeded}`
-      : `--time ${formatTimeLimit(TIME_MARGIN * (spent + left))}`;
-  const command = `npx faultline hunt ${shellWord(request.word)} ${limit}${knownOptions(request)}`;
-  return [{ message: checkedMessage("hunt-next-checklist", { time: roughly(left) }), lines: [command] }];
+      ? ` --seed ${request.seed} --runs ${checklist.runsNeeded - runs}`
+      : ` --time ${formatTimeLimit(TIME_MARGIN * (seconds + left))}`;
+  return [{ message: checkedMessage("hunt-next-checklist", { time }), lines: [formatHunt(past, limit)] }];
+}
+
+function adviseTimeouts({ waiting, findings }: HuntOutcome): HuntAdvice[] {
+  if (waiting === undefined || waiting.share <= 1 / 2 || waiting.failover < LONG_FAILOVER || findings.length > 0)
+    return [];
+  const params = { percent: Math.round(100 * waiting.share), time: waiting.failover };
+  return [{ message: checkedMessage("hunt-next-timeouts", params), lines: [TIMEOUT_SETTINGS] }];
 }
 
 function formatTimeLimit(seconds: number): string {
@@ -155,12 +190,11 @@ function formatTimeLimit(seconds: number): string {
 
 /** Suggests a time if the time limit has ended the hunt of a program after few runs. */
 function adviseLongerHunt({ request, verdict, runs }: HuntOutcome): HuntAdvice[] {
-  const { design, word, search } = request;
+  const { design, search } = request;
   const hasMadeFew = runs < Math.min(search.runs, WANTED_RUNS / 2);
   const hasPassed = verdict === "nothing-found" || verdict === "nothing-new";
   if (realProgramOf(design) === undefined || !hasPassed || !hasMadeFew) return [];
   const time = formatTimeLimit((search.seconds * WANTED_RUNS) / runs);
   const params = { runs: runs === 1 ? "count-run-one" : "count-run", count: runs, wanted: WANTED_RUNS };
-  const command = `npx faultline hunt ${shellWord(word)} --time ${time}${knownOptions(request)}`;
-  return [{ message: checkedMessage("hunt-next-longer", params), lines: [command] }];
+  return [{ message: checkedMessage("hunt-next-longer", params), lines: [formatHunt(request, ` --time ${time}`)] }];
 }

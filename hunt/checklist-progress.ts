@@ -1,36 +1,52 @@
 /** Compares the runs of a hunt with its checklist. */
 import type { ChecklistResult } from "../report/hunt/checklist-result.ts";
+import { gapsOf } from "../runs/results/gaps.ts";
 import { total } from "../runs/results/tested.ts";
+import type { ItemResult } from "./hunt-state.ts";
 import type { PlannedChecklist } from "./schedule.ts";
-import type { Search, SearchSummary } from "./search.ts";
+import type { Search, TriedPlan } from "./search.ts";
 
 export interface ChecklistProgress {
   readonly checklist?: ChecklistResult;
   /** For a hunt that has ended within its checklist: the real seconds of its search, and an estimate for the rest. */
   readonly checklistSeconds?: { readonly spent: number; readonly left: number };
+  /** For such a hunt of a cluster: the part of the items' work in which the servers only wait, and the time of a failover. */
+  readonly waiting?: { readonly share: number; readonly failover: number };
 }
 
-/** @param surveyRuns the number of plans of the survey that the hunt runs again */
+/** A fault that never struck leaves the question of its plan open, even if the other faults have put the data at risk. */
+function isClearPass({ plan, run }: TriedPlan): boolean {
+  const { verdict, data, faults, tested, idleFaults = [] } = run;
+  const hasHeld = verdict === "holds" && data?.state !== "untested";
+  // An action cannot succeed if the next fault is there to interrupt it.
+  const isInterrupted = (place: number): boolean =>
+    plan.faults[place]?.fault.kind === "operator" && plan.faults[place + 1]?.trigger !== undefined;
+  return hasHeld && idleFaults.every(isInterrupted) && tested !== undefined && gapsOf({ faults, tested }).length === 0;
+}
+
+export function judgeItem(tried: TriedPlan): ItemResult {
+  if (tried.run.verdict === "violated" || tried.run.verdict === "failed") return "failed";
+  if (!isClearPass(tried)) return "undecided";
+  return tried.plan.cluster.isLone === true ? "passed-alone" : "passed";
+}
+
+/** @param repeatedRuns the number of earlier plans that the hunt runs again */
 export function measureChecklist(
   { items, works }: PlannedChecklist,
   search: Search,
-  { entries }: SearchSummary,
-  surveyRuns: number,
+  repeatedRuns: number,
 ): ChecklistProgress {
   if (items.length === 0) return {};
   const kinds = [...new Set(items.map(({ kind }) => kind))].map((kind) => {
-    const { seeds: tried = 0, verdicts } = entries.find(({ scenario }) => scenario === kind)?.counts ?? {};
-    return {
-      kind,
-      tried,
-      passed: search.clearPasses.get(kind) ?? 0,
-      failed: verdicts === undefined ? 0 : verdicts.violated + verdicts.failed,
-      notReached: items.filter((item) => item.kind === kind).length - tried,
-    };
+    const results = items.filter((item) => item.kind === kind).map(({ id }) => search.items.get(id)?.result);
+    const count = (wanted?: ItemResult): number => results.filter((result) => result === wanted).length;
+    const [notReached, passedAlone] = [count(undefined), count("passed-alone")];
+    const [tried, passed, failed] = [results.length - notReached, count("passed") + passedAlone, count("failed")];
+    return { kind, tried, passed, ...(passedAlone > 0 && { passedAlone }), failed, notReached };
   });
-  const checklist = { kinds, runsNeeded: works.length + surveyRuns };
-  if (search.runs === 0 || search.runs >= checklist.runsNeeded) return { checklist };
-  const made = Math.max(1, search.runs - surveyRuns);
+  const checklist = { kinds, runsNeeded: works.length + repeatedRuns };
+  if (search.runs === 0 || search.runs >= checklist.runsNeeded || works.length === 0) return { checklist };
+  const made = Math.max(1, search.runs - repeatedRuns);
   const sum = (some: readonly number[]): number => total(some, (work) => work);
   const left = (search.seconds * sum(works.slice(made))) / sum(works.slice(0, made));
   return { checklist, checklistSeconds: { spent: search.seconds, left } };

@@ -9,12 +9,13 @@ import { checkedMessage } from "../messages/english.ts";
 import { fileReplay } from "../explain/replay-command.ts";
 import { listUntested } from "../explain/summarize-tested.ts";
 import { countUntestedRuns, DataTally } from "../runs/results/data-tally.ts";
-import type { FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
+import { nameFinding } from "../report/describe-known.ts";
+import { identityOf, type FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
 import { toleratesKind } from "../topologies/fault-model.ts";
 import { realProgramOf } from "../topologies/real-program.ts";
 import { listUnmetAssertions } from "../report/hunt/unmet-assertions.ts";
 import { isUnfinished, sumChecklist, withoutChecklist } from "../report/hunt/checklist-result.ts";
-import type { HuntAdvice } from "../report/hunt/hunt-schema.ts";
+import type { HuntAdvice, HuntFinding } from "../report/hunt/hunt-schema.ts";
 import { isGap } from "../runs/results/gaps.ts";
 import { planSize } from "../runs/shrink/items.ts";
 import { printDataOfRun, printDataOfRuns, printUntestedRuns } from "../terminal/print-data.ts";
@@ -30,9 +31,9 @@ import {
 import { countLines, displayWidth, printWrapped, type Terminal } from "../terminal/terminal.ts";
 import { wordsOf } from "../terminal/usage-error.ts";
 import { listLimitsOfHunt } from "../report/hunt/untested.ts";
-import { listAdvice, repeatCommand } from "./advice.ts";
+import { isResumed, listAdvice, repeatCommand } from "./advice.ts";
 import { printAssertions } from "./describe-assertions.ts";
-import { printChecklist, printUndecidedItems } from "./describe-checklist.ts";
+import { printChecklist, printKindsOfItems } from "./describe-checklist.ts";
 import { printKnown, printNewFindings, printNothingNew } from "./describe-known.ts";
 import { printUnreached } from "./describe-unreached.ts";
 import type { FoundCase, HuntOutcome, NewFinding } from "./hunt-design.ts";
@@ -64,6 +65,19 @@ export function resultOfHunt(outcome: HuntOutcome): HuntResult {
     ...(outcome.unreached && { unreached: outcome.unreached }),
     ...(assertions && { unmetAssertions: listUnmetAssertions(assertions) }),
   };
+}
+
+export function listFindings({ findings }: HuntOutcome): HuntFinding[] {
+  return findings.map(({ finding, need, file, runs, attempt: { number, plan } }) => ({
+    ...nameFinding(identityOf(finding)),
+    ...need,
+    message: finding.message,
+    case: typeof file === "string" ? file : null,
+    runs,
+    number,
+    scenario: plan.scenario,
+    seed: plan.seed,
+  }));
 }
 
 /** Names a run that broke a promise, and its finding: by default the gravest. */
@@ -107,20 +121,23 @@ function printEnding(out: Terminal, outcome: HuntOutcome, verbose: boolean): voi
   if (findings.length > 0 && verbose) printEffort(out, outcome);
   if (verdict === "failed" && attempt !== undefined) printFailed(out, attempt);
   else if (findings.length === 0) printSearched(out, outcome, verbose);
-  if (verdict !== "failed" && !outcome.hasEndedAtFinding) printChecklist(out, outcome.checklist);
+  if (verdict !== "failed") printChecklist(out, outcome.checklist, outcome.request.shard);
   printLimits(
     out,
     listLimitsOfHunt({ ...outcome, scenarios: outcome.entries }, out.language).filter(({ isMajor }) => isMajor),
   );
   out.write("\n");
   for (const advice of listAdvice(outcome, verbose)) printAdvice(out, advice);
-  printAdvice(out, { message: checkedMessage("hunt-next-repeat"), lines: [repeatCommand(outcome)] });
+  printAdvice(out, {
+    message: checkedMessage(isResumed(outcome.request) ? "hunt-next-resume" : "hunt-next-repeat"),
+    lines: [repeatCommand(outcome)],
+  });
   if (findings.length === 0) return;
   printKnown(out, outcome);
-  printNewFindings(out, outcome);
+  printNewFindings(out, { ...outcome, findings: listFindings(outcome) });
 }
 
-function printAdvice(out: Terminal, { message, lines }: HuntAdvice): void {
+export function printAdvice(out: Terminal, { message, lines }: HuntAdvice): void {
   const label = out.render(message);
   const [only = "", second] = lines;
   if (second === undefined && displayWidth(`${label} ${only}`) <= out.width)
@@ -199,12 +216,7 @@ function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): v
     ]);
     printUnreached(out, outcome.unreached ?? {}, verbose);
     if (verdict === "nothing-new") return printNothingNew(out, outcome);
-    // Only a finished hunt in which the data came to no harm at all gets the tick.
-    const finished = outcome.allowedHarms.length === 0 ? "safe" : "allowed";
-    const state = isUnfinished(outcome.checklist) ? "untested" : finished;
-    const paint = { safe: out.green, allowed: out.bold, untested: out.yellow }[state];
-    printWrapped(out, `${DATA_MARKS[state]} ${out.say("hunt-nothing-found", { runs })}`, "  ", paint);
-    return;
+    return printNothingFound(out, outcome, (outcome.request.shard?.of ?? 1) > 1);
   }
   const stopped = outcome.knownRuns === 0 ? "hunt-interrupted" : "hunt-interrupted-known";
   const undecided = out.say(interrupted ? stopped : "hunt-undecided", { runs });
@@ -213,6 +225,19 @@ function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): v
   for (const problem of verbose ? problems : problems.slice(0, 1)) {
     printWrapped(out, `  ${problemText(problem, out.language)}`, "    ");
   }
+}
+
+/** Only a whole and finished hunt in which the data came to no harm at all gets the tick. */
+export function printNothingFound(
+  out: Terminal,
+  { counts, allowedHarms, checklist }: Pick<HuntOutcome, "counts" | "allowedHarms" | "checklist">,
+  isPart = false,
+): void {
+  const finished = allowedHarms.length === 0 ? "safe" : "allowed";
+  const state = isPart || isUnfinished(checklist) ? "untested" : finished;
+  const paint = { safe: out.green, allowed: out.bold, untested: out.yellow }[state];
+  const runs = counted("run", counts.seeds, out.language);
+  printWrapped(out, `${DATA_MARKS[state]} ${out.say("hunt-nothing-found", { runs })}`, "  ", paint);
 }
 
 /** The limits name an upgrade that no run has made, but do not know that more runs would not help. */
@@ -240,7 +265,7 @@ function printLists(out: Terminal, outcome: HuntOutcome): void {
     note(out.say(`hunt-untried-${reason}`, { names }));
   }
   if (untestedActions.length > 0) note(out.say("hunt-untested-actions", { names: out.list(untestedActions) }));
-  printUndecidedItems(out, checklist);
+  printKindsOfItems(out, checklist);
   for (const { scenario, problems } of entries) {
     const gap = problems.find(isGap);
     if (gap !== undefined) note(out.say("hunt-tested-nothing", { scenario, reason: problemText(gap, out.language) }));

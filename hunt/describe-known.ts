@@ -2,24 +2,29 @@
 import { DATA_MARKS } from "../explain/describe-data.ts";
 import { counted } from "../explain/describe-problem.ts";
 import { shellWord } from "../explain/replay-command.ts";
-import { describeFinding, describeKnown, nameFinding } from "../report/describe-known.ts";
-import { identityOf } from "../runs/judge/naming/finding-identity.ts";
+import { describeFinding, describeKnown } from "../report/describe-known.ts";
+import type { HuntDetails } from "../report/hunt/hunt-schema.ts";
 import { printWrapped, type Terminal } from "../terminal/terminal.ts";
 import type { HuntOutcome, HuntRequest } from "./hunt-design.ts";
 
+type RunCounts = Pick<HuntOutcome, "runs" | "knownRuns">;
+
 /** Prints for each case that the user has named how many runs met its finding. */
-export function printKnown(out: Terminal, { known }: HuntOutcome): void {
+export function printKnown(out: Terminal, { known }: Pick<HuntOutcome, "known">): void {
   for (const each of known) printWrapped(out, `  ${describeKnown(each, out.language)}`, "    ", out.yellow);
 }
 
 /** Prints the verdict of a hunt that has met known findings and nothing else. */
-export function printNothingNew(out: Terminal, { runs, knownRuns }: HuntOutcome): void {
+export function printNothingNew(out: Terminal, { runs, knownRuns }: RunCounts): void {
   const params = { runs: counted("run", runs, out.language), known: counted("run", knownRuns, out.language) };
   printWrapped(out, `${DATA_MARKS.allowed} ${out.say("hunt-nothing-new", params)}`, "  ", out.bold);
 }
 
 /** Prints the verdict of a hunt with new findings, and a line for each of them. */
-export function printNewFindings(out: Terminal, { findings, runs, knownRuns }: HuntOutcome): void {
+export function printNewFindings(
+  out: Terminal,
+  { findings, runs, knownRuns }: RunCounts & Pick<HuntDetails, "findings">,
+): void {
   const verdict = out.say(knownRuns === 0 ? "hunt-new" : "hunt-new-and-known", {
     findings: counted("new-finding", findings.length, out.language),
     runs: counted("run", runs, out.language),
@@ -29,8 +34,8 @@ export function printNewFindings(out: Terminal, { findings, runs, knownRuns }: H
   for (const found of findings) {
     const parts = [
       counted("run", found.runs, out.language),
-      describeFinding({ ...nameFinding(identityOf(found.finding)), ...found.need }, out.language),
-      ...(typeof found.file === "string" ? [found.file] : []),
+      describeFinding(found, out.language),
+      ...(found.case === null ? [] : [found.case]),
     ];
     // The line is not wrapped, so that a search of a log finds all of it.
     out.write(`  ${parts.join(" · ")}\n`);

@@ -4,8 +4,9 @@ import type { Attempt, SearchSummary } from "./search.ts";
 import type { RunOutcome } from "../explain/recording/run-outcome.ts";
 import type { Story } from "../explain/story/story.ts";
 import { UNTESTED_REASONS } from "../runs/judge/data-outcome.ts";
-import type { Plan } from "../runs/plans/plan.ts";
-import type { Need } from "../runs/faults/needs.ts";
+import type { HuntPart } from "./hunt-part.ts";
+import type { HuntState } from "./hunt-state.ts";
+import { tryAloneFirst } from "./lone-node.ts";
 import { HuntPlans } from "./hunt-plans.ts";
 import type { HuntSchedule } from "./schedule.ts";
 import { isOwnDesign } from "../topologies/family.ts";
@@ -28,7 +29,7 @@ import { KnownFindings } from "./known-findings.ts";
 import { findUnreached } from "./unreached-code.ts";
 import type { CoveredFunction } from "../loading/function-coverage.ts";
 
-export interface HuntRequest {
+export interface HuntRequest extends HuntPart {
   readonly design: Topology;
   /** The name or path of the design, as it appears in commands and case files. */
   readonly word: string;
@@ -39,12 +40,15 @@ export interface HuntRequest {
   readonly cases: string;
   /** If given, even if empty, the hunt goes on past the findings of these cases, and past each new one. */
   readonly known?: readonly KnownCase[] | undefined;
+  /** The file that `earlier` comes from, for the commands that go on. */
+  readonly resume?: string | undefined;
   readonly workers: number;
   readonly run: PlanRunner;
   /** Returns the user's functions as each thread has seen them. It is called when all runs have ended. */
   readonly listFunctions?: () => Promise<readonly CoveredFunction[]>;
   readonly interrupted?: AbortSignal;
-  readonly onCounted?: (attempt: Attempt) => void;
+  /** @param getState returns what a later hunt needs to resume this one */
+  readonly onCounted?: (attempt: Attempt, getState: () => HuntState) => void;
   /** Called when a finding about progress has been saved, and the search goes on for a worse one. */
   readonly onStalled?: (attempt: Attempt) => void;
   /** Called when a finding that has ended the search has been saved, and before it is shrunk. */
@@ -71,6 +75,7 @@ export interface NewFinding extends FoundCase {
 export interface HuntOutcome
   extends SearchSummary, ChecklistProgress, Pick<HuntResult, "known" | "knownRuns" | "untestedActions" | "unreached"> {
   readonly request: HuntRequest;
+  readonly state: HuntState;
   readonly verdict: "nothing-found" | "nothing-new" | "found" | "undecided" | "failed";
   readonly interrupted: boolean;
   readonly runs: number;
@@ -95,17 +100,20 @@ export interface HuntOutcome
 // oxlint-disable-next-line complexity
 export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   const named = request.known ?? [];
-  const search = new Search({ endsAtStall: request.known !== undefined, known: new KnownFindings(named) });
+  const search = new Search({
+    endsAtStall: request.known !== undefined,
+    known: new KnownFindings(named),
+    earlier: request.earlier,
+  });
   const plans = await HuntPlans.begin(request, search);
   const collector = new CaseCollector({ ...request, run: addNeeds(request.run, request.design) }, search);
   if (plans !== undefined && plans.schedule.tried.length > 0) await findCases(request, plans, search, collector);
   await collector.examineRules();
   const found: FoundCase[] = [];
   for (const saved of collector.listRanked()) found.push(await tellCase(saved, request));
-  // A hunt that passes must say how much of its checklist is left, which only the whole survey tells. That repeats the
-  // first start, so for a costly cluster the hunt only says that it has ended early.
+  // A hunt that passes must say how much of its checklist is left, which only the whole survey tells.
   const isPass = found.length === 0 && search.decisive === undefined && request.interrupted?.aborted !== true;
-  if (isPass && !search.hasBegunPrepared) await plans?.complete(search);
+  if (isPass) await plans?.complete(search);
   const { knownRuns } = search;
   const summary = search.summarize();
   const interrupted = request.interrupted?.aborted === true;
@@ -117,8 +125,9 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   const hasPassed = verdict === withoutNew;
   return {
     ...summary,
-    ...plans?.measureProgress(search, summary),
+    ...plans?.measureProgress(search),
     request,
+    state: search.state,
     verdict,
     interrupted,
     findings: found.map((each) => countFinding(each, search)),
@@ -162,21 +171,23 @@ async function findCases(
 ): Promise<void> {
   const { design, workers, interrupted } = request;
   const followUps = new FollowUps(addNeeds(request.run, design), search.known);
-  const avoiding = new WeakMap<Plan, readonly Need[]>();
+  const run = addNeeds((plan) => {
+    const pace = plan.cluster.isLone === true ? undefined : plans.followUpPace;
+    return request.run(plan, undefined, { followUps: pace });
+  }, design);
   const options = {
-    planAt(index: number): Plan {
+    async tryAt(index: number): Promise<Omit<Attempt, "number"> | undefined> {
       const { plan: drawn, turn } = plans.at(index);
-      if (turn === undefined) return drawn;
-      const { plan, avoided } = avoidNeeds(drawn, design, search.known.listSeenNeeds(), turn.needs);
-      if (avoided !== undefined) avoiding.set(plan, avoided);
-      return plan;
+      const seen = turn === undefined ? [] : search.known.listSeenNeeds();
+      const { plan, avoided } = avoidNeeds(drawn, design, seen, turn?.needs);
+      const tried = await tryAloneFirst(plan, turn?.onOneNode, run);
+      return tried && { ...tried, avoided, item: turn?.id, ...(turn === undefined && { isVariant: true }) };
     },
-    listAvoided: (plan: Plan) => avoiding.get(plan),
-    run: addNeeds((plan) => request.run(plan, undefined, { followUps: plans.followUpPace }), design),
+    run,
     followUp: (attempt: Attempt) => followUps.follow(attempt),
     workers,
     onCounted(attempt: Attempt): void {
-      request.onCounted?.(attempt);
+      request.onCounted?.(attempt, () => search.state);
       const stall = attempt === search.stalled ? search.known.findNew(attempt.run) : undefined;
       if (stall === undefined) return;
       collector.saveStall(attempt, stall);

@@ -8,18 +8,20 @@ import { paceOfFailover, paceOfWrites } from "../scenarios/pace.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { measureChecklist, type ChecklistProgress } from "./checklist-progress.ts";
 import { surveyGuarded } from "./guarded-survey.ts";
+import type { HuntPart } from "./hunt-part.ts";
+import { servesAlone } from "./lone-node.ts";
 import type { PlanRunner } from "./plan-runner.ts";
 import type { ScheduledRun } from "./program-runs.ts";
 import { huntSchedule, type HuntSchedule } from "./schedule.ts";
-import type { Search, SearchSummary } from "./search.ts";
+import type { Search } from "./search.ts";
 
-interface PlannedHunt {
+interface PlannedHunt extends HuntPart {
   readonly design: Topology;
   readonly seed: number;
   readonly run: PlanRunner;
 }
 
-/** A plan of the survey has no `turn`. */
+/** A plan that has failed before has no `turn`. */
 export interface HuntPlan {
   readonly plan: Plan;
   readonly turn?: ScheduledRun;
@@ -29,8 +31,8 @@ export class HuntPlans {
   survey: DesignSurvey;
   schedule: HuntSchedule;
   private readonly hunt: PlannedHunt;
-  /** The plans of the survey that broke an assertion, by their index in the hunt. */
-  private readonly breakingPlans = new Map<number, Plan>();
+  /** The plans that failed in an earlier hunt, and those of the survey that broke an assertion, by their index in the hunt. */
+  private readonly repeatedPlans: Map<number, Plan>;
 
   /** Returns undefined if the hunt was interrupted, or if a run of the survey failed. `search` records that failure. */
   static async begin(hunt: PlannedHunt, search: Search): Promise<HuntPlans | undefined> {
@@ -47,17 +49,20 @@ export class HuntPlans {
   private constructor(hunt: PlannedHunt, survey: DesignSurvey) {
     this.hunt = hunt;
     this.survey = survey;
-    this.schedule = huntSchedule(hunt.design, survey);
+    this.schedule = huntSchedule(hunt.design, survey, hunt);
+    const failing = hunt.earlier?.failingPlans ?? [];
+    this.repeatedPlans = new Map(failing.map((plan, index) => [index, { ...plan, topology: hunt.design.id }]));
     // The survey's long plans follow the first run, which shows an assertion that every run breaks with less shrinking.
-    this.addBreakingPlans(1);
+    this.repeatPlans(survey.breakingPlans ?? [], failing.length + 1);
   }
 
   /** The number of runs that can be made before {@link complete} must be called. */
   get knownRuns(): number {
-    const { design, seed } = this.hunt;
+    const { design, seed, earlier } = this.hunt;
     if (isComplete(design, this.survey)) return Infinity;
-    const opening = this.schedule.countOpeningRuns(seed);
-    return opening === 0 ? 0 : opening + this.breakingPlans.size;
+    // A resumed hunt must know all items, to begin with those that have waited longest.
+    const opening = (earlier?.runs ?? 0) > 0 ? 0 : this.schedule.countOpeningRuns(seed);
+    return opening === 0 ? 0 : opening + this.repeatedPlans.size;
   }
 
   /** Undefined unless the design is a cluster of real servers. A model has invariants that see its copies. */
@@ -77,35 +82,39 @@ export class HuntPlans {
       search.count({ ...survey, number: search.runs });
       return false;
     }
-    const firstFree = Math.max(this.knownRuns, 1 + this.breakingPlans.size);
+    const firstFree = Math.max(this.knownRuns, 1 + this.repeatedPlans.size);
+    this.repeatPlans(survey.breakingPlans?.slice(this.survey.breakingPlans?.length) ?? [], firstFree);
     this.survey = survey;
-    this.schedule = huntSchedule(design, survey);
-    this.addBreakingPlans(firstFree);
+    const hasLoneNode = isRealCluster(design, survey) && (await servesAlone(design, run));
+    this.schedule = huntSchedule(design, survey, { ...this.hunt, hasLoneNode });
     return true;
   }
 
   /** Returns the run with an index, counted from 0. */
   at(index: number): HuntPlan {
     const { design, seed } = this.hunt;
-    const ofSurvey = this.breakingPlans.get(index);
-    if (ofSurvey !== undefined) return { plan: ofSurvey };
-    const earlier = [...this.breakingPlans.keys()].filter((place) => place < index).length;
+    const repeated = this.repeatedPlans.get(index);
+    if (repeated !== undefined) return { plan: repeated };
+    const earlier = [...this.repeatedPlans.keys()].filter((place) => place < index).length;
     const turn = this.schedule.runAt(index - earlier, seed);
     return { plan: drawPlan(turn.scenario, design.id, turn.seed), turn };
   }
 
   /** Compares the runs of a search with the checklist. A model has none. */
-  measureProgress(search: Search, summary: SearchSummary): ChecklistProgress {
+  measureProgress(search: Search): ChecklistProgress {
     const { design, seed } = this.hunt;
     const planned = this.schedule.planChecklist(seed);
     if (planned === undefined) return {};
-    const progress = measureChecklist(planned, search, summary, this.breakingPlans.size);
-    if (isComplete(design, this.survey) || progress.checklist === undefined) return progress;
-    return { checklist: { ...progress.checklist, isPartial: true } };
+    const progress = measureChecklist(planned, search, this.repeatedPlans.size);
+    const { checklist, checklistSeconds } = progress;
+    if (checklist === undefined) return progress;
+    if (!isComplete(design, this.survey)) return { ...progress, checklist: { ...checklist, isPartial: true } };
+    const failover = this.followUpPace?.failover;
+    if (checklistSeconds === undefined || failover === undefined) return progress;
+    return { ...progress, waiting: { share: planned.measureWaiting(), failover } };
   }
 
-  private addBreakingPlans(firstIndex: number): void {
-    const added = (this.survey.breakingPlans ?? []).slice(this.breakingPlans.size);
-    for (const [place, plan] of added.entries()) this.breakingPlans.set(firstIndex + place, plan);
+  private repeatPlans(plans: readonly Plan[], firstIndex: number): void {
+    for (const [place, plan] of plans.entries()) this.repeatedPlans.set(firstIndex + place, plan);
   }
 }

@@ -3,7 +3,7 @@ import { build } from "../files/build.ts";
 import { FAULT_KINDS, toleratesKind } from "../topologies/fault-model.ts";
 import { realProgramOf } from "../topologies/real-program.ts";
 import { listAdvice, repeatCommand } from "./advice.ts";
-import { describeFailure, resultOfHunt } from "./describe-hunt.ts";
+import { describeFailure, listFindings, resultOfHunt } from "./describe-hunt.ts";
 import type { HuntOutcome, NewFinding } from "./hunt-design.ts";
 import { dataResult } from "../explain/data-result.ts";
 import { problemText } from "../explain/describe-problem.ts";
@@ -13,6 +13,7 @@ import { listLimits } from "../report/limits.ts";
 import { nameFinding } from "../report/describe-known.ts";
 import { DataTally, type DataSummary } from "../runs/results/data-tally.ts";
 import type { HuntDetails } from "../report/hunt/hunt-schema.ts";
+import { withoutSeedAdvice } from "../report/hunt/merge-hunts.ts";
 import { REPORT_SCHEMA, type SuiteReport, type SuiteReportEntry } from "../report/suite-report.ts";
 import { storyJson } from "../explain/story/story-json.ts";
 import type { Sources } from "../report/changed-source.ts";
@@ -31,6 +32,7 @@ export function huntJson(outcome: HuntOutcome, language: Language): string {
     schema: "faultline-hunt/1",
     build,
     design: request.word,
+    shard: request.shard,
     verdict,
     interrupted,
     ...resultOfHunt(outcome),
@@ -87,7 +89,7 @@ const VERDICTS = {
 
 /** Converts a hunt to the report of a suite, which is what reporters and the page read. */
 export function huntReport(outcome: HuntOutcome, startedAt: Date): SuiteReport {
-  const { word, seed: firstSeed, workers } = outcome.request;
+  const { word, seed: firstSeed, workers, shard = null } = outcome.request;
   const entries = [
     ...outcome.findings.flatMap((found) => entriesOfCase(found, outcome.runs)),
     ...outcome.entries.map(withoutSeedAdvice),
@@ -98,7 +100,7 @@ export function huntReport(outcome: HuntOutcome, startedAt: Date): SuiteReport {
     schema: REPORT_SCHEMA,
     build,
     suite: "hunt",
-    shard: null,
+    shard,
     claims: [],
     tables: [],
     options: { scenario: null, scenarioHash: null, topology: word, seeds: null, firstSeed, time: null, bail: true },
@@ -112,11 +114,6 @@ export function huntReport(outcome: HuntOutcome, startedAt: Date): SuiteReport {
   };
 }
 
-/** A hunt chooses the number of runs of each scenario itself, so a user cannot give one of them more seeds. */
-function withoutSeedAdvice(entry: SuiteReportEntry): SuiteReportEntry {
-  return { ...entry, problems: entry.problems.filter(({ kind }) => kind !== "too-few-seeds") };
-}
-
 /** Returns the files of a design. They are not known if a test has given the design as an object. */
 export function listSources(word: string): Sources {
   return ownTopologies.named(word) === undefined ? [] : sourcesOf([], [word]);
@@ -128,16 +125,7 @@ function detailsOf(outcome: HuntOutcome): HuntDetails {
   const program = realProgramOf(request.design);
   return {
     ...(program && { program: program.name ?? basename(program.path) }),
-    findings: outcome.findings.map(({ finding, need, file, runs, attempt: { number, plan } }) => ({
-      ...nameFinding(identityOf(finding)),
-      ...need,
-      message: finding.message,
-      case: typeof file === "string" ? file : null,
-      runs,
-      number,
-      scenario: plan.scenario,
-      seed: plan.seed,
-    })),
+    findings: listFindings(outcome),
     ...(verdict === "failed" && attempt && { failure: describeFailure(attempt) }),
     hasEndedAtFinding: outcome.hasEndedAtFinding,
     problems,

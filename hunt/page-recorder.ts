@@ -37,8 +37,8 @@ export class PageRecorder {
   /** Considers a run as the example. One that could not be judged may never end, so it is not repeated. */
   noteRun(attempt: Attempt): void {
     if (attempt.run.verdict === "failed" || attempt.otherFingerprint !== undefined) return;
-    // No command replays a run of the survey.
-    if (attempt.plan.scenario === SURVEY_SCENARIO) return;
+    // No command replays a run of the survey, or of a lone node.
+    if (attempt.plan.scenario === SURVEY_SCENARIO || attempt.isVariant === true) return;
     if (this.example === undefined || rateExample(attempt) > rateExample(this.example)) this.example = attempt;
   }
 

@@ -34,16 +34,16 @@ export interface ProgramBlend {
   /** Whether replication is the subject of the hunt. Default false. */
   readonly isCluster?: boolean;
   readonly countWork: (run: ScheduledRun) => number;
+  /** Returns the seed of a run that is no item, by its index. */
+  readonly seedAt: (index: number) => number;
 }
 
 /** No other scenario runs the old build of a server, so that of upgrades gets one run in this many. */
 const UPGRADE_EVERY = 3;
 /** The checklist gets this many times the work of the random runs. */
 const CHECKLIST_WEIGHT = 2;
-/** In a cluster, both find mistakes that the other misses, so they take turns. */
-const WEIGHT_IN_CLUSTER = 1;
-/** The random runs of a cluster mostly test its replication, so the items for its disks get only half of their work. */
-const WEIGHT_OF_CLUSTER_DISKS = 0.5;
+/** The items for a cluster's replication and its random runs each find mistakes that the others miss, so they take turns. */
+const WEIGHT_OF_REPLICATION = 1;
 /** The plans of these seeds show what the runs of a scenario usually cost. */
 const SAMPLE_SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
 
@@ -57,7 +57,6 @@ interface Account extends WeightedScenario {
 export class ProgramRuns {
   readonly items: readonly ChecklistItem[];
   private readonly blend: ProgramBlend;
-  private readonly firstSeed: number;
   /** The number of items that run before any random run. */
   private readonly earlyItems: number;
   private readonly runs: ScheduledRun[] = [];
@@ -67,12 +66,13 @@ export class ProgramRuns {
   /** The work that the random runs may have had by now. */
   private randomShare = 0;
 
-  constructor(blend: ProgramBlend, items: readonly ChecklistItem[], firstSeed: number) {
+  constructor(blend: ProgramBlend, items: readonly ChecklistItem[]) {
     this.blend = blend;
     this.items = items;
-    this.firstSeed = firstSeed;
     const early = blend.isCluster === true ? ["opening"] : ["opening", "first-round"];
-    this.earlyItems = items.filter(({ stage }) => early.includes(stage)).length;
+    // A resumed hunt has its items in another order.
+    const firstLate = items.findIndex(({ stage }) => !early.includes(stage));
+    this.earlyItems = firstLate < 0 ? items.length : firstLate;
   }
 
   /** Returns the run with an index, counted from 0. */
@@ -98,7 +98,7 @@ export class ProgramRuns {
 
   private chooseRun(): ScheduledRun {
     const { blend, spent, runs } = this;
-    const seed = this.firstSeed + runs.length;
+    const seed = blend.seedAt(runs.length);
     if (blend.upgrade !== undefined && runs.length % UPGRADE_EVERY === 1) return { scenario: blend.upgrade, seed };
     const contended = this.tryContention(seed);
     if (contended !== undefined) return contended;
@@ -126,8 +126,8 @@ export class ProgramRuns {
   private takeItem(item: ChecklistItem): ScheduledRun {
     const work = this.blend.countWork(item);
     const isEarly = this.takenItems++ < this.earlyItems;
-    const inCluster = item.stage === "rest" ? WEIGHT_OF_CLUSTER_DISKS : WEIGHT_IN_CLUSTER;
-    const weight = this.blend.isCluster === true ? inCluster : CHECKLIST_WEIGHT;
+    const takesTurns = this.blend.isCluster === true && item.stage !== "rest" && item.stage !== "costly";
+    const weight = takesTurns ? WEIGHT_OF_REPLICATION : CHECKLIST_WEIGHT;
     this.spent[isEarly ? "firstRound" : "laterItems"] += work;
     if (!isEarly) this.randomShare += work / weight;
     return item;

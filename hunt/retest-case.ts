@@ -23,7 +23,7 @@ import { UsageError } from "../terminal/usage-error.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { findingsOf } from "./known-findings.ts";
 import { huntSchedule } from "./schedule.ts";
-import { beginEntry, Search, type Attempt } from "./search.ts";
+import { beginEntry, runInOrder, Search, type Attempt } from "./search.ts";
 import { canRun, isBeyondModel } from "../runs/plans/scenario-fit.ts";
 
 /** A search knows less about the bug than the variants do, so it gets this many times their number of runs. */
@@ -204,7 +204,7 @@ async function runSeries(
     if (isBetter && isPass(request, attempt.run)) passing = attempt;
     onRun?.(attempt);
   };
-  await search.run({ planAt, run, runs, workers, isTimeUp, onCounted });
+  await search.run({ ...runInOrder(planAt, run), runs, workers, isTimeUp, onCounted });
   const isUnfinished = search.decisive === undefined && search.runs < runs;
   return {
     runs: search.runs,

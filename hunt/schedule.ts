@@ -21,6 +21,7 @@ import { usesObjectStore } from "../topologies/uses-object-store.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import { total } from "../runs/results/tested.ts";
 import type { TrafficSurvey } from "../scenarios/traffic-survey.ts";
+import { listDueItems, placeRun, selectItems, type HuntPart } from "./hunt-part.ts";
 import { countWork } from "./plan-work.ts";
 import { ProgramRuns, type ScenarioShare, type ScheduledRun, type WeightedScenario } from "./program-runs.ts";
 
@@ -46,9 +47,17 @@ export interface HuntSchedule {
 }
 
 export interface PlannedChecklist {
+  /** All items of the hunt's part, also those that an earlier hunt has tried. */
   readonly items: readonly ChecklistItem[];
   /** The work of each run of the hunt, up to the last item. */
   readonly works: readonly number[];
+  /** Returns the part of the items' work in which the servers only wait. */
+  readonly measureWaiting: () => number;
+}
+
+interface ScheduleOptions extends HuntPart {
+  /** Whether the first node of a cluster serves alone. Default false. */
+  readonly hasLoneNode?: boolean;
 }
 
 type RunOrder = Pick<HuntSchedule, "runAt" | "countOpeningRuns" | "planChecklist">;
@@ -186,6 +195,14 @@ const UNKNOWN_TRAFFIC: TrafficSurvey = {
   eventsPerOperation: 1,
 };
 
+/** A lone node sends no messages, so it does about half the work of one node in a cluster. */
+const LONE_SAVING = 2;
+
+interface OrderOfSeed {
+  readonly items: readonly ChecklistItem[];
+  readonly runs: ProgramRuns;
+}
+
 interface ScenarioTurns {
   readonly scenario: Scenario;
   readonly turns: number;
@@ -262,7 +279,7 @@ function spreadTurns(tried: readonly Omit<ScenarioTurns, "reason">[]): Scenario[
 }
 
 /** @param survey what `surveyDesign` found out about the design */
-export function huntSchedule(design: Topology, survey: DesignSurvey): HuntSchedule {
+export function huntSchedule(design: Topology, survey: DesignSurvey, options: ScheduleOptions = {}): HuntSchedule {
   const usual = fitTurns({ ...TURNS, ...takeFromSuite(design) }, design, survey);
   const races = fitTurns(RACE_TURNS, design, survey);
   const chains = fitTurns(CHAIN_TURNS, design, survey);
@@ -276,7 +293,8 @@ export function huntSchedule(design: Topology, survey: DesignSurvey): HuntSchedu
     contention: shareWithContention(contention, design),
     upgrade: keepTried(upgrades)[0]?.scenario,
   };
-  const order = realProgramOf(design) === undefined ? takeTurns(blend, design) : shareWork(blend, design, survey);
+  const order =
+    realProgramOf(design) === undefined ? takeTurns(blend, design, options) : shareWork(blend, design, survey, options);
   return {
     tried: keepTried(all).map(({ scenario }) => scenario),
     untried: all.flatMap(({ scenario, reason }) => (reason === undefined ? [] : [{ scenario: scenario.name, reason }])),
@@ -285,15 +303,16 @@ export function huntSchedule(design: Topology, survey: DesignSurvey): HuntSchedu
 }
 
 /** The runs of a model are cheap and many, so its scenarios simply take turns, and a share counts turns. */
-function takeTurns({ usual, races, contention }: Blend, design: Topology): RunOrder {
+function takeTurns({ usual, races, contention }: Blend, design: Topology, part: HuntPart): RunOrder {
   const usualTurns = total(usual, ({ turns }) => turns);
   const shared = contention ? [{ scenario: contention.scenario, turns: Math.ceil(contention.share * usualTurns) }] : [];
   const cycle = [...spreadTurns([...shared, ...usual]), ...spreadTurns(races)];
   return {
     runAt(index, firstSeed) {
-      const scenario = cycle[index % cycle.length];
+      const place = placeRun(part, index);
+      const scenario = cycle[place % cycle.length];
       if (scenario === undefined) throw new RangeError(`no scenario can test ${design.id}`);
-      return { scenario, seed: firstSeed + index };
+      return { scenario, seed: firstSeed + place };
     },
     countOpeningRuns: () => 0,
     planChecklist: () => undefined,
@@ -305,12 +324,15 @@ function shareWork(
   { usual, races, chains, contention, upgrade }: Blend,
   design: Topology,
   survey: DesignSurvey,
+  options: ScheduleOptions,
 ): RunOrder {
   const { nodes, traffic = UNKNOWN_TRAFFIC } = survey;
   // If the survey could not tell, it is safer to assume overlaps wherever the runtime allows them.
   const overlaps = traffic.requestsOverlap ?? realProgramOf(design)?.interleaves === true;
   const others = weighScenarios(usual, races, { shape: shapeOf(survey), overlaps });
   const weight = total(others, (each) => each.weight);
+  const countWorkOf = ({ scenario, seed, onOneNode }: ScheduledRun, rates = traffic): number =>
+    countWork(drawPlan(scenario, design.id, seed), nodes, rates) / (onOneNode === undefined ? 1 : LONE_SAVING * nodes);
   const blend = {
     scenarios: [
       ...chains.map(({ scenario, turns }) => ({ scenario, weight: turns * weight, comesFirst: true })),
@@ -319,21 +341,26 @@ function shareWork(
     contention,
     upgrade,
     isCluster: isRealCluster(design, survey),
-    countWork: ({ scenario, seed }: ScheduledRun) => countWork(drawPlan(scenario, design.id, seed), nodes, traffic),
+    countWork: (run: ScheduledRun) => countWorkOf(run),
   };
-  const runsBySeed = new Map<number, ProgramRuns>();
-  const runsFrom = (firstSeed: number): ProgramRuns => {
-    const runs =
-      runsBySeed.get(firstSeed) ?? new ProgramRuns(blend, listChecklist(design, survey, firstSeed), firstSeed);
-    runsBySeed.set(firstSeed, runs);
-    return runs;
+  const orders = new Map<number, OrderOfSeed>();
+  const orderRuns = (firstSeed: number): OrderOfSeed => {
+    const listed = selectItems(options, listChecklist(design, survey, firstSeed));
+    const items = options.hasLoneNode === true ? listed : listed.map(({ onOneNode: _, ...item }) => item);
+    const seedAt = (index: number): number => firstSeed + placeRun(options, index);
+    const order = { items, runs: new ProgramRuns({ ...blend, seedAt }, listDueItems(options, items)) };
+    orders.set(firstSeed, order);
+    return order;
   };
+  const findOrder = (firstSeed: number): OrderOfSeed => orders.get(firstSeed) ?? orderRuns(firstSeed);
   return {
-    runAt: (index, firstSeed) => runsFrom(firstSeed).at(index),
-    countOpeningRuns: (firstSeed) => runsFrom(firstSeed).countOpeningRuns(),
+    runAt: (index, firstSeed) => findOrder(firstSeed).runs.at(index),
+    countOpeningRuns: (firstSeed) => findOrder(firstSeed).runs.countOpeningRuns(),
     planChecklist(firstSeed) {
-      const runs = runsFrom(firstSeed);
-      return { items: runs.items, works: runs.listWorksOfChecklist() };
+      const { items, runs } = findOrder(firstSeed);
+      const sumWork = (rates: TrafficSurvey): number => total(items, (item) => countWorkOf(item, rates));
+      const measureWaiting = (): number => 1 - sumWork({ ...traffic, eventsPerIdleSecond: 0 }) / sumWork(traffic);
+      return { items, works: runs.listWorksOfChecklist(), measureWaiting };
     },
   };
 }

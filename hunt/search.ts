@@ -8,12 +8,13 @@ import { keyOfIdentity, type FindingIdentity } from "../runs/judge/naming/findin
 import type { UntestedReason } from "../runs/judge/data-outcome.ts";
 import { propertiesOf } from "../runs/judge/finding-table.ts";
 import { total } from "../runs/results/tested.ts";
-import { gapsOf } from "../runs/results/gaps.ts";
 import { Tally, type Counts } from "../runs/results/tally.ts";
 import { EntryRecord } from "../report/entry-record.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
 import type { Expectation } from "../runs/scenario.ts";
 import { SURVEY_SCENARIO } from "../scenarios/survey-plan.ts";
+import { judgeItem } from "./checklist-progress.ts";
+import { NEW_HUNT, type HuntState, type TriedItem } from "./hunt-state.ts";
 import { findingsOf, KnownFindings, type JudgedRun } from "./known-findings.ts";
 
 /**
@@ -22,22 +23,30 @@ import { findingsOf, KnownFindings, type JudgedRun } from "./known-findings.ts";
  */
 const REPEAT_EVERY = 32;
 
-export interface Attempt {
+export interface TriedPlan {
+  readonly plan: Plan;
+  readonly run: SearchedRun;
+  /** Whether it is another plan than its scenario and its seed draw, such as that of a lone node. Default false. */
+  readonly isVariant?: boolean;
+}
+
+export interface Attempt extends TriedPlan {
   /** The position of the run in its hunt, from 1. A run of the survey before the search has 0. */
   readonly number: number;
-  readonly plan: Plan;
+  /** The id of its item of the checklist, if it has one. */
+  readonly item?: string | undefined;
   /** The needs of earlier findings that were taken out of the plan that its scenario and its seed draw. */
   readonly avoided?: readonly Need[] | undefined;
   /** If the plan is the follow-up of the run that its scenario and its seed draw: the kind of that run's hint. */
   readonly followsUp?: HintKind;
-  readonly run: SearchedRun;
   /** The fingerprint of a second run of the plan, if that run went differently. */
   readonly otherFingerprint?: string;
 }
 
 export interface SearchOptions {
-  readonly planAt: (index: number) => Plan;
-  readonly listAvoided?: (plan: Plan) => Attempt["avoided"];
+  /** Makes the run with an index, counted from 0. Resolves with undefined if the user has interrupted it. */
+  readonly tryAt: (index: number) => Promise<Omit<Attempt, "number"> | undefined>;
+  /** Repeats a plan. */
   readonly run: PlanRunner;
   /** Gets the runs in their order, and returns the one that counts in the place of each. Default: the run itself. */
   readonly followUp?: (attempt: Attempt) => Promise<Attempt>;
@@ -56,6 +65,8 @@ export interface SearchSummary {
   /** The reasons why all runs together do not show that the design keeps its promises. */
   readonly problems: readonly ExpectationProblem[];
 }
+
+type EntryStart = Pick<Plan, "scenario" | "topology" | "seed">;
 
 /** The runs of one scenario. */
 interface ScenarioRecords {
@@ -96,24 +107,42 @@ export class Search {
   readonly untested = new Map<UntestedReason, Attempt>();
   /** Whether any run has avoided a need. */
   hasAvoided = false;
-  /** Whether any run has begun from prepared disks, which shows that a first start is costly. */
-  hasBegunPrepared = false;
   /** The names of the actions that an operator has carried out in some run. */
-  readonly performedActions = new Set<string>();
-  /** For each scenario, the number of runs that passed and tested all that their plans meant to. */
-  readonly clearPasses = new Map<string, number>();
+  readonly performedActions: Set<string>;
+  /** The items of the checklist that this or an earlier hunt has tried, by their ids. */
+  readonly items: Map<string, TriedItem>;
   /** The real time that the search has taken. */
   seconds = 0;
   readonly known: KnownFindings;
   /** A finding may be reported long after its first run, in which it was taken for the effect of another. */
   private readonly violations = new Map<string, AlikeRuns>();
   private readonly records = new Map<string, ScenarioRecords>();
+  /** The first plan of each finding. */
+  private readonly failingPlans = new Map<string, Plan>();
   private readonly endsAtStall: boolean;
+  private readonly earlier: HuntState;
 
   /** By default, a search goes on after a finding about progress, because it may still find something worse. */
-  constructor({ endsAtStall = false, known = new KnownFindings() } = {}) {
+  constructor({ endsAtStall = false, known = new KnownFindings(), earlier = NEW_HUNT } = {}) {
     this.endsAtStall = endsAtStall;
     this.known = known;
+    this.earlier = earlier;
+    this.performedActions = new Set(earlier.performedActions);
+    this.items = new Map(Object.entries(earlier.items));
+    for (const entry of earlier.entries) this.findRecords({ ...entry, seed: entry.firstSeed }).others.merge(entry);
+  }
+
+  get state(): HuntState {
+    const { earlier, runs } = this;
+    const entries = [...this.records.values()].map(({ others }) => others.finish(true));
+    return {
+      runs: earlier.runs + runs,
+      items: Object.fromEntries(this.items),
+      entries: entries.filter(({ unexpected, nondeterministic }) => unexpected.length + nondeterministic.length === 0),
+      performedActions: [...this.performedActions],
+      // The earlier plans are the first runs of this search, which may not have reached them all.
+      failingPlans: [...new Set(this.failingPlans.values()), ...earlier.failingPlans.slice(runs)],
+    };
   }
 
   /** The number of runs that have met any finding that the user has named. */
@@ -196,24 +225,33 @@ export class Search {
   }
 
   count(attempt: Attempt): void {
-    const { number, plan, run } = attempt;
-    const records = this.records.get(plan.scenario) ?? {
-      known: beginEntry(plan, null),
-      others: beginEntry(plan, null),
-    };
-    this.records.set(plan.scenario, records);
+    const { number, plan, run, item } = attempt;
+    const records = this.findRecords(plan);
     (this.known.hasOnlyNamed(run) ? records.known : records.others).add(run);
     if (run.verdict === "violated") this.countViolation(attempt);
-    if (isClearPass(attempt)) this.clearPasses.set(plan.scenario, (this.clearPasses.get(plan.scenario) ?? 0) + 1);
+    // A run that does not repeat has not answered the question of its item.
+    if (item !== undefined && attempt.otherFingerprint === undefined)
+      this.items.set(item, { run: this.earlier.runs + number, result: judgeItem(attempt) });
+    const failures = run.verdict === "violated" ? findingsOf(run).map(keyOfIdentity) : [];
+    for (const key of run.verdict === "failed" && number > 0 ? [run.verdict] : failures)
+      if (!this.failingPlans.has(key)) this.failingPlans.set(key, plan);
     if (run.data?.state === "untested") this.noteUntested(run.data.reason ?? "undecided", attempt);
     this.runs = number;
     this.hasAvoided ||= attempt.avoided !== undefined;
-    this.hasBegunPrepared ||= run.beganPrepared === true;
     for (const action of run.actions ?? []) this.performedActions.add(action);
     this.distrust(attempt);
     if (this.endsWith(attempt)) this.decisive = attempt;
     else if (this.known.findNew(run) !== undefined) this.stalled ??= attempt;
     else if (run.verdict === "unknown") this.undecided ??= attempt;
+  }
+
+  private findRecords(first: EntryStart): ScenarioRecords {
+    const records = this.records.get(first.scenario) ?? {
+      known: beginEntry(first, null),
+      others: beginEntry(first, null),
+    };
+    this.records.set(first.scenario, records);
+    return records;
   }
 
   private noteUntested(reason: UntestedReason, attempt: Attempt): void {
@@ -240,16 +278,6 @@ export class Search {
   }
 }
 
-/** A fault that never struck leaves the question of its plan open, even if the other faults have put the data at risk. */
-function isClearPass({ plan, run, otherFingerprint }: Attempt): boolean {
-  const { verdict, data, faults, tested, idleFaults = [] } = run;
-  const hasHeld = verdict === "holds" && otherFingerprint === undefined && data?.state !== "untested";
-  // An action cannot succeed if the next fault is there to interrupt it.
-  const isInterrupted = (place: number): boolean =>
-    plan.faults[place]?.fault.kind === "operator" && plan.faults[place + 1]?.trigger !== undefined;
-  return hasHeld && idleFaults.every(isInterrupted) && tested !== undefined && gapsOf({ faults, tested }).length === 0;
-}
-
 /** Joins the runs of a scenario in one entry, for which those with known findings are as expected. */
 function finishScenario({ known, others }: ScenarioRecords): SuiteReportEntry {
   const entry = known.finish(true);
@@ -269,22 +297,31 @@ function holdsExcept(known: readonly Counts[], others?: Counts): Expectation {
 }
 
 /** Begins the entry of a report whose first run has this plan. @param file the path of the plan's case, if it is one */
-export function beginEntry({ scenario, topology, seed: firstSeed }: Plan, file: string | null): EntryRecord {
+export function beginEntry({ scenario, topology, seed: firstSeed }: EntryStart, file: string | null): EntryRecord {
   return new EntryRecord({ scenario, topology, case: file, expectation: { kind: "holds" }, firstSeed, planned: null });
 }
 
+/** Returns the options of a search that runs each of its plans as it is. */
+export function runInOrder(planAt: (index: number) => Plan, run: PlanRunner): Pick<SearchOptions, "tryAt" | "run"> {
+  const tryAt = async (index: number): Promise<TriedPlan | undefined> => {
+    const plan = planAt(index);
+    const result = await run(plan);
+    return result && { plan, run: result };
+  };
+  return { tryAt, run };
+}
+
 async function makeAttempt(number: number, options: SearchOptions): Promise<Attempt | undefined> {
-  const plan = options.planAt(number - 1);
-  const planned = { number, plan, avoided: options.listAvoided?.(plan) };
-  const run = await options.run(plan);
-  if (run === undefined) return undefined;
+  const tried = await options.tryAt(number - 1);
+  if (tried === undefined) return undefined;
+  const { plan, run } = tried;
   const again = number % REPEAT_EVERY === 1 && run.verdict !== "failed" ? await options.run(plan) : undefined;
   // The error of a second run, such as state that the first has left behind, says why the two differ.
-  if (again?.failure !== undefined) return { ...planned, run: again };
-  return compareRuns({ ...planned, run }, again ?? run);
+  if (again?.failure !== undefined) return { ...tried, number, run: again };
+  return compareRuns({ ...tried, number }, again ?? run);
 }
 
 /** Whether the scenario and the seed of a run draw its plan. */
-export function isReplayedBySeed({ avoided, followsUp, plan }: Attempt): boolean {
-  return avoided === undefined && followsUp === undefined && plan.scenario !== SURVEY_SCENARIO;
+export function isReplayedBySeed({ avoided, followsUp, isVariant, plan }: Attempt): boolean {
+  return avoided === undefined && followsUp === undefined && isVariant !== true && plan.scenario !== SURVEY_SCENARIO;
 }

@@ -29,10 +29,7 @@ export interface NamedReport {
  * @throws MergeError for reports of different builds, suites or options, and for a shard that is missing or there twice
  */
 export function mergeReports(parts: readonly NamedReport[]): SuiteReport {
-  const [first] = parts;
-  if (first === undefined) throw new MergeError("merge-nothing");
-  for (const part of parts) checkSame(first, part);
-  checkShards(parts);
+  const first = checkParts(parts);
   const ordered = parts.map(({ report }) => report).sort((a, b) => (a.shard?.index ?? 1) - (b.shard?.index ?? 1));
   const { options, sources, entries, claims, tables } = first.report;
   const merged = entries.map((subject, index) => {
@@ -70,22 +67,34 @@ export function mergeReports(parts: readonly NamedReport[]): SuiteReport {
   };
 }
 
-function checkSame(first: NamedReport, other: NamedReport): void {
+/** Returns the first part. @param free the options in which the parts may differ */
+export function checkParts(parts: readonly NamedReport[], free: readonly Option[] = []): NamedReport {
+  const [first] = parts;
+  if (first === undefined) throw new MergeError("merge-nothing");
+  for (const part of parts) checkSame(first, part, free);
+  checkShards(parts);
+  return first;
+}
+
+type Option = keyof SuiteReport["options"];
+
+function checkSame(first: NamedReport, other: NamedReport, free: readonly Option[]): void {
   const names = { first: first.name, other: other.name };
   const [a, b] = [first.report, other.report];
   if (a.build !== b.build) throw new MergeError("merge-builds-differ", { ...names, a: a.build, b: b.build });
   if (a.suite !== b.suite) {
     throw new MergeError("merge-suites-differ", { ...names, a: a.suite ?? "none", b: b.suite ?? "none" });
   }
-  for (const option of Object.keys(a.options) as (keyof SuiteReport["options"])[]) {
+  for (const option of Object.keys(a.options) as Option[]) {
     const [left, right] = [a.options[option], b.options[option]];
-    if (left === right) continue;
+    if (left === right || free.includes(option)) continue;
     const values = { a: String(left ?? "none"), b: String(right ?? "none") };
     throw new MergeError("merge-options-differ", { ...names, option, ...values });
   }
   const path = changedSource(a.sources, b.sources);
   if (path !== undefined) throw new MergeError("merge-source-differs", { ...names, path });
-  if (subjects(a) !== subjects(b)) throw new MergeError("merge-entries-differ", names);
+  // A hunt chooses its scenarios as it goes.
+  if (a.hunt === undefined && subjects(a) !== subjects(b)) throw new MergeError("merge-entries-differ", names);
 }
 
 /** Describes the entries of a report as a single text, for comparison. */
@@ -120,14 +129,14 @@ function checkShards(parts: readonly NamedReport[]): void {
 }
 
 /** Picks the ending that is furthest from a complete run. */
-function latest(ends: readonly SuiteReport["ended"][]): SuiteReport["ended"] {
+export function latest(ends: readonly SuiteReport["ended"][]): SuiteReport["ended"] {
   return (["interrupted", "bail", "time"] as const).find((end) => ends.includes(end)) ?? "complete";
 }
 
 /**
  * Merges timings. Shards run concurrently, so the elapsed time is the longest one, while the numbers of workers add up.
  */
-function mergeTimings(reports: readonly SuiteReport[]): SuiteReport["timings"] {
+export function mergeTimings(reports: readonly SuiteReport[]): SuiteReport["timings"] {
   const timings = reports.map((report) => report.timings);
   const [commit, ...others] = new Set(timings.map((each) => each.commit));
   return {

@@ -234,7 +234,7 @@ const retest = v.strictObject({
   problems: v.pipe(v.array(problem), v.readonly()),
 });
 
-const entry = v.strictObject({
+export const entrySchema = v.strictObject({
   scenario: v.string(),
   topology: v.string(),
   /** The file of a saved case; null if the entry runs seeds. */
@@ -326,7 +326,7 @@ const suiteReport = v.strictObject({
   /** Why the run ended. */
   ended: v.picklist(["complete", "time", "bail", "interrupted"]),
   verdict: v.picklist(["as-expected", "unexpected", "undecided", "failed"]),
-  entries: v.array(entry),
+  entries: v.array(entrySchema),
   /** The claims whose runs are all among the entries. In a shard's report, they are undecided. */
   claims: v.array(claimSchema),
   /** The situations that a suite reached, and whether it reached those that it must. */
@@ -396,7 +396,7 @@ function isDistribution({ count, buckets }: MetricSummary): boolean {
 
 /** The results of a suite or a single scenario: the content of `report.json`. */
 export type SuiteReport = v.InferOutput<typeof suiteReport>;
-export type SuiteReportEntry = v.InferOutput<typeof entry>;
+export type SuiteReportEntry = v.InferOutput<typeof entrySchema>;
 export type CaseRetest = v.InferOutput<typeof retest>;
 export type EngineExploration = v.InferOutput<typeof engine>;
 export type UnexpectedRun = SuiteReportEntry["unexpected"][number];

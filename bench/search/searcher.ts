@@ -4,7 +4,7 @@
  */
 import { runOnThisThread, runQuickly, thisThread } from "../../hunt/plan-runner.ts";
 import { huntSchedule } from "../../hunt/schedule.ts";
-import { Search, type Attempt } from "../../hunt/search.ts";
+import { runInOrder, Search, type Attempt } from "../../hunt/search.ts";
 import { findTopology } from "../../loading/find-topology.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
@@ -85,7 +85,7 @@ async function searchDesign(job: SearchJob): Promise<SearchResult> {
   };
   const search = new Search({ endsAtStall: true });
   const isTimeUp = (): boolean => processorSeconds() - begun >= job.seconds;
-  await search.run({ planAt, run: runOnThisThread(design), runs: job.runs, workers: 1, isTimeUp, onCounted });
+  await search.run({ ...runInOrder(planAt, runOnThisThread(design)), runs: job.runs, workers: 1, isTimeUp, onCounted });
   const seconds = processorSeconds() - begun;
   const ended = search.decisive && (await judgeEnd(search.decisive, job));
   return { runs: search.runs, seconds, scenarios, marks: [...marks], ...(ended && { ended }) };

@@ -1,32 +1,32 @@
 import { randomInt } from "node:crypto";
 import { existsSync, statSync } from "node:fs";
 import { JSON_FILE } from "../../hunt/read-case.ts";
-import { checkWritable, OutputError, writeOutput } from "../../files/output-file.ts";
-import { PageError, reportPage, type OwnParts } from "../../files/report-page.ts";
+import { checkOutput, checkWritable, OutputError } from "../../files/output-file.ts";
 import { describeAttempt, printHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign, type HuntOutcome, type HuntRequest } from "../../hunt/hunt-design.ts";
 import { readKnownCases } from "../../hunt/known-cases.ts";
 import { PageRecorder } from "../../hunt/page-recorder.ts";
-import type { SuiteReport } from "../../report/suite-report.ts";
 import { FunctionCoverage } from "../../loading/function-coverage.ts";
 import { isOwnDesign } from "../../topologies/family.ts";
 import { realProgramOf } from "../../topologies/real-program.ts";
 import { isSlowProgram, runsJavaScript } from "../../runs/program-run.ts";
 import { numberOfWorkers, wholeNumber } from "../../terminal/arguments.ts";
 import { DESIGN_ARGUMENT, REPORTER_OPTIONS, WORKERS_OPTION, type Arguments } from "../../terminal/syntax.ts";
-import { highlighted, printWrapped, type Terminal } from "../../terminal/terminal.ts";
+import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { text, UsageError, wordsOf, type Sentence } from "../../terminal/usage-error.ts";
 import { counted } from "../../explain/describe-problem.ts";
 import { loadDesigns } from "../compare/own-designs.ts";
 import { MAX_SEED } from "../inputs/choose.ts";
 import { huntJson, huntReport } from "../../hunt/hunt-report.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
-import { extrasFor } from "../run/report-extras.ts";
-import { conclude } from "../run/run-and-report.ts";
+import { HuntFile } from "../hunt/hunt-file.ts";
+import { isPageWanted, PAGE, writeOutputs } from "../hunt/hunt-outputs.ts";
+import { writeBlob } from "../run/blob.ts";
+import { parseShard } from "../run/shard.ts";
+import { tried } from "../run/run-and-report.ts";
 import { MAX_SEEDS } from "../run/run-options.ts";
 import { defineCommand, type CommandContext } from "../shell/command.ts";
 import { formatLimit, parseSeconds } from "../shell/duration.ts";
-import { exitCodeOf } from "../shell/exit-code.ts";
 import { ProgressLine } from "../shell/progress.ts";
 import { formatElapsed } from "../../terminal/roughly.ts";
 import { printHeading } from "../shell/rows.ts";
@@ -37,7 +37,6 @@ const SEARCH_SECONDS = 120;
 const SHRINKING = { runs: 500, seconds: 20 };
 const SLOW_SHRINKING_SECONDS = 60;
 const CASES = "cases";
-const PAGE = "out/hunt.html";
 
 const FORMS = [
   {
@@ -53,6 +52,9 @@ const FORMS = [
       cases: { value: "FOLDER", help: "help-hunt-cases", params: { folder: CASES } },
       "keep-going": { help: "help-hunt-keep-going" },
       known: { value: "CASE|FOLDER...", multiple: true, help: "help-hunt-known" },
+      shard: { value: "I/N", help: "help-run-shard" },
+      blob: { value: "FILE", help: "help-run-blob" },
+      resume: { value: "FILE", help: "help-hunt-resume" },
       workers: WORKERS_OPTION,
       verbose: { help: "help-verbose" },
       json: { help: "help-json" },
@@ -74,7 +76,7 @@ export const hunt = defineCommand({
   ],
 
   async run(parsed, given) {
-    const { json = false } = parsed.values;
+    const { json = false, blob } = parsed.values;
     const context = json ? { ...given, out: given.err } : given;
     const { out } = context;
     // V8 misses calls of a function that it has compiled before the measurement, so that begins before the design is loaded.
@@ -83,7 +85,9 @@ export const hunt = defineCommand({
     const isMeasured = isOwnDesign(settings.word) && runsJavaScript(settings.design);
     if (!isMeasured) coverage?.stop();
     if (realProgramOf(settings.design) === undefined) tuneForModels();
-    const { word, seed, workers, search } = settings;
+    const { word, seed, workers, search, shard } = settings;
+    const file = openFile(settings);
+    if (blob !== undefined) checkOutput(blob);
     const reporters = parsed.lists.reporter.length === 0 ? undefined : new ReporterSet(parsed.lists.reporter, out);
     reporters?.begin({ name: "hunt", details: [word] });
     const limits = [
@@ -96,19 +100,32 @@ export const hunt = defineCommand({
       word,
       ...limits,
       out.say("replay-seed", { seed }),
+      ...(shard === undefined ? [] : [out.say("console-shard", { ...shard })]),
       counted("worker", workers, out.language),
     );
+    if (file !== undefined && file.earlier.runs > 0) {
+      const runs = counted("run", file.earlier.runs, out.language);
+      printWrapped(
+        out,
+        `  ${out.say(file.hasServerChanged ? "hunt-resumed-changed" : "hunt-resumed", { runs })}`,
+        "  ",
+      );
+    }
     const startedAt = new Date();
-    const wantsPage = process.env["FAULTLINE_HUNT_PAGE"] !== "off";
     const recorder =
-      wantsPage || reporters?.has("html") === true
+      isPageWanted() || reporters?.has("html") === true || blob !== undefined
         ? new PageRecorder({ ...settings, interrupted: context.interrupted })
         : undefined;
     const { report, outcome, own } = await withHuntThreads(
       context.interrupted,
       isMeasured ? coverage : undefined,
       async ({ recordExample, ...runner }) => {
-        const hunted = await huntWithProgress({ ...settings, ...runner }, recorder, context);
+        const hunted = await huntWithProgress(
+          { ...settings, ...runner, earlier: file?.earlier },
+          recorder,
+          file,
+          context,
+        );
         coverage?.stop();
         if (json) given.out.write(`${huntJson(hunted, given.namedLanguage ?? "en")}\n`);
         else printHunt(out, hunted, parsed.values.verbose);
@@ -119,33 +136,18 @@ export const hunt = defineCommand({
         };
       },
     );
-    // Reporters replay the entries that they explain, and the cases say all that the scenarios would.
-    const cases = { ...report, entries: report.entries.filter(({ found }) => found !== undefined) };
-    const errors = reporters?.end(report, await extrasFor(cases, reporters, context, own)) ?? [];
-    for (const { file } of outcome.findings) if (file instanceof OutputError) errors.push(file);
-    const exitCode = conclude(errors, exitCodeOf(report), context);
-    const path = reporters?.pathOf("html") ?? (wantsPage ? tryToWritePage(report, own, given.err) : undefined);
-    if (path !== undefined && !errors.some((error) => error.path === path))
-      out.write(`${highlighted(out.say("hunt-page-written", { path }), path, out.cyan)}\n`);
-    return exitCode;
+    file?.save(outcome.state);
+    const errors = [...outcome.findings.map((found) => found.file), file?.problem].filter(
+      (each) => each instanceof OutputError,
+    );
+    if (blob !== undefined) errors.push(...tried(() => writeBlob(blob, report, own)));
+    return writeOutputs({ report, own, errors }, reporters, context);
   },
 });
 
-/** Returns the path of the page. Nobody has asked for this file, so a failure costs only a warning. */
-function tryToWritePage(report: SuiteReport, own: OwnParts | undefined, err: Terminal): string | undefined {
-  try {
-    writeOutput(PAGE, reportPage(report, own));
-    return PAGE;
-  } catch (error) {
-    if (!(error instanceof OutputError || error instanceof PageError)) throw error;
-    err.write(`${err.yellow(err.say("hunt-page-unwritten", { reason: wordsOf(error.said, err.language) }))}\n`);
-    return undefined;
-  }
-}
-
 /** @throws UsageError, or OutputError if the folder of cases cannot be written */
 async function readSettings({ values, lists, words }: Arguments<typeof FORMS>, err: Terminal): Promise<Settings> {
-  const { time, runs, seed, tries, cases } = values;
+  const { time, runs, seed, tries, cases, shard, resume } = values;
   // A shell expands `--known cases/*.json` to several words, of which only the first is the option's value.
   const moreKnown = lists.known.length === 0 ? [] : words.filter((word) => isCaseOrFolder(word));
   const known = [...lists.known, ...moreKnown];
@@ -166,11 +168,21 @@ async function readSettings({ values, lists, words }: Arguments<typeof FORMS>, e
     },
     cases: cases ?? CASES,
     known: goesOn ? readKnownCases(known, design.id, note) : undefined,
+    shard: shard === undefined ? undefined : parseShard(shard, process.env),
+    resume,
     workers: numberOfWorkers(values.workers),
   };
   // The check creates the folder, which nobody has asked for if it is the default one.
   if (cases !== undefined) checkWritable(cases);
   return settings;
+}
+
+/** @throws UsageError, or OutputError if the file of `--resume` cannot be written */
+function openFile({ resume, design, shard }: Settings): HuntFile | undefined {
+  if (resume === undefined) return undefined;
+  const file = new HuntFile(resume, design, shard);
+  checkOutput(resume);
+  return file;
 }
 
 function isCaseOrFolder(word: string): boolean {
@@ -180,6 +192,7 @@ function isCaseOrFolder(word: string): boolean {
 async function huntWithProgress(
   request: HuntRequest,
   recorder: PageRecorder | undefined,
+  file: HuntFile | undefined,
   { err, interrupted }: CommandContext,
 ): Promise<HuntOutcome> {
   const progress = new ProgressLine(err);
@@ -201,7 +214,8 @@ async function huntWithProgress(
     return await huntDesign({
       ...request,
       interrupted,
-      onCounted(attempt) {
+      onCounted(attempt, getState) {
+        if (file?.isDue === true) file.save(getState());
         runs = attempt.number;
         describe = describeSearch;
         recorder?.noteRun(attempt);

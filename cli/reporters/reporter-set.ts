@@ -77,8 +77,11 @@ export class ReporterSet {
 
   /** Whether standard output has a list for people, to which more text may be added. */
   get printsList(): boolean {
-    const names = this.placed.flatMap(({ name, file }) => (file === undefined ? name : []));
-    return names.some((name) => LISTS.includes(name)) && !names.some((name) => DOCUMENTS.includes(name));
+    return this.placed.some(({ name, file }) => file === undefined && LISTS.includes(name)) && !this.printsDocument;
+  }
+
+  get printsDocument(): boolean {
+    return this.placed.some(({ name, file }) => file === undefined && DOCUMENTS.includes(name));
   }
 
   /** Whether a reporter was chosen. */
@@ -132,7 +135,7 @@ export class ReporterSet {
     laterSeconds = 0,
   ): void {
     const printing = this.placed.filter(({ file }) => file === undefined);
-    if (printing.some(({ name }) => DOCUMENTS.includes(name))) return;
+    if (this.printsDocument) return;
     // A reporter's file may be standard output under another name, such as /dev/stdout.
     if (printing.length === 0) printConclusion(err, report, exitCode, laterSeconds);
     else printLastLine(out, report, exitCode, laterSeconds);

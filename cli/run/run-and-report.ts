@@ -176,7 +176,7 @@ async function keepFailures(
   }
 }
 
-function tried(write: () => void): OutputError[] {
+export function tried(write: () => void): OutputError[] {
   try {
     write();
     return [];

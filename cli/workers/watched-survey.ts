@@ -11,6 +11,7 @@ import { fittedScenarios, fitToSurvey } from "../../scenarios/fitted.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
 import { realProgramOf } from "../../topologies/real-program.ts";
 import type { Topology } from "../../topologies/topology.ts";
+import { interruption } from "../shell/interruption.ts";
 import type { SeedJob, SeedResult } from "./worker-messages.ts";
 import { WorkerPool } from "./worker-pool.ts";
 import { fitToDesign } from "../../runs/fit-to-design.ts";
@@ -20,6 +21,7 @@ import { fitToDesign } from "../../runs/fit-to-design.ts";
  * thread first.
  *
  * @returns the plan instead, if its run never came to an end there, or if a real program has failed before any fault
+ * @throws the reason of the interruption, if the user has pressed Ctrl-C
  * @throws MessageError if a later run of a slow program's survey never came to an end
  */
 export async function surveyWatched(topology: string): Promise<DesignSurvey | { readonly unfinished: Plan }> {
@@ -53,7 +55,12 @@ async function runOnWorker(plan: Plan, more: Pick<SeedJob, "surveys"> = {}): Pro
   const { scenario, topology, seed } = plan;
   const job = { scenario, topology, seed, plan, unmeasured: true, ...more };
   let found: SeedResult | undefined;
-  await new WorkerPool({ workers: 1, program: workerProgram }).run([job], (result) => void (found = result));
+  const { signal: interrupted } = interruption;
+  await new WorkerPool({ workers: 1, program: workerProgram, interrupted }).run(
+    [job],
+    (result) => void (found = result),
+  );
+  interrupted.throwIfAborted();
   return found;
 }
 

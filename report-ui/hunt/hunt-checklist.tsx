@@ -6,14 +6,16 @@ import { usePage } from "../shell/page.ts";
 import { Bar } from "./result-bar.tsx";
 import "./hunt-checklist.css";
 
-const COLUMNS = ["tried", "passed", "failed", "not-reached"] as const;
+const COLUMNS = ["tried", "passed", "alone", "failed", "not-reached"] as const;
 type Column = (typeof COLUMNS)[number];
 
 /** Shows for each kind of item how far the hunt got. */
 export function HuntChecklist({ checklist }: { readonly checklist: ChecklistResult }) {
   const page = usePage();
   const all = sumChecklist(checklist);
-  const columns = COLUMNS.filter((column) => column !== "failed" || all.failed > 0);
+  const columns = COLUMNS.filter(
+    (column) => (column !== "failed" || all.failed > 0) && (column !== "alone" || all.passedAlone !== undefined),
+  );
   // A report of another version may have a kind that this one does not know.
   const describe = (kind: string): string =>
     scenarioSummary(kind, scenarios.get(kind)?.summary ?? "", page.language.value);
@@ -58,8 +60,8 @@ export function HuntChecklist({ checklist }: { readonly checklist: ChecklistResu
 }
 
 function Figures({ counts, columns }: { readonly counts: ChecklistCounts; readonly columns: readonly Column[] }) {
-  const { tried, passed, failed, notReached } = counts;
-  const figures = { tried, passed, failed, "not-reached": notReached };
+  const { tried, passed, passedAlone: alone = 0, failed, notReached } = counts;
+  const figures = { tried, passed, alone, failed, "not-reached": notReached };
   const items = Math.max(1, tried + notReached);
   return (
     <>

@@ -8,6 +8,8 @@ export interface ChecklistCounts {
   readonly tried: number;
   /** The items whose faults were all injected, and whose run showed that the promises were kept. */
   readonly passed: number;
+  /** Those of the passed items that ran only on a lone node of the cluster. Default 0. */
+  readonly passedAlone?: number;
   /** The items that broke a promise, or could not be judged. */
   readonly failed: number;
   /** The items that had not run when the hunt ended. */
@@ -21,16 +23,17 @@ export interface ChecklistResult {
   /** The number of runs with which a hunt from the same seed reaches the last item. */
   readonly runsNeeded: number;
   /**
-   * Present if a finding, an interruption or the limit of a costly cluster ended the hunt before it had surveyed the disk
-   * calls. The items for those are then missing, and more runs are needed.
+   * Present if a finding or an interruption ended the hunt before it had surveyed the disk calls. The items for those are
+   * then missing, and more runs are needed.
    */
   readonly isPartial?: true;
 }
 
-export function sumChecklist({ kinds }: ChecklistResult): ChecklistCounts & { readonly items: number } {
-  const sum = (field: keyof ChecklistCounts): number => total(kinds, (kind) => kind[field]);
+export function sumChecklist({ kinds }: Pick<ChecklistResult, "kinds">): ChecklistCounts & { readonly items: number } {
+  const sum = (field: keyof ChecklistCounts): number => total(kinds, (kind) => kind[field] ?? 0);
   const [tried, notReached] = [sum("tried"), sum("notReached")];
-  return { items: tried + notReached, tried, passed: sum("passed"), failed: sum("failed"), notReached };
+  const alone = sum("passedAlone") > 0 && { passedAlone: sum("passedAlone") };
+  return { items: tried + notReached, tried, passed: sum("passed"), ...alone, failed: sum("failed"), notReached };
 }
 
 export function isUnfinished(checklist: ChecklistResult | undefined): boolean {

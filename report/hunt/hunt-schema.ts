@@ -46,7 +46,14 @@ export const huntSchema = v.strictObject({
   untestedActions: names,
   checklist: v.exactOptional(
     v.strictObject({
-      kinds: rows({ kind: v.string(), tried: count, passed: count, failed: count, notReached: count }),
+      kinds: rows({
+        kind: v.string(),
+        tried: count,
+        passed: count,
+        passedAlone: v.exactOptional(count),
+        failed: count,
+        notReached: count,
+      }),
       runsNeeded: count,
       isPartial: v.exactOptional(v.literal(true)),
     }) satisfies v.GenericSchema<unknown, ChecklistResult>,

@@ -1,6 +1,7 @@
 /** Builds the plan of one item of the checklist, step by step along a clock. */
 
 import { keysOfSteps } from "../../runs/clients/verifier-operations.ts";
+import { definitionOf } from "../../runs/faults/fault-table.ts";
 import type { ChosenSettings } from "../../runs/plans/drawn-settings.ts";
 import { CLIENTS } from "../../runs/plans/machine-names.ts";
 import { WORKLOAD_KINDS, type ClientWorkload } from "../../runs/plans/plan.ts";
@@ -9,6 +10,7 @@ import { keyedOperations } from "../../runs/plans/workload-table.ts";
 import type { DrawnPlan } from "../../runs/scenario.ts";
 import { DEFAULT_WRITE_BACK } from "../../sim/fs/virtual-disk.ts";
 import { toleratedAs, type FaultKind } from "../../topologies/fault-model.ts";
+import { isReadOnly } from "../../topologies/operation.ts";
 import { realProgramOf } from "../../topologies/real-program.ts";
 import { DEFAULT_LIMIT } from "../define-scenario.ts";
 import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
@@ -32,6 +34,10 @@ export interface KeyRead {
 }
 
 const WRITER = "writer";
+/** A node may seem to lead before the cluster takes changes again, so one wait has several tries. */
+const TRIES_PER_WAIT = 3;
+/** A size that is drawn would shift the later draws of an item. */
+const TRY_BYTES = 24;
 
 export function getMainWorkload(design: SurveyedDesign): WorkloadKind {
   return supportedWorkloads(design)[0] ?? "register";
@@ -95,11 +101,16 @@ export class Course {
   testsFirstStart = false;
   /** Whether all clients run on one machine, which skips the nodes that are down. Many clients then cost little. */
   sharesMachine = false;
+  /** Whether a wait for the cluster ends as soon as a change has succeeded; see {@link awaitChange}. */
+  endsWaitsEarly = false;
   /** The key of the latest change of the main workload. */
   lastKey = "";
   private readonly clients = new Map<string, { readonly workload: ClientWorkload; readonly steps: ClientStep[] }>();
   private readonly faults: PlannedFault[] = [];
   private readonly reusedKeys: string[] = [];
+  /** The steps of {@link awaitRecovery} that could hide what a later crash is meant to show. */
+  private readonly doubtfulTries = new Set<ClientStep>();
+  private keyOfTries: string | undefined;
   private serial = 0;
   private keys = 0;
   /** The keys that the next call of {@link writeOldData} overwrites and deletes. */
@@ -206,9 +217,27 @@ export class Course {
     this.strike(fault, this.period + this.speeds.storage.downtime, timing);
   }
 
+  /** Waits for at most this long. Returns the steps that try a change meanwhile, to end the wait. */
+  awaitChange(max: Duration): ClientStep[] {
+    const from = this.now;
+    this.now += max;
+    if (!this.endsWaitsEarly) return [];
+    const key = (this.keyOfTries ??= this.createKey());
+    return Array.from({ length: TRIES_PER_WAIT }, (_, place) => {
+      const step: ClientStep = {
+        at: from + Math.floor((place * max) / (TRIES_PER_WAIT + 1)),
+        wait: 0,
+        aim: { node: "recovered", until: this.now },
+        operation: keyedOperations(getMainWorkload(this.design), TRY_BYTES, this.createSerial()).change(key),
+      };
+      this.addStep(step);
+      return step;
+    });
+  }
+
   /** Waits until the clients have given up and the nodes serve again. */
   awaitRecovery(): void {
-    this.now += this.patience + 2 * (this.outage + this.period);
+    for (const step of this.awaitChange(this.patience + 2 * (this.outage + this.period))) this.doubtfulTries.add(step);
     if (this.speeds.application === undefined) return;
     // An application learns only from a failed request that its connection is dead. That must not be the next change.
     this.perform(this.createRead(this.lastKey === "" ? this.createKey() : this.lastKey));
@@ -254,12 +283,20 @@ export class Course {
         patience,
         keepAlive: true,
         ...(this.sharesMachine && { machine: CLIENTS, healthChecks: true }),
-        steps: [...steps],
+        steps: steps.filter((step) => !this.doubtfulTries.has(step) || !this.crashesNext(step.aim?.until ?? 0)),
       })),
       faults: [...this.faults],
       ...(this.unbounded && { unbounded: true }),
-      healing: { notBefore: now, after, core: this.random.below(60) },
+      healing: { notBefore: now, after, core: this.random.below(60), confirmsAllowedHarm: false },
       limit: after + DEFAULT_LIMIT,
     };
+  }
+
+  /** Whether a crash comes before the next change. The sync of a further change would repair what that crash is to lose. */
+  private crashesNext(from: Duration): boolean {
+    const isChange = (step: ClientStep): boolean => !isReadOnly(step.operation) && !this.doubtfulTries.has(step);
+    const changes = [...this.clients.values()].flatMap(({ steps }) => steps.filter(isChange));
+    const next = changes.reduce((first, { at = -1 }) => (at >= from ? Math.min(first, at) : first), Infinity);
+    return this.faults.some(({ at, fault }) => at >= from && at <= next && definitionOf(fault.kind).crash === true);
   }
 }

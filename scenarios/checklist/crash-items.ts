@@ -10,6 +10,7 @@ import {
   aimAt,
   chooseStrictestNeed,
   countRounds,
+  describeAim,
   enterPhase,
   withReserve,
   worsen,
@@ -76,6 +77,7 @@ function listPowerLosses(subject: DiskSubject, phase: Phase, point: CallPoint): 
     return {
       rank: worsen(best, Number(isLater)),
       needs: chosen.some(([, keeps]) => keeps === "last-name") ? chooseStrictestNeed(subject) : "power-loss",
+      aim: describeAim(phase, point, "power-loss"),
       plan(course) {
         for (const [edge, keeps] of chosen) {
           enterPhase(
@@ -106,6 +108,7 @@ function createKill(subject: DiskSubject, phase: Phase, point: CallPoint): Item 
   return {
     // A sync changes nothing that a kill leaves.
     rank: endsStepOfAction ? 0 : call === "fsync" ? 3 : worsen(best, Number(point.isRepeat)),
+    aim: describeAim(phase, point, "kill"),
     plan(course) {
       killAfterCall(course, subject, phase, point);
       writeAndRestart(course);

@@ -10,7 +10,7 @@ import { choosePageFilling, CUT_BETWEEN_PAGES, fill, hasValue, killBetweenPages,
 import type { Filling } from "./activities.ts";
 import { isSameFile, type CallPoint } from "./call-points.ts";
 import { chooseHardestCrash, getsLargeValues, toleratesOnAll, type Course, type Timing } from "./course.ts";
-import { aimAt, enterPhase, worsen, writeAndRestart, type Item, type DiskSubject } from "./item.ts";
+import { aimAt, describeAim, enterPhase, worsen, writeAndRestart, type Item, type DiskSubject } from "./item.ts";
 import type { Phase } from "./phases.ts";
 
 /** A call of a phase. */
@@ -193,6 +193,7 @@ function createItem(subject: DiskSubject, aim: Aim, fault: Fault): Item {
   return {
     rank: rankAim(aim),
     needs: needOfFault(fault),
+    aim: describeAim(phase, point, fault.kind),
     plan(course) {
       course.unbounded =
         fault.kind !== "short-transfer" && !(fault.kind === "sync-failure" && fault.mode === "marked-clean");
@@ -231,6 +232,7 @@ function createTornWrite(subject: DiskSubject, aim: Aim, tear: Tear): Item {
   const { phase, point } = aim;
   return {
     rank: worsen(rankAim(aim), Number(phase.kind !== "first-start")),
+    aim: describeAim(phase, point, "kill"),
     plan(course) {
       enterPhase(course, subject, phase, (due) => tear(course, aimAt(course, point, "begins", due)), point);
       course.awaitRecovery();

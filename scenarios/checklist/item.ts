@@ -3,7 +3,7 @@
 import type { Need } from "../../runs/faults/needs.ts";
 import type { CallStep, Trigger } from "../../runs/faults/trigger.ts";
 import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
-import { ALL_NODES, SECOND } from "../kit.ts";
+import { ALL_NODES, SECOND, type Fault } from "../kit.ts";
 import { actAfterChange, measureWait, performActions } from "./action-survey.ts";
 import {
   changeOtherWorkloads,
@@ -13,7 +13,7 @@ import {
   writeDoomedKeys,
   type Filling,
 } from "./activities.ts";
-import { isSameFile, type CallPoint } from "./call-points.ts";
+import { isSameFile, type CallKind, type CallPoint } from "./call-points.ts";
 import type { Course, Timing } from "./course.ts";
 import type { PhaseSurvey } from "./phase-survey.ts";
 import type { Phase } from "./phases.ts";
@@ -34,7 +34,21 @@ export interface Item {
   readonly needs?: Need;
   /** Whether it is the first to try a fault or an action that the adapter has asked for. Default false. */
   readonly isDeclared?: boolean;
+  /** Present if its fault waits for a disk call. */
+  readonly aim?: ItemAim;
   readonly plan: (course: Course) => void;
+  /** Present if the plan strikes the disks of all nodes of a cluster. It asks the same of one of them. */
+  readonly planOnOneNode?: (course: Course) => void;
+}
+
+interface ItemAim {
+  readonly phase: Phase["kind"];
+  readonly call: CallKind;
+  readonly fault: Fault["kind"];
+}
+
+export function describeAim(phase: Phase, point: CallPoint, fault: Fault["kind"]): ItemAim {
+  return { phase: phase.kind, call: point.kind, fault };
 }
 
 /** What all items of a design depend on. */

@@ -90,6 +90,8 @@ export function listEmptyStoreItems({ design, storage }: Subject): Item[] {
   const plan = (course: Course): void => {
     const settings = chooseSmallestSettings(design);
     if (settings.drawn.length > 0) course.settings = settings;
+    // The changes that end a wait would leave a key in the store.
+    course.endsWaitsEarly = false;
     const keys = course.reuseKeys(EMPTIED_KEYS);
     const compactAndRestart = (): void => {
       performActions(course, course.node, listSafeActions(design));

@@ -50,3 +50,10 @@ test("a replay does not pass if a later trial run never ends", async () => {
   expect(replay.code).toBe(255);
   expect(replay.err).toMatch(saying("error-survey-unfinished"));
 });
+
+test.each(["run check-write --design", "hunt"])("Ctrl-C ends the trial runs of '%s' at once", async (command) => {
+  // The trial run never ends by itself, so a command that waited for it would report a run that hangs.
+  const adapter = ADAPTER.replace(/if \(isMainThread && .*/, 'kill(pid, "SIGINT"); for (;;);');
+  const folder = folderWith({ "design.mjs": adapter, "store.cjs": storeSource() });
+  expect((await faultline(`${command} ${folder}/design.mjs --workers 1`)).code).toBe(130);
+});

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { FollowUps } from "../../hunt/follow-ups.ts";
 import type { SearchedRun } from "../../hunt/plan-runner.ts";
-import { isReplayedBySeed, Search, type Attempt } from "../../hunt/search.ts";
+import { isReplayedBySeed, runInOrder, Search, type Attempt } from "../../hunt/search.ts";
 import type { HintKind } from "../../runs/copies/hints.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 
@@ -40,10 +40,9 @@ async function hunt({ runs, workers = 1, hintsOf, failing }: Course) {
   await search.run({
     runs,
     workers,
-    run,
     isTimeUp: () => false,
     onCounted: undefined,
-    planAt: (seed) => ({ scenario: "any", topology: "single", seed }) as Plan,
+    ...runInOrder((seed) => ({ scenario: "any", topology: "single", seed }) as Plan, run),
     followUp: (attempt) => followUps.follow(attempt),
   });
   return { search, followed };

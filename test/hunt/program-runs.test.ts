@@ -18,7 +18,10 @@ function countWork({ scenario: { name }, seed }: ScheduledRun): number {
 
 function schedule(weights: Record<string, number>, changes: Partial<ProgramBlend> = {}, items = ITEMS) {
   const scenarios = Object.entries(weights).map(([name, weight]) => ({ scenario: named(name), weight }));
-  const order = new ProgramRuns({ scenarios, upgrade: undefined, countWork, ...changes }, items, 1000);
+  const order = new ProgramRuns(
+    { scenarios, upgrade: undefined, countWork, seedAt: (index) => 1000 + index, ...changes },
+    items,
+  );
   const { length } = order.listWorksOfChecklist();
   const runs = Array.from({ length: length + 600 }, (_, index) => order.at(index));
   return { during: runs.slice(0, length), after: runs.slice(length) };
@@ -45,9 +48,9 @@ test("after its opening, the random runs of a cluster get half of the work", () 
   expect(shareOf(during.slice(10), isRandom)).toBeCloseTo(1 / 2, 1);
 });
 
-test("once only the items for its disks are left, the random runs of a cluster get two thirds of the work", () => {
+test("once only the items for its disks are left, the random runs of a cluster get a third of the work", () => {
   const { during } = schedule({ cheap: 1, costly: 1 }, { isCluster: true });
-  expect(shareOf(during.slice(KINDS.length), isRandom)).toBeCloseTo(2 / 3, 1);
+  expect(shareOf(during.slice(KINDS.length), isRandom)).toBeCloseTo(1 / 3, 1);
 });
 
 test("scenarios share the work by their weights, however much their runs cost", () => {

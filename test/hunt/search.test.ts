@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { KnownFindings } from "../../hunt/known-findings.ts";
-import { Search } from "../../hunt/search.ts";
+import { runInOrder, Search } from "../../hunt/search.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { SearchedRun } from "../../hunt/plan-runner.ts";
 
@@ -19,11 +19,13 @@ async function searchThrough(
     workers,
     isTimeUp: () => false,
     onCounted: undefined,
-    planAt: (seed) => ({ scenario: "any", topology: "single", seed }) as Plan,
-    async run({ seed }) {
-      for (let turn = 10 * seed; turn < 100; turn++) await Promise.resolve();
-      return runs[seed] && { ...HOLDS, seed, failure: undefined, ...runs[seed] };
-    },
+    ...runInOrder(
+      (seed) => ({ scenario: "any", topology: "single", seed }) as Plan,
+      async ({ seed }) => {
+        for (let turn = 10 * seed; turn < 100; turn++) await Promise.resolve();
+        return runs[seed] && { ...HOLDS, seed, failure: undefined, ...runs[seed] };
+      },
+    ),
   });
   return search;
 }

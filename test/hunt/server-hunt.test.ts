@@ -9,6 +9,7 @@ import { listAdvice } from "../../hunt/advice.ts";
 import { printHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign } from "../../hunt/hunt-design.ts";
 import { huntJson, huntReport } from "../../hunt/hunt-report.ts";
+import { forgetResults, NEW_HUNT } from "../../hunt/hunt-state.ts";
 import { runOnThisThread, thisThread, type PlanRunner } from "../../hunt/plan-runner.ts";
 import { huntSchedule } from "../../hunt/schedule.ts";
 import { checkedTopology } from "../../loading/load-topology.ts";
@@ -53,6 +54,32 @@ test("only a server whose requests overlap gets its races early, but every serve
   expect(ofSerial).toContain("stalled-disk");
   expect(ofSerial).not.toContain("busy-clients");
   expect(ofOverlapping[0]).toBe("busy-clients");
+});
+
+test("parts with different first seeds try each item once, and those with the same seed share no random run", async () => {
+  const [design, { survey }] = [createStore(), await surveySerial()];
+  const parts = [1, 2, 3].map((index) => huntSchedule(design, survey, { shard: { index, of: 3 } }));
+  const ids = parts.flatMap((part, place) => part.planChecklist(100 * place).items.map(({ id }) => id));
+  const whole = huntSchedule(design, survey).planChecklist(7).items;
+  expect(new Set(ids).size).toBe(ids.length);
+  expect(ids.toSorted()).toEqual(whole.map(({ id }) => id).toSorted());
+  const runs = parts.flatMap(({ runAt }) => Array.from({ length: 60 }, (_, index) => runAt(index, 1)));
+  const seeds = runs.flatMap(({ kind, seed }) => (kind === undefined ? seed : []));
+  expect(seeds.length).toBeGreaterThan(0);
+  expect(new Set(seeds).size).toBe(seeds.length);
+});
+
+test("after a change of the server, the items that were tried longest ago come first", async () => {
+  const [design, { survey }] = [createStore(), await surveySerial()];
+  const ids = huntSchedule(design, survey)
+    .planChecklist(1)
+    .items.map(({ id }) => id)
+    .toReversed();
+  const items = Object.fromEntries(ids.map((id, place) => [id, { run: place + 1, result: "passed" }]));
+  const { runAt } = huntSchedule(design, survey, { earlier: forgetResults({ ...NEW_HUNT, runs: ids.length, items }) });
+  const tried = Array.from({ length: 30 }, (_, index) => runAt(index, 1)).flatMap(({ id }) => id ?? []);
+  expect(tried.length).toBeGreaterThan(3);
+  expect(tried).toEqual(ids.slice(0, tried.length));
 });
 
 test("a hunt that ends within its checklist passes, and says how to reach the end", async () => {

@@ -136,7 +136,7 @@ export class ClusterCourse implements Members {
   /** Waits until the cluster has settled, and reads the round's changes at every node. */
   endRound(members = this.replicas): void {
     const { course, changesOfRound } = this;
-    course.now += this.failovers(SHORT_OUTAGE);
+    course.awaitChange(this.failovers(SHORT_OUTAGE));
     this.readBack(members, changesOfRound);
   }
 

@@ -1,29 +1,52 @@
-/** Fits the items for disks to a cluster, in which the disks of all nodes hardly ever fail at the same time. */
+/** Fits the items for disks to a cluster, whose runs cost several times as much as those of one node. */
 
 import { isReplicated } from "../../node-roles.ts";
+import { chooseHardestCrash, toleratesOnAll, type Course } from "../course.ts";
 import type { DiskSubject, Item } from "../item.ts";
 import { ClusterCourse } from "./cluster-course.ts";
 import { listMembers, pickInTurn } from "./members.ts";
-import { relyOn } from "./reliance.ts";
+import { depose, relyOn } from "./reliance.ts";
 
-/** One item in this many still strikes all nodes, so that no replica can repair what a mistake has lost. */
-const ON_ALL_NODES_EVERY = 4;
-
-/** Lets most items strike only the node whose calls they aim at. The cluster must then rely on that node. */
-export function strikeOneDisk(subject: DiskSubject, items: readonly Item[]): Item[] {
-  const place = listMembers(subject).replicas.findIndex((replica) => replica.subject.choice === subject.node);
-  if (!isReplicated(subject) || subject.storage.isShared === true || place < 0) return [...items];
-  return items.map((item, index) => {
-    if (item.rank === 0 || index % ON_ALL_NODES_EVERY === 0) return item;
-    return {
-      ...item,
-      plan(course) {
-        course.strikesOneNode = true;
-        item.plan(course);
-        const cluster = new ClusterCourse(course, subject);
-        const node = pickInTurn(cluster.replicas, place);
-        relyOn(cluster, node, () => cluster.readBack([node], course.listReads()));
-      },
-    };
+/**
+ * Most items strike all nodes, so that no replica can repair what a mistake has lost. They ask the same of a lone node.
+ * A lone node always leads, however, so one item for each kind of call and of fault strikes a follower instead.
+ */
+export function fitToCluster(subject: DiskSubject, items: readonly Item[]): Item[] {
+  const { design, storage, node } = subject;
+  const place = listMembers(subject).replicas.findIndex((replica) => replica.subject.choice === node);
+  if (!isReplicated(subject) || storage.isShared === true || place < 0) return [...items];
+  const strikesAll = toleratesOnAll(design, chooseHardestCrash(design)?.kind ?? "kill");
+  const ofFollowers = chooseFollowerItems(items);
+  return items.map((item): Item => {
+    if (ofFollowers.has(item)) return { ...item, plan: (course) => strikeOneNode(course, subject, item, place, true) };
+    // The most basic questions are also about how the nodes acknowledge each other's changes.
+    if (item.rank === 0) return item;
+    const planOnOneNode = (course: Course): void => strikeOneNode(course, subject, item, place, false);
+    return strikesAll ? { ...item, planOnOneNode } : { ...item, plan: planOnOneNode };
   });
+}
+
+/** Prefers the most urgent items. No node follows another before its first start. */
+function chooseFollowerItems(items: readonly Item[]): ReadonlySet<Item> {
+  const chosen = new Map<string, Item>();
+  for (const item of items.toSorted((a, b) => (a.rank || Infinity) - (b.rank || Infinity) || 0)) {
+    const { aim } = item;
+    if (aim === undefined || aim.phase === "first-start") continue;
+    const question = `${aim.call.call} ${aim.fault}`;
+    if (!chosen.has(question)) chosen.set(question, item);
+  }
+  return new Set(chosen.values());
+}
+
+/** The cluster must afterwards rely on that node, or the others would hide what is wrong with its copy. */
+function strikeOneNode(course: Course, subject: DiskSubject, item: Item, place: number, mustFollow: boolean): void {
+  const cluster = new ClusterCourse(course, subject);
+  const isFixedPrimary = cluster.leadership === "fixed" && place === 0;
+  const member = pickInTurn(cluster.replicas, mustFollow && isFixedPrimary ? 1 : place);
+  course.node = member.subject;
+  course.strikesOneNode = true;
+  if (mustFollow && cluster.leadership === "moving") depose(cluster, member);
+  item.plan(course);
+  course.write();
+  relyOn(cluster, member, () => cluster.readBack([member], course.listReads()));
 }

@@ -1,6 +1,6 @@
 /** Makes a cluster depend on one node, because the other nodes would otherwise hide what is wrong with its copy. */
 
-import { LONG_OUTAGE, type ClusterCourse } from "./cluster-course.ts";
+import { LONG_OUTAGE, SHORT_OUTAGE, type ClusterCourse } from "./cluster-course.ts";
 import { chooseAbsence } from "./failures.ts";
 import type { Member } from "./members.ts";
 
@@ -21,13 +21,23 @@ export function relyOn(cluster: ClusterCourse, member: Member, read: () => void)
   const takeAway = (members: readonly Member[], use: () => void): void => {
     const from = course.now;
     for (const other of members) absence.strike(cluster, other.subject, lasts);
-    course.now += cluster.failovers(2);
+    course.awaitChange(cluster.failovers(2));
     use();
-    course.now = Math.max(course.now, from + lasts + 1);
+    if (course.now < from + lasts) course.awaitChange(from + lasts - course.now);
+    // The next outage begins only after this one, because a fault model may allow just one at a time.
+    course.now += 1;
   };
   const [newKey = "register"] = watchers.changes.kinds;
   if (half > 0)
     takeAway(others.slice(0, half), () => watchers.change(course.now, member, watchers.changes.create(newKey)));
   takeAway(others.slice(others.length - Math.max(1, half)), read);
-  course.now += cluster.failovers(1);
+  course.awaitChange(cluster.failovers(1));
+}
+
+/** Takes a node away until the others serve without it, so that it returns as a follower. */
+export function depose(cluster: ClusterCourse, member: Member): void {
+  const lasts = cluster.failovers(2);
+  chooseAbsence(cluster.subject)?.strike(cluster, member.subject, lasts);
+  cluster.course.awaitChange(lasts);
+  cluster.course.awaitChange(cluster.failovers(SHORT_OUTAGE));
 }

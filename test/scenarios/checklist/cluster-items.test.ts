@@ -182,17 +182,25 @@ test("the survey tells the messages of the usual work by their direction and by 
   ]);
 });
 
-test("most items for disks strike one node of a cluster, at which clients then read", async () => {
+test("one item for each kind of call and of fault strikes a follower, at which clients then read", async () => {
   const design = createPair(true);
-  const survey = await surveyPair();
-  const plans = listChecklist(design, survey, 1)
-    .filter(({ kind }) => kind === "check-io-error" || kind === "check-recovery")
-    .map(({ scenario, seed }) => drawPlan(scenario, design.id, seed));
-  const node = survey.phases?.node;
-  const onOne = plans.filter(({ faults }) => faults.every(({ on }) => on.count === undefined && on.choice === node));
-  expect(onOne.length).toBeGreaterThan(plans.length / 2);
-  expect(onOne.length).toBeLessThan(plans.length);
-  for (const { clients } of onOne) expect(clients.at(-1)?.steps.at(-1)).toMatchObject({ target: { via: node } });
+  const items = listChecklist(design, await surveyPair(), 1).filter(({ kind }) => kind === "check-io-error");
+  const aims = items.map(({ scenario, seed, onOneNode }) => {
+    const { faults, clients } = drawPlan(scenario, design.id, seed);
+    const { on, trigger } = faults.find(({ fault }) => fault.kind === "disk-error");
+    return {
+      on,
+      call: trigger.step.call,
+      lastTarget: clients.at(-1).steps.at(-1).target,
+      mayBeLone: onOneNode !== undefined,
+    };
+  });
+  const onFollower = aims.filter(({ on }) => on.count === undefined);
+  expect(new Set(onFollower.map(({ call }) => call)).size).toBe(onFollower.length);
+  expect(onFollower.map(({ call }) => call)).toEqual(expect.arrayContaining(["open", "pread", "pwrite"]));
+  for (const aim of onFollower)
+    expect(aim).toMatchObject({ on: { choice: 1 }, lastTarget: { via: 1 }, mayBeLone: false });
+  expect(aims.some(({ mayBeLone }) => mayBeLone)).toBe(true);
 });
 
 test("the hunt of a cluster begins with its replication, and needs no survey of its disks for that", async () => {

@@ -1,0 +1,26 @@
+/** Divides a hunt between machines and nights, so that no item and no random run is repeated. */
+import type { Shard } from "../runs/suite.ts";
+import type { ChecklistItem } from "../scenarios/checklist/checklist.ts";
+import type { HuntState } from "./hunt-state.ts";
+
+/** By default, a hunt is the only part, and the first night. */
+export interface HuntPart {
+  readonly shard?: Shard | undefined;
+  readonly earlier?: HuntState | undefined;
+}
+
+/** Returns the place of one of a part's runs among those of all parts and nights. Both count from 0. */
+export function placeRun({ shard = { index: 1, of: 1 }, earlier }: HuntPart, index: number): number {
+  return ((earlier?.runs ?? 0) + index) * shard.of + shard.index - 1;
+}
+
+/** The division does not depend on the seed, because each machine draws its own by default. */
+export function selectItems({ shard }: HuntPart, items: readonly ChecklistItem[]): readonly ChecklistItem[] {
+  return shard === undefined ? items : items.filter(({ number }) => number % shard.of === shard.index - 1);
+}
+
+/** Lists the items that have no result for the present server: first those never tried, then those tried longest ago. */
+export function listDueItems({ earlier }: HuntPart, items: readonly ChecklistItem[]): ChecklistItem[] {
+  const findRun = ({ id }: ChecklistItem): number => earlier?.items[id]?.run ?? 0;
+  return items.filter(({ id }) => earlier?.items[id]?.result === undefined).sort((a, b) => findRun(a) - findRun(b));
+}
