@@ -1,4 +1,5 @@
-# Hunts on four machines every night, and collects what they find in the artifact "findings". Copy it to .github/workflows/.
+# Hunts on four machines every night. Each has its own part of the checklist, and goes on where it ended the night before.
+# The artifact "findings" has the page and the cases of all parts. Copy this file to .github/workflows/.
 name: hunt
 
 on:
@@ -18,9 +19,12 @@ jobs:
       # A machine that finds a bug does not stop the others.
       fail-fast: false
       matrix:
-        machine: [1, 2, 3, 4]
+        shard: [1, 2, 3, 4]
     env:
-      MACHINE: ${{ matrix.machine }}
+      SHARD: ${{ matrix.shard }}
+      SHARDS: 4
+      # A cache cannot be overwritten, so each night saves a new one, and restores the latest.
+      PROGRESS: hunt-${{ matrix.shard }}-of-4
     steps:
       - uses: actions/checkout@v7
         with:
@@ -39,29 +43,53 @@ jobs:
           cache: false
       - run: npx --no-install faultline build .
         if: ${{ hashFiles('go.mod') != '' }}
-      # Without --seed, each hunt begins at a random seed of its own.
+      - uses: actions/cache/restore@v5
+        with:
+          path: progress.hunt
+          key: ${{ env.PROGRESS }}-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: ${{ env.PROGRESS }}-
       - run: >-
-          npx --no-install faultline hunt ./design.mjs --time 1h --cases out/cases
-          --reporter github --reporter "html=out/hunt-$MACHINE.html"
+          npx --no-install faultline hunt ./design.mjs --time 1h --keep-going --cases out/cases
+          --shard "$SHARD/$SHARDS" --resume progress.hunt --blob "out/$SHARD.blob"
+        env:
+          FAULTLINE_HUNT_PAGE: "off"
+      - uses: actions/cache/save@v5
+        if: ${{ !cancelled() }}
+        with:
+          path: progress.hunt
+          key: ${{ env.PROGRESS }}-${{ github.run_id }}-${{ github.run_attempt }}
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
-          name: hunt-${{ matrix.machine }}
+          name: hunt-${{ matrix.shard }}
           path: out
           overwrite: true
 
-  collect:
+  merge:
     needs: hunt
+    # Also after a part has found a bug.
     if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
       - uses: actions/download-artifact@v8
         with:
           pattern: hunt-*
           path: out
           merge-multiple: true
+      - run: npx --no-install faultline merge out/*.blob --reporter github --reporter html=out/hunt.html
       - uses: actions/upload-artifact@v7
+        if: ${{ !cancelled() }}
         with:
           name: findings
-          path: out
+          path: |
+            out/hunt.html
+            out/cases
           overwrite: true

@@ -1,9 +1,9 @@
-import { existsSync, readFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { check } from "../package/tools.js";
 import { ControlPlane, until } from "./control-plane.js";
 import { LocalPod } from "./local-pod.js";
-import { createProject, ROOT, SEEDS } from "./project.js";
+import { createProject, HUNT_RUNS, ROOT, SEEDS } from "./project.js";
 
 const MANIFESTS = join(ROOT, "deploy/kubernetes");
 const INDEX = "batch.kubernetes.io/job-completion-index";
@@ -28,6 +28,7 @@ export async function checkKubernetes(programs, folder) {
       spec.accessModes.includes("ReadWriteMany"),
     );
     await checkRun(cluster, createProject(join(folder, "image")));
+    await checkHunt(cluster, createProject(join(folder, "hunting-image")));
   } finally {
     await cluster.stop();
   }
@@ -58,13 +59,9 @@ async function checkRefusals(cluster) {
  * @param {string} project
  */
 async function checkRun(cluster, project) {
-  const podsOf = async (/** @type {string} */ job) =>
-    /** @type {any[]} */ ((await cluster.get("pods", `--selector=job-name=${job}`)).items);
-  const nextPod = async (/** @type {string} */ job, /** @type {number} */ index = NaN) => {
-    const isNext = (/** @type {any} */ { metadata, status }) =>
-      status.phase === "Pending" && Object.is(Number(metadata.labels[INDEX]), index);
-    return new LocalPod(cluster, await until(`a pod of ${job}`, async () => (await podsOf(job)).find(isNext)), project);
-  };
+  const podsOf = (/** @type {string} */ job) => listPods(cluster, job);
+  const nextPod = (/** @type {string} */ job, /** @type {number} */ index = NaN) =>
+    awaitPod(cluster, project, job, index);
   const failed = (/** @type {string} */ job) =>
     until(`${job} to fail`, async () => {
       const { status } = await cluster.get("job", job);
@@ -133,4 +130,60 @@ async function checkRun(cluster, project) {
   check("without its permission, the merge gives up and says why", gaveUp && said.includes("forbidden"), said);
   await failed("faultline-merge");
   check("and is not retried", (await podsOf("faultline-merge")).length === 1);
+}
+
+/**
+ * Applies a copy of the manifests with the component that hunts.
+ *
+ * @param {ControlPlane} cluster
+ * @param {string} project
+ */
+async function checkHunt(cluster, project) {
+  const manifests = join(project, "kubernetes");
+  cpSync(MANIFESTS, manifests, { recursive: true });
+  const file = join(manifests, "kustomization.yaml");
+  writeFileSync(file, readFileSync(file, "utf8").replace("# components:", "components:"));
+  await cluster.kubectl(["delete", "jobs", "--all"]);
+  await cluster.kubectl(["delete", "pods", "--all"]);
+  await cluster.kubectl(["apply", "--validate=strict", "--warnings-as-errors", "--kustomize", manifests]);
+  const { completions } = (await cluster.get("job/faultline-shards")).spec;
+  for (let index = 0; index < completions; index++)
+    await (await awaitPod(cluster, project, "faultline-shards", index)).run();
+  const merge = await awaitPod(cluster, project, "faultline-merge", NaN);
+  await merge.run();
+  const { suite, entries } = JSON.parse(readFileSync(join(project, "volumes/faultline-results/report.json"), "utf8"));
+  const runs = entries.reduce(
+    (/** @type {number} */ sum, /** @type {any} */ entry) => sum + (entry.case === null ? entry.counts.seeds : 0),
+    0,
+  );
+  check(
+    "the variant that hunts merges the runs of all parts",
+    suite === "hunt" && runs === completions * HUNT_RUNS,
+    merge.process?.output,
+  );
+}
+
+/**
+ * @param {ControlPlane} cluster
+ * @param {string} job
+ * @returns {Promise<any[]>}
+ */
+async function listPods(cluster, job) {
+  return (await cluster.get("pods", `--selector=job-name=${job}`)).items;
+}
+
+/**
+ * @param {ControlPlane} cluster
+ * @param {string} project
+ * @param {string} job
+ * @param {number} index NaN for a Job without indexes
+ */
+async function awaitPod(cluster, project, job, index) {
+  const isNext = (/** @type {any} */ { metadata, status }) =>
+    status.phase === "Pending" && Object.is(Number(metadata.labels[INDEX]), index);
+  return new LocalPod(
+    cluster,
+    await until(`a pod of ${job}`, async () => (await listPods(cluster, job)).find(isNext)),
+    project,
+  );
 }

@@ -7,6 +7,9 @@ export const ROOT = join(import.meta.dirname, "../..");
 /** The design of the project violates a promise in exactly one of so many seeds. */
 export const SEEDS = 80;
 
+/** Each part of a hunt makes this many runs instead of searching for an hour. */
+export const HUNT_RUNS = 3;
+
 /** @type {Set<import("node:child_process").ChildProcess>} */
 const started = new Set();
 
@@ -25,14 +28,16 @@ export function createProject(folder) {
 }
 
 /**
- * Starts a command with fewer seeds, but otherwise as it is written. Of this process's environment it gets only the PATH.
+ * Starts a command with fewer seeds or runs, but otherwise as it is written. Of this process's environment it gets only the PATH.
  *
  * @param {readonly string[]} command
  * @param {string} cwd
  * @param {Readonly<Record<string, string>>} environment
  */
 export function start([program = "", ...words], cwd, environment) {
-  const lighter = words.map((word) => word.replace(/(?<=--seeds[= ])\d+/, String(SEEDS)));
+  const lighter = words.map((word) =>
+    word.replace(/(?<=--seeds[= ])\d+/, String(SEEDS)).replace(/--time([= ])1h/, `--runs$1${HUNT_RUNS}`),
+  );
   const PATH = `${dirname(process.execPath)}${delimiter}${process.env["PATH"]}`;
   const child = spawn(program, lighter, { cwd, env: { PATH, ...environment }, stdio: ["ignore", "pipe", "pipe"] });
   started.add(child);
