@@ -47,9 +47,7 @@ async function measureItem(item: ChecklistItem): Promise<number> {
   const seconds = countSeconds() - before;
   const fired = `${total(tried?.run.faults ?? [], (fault) => fault.fired)} of ${tried?.plan.faults.length} faults`;
   const where = tried?.plan.cluster.isLone === true ? " · alone" : "";
-  console.log(
-    `${item.id ?? item.kind} (${item.seed}) · ${seconds.toFixed(2)} s · ${tried?.run.verdict} · ${fired}${where}`,
-  );
+  console.log(`${item.kind} ${item.seed} · ${seconds.toFixed(2)} s · ${tried?.run.verdict} · ${fired}${where}`);
   return seconds;
 }
 

@@ -2,7 +2,11 @@
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { sumChecklist } from "../../../report/hunt/checklist-result.ts";
+import { readBlob } from "../../../cli/run/blob.ts";
+import type { HuntState } from "../../../hunt/hunt-state.ts";
+import { sumChecklist, type ChecklistResult } from "../../../report/hunt/checklist-result.ts";
+import { summarizeHunt } from "../../../report/hunt/hunt-summary.ts";
+import { readSuiteReport } from "../../../report/suite-report.ts";
 import { total } from "../../../runs/results/tested.ts";
 import { storeSource } from "../../programs/node/hosted/support.ts";
 import { folderWith } from "../../programs/node/support/programs.ts";
@@ -25,7 +29,7 @@ const ADAPTER = `
 
 beforeAll(bundled, 120_000);
 
-const readJson = (path: string) => JSON.parse(readFileSync(path, "utf8"));
+const readState = (path: string) => (JSON.parse(readFileSync(path, "utf8")) as { state: HuntState }).state;
 
 test("a resumed hunt tries other items, and after a change of the server counts the earlier ones as untested", async () => {
   const folder = folderWith({ "design.mjs": ADAPTER, "store.cjs": storeSource() });
@@ -33,8 +37,8 @@ test("a resumed hunt tries other items, and after a change of the server counts 
   const night = async (seed: number) => {
     const options = `--seed ${seed} --runs 2 --tries 0 --workers 1 --cases ${folder}/cases --resume ${file} --json`;
     const { out, err } = await faultline(`hunt ${folder}/design.mjs ${options}`);
-    const { tried } = sumChecklist(JSON.parse(out).checklist);
-    return { tried, known: Object.keys(readJson(file).state.items).length, err };
+    const { tried } = sumChecklist((JSON.parse(out) as { checklist: ChecklistResult }).checklist);
+    return { tried, known: Object.keys(readState(file).items).length, err };
   };
   expect(await night(1)).toMatchObject({ tried: 2, known: 2 });
   expect(await night(77)).toMatchObject({ tried: 4, known: 4 });
@@ -48,7 +52,7 @@ test("a resumed hunt fails for an earlier finding in its first run, unless that 
   const folder = folderWith({});
   const command = `hunt ${VOLATILE} --tries 0 --workers 1 --resume ${folder}/progress.hunt --cases ${folder}/cases`;
   expect((await answer(`${command} --seed 1 --runs 50`)).code).toBe(1);
-  const known = JSON.parse((await answer(`${command} --seed 1 --runs 1 --known ${folder}/cases --json`)).out);
+  const known: unknown = JSON.parse((await answer(`${command} --seed 1 --runs 1 --known ${folder}/cases --json`)).out);
   expect(known).toMatchObject({ findings: [], knownRuns: 1 });
   expect((await answer(`${command} --seed 1 --runs 1`)).code).toBe(1);
 });
@@ -60,10 +64,10 @@ test("the merge of parts with different first seeds lists a finding of both once
     const hunt = await answer(`hunt ${VOLATILE} ${options} --shard ${part}/2 --blob ${folder}/${part}.blob`);
     expect(hunt.code).toBe(1);
   }
-  const all = [1, 2].flatMap((part) => readJson(`${folder}/${part}.blob`).report.hunt.findings);
+  const all = [1, 2].flatMap((part) => summarizeHunt(readBlob(`${folder}/${part}.blob`).report).findings);
   const merge = await answer(`merge ${folder}/2.blob ${folder}/1.blob --reporter json`);
   expect(merge.code).toBe(1);
-  const { findings } = JSON.parse(merge.out).hunt;
+  const { findings } = summarizeHunt(readSuiteReport(JSON.parse(merge.out)));
   const titleOf = ({ kind, name, needs }) => `${kind} ${name} ${needs}`;
   expect(findings.length).toBeLessThan(all.length);
   expect(findings.map(titleOf).toSorted()).toEqual([...new Set(all.map(titleOf))].toSorted());

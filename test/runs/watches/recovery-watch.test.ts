@@ -43,7 +43,9 @@ test("no change comes between a recovery and a crash that is to lose what the re
     course.losePower();
   });
   expect(strikes).toEqual(planned);
-  expect(operations.filter(({ readOnly, invoked }) => !readOnly && invoked < faultsFrom + strikes[1])).toHaveLength(1);
+  expect(
+    operations.filter(({ readOnly, invoked }) => !readOnly && invoked < (faultsFrom ?? 0) + planned[1]),
+  ).toHaveLength(1);
 });
 
 test("a wait does not end while a fault still waits for its step", async () => {

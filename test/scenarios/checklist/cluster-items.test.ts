@@ -7,6 +7,7 @@ import { checkedTopology } from "../../../loading/load-topology.ts";
 import type { HttpReply, Operator } from "../../../programs/server/adapter/adapter.ts";
 import type { ServerOptions } from "../../../programs/server/index.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
+import type { CallStep } from "../../../runs/faults/trigger.ts";
 import { fitToDesign } from "../../../runs/fit-to-design.ts";
 import { parseCase } from "../../../runs/plans/case.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
@@ -187,10 +188,10 @@ test("one item for each kind of call and of fault strikes a follower, at which c
   const items = listChecklist(design, await surveyPair(), 1).filter(({ kind }) => kind === "check-io-error");
   const aims = items.map(({ scenario, seed, onOneNode }) => {
     const { faults, clients } = drawPlan(scenario, design.id, seed);
-    const { on, trigger } = faults.find(({ fault }) => fault.kind === "disk-error");
+    const { on, trigger } = faults.find(({ fault }) => fault.kind === "disk-error") as PlannedFault;
     return {
       on,
-      call: trigger.step.call,
+      call: (trigger?.step as CallStep).call,
       lastTarget: clients.at(-1).steps.at(-1).target,
       mayBeLone: onOneNode !== undefined,
     };
