@@ -66,7 +66,7 @@ export interface Placement {
   /** See `ClusterConfig.timeWait`. */
   readonly timeWait?: boolean | undefined;
   /** See `ClusterConfig.nativeRules`. */
-  readonly nativeRules?: 1 | 2 | undefined;
+  readonly nativeRules?: 1 | 2 | 3 | undefined;
 }
 
 /** Starts the processes of a program during one run. */

@@ -94,8 +94,10 @@ export function loadRootProgram(
 /** Loads a program of Python or Java. Its hash is that of the user's code. @throws MessageError */
 export function loadInterpretedProgram(interpret: (use: ProgramUse) => InterpretedProgram, use: ProgramUse): Program {
   checkMachine();
-  const { language, executable, installation, code, path, name, sources } = interpret(use);
-  const interpreter = loadLinuxProgram(executable, [...installation, ...code, ...use.hostFolders], { language });
+  const { language, executable, installation, code, path, name, sources, withCache } = interpret(use);
+  const folders = [...installation, ...code, ...use.hostFolders];
+  const interpreter = loadLinuxProgram(executable, folders, { language });
+  let faster: Program | undefined;
   const ofCode = new Map(hashHostFolders(listHostFolders(code)));
   return {
     ...interpreter,
@@ -105,6 +107,11 @@ export function loadInterpretedProgram(interpret: (use: ProgramUse) => Interpret
     hashFolders: () => interpreter.hashFolders?.().filter(([at]) => !ofCode.has(at)) ?? [],
     modules: sources ?? [],
     isScript: sources !== undefined,
+    open(placement, slots) {
+      if (withCache === undefined || (placement.nativeRules ?? 3) < 3) return interpreter.open(placement, slots);
+      faster ??= loadLinuxProgram(executable, [...folders, withCache.file], { language: withCache.language });
+      return faster.open(placement, slots);
+    },
   };
 }
 

@@ -26,7 +26,7 @@ export const CASE_SCHEMA = 1;
 /** The rules for programs that have changed between releases. A case names them, so that it keeps its finding. */
 type ProgramRules = Required<Pick<Plan["cluster"], "trial" | "timeWait" | "nativeRules" | "followsAims">>;
 /** The rules of a plan that names none. */
-export const LATEST_RULES: ProgramRules = { trial: 2, timeWait: true, nativeRules: 2, followsAims: true };
+export const LATEST_RULES: ProgramRules = { trial: 2, timeWait: true, nativeRules: 3, followsAims: true };
 /** The rules of the releases that did not name them yet. */
 const FIRST_RULES: ProgramRules = { trial: 1, timeWait: false, nativeRules: 1, followsAims: false };
 /** In older cases, the error of a crash in a first start ends with this advice. */

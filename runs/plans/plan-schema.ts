@@ -186,7 +186,7 @@ export const planSchema = v.strictObject({
     followsReboots: v.exactOptional(v.boolean()),
     followsClients: v.exactOptional(v.boolean()),
     timeWait: v.exactOptional(v.boolean()),
-    nativeRules: v.exactOptional(v.picklist([1, 2])),
+    nativeRules: v.exactOptional(v.picklist([1, 2, 3])),
     followsAims: v.exactOptional(v.boolean()),
     trial: v.exactOptional(v.picklist([1, 2])),
     build: v.exactOptional(v.picklist(["old", "new"])),

@@ -1,6 +1,6 @@
 /** Runs servers in Python, Java and native Go, most of them variants of the templates. */
 import { execSync } from "node:child_process";
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { provideCompilers } from "../../tooling/programs/compilers.js";
 import { check } from "../package/tools.js";
@@ -189,11 +189,30 @@ export function checkJava(project) {
     /Store.recover \(Store.java:\d+\) ← Store.<init>/,
   );
 
+  checkClassArchive(project);
+
   const threaded = new Server(project, "java-server", "java-classes");
   threaded.startWith("java", ["-Xmixed", "-XX:+UseG1GC", "-cp", "java-classes", "Store"]);
   threaded.edit("Store.java", "appended++;", "if (++appended == 9) throw new IllegalStateException();");
   threaded.build("javac Store.java");
   threaded.checkFinding("so is one that ends a thread", HANDLER_PANIC, /Store.commit \(Store.java:\d+\)/);
+}
+
+/** @param {Project} project */
+function checkClassArchive(project) {
+  const server = new Server(project, "java-server", "java-archive");
+  // With this option, the JVM would rather end than start without its archive.
+  server.edit("design.mjs", "nodes: 1,", 'nodes: 1, env: { JAVA_TOOL_OPTIONS: "-Xshare:on" },');
+  server.build("javac -d classes Store.java && jar cfe store.jar Store -C classes .");
+  const words = ["replay", "primary-crash", "--design", join(server.folder, "design.mjs"), "--seed", "1", "--json"];
+  const [first, filled, emptied] = ["one", "one", "two"].map((name) => {
+    const cache = join(server.folder, name);
+    const { status, stdout } = project.faultline(words, { env: { XDG_CACHE_HOME: cache } });
+    const hasArchive = readdirSync(cache, { recursive: true }).some((path) => String(path).endsWith(".jsa"));
+    return status === 0 && hasArchive ? JSON.parse(stdout).fingerprint : undefined;
+  });
+  const isSame = first !== undefined && first === filled && first === emptied;
+  check("a run with an archive of classes is the same with an empty and a filled cache", isSame);
 }
 
 /** Runs client programs in Go and Java, whose processes end and start again, against the template for Node. @param {Project} project */

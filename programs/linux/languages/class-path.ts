@@ -51,7 +51,7 @@ function selectCode(path: string): HostFolder {
   return { path, accepts };
 }
 
-function readClassPath(path: string): string[] {
+export function readClassPath(path: string): string[] {
   if (!/\.jar$/i.test(path) || !isFile(path)) return [];
   // A line that begins with a space continues the previous one.
   const manifest = readManifest(path).replaceAll(/\r?\n /g, "");

@@ -6,6 +6,7 @@ import { dirname, join } from "node:path";
 import { findOnPath, isFile } from "../../../files/real-files.ts";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
 import { OWN_FOLDER } from "../elf/program-files.ts";
+import { addClassArchive } from "./class-archive.ts";
 import { expandEntry, showEntry } from "./class-path.ts";
 import { CodeLayout } from "./code-layout.ts";
 import { readJavaException } from "./exceptions.ts";
@@ -59,7 +60,8 @@ export function loadJava(command: string, first: readonly string[], use: Program
   const executable = join(home, "bin/java");
   const entries = new Map<string, readonly string[]>();
   const mainClasses = new Set<string | undefined>();
-  for (const { args, env } of use.listCommandLines()) {
+  const lines = use.listCommandLines();
+  for (const { args, env } of lines) {
     const { mainClass } = replacePaths({ args: [...first, ...args], env }, (entry) => {
       entries.set(entry, expandEntry(entry));
       return entry;
@@ -80,8 +82,10 @@ export function loadJava(command: string, first: readonly string[], use: Program
   const parts = PARTS.map((part) => ({ path: join(home, part), at: join(HOME, part), followsLinks: true }));
   const code = [...places.keys()];
   const sources = code.filter((entry) => entry.endsWith(".java")).flatMap(expandEntry);
+  const language = { ...JAVA, adapt };
   return {
-    language: { ...JAVA, adapt },
+    language,
+    withCache: addClassArchive(language, lines, home, [...layout.folders, ...use.hostFolders]),
     executable,
     installation: parts.filter(({ path }) => existsSync(path)),
     code: layout.folders,

@@ -28,9 +28,16 @@ export interface UncaughtException extends Omit<HandlerPanic, "part"> {
   readonly isDisconnect: boolean;
 }
 
+export interface CachedLanguage {
+  readonly language: Language;
+  readonly file: HostFolder;
+}
+
 /** A program that an interpreter runs. */
 export interface InterpretedProgram {
   readonly language: Language;
+  /** A faster way to run it, with a file that is derived from its code. That file's bytes differ between machines. */
+  readonly withCache?: CachedLanguage | undefined;
   /** The real executable of the interpreter. */
   readonly executable: string;
   /** The files of the interpreter, and the installed packages. */

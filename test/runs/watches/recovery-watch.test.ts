@@ -44,7 +44,7 @@ test("no change comes between a recovery and a crash that is to lose what the re
   });
   expect(strikes).toEqual(planned);
   expect(
-    operations.filter(({ readOnly, invoked }) => !readOnly && invoked < (faultsFrom ?? 0) + planned[1]),
+    operations.filter(({ readOnly, invoked }) => !readOnly && invoked < Number(faultsFrom) + Number(planned[1])),
   ).toHaveLength(1);
 });
 

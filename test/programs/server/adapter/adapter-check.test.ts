@@ -199,7 +199,7 @@ test(
 test("a case keeps the version of its adapter check, and one of release 1.1.0 has the first", async () => {
   const run = await runServer(failingReads("404 "));
   const saved = toCase({ ...run, design: run.topology, designWord: "./fake.mjs", finding: run.report.findings[0] });
-  expect(parseCase(saved).plan.cluster).toMatchObject({ trial: 2, timeWait: true, nativeRules: 2 });
+  expect(parseCase(saved).plan.cluster).toMatchObject({ trial: 2, timeWait: true, nativeRules: 3 });
   const { cluster } = parseCase({ ...saved, plan: run.plan }).plan;
   expect(cluster.timeWait).toBe(false);
   const keys = new Set<string>();
