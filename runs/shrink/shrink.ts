@@ -61,17 +61,13 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
   if (options.guess === undefined && options.itemize?.() !== undefined) await search.leaveOut(1);
   const itemized = options.itemize?.();
   if (itemized !== undefined && (await search.take(itemized, 1))) await search.leaveOut(1);
-  let before: number;
+  let settled: Plan;
   do {
-    before = planSize(search.best);
-    // Leave things out first: that makes every later try cheaper.
-    await search.leaveOut();
-    await search.simplify(coarseSimplifications);
-    await search.leaveOut();
-    await search.simplify(fineSimplifications);
-  } while (planSize(search.best) < before && !search.over);
-  await search.simplify((best) => withSimplerArguments(best, options.workload));
-  await search.undoSettings();
+    await search.reduce();
+    settled = search.best;
+    await search.simplify((best) => withSimplerArguments(best, options.workload));
+    await search.undoSettings();
+  } while (search.best !== settled && !search.over);
   const minimal = !search.over;
   return { plan: markSettings(search.best, minimal), tries: search.tries, minimal };
 }
@@ -98,6 +94,20 @@ class Search {
 
   get over(): boolean {
     return this.tries >= this.budget || this.options.stopped?.() === true;
+  }
+
+  /** Leaves out and simplifies in turn. A simpler plan of the same size may no longer need one of its faults. */
+  async reduce(): Promise<void> {
+    let [size, pruned] = [Infinity, this.best];
+    while ((planSize(this.best) < size || this.best !== pruned) && !this.over) {
+      size = planSize(this.best);
+      // Leave things out first: that makes every later try cheaper.
+      await this.leaveOut();
+      await this.simplify(coarseSimplifications);
+      await this.leaveOut();
+      pruned = this.best;
+      await this.simplify(fineSimplifications);
+    }
   }
 
   /** Leaves out ranges of items: first halves, finally single items. */

@@ -246,3 +246,10 @@ test("a client's pace is the mean time of its own answered operations", () => {
   ];
   expect(paceOf(two, recorded(history))).toEqual(new Map([["one", 20]]));
 });
+
+test("a fault is left out if only a simplification of the same size has made it needless", async () => {
+  const faults = [5, 50].map((at) => planned({ kind: "kill" }, { at, lasts: 5 }));
+  const subject = { ...planOf([], { faults }), cluster: { replicas: 1, engine: { blockBytes: 64 } } };
+  const result = await shrunk(subject, (each) => each.faults.length > Number("blockBytes" in each.cluster.engine));
+  expect(result.plan.faults).toHaveLength(1);
+});
