@@ -147,8 +147,12 @@ export interface ProgramProcess {
   endInput(): void;
   /** Sends a signal to the main process of a running program. */
   signal(name: StopSignalName): void;
-  /** Returns the latest calls that have failed and after which the program has not gone on with its work, oldest first. */
-  listFailedCalls?(): readonly FailedCall[];
+  /**
+   * Returns the latest calls that have failed and after which the program has not gone on with its work, oldest first.
+   *
+   * @param when with "ever", a native program also lists those after which it has gone on
+   */
+  listFailedCalls?(when?: "ever"): readonly FailedCall[];
   /** Returns where a running program waits, as far as the runtime knows. This has no effect on the run. */
   listWaits?(): readonly ProgramWait[];
   /** Lets {@link listWaits} know more at a cost, until the returned function is called. Call this before {@link run}. */

@@ -19,8 +19,8 @@ export interface Trouble {
   readonly harm: Harm | undefined;
   /** Whether the problem showed in a read that asked for a replica. */
   readonly isReplicaRead?: boolean;
-  /** The causes that the explanation of the run has proved. */
-  readonly causes?: readonly string[];
+  /** What the story of the run has proved. */
+  readonly cause?: { readonly kind: CauseKind; readonly isShownEarly?: boolean } | undefined;
 }
 
 interface Rule {
@@ -36,17 +36,9 @@ interface Rule {
   readonly topology: string;
 }
 
-const LOST_IN_FAILOVER = [
-  "led-without",
-  "led-after-loss",
-  "led-after-other-loss",
-  "read-after-loss",
-  "left-behind",
-  "all-lost",
-  "deposed-writer",
-];
-const LOST_AFTER_ANSWER = [...LOST_IN_FAILOVER, "never-stored", "undone-copied"];
-const READ_TOO_EARLY = ["read-without", "read-unapplied", "read-after-restart", "lagged", "not-there"];
+const LOST_IN_FAILOVER = ["led-without", "led-after-loss", "read-after-loss"] as const;
+const LOST_AFTER_ANSWER = [...LOST_IN_FAILOVER, "never-stored"] as const;
+const READ_TOO_EARLY = ["read-without", "read-unapplied"] as const;
 const OLD_FILES = [
   "cached",
   "not-looked",
@@ -60,30 +52,29 @@ const OLD_FILES = [
   "cached-log",
   "unwritten-log",
   "unproven-log",
-];
-const DELETED_FILES = ["table-vanished", "table-stale", "file-deleted", "file-dropped"];
+] as const;
+const DELETED_FILES = ["table-vanished", "table-stale", "file-deleted", "file-dropped"] as const;
+
+/** The causes that a story can prove. */
+export type CauseKind =
+  | (typeof LOST_AFTER_ANSWER | typeof READ_TOO_EARLY | typeof OLD_FILES | typeof DELETED_FILES)[number]
+  | ("lost-before-reply" | "led-without-upload" | "read-replaced" | "read-unexplained" | "never-arrived" | "reordered")
+  | ("only-disk" | "only-node" | "no-successor" | "successor-unused" | "old-owner" | "other-group" | "copy-missing")
+  | ("locked" | "foreign-manifest" | "foreign-deletion" | "table-skipped" | "standby-lagged" | "experiment");
 
 /**
  * The causes that each advice cures. A mode differs from its repair in several ways, and the advice names only some.
  */
-const CURES: Readonly<Record<string, readonly string[]>> = {
+const CURES: Readonly<Record<string, readonly (CauseKind | "shown-early")[]>> = {
   replicate: ["only-disk"],
   "fail-over": ["only-node", "no-successor"],
   "follow-leader": ["successor-unused"],
   "keep-tables": DELETED_FILES,
-  "all-mitigations": [
-    ...DELETED_FILES,
-    ...OLD_FILES,
-    "locked",
-    "foreign-manifest",
-    "foreign-deletion",
-    "printed-order",
-    "torn-edit",
-  ],
+  "all-mitigations": [...DELETED_FILES, ...OLD_FILES, "locked", "foreign-manifest", "foreign-deletion"],
   "wait-for-replica": LOST_AFTER_ANSWER,
   "wait-for-upload": ["led-without-upload"],
   "hold-lease": ["read-without"],
-  "number-entries": ["never-sent", "never-arrived", "reordered"],
+  "number-entries": ["never-arrived", "reordered"],
   "wait-then-show": ["shown-early"],
   "promote-most-advanced": LOST_IN_FAILOVER,
   "commit-first": LOST_AFTER_ANSWER,
@@ -193,9 +184,10 @@ function withoutSwitches(switches: readonly string[]): Message {
 }
 
 /** Returns the repairs to try, the smallest change first. Only running the plan again shows which of them cures. */
-export function repairsFor(mode: string, { finding, harm, isReplicaRead = false, causes = [] }: Trouble): Repair[] {
+export function repairsFor(mode: string, { finding, harm, isReplicaRead = false, cause }: Trouble): Repair[] {
   const [base = "", ...switches] = mode.split("+");
-  const fits = (advice: string): boolean => CURES[advice]?.some((cause) => causes.includes(cause)) === true;
+  const fits = (advice: string): boolean =>
+    CURES[advice]?.some((kind) => (kind === "shown-early" ? cause?.isShownEarly : kind === cause?.kind)) === true;
   const repair = (advice: string, topology: string): Repair => ({
     message: { id: `story-remedy-${fits(advice) ? advice : "careful"}`, params: {} },
     topology,

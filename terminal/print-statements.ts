@@ -1,5 +1,5 @@
 import { plainMessage } from "../explain/story/describe-story.ts";
-import type { Interleaving, StatementRow } from "../explain/story/statements/interleaving.ts";
+import type { Interleaving, StatementRow } from "../explain/story/statements/interleave.ts";
 import type { Story } from "../explain/story/story.ts";
 import type { Message } from "../host/text/message.ts";
 import { printable } from "../messages/printable.ts";

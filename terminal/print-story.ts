@@ -2,7 +2,7 @@ import { legendOf, notesOf, plainHost, plainMessage } from "../explain/story/des
 import { SEVERITY_MARKS } from "../report/hazard-text.ts";
 import type { MessageId } from "../messages/english.ts";
 import { severityOfStory } from "../report/severity.ts";
-import { explainMarks, lifelinesAt, markLifeline, nameLifelines } from "../explain/story/copies/lifelines.ts";
+import { explainMarks, lifelinesAt, markLifeline, nameLifelines } from "../explain/story/copies/record-write.ts";
 import { decisiveStep, timeInStory, type StepCause, type Story, type StoryStep } from "../explain/story/story.ts";
 import { fitStory, selectAll, type Excerpt } from "./fit-story.ts";
 import { paintOfSeverity } from "./print-data.ts";

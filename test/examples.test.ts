@@ -33,7 +33,7 @@ async function findLoss(scenario: string, id: string, design: Design, sought = "
 test("a Kafka follower truncates a write and takes over, in the story and in the picture", SLOW, async () => {
   const { run, steps } = await findLoss("hazard-crash", "./kafka.ts", kafka("high-watermark"));
   expect(steps).toMatch(/(node-\d): decides truncate: to-high-watermark.*\1 truncates.*\1: takes over, without/s);
-  expect(run.story?.why.id).toBe("story-why-led-after-loss");
+  expect(run.story?.cause?.kind).toBe("led-after-loss");
   const { host: successor, key, value } = run.story?.why.params ?? {};
   const cutRecord = run.story?.copies?.changes.find(({ host, lostBy }) => host === successor && lostBy)?.record;
   const takeoverRecord = run.story?.steps.find(({ message }) => message.id === "story-without")?.record;

@@ -76,7 +76,7 @@ export type CommonEvent = Events<{
   /** The functions in which a compiled program has just crashed or panicked, innermost first. Only recorded runs have it. */
   "program-stack": { frames: string };
   /** A program ended by itself. `status` is missing after a trap or a signal; `panic` is the first line of its panic. */
-  "program-ended": { status: number | undefined; panic: string | undefined; signal?: string };
+  "program-ended": { status: number | undefined; panic: string | undefined; signal?: string; fatal?: string };
   /** The system calls that had failed last when a program ended or hung. Only recorded runs have these two. */
   "last-failed-call": { call: string };
   "earlier-failed-call": { call: string };

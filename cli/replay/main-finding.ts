@@ -1,6 +1,5 @@
-import { findAddedHarm, HAZARD_TOPIC, hazardOf } from "../../explain/story/hazard-topic.ts";
+import { findAddedHarm, HAZARD_TOPIC, hazardOf, findingNamed } from "../../explain/story/topic.ts";
 import type { StoryTopic } from "../../explain/story/story-of-run.ts";
-import { findingNamed } from "../../explain/story/topic.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { selectFinding, type Finding } from "../../runs/scenario.ts";
 import type { Subject } from "./replay-plan.ts";

@@ -14,9 +14,8 @@ import { ClientDataFinder, keysOfCall, writesOfCall } from "./client-data.ts";
 import { ContentReader } from "./content-reader.ts";
 import type { ContentGap, Contents, ContentValue, RecordContent } from "./contents.ts";
 import { FileJournal } from "./file-journal.ts";
-import { baseName, readDiskReply, readDiskRequest, readWrites } from "./formats/files.ts";
+import { baseName, readDiskReply, readDiskRequest, readWrites, readFilePart } from "./formats/files.ts";
 import { readMessage } from "./formats/messages.ts";
-import { SnapshotReader } from "./formats/snapshots.ts";
 import { fitBody, selectBodies } from "./limits.ts";
 import { StatementJournal } from "./statement-journal.ts";
 import { StoredContents } from "./stored-contents.ts";
@@ -209,5 +208,25 @@ export class ContentRecorder implements DataObserver {
     if (isCut) gaps.push("cut");
     if (reader.hasUndecoded) gaps.push("undecoded");
     return { json, gaps, writes: [...reader.writes.values()], keys: [...reader.keys], files: [...reader.files] };
+  }
+}
+
+/**
+ * Decodes the full copies that Raft and WAL streaming send. Their first message lists the files, and each chunk names
+ * its file only by the position in that list.
+ */
+class SnapshotReader {
+  private readonly filesByLink = new Map<string, readonly unknown[]>();
+
+  /** Returns a chunk with its file's name and its decoded data, and any other message as it is. */
+  read({ from, to, port }: ObservedMessage, message: unknown): unknown {
+    const link = `${from} ${to} ${port}`;
+    // Raft sends a list of a version, the cluster's name and the part.
+    const { kind, files, file, offset, bytes } = fieldsOf(Array.isArray(message) ? message[2] : message);
+    if (Array.isArray(files)) this.filesByLink.set(link, files);
+    if (typeof file !== "number" || typeof offset !== "number" || !(bytes instanceof Uint8Array)) return message;
+    const { name } = fieldsOf(this.filesByLink.get(link)?.[file]);
+    if (typeof name !== "string" || (kind !== "chunk" && kind !== "piece")) return message;
+    return { kind, file: name, offset, data: readFilePart(name, offset, bytes) };
   }
 }

@@ -20,14 +20,18 @@ export function takeoversIn(records: readonly StoryRecord[], group: number | und
   return records.filter((each) => isTakeover(each) && each.data.group === group);
 }
 
+/** Whether a replica of a model takes the lead, gives it up or goes down in a record. */
+export function changesRole(record: StoryRecord, replica: Replica): boolean {
+  if (isDown(record)) return record.host === replica.host;
+  return (
+    (isTakeover(record) || (is(record, ...STEPS_DOWN) && record.data.part === undefined)) &&
+    isOn(replicaOf(record), replica)
+  );
+}
+
 /** Whether a replica has taken the lead, and has neither given it up nor gone down by a time. Another may lead as well. */
 export function stillLeads(run: TracedFacts, replica: Replica, time: number): boolean {
-  const changesRole = (record: StoryRecord): boolean =>
-    isDown(record)
-      ? record.host === replica.host
-      : (isTakeover(record) || (is(record, ...STEPS_DOWN) && record.data.part === undefined)) &&
-        isOn(replicaOf(record), replica);
-  const last = recordsIn(run, 0, time).findLast(changesRole);
+  const last = recordsIn(run, 0, time).findLast((record) => changesRole(record, replica));
   return last !== undefined && isTakeover(last);
 }
 

@@ -1,6 +1,7 @@
-/** When the servers of a cluster led, by what their adapter has read from their logs. */
+/** When the nodes of a cluster led. */
 import { is, type StoryRecord } from "./events.ts";
 import { isDown } from "./outages.ts";
+import { changesRole, takeoversIn } from "./leaders.ts";
 
 /** A time in which a server regards itself as the leader. */
 export interface Reign {
@@ -12,7 +13,7 @@ export interface Reign {
   readonly end: StoryRecord | undefined;
 }
 
-/** Returns the reigns in the order of their beginnings. */
+/** Returns the reigns of real servers in the order of their beginnings, by what their adapter has read from their logs. */
 export function listReigns(records: readonly StoryRecord[]): Reign[] {
   const reigns: Reign[] = [];
   for (const record of records) {
@@ -34,6 +35,35 @@ export function listReigns(records: readonly StoryRecord[]): Reign[] {
   return reigns.filter((reign) => findStepDown(reign)?.time !== reign.begin.time);
 }
 
+/**
+ * Returns the reigns in one group of a model.
+ *
+ * @param demotions the events after which a node reports another role than the leader's
+ */
+export function listModelReigns(
+  records: readonly StoryRecord[],
+  group: number | undefined,
+  demotions: readonly Pick<StoryRecord, "host" | "event">[],
+): Reign[] {
+  return takeoversIn(records, group).map((begin) => {
+    const { host, event, index, data } = begin;
+    const demoted = demotions.find((each) => each.host === host && each.event > event)?.event ?? Infinity;
+    const end = records.find(
+      (each) => each.index > index && (each.event >= demoted || changesRole(each, { host, group })),
+    );
+    return { host, epoch: [data.term, data.epoch].find((each) => typeof each === "number"), begin, end };
+  });
+}
+
+/** Returns the reign that had replaced the last one of a node by the time of its answer. */
+export function findSuccessor(
+  reigns: readonly Reign[],
+  { host, answer }: { readonly host: string; readonly answer: StoryRecord },
+): Reign | undefined {
+  const own = reigns.findLast((each) => each.host === host && each.begin.index < answer.index);
+  return own && findReplacement(reigns, own, answer);
+}
+
 /** Returns the reign that a server has at a record; undefined if it does not lead then. */
 export function reignAt(reigns: readonly Reign[], host: string, { index }: StoryRecord): Reign | undefined {
   return reigns.find(
@@ -42,8 +72,8 @@ export function reignAt(reigns: readonly Reign[], host: string, { index }: Story
 }
 
 /** Returns the record in which a server gave up the lead while it kept running. */
-export function findStepDown({ end }: Reign): StoryRecord | undefined {
-  return end !== undefined && is(end, "state-reported") ? end : undefined;
+export function findStepDown({ host, end }: Reign): StoryRecord | undefined {
+  return end?.host === host && is(end, "state-reported") ? end : undefined;
 }
 
 /** Returns the first reign of another server that has replaced a reign before a record: by its epoch, or else by its time. */

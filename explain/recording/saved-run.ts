@@ -17,6 +17,8 @@ export interface SavedRun {
 export interface PackedRun extends Pick<Plan, "scenario" | "topology" | "seed"> {
   /** Undefined if the run is known by its seed. A run of a hunt is known by its plan, even without a file. */
   readonly case?: { readonly file: string | undefined; readonly plan: Plan } | undefined;
+  /** Present if its plan is a smaller one than that of its seed, and tells the failure of that seed. */
+  readonly isShrunk?: true;
   /** The result of {@link savedRunText}, packed like all data of a page. */
   readonly packed: string;
 }

@@ -9,6 +9,9 @@ import { messageOf } from "../wording/record-message.ts";
 import { recordsIn, type StoryRecord } from "../facts/events.ts";
 import { endsOfFaults } from "../facts/outages.ts";
 import type { ToldRun } from "./told-run.ts";
+import type { CauseKind } from "../../scenarios/remedies.ts";
+import type { StoryCause } from "./story.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
 
 /**
  * The priority of a clue. If a story has more clues than it has room for, it drops those with the lowest weight. Even
@@ -47,18 +50,30 @@ export interface Trail {
   readonly needsAllClues?: boolean;
   /** The cause; undefined if the run does not show it. */
   readonly why: Message | undefined;
+  readonly cause?: StoryCause | undefined;
+  /** Whether `why` is read from a source of facts, so that it needs no proof in evidence/. */
+  readonly isRead?: boolean;
   /** The symptom, which is printed if no cause is known. By default, it is the checker's message. */
   readonly seen?: Message | undefined;
   readonly keys?: readonly string[];
   /** The record of copies from which `why` and `facts` were derived. */
   readonly copies?: CopyRecord;
-  /** Whether `why` is read from the recording of a cluster. Only the steps with an `act` then list their messages. */
+  /** Whether the steps are read from the recording of a cluster. Only those with an `act` then list their messages. */
   readonly isRecorded?: boolean;
   readonly facts?: readonly Message[];
   /** The steps of the simulator that decided the finding, if the record of copies shows them. */
   readonly turns?: readonly number[];
   /** The id of the claim that the story concerns, if it differs from the finding's claim. */
   readonly claim?: string | undefined;
+}
+
+/** A cause, and the records that it mentions besides the one in which the finding shows. */
+export interface Telling {
+  readonly cause: StoryCause;
+  readonly message: Message;
+  readonly context: readonly TraceRecord[];
+  /** The claim that it concerns, if it differs from the finding's. */
+  readonly claim?: string;
 }
 
 export type Parts = Readonly<Record<string, Message>>;
@@ -75,6 +90,28 @@ export function storyMessage(id: IdAfter<"story-">, params: Message["params"] = 
     ...Object.entries(part.params).map(([field, value]) => [`${name}.${field}`, value] as const),
   ]);
   return { id: `story-${id}`, params: { ...params, ...Object.fromEntries(nested) } };
+}
+
+/** Returns a cause together with the sentence of the same name. */
+export function because(
+  kind: CauseKind & IdAfter<"story-why-">,
+  params: Message["params"],
+): { readonly why: Message; readonly cause: StoryCause } {
+  return { why: storyMessage(`why-${kind}`, params), cause: { kind } };
+}
+
+/** Returns a cause on a shared disk, which has the sentence of the same name, and the records that it mentions. */
+export function tellFiles(
+  kind: CauseKind & IdAfter<"explain-">,
+  params: Message["params"],
+  context: Telling["context"],
+): Telling {
+  return { cause: { kind }, message: checkedMessage(`explain-${kind}`, params), context };
+}
+
+/** Returns a step whose sentence is read from the recording, at the record that shows it. */
+export function stepAt(record: StoryRecord, weight: number, message: Message): Clue {
+  return { record, weight, message, observed: record };
 }
 
 /** Joins messages into one message that lists them. */

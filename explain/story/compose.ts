@@ -90,7 +90,7 @@ export function compose(
     (a, b) => a.time - b.time || rowOf(a) - rowOf(b) || (a.event ?? 0) - (b.event ?? 0) || placeOf(a) - placeOf(b),
   );
   const at = sources.trace.records[decisiveStep({ steps })?.record ?? -1];
-  const isRead = trail.copies !== undefined || trail.isRecorded === true;
+  const isRead = trail.copies !== undefined || trail.isRead === true;
   const counted = isRead && trail.why ? { message: trail.why, evidence: steps.map(({ record }) => record) } : undefined;
   const cause = isProven ? (counted ?? proven(trail.why, at)) : undefined;
   const reported = {
@@ -112,6 +112,7 @@ export function compose(
     steps,
     why,
     explained: cause !== undefined,
+    cause: cause && trail.cause,
     evidence,
     omitted,
     remedy: undefined,
@@ -121,14 +122,6 @@ export function compose(
     facts: trail.facts,
     ...(unlisted > 0 && { unlisted }),
   };
-}
-
-/** Adds the sentence of a clue to the "Why", if the run proves it. Pictures read the parameters of the first sentence. */
-export function extendWhy(sources: Sources, story: Body, clue: Clue | undefined): Body {
-  const cited = clue?.message && prove(sources, clue.message, clue.record);
-  if (clue?.message === undefined || cited === undefined) return story;
-  const why = storyMessage("sentences", story.why.params, { first: story.why, rest: clue.message });
-  return { ...story, why, evidence: [...new Set([...story.evidence, ...cited])].sort((a, b) => a - b) };
 }
 
 /** Makes a checker's sentence a part of the story, so that its times are given in the same way. */

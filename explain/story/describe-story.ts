@@ -5,11 +5,11 @@ import { shownValues } from "../../messages/shown-values.ts";
 import type { StoryRecord } from "../facts/events.ts";
 import { writtenBy } from "../facts/observations.ts";
 import { listOf, storyMessage } from "./clues.ts";
-import { nameWrite } from "./copies/copy-facts.ts";
+import { nameWrite } from "./copies/record-write.ts";
 import { describeSettings } from "./setting-notes.ts";
 import { chosenSteps, type PlainName, type Story, type StoryStep } from "./story.ts";
 import type { ToldRun } from "./told-run.ts";
-import { describeExt4 } from "./reruns/try-ext4.ts";
+import { describeExt4 } from "./reruns/try-remedy.ts";
 
 /**
  * Replaces the names in a story with simple names, as in "Alice writes x = 1". The `Story` object keeps the real names,
@@ -112,6 +112,7 @@ export function notesOf(story: Story, isBrief = false): Message[] {
   const refused = isBrief && story.wentOnServing === true ? undefined : story.refused;
   const showsOtherValue = names.some(({ of, real }) => of === "value" && real !== copies?.value);
   return [
+    ...(story.shrunkFrom ? [storyMessage("note-shrunk", story.shrunkFrom)] : []),
     ...describeSharedEpoch(story),
     ...(copies && showsOtherValue ? [plainMessage(story, storyMessage("note-followed", nameWrite(copies)))] : []),
     ...(alikeWithout ? [storyMessage("note-alike")] : needed === 0 ? [storyMessage(calm)] : []),

@@ -1,6 +1,6 @@
 import { render, type Language } from "../../messages/render.ts";
-import { lifelinesAt } from "./copies/lifelines.ts";
-import type { Interleaving } from "./statements/interleaving.ts";
+import { lifelinesAt } from "./copies/record-write.ts";
+import type { Interleaving } from "./statements/interleave.ts";
 import type { Story } from "./story.ts";
 
 /** Formats a story for programs, as docs/json.md describes. */

@@ -12,23 +12,30 @@ import { RunRecorder } from "../facts/run-recorder.ts";
 import { plainNamesOf } from "./describe-story.ts";
 import { familyOf } from "../../topologies/family.ts";
 import { InsidesRecorder } from "../facts/insides-recorder.ts";
-import type { StoryTrace } from "../facts/events.ts";
+import { is, type StoryTrace } from "../facts/events.ts";
 import { FieldHistory } from "../facts/field-history.ts";
 import { findSharedEpoch } from "../facts/leaders.ts";
 import { machinesOf } from "../facts/machines.ts";
-import { findAddedHarm, HAZARD_TOPIC, hazardOf } from "./hazard-topic.ts";
+import {
+  findAddedHarm,
+  HAZARD_TOPIC,
+  hazardOf,
+  breaksPromise,
+  findFirstDamage,
+  harmShownBy,
+  withEvidence,
+} from "./topic.ts";
 import { recurrenceIn } from "./reruns/needed-faults.ts";
-import { addOwnFiles } from "./files/own-files.ts";
-import { listRefusedFeatures } from "./refused-features.ts";
 import { listDrawnSettings } from "./setting-notes.ts";
 import type { Story } from "./story.ts";
 import { tellFinding, tellIllustration, tellProtection } from "./tell.ts";
 import type { ToldRun } from "./told-run.ts";
-import { breaksPromise, harmShownBy, withEvidence } from "./topic.ts";
 import { recallRerunsOf } from "../experiments/rerun-results.ts";
 import { createReruns, type RerunOptions } from "../experiments/reruns.ts";
-import { hasStrictFileLoss, tryExt4 } from "./reruns/try-ext4.ts";
-import { causesIn, toRemedy, tryRemedy } from "./reruns/try-remedy.ts";
+import { hasStrictFileLoss, tryExt4, toRemedy, tryRemedy } from "./reruns/try-remedy.ts";
+import type { HazardId } from "../../scenarios/hazards/all.ts";
+import { storyMessage } from "./clues.ts";
+import { prove } from "./evidence/prove.ts";
 
 /** A run whose whole trace was kept. */
 export interface TracedRun {
@@ -83,7 +90,8 @@ async function tell(
 ) {
   const shown = chosen === undefined ? scenarios.get(plan.scenario)?.illustrate?.(trace) : undefined;
   if (shown !== undefined) return tellIllustration(run, shown);
-  const finding = chosen ?? report.data.harms[0]?.evidence.finding;
+  const named = chosen ?? report.data.harms[0]?.evidence.finding;
+  const finding = named && run.isOwn ? findFirstDamage(report, named) : named;
   if (finding === undefined)
     return report.data.state === "safe" ? tellProtection(run, { hazard: hazardOf(plan)?.id }) : undefined;
   const harm = harmShownBy(report, finding);
@@ -101,7 +109,7 @@ async function tell(
   const start = report.beganPrepared === true && { beganPrepared: true as const };
   const story = { ...told, ...notes, ...start, ...listRefusedFeatures(run) };
   const read = report.operations[proven.operation ?? -1];
-  const trouble = { finding: story.finding, harm: harm?.harm, causes: causesIn(story) };
+  const trouble = { finding: story.finding, harm: harm?.harm, cause: story.cause };
   const ext4 = await recall("ext4", () => tryExt4(run, plan, story, proven));
   const cure = await recall("remedy", () => tryRemedy(plan, trouble, read, runner));
   return { ...story, ext4, remedy: cure && toRemedy(cure, plan) };
@@ -176,4 +184,31 @@ async function fieldsUntil({ topology, plan, trace }: TracedRun, last: number, r
     },
   });
   return history.changes;
+}
+
+/** Returns the features that programs asked for and did not get, and whether they could do without all of them. */
+function listRefusedFeatures({ trace, operations }: ToldRun): Pick<Story, "refused" | "wentOnServing"> {
+  const refusals = trace.records.filter((record) => is(record, "feature-refused"));
+  const refused = [...new Set(refusals.map(({ data }) => data.feature))];
+  if (refused.length === 0) return {};
+  const lastServed = operations.findLast(({ outcome }) => outcome === "ok")?.invoked ?? -1;
+  const wentOnServing = refused.every((feature) =>
+    refusals.some(({ time, data }) => data.feature === feature && time <= lastServed),
+  );
+  return { refused, ...(wentOnServing && { wentOnServing }) };
+}
+
+/**
+ * Two hazards are named after files that nodes share. If each node has its own files, this adds a sentence that says
+ * so. Without it, a reader would look for a manifest or a compaction behind a read that is stale for another reason.
+ */
+function addOwnFiles(run: ToldRun, story: Story, hazard: HazardId | undefined): Story {
+  if (hazard !== "manifest" && hazard !== "compaction") return story;
+  const kind = story.harm?.harm === "stale-reads" && story.cause?.isShownEarly !== true ? story.cause?.kind : undefined;
+  const lags = kind === "read-without" || kind === "read-unapplied";
+  const [first] = run.trace.records;
+  if (!(lags || story.safe) || first === undefined) return story;
+  const files = storyMessage(`own-files-${hazard}`);
+  if (prove({ ...run, fields: [], reported: undefined }, files, first) === undefined) return story;
+  return { ...story, facts: [files, ...(story.facts ?? [])] };
 }

@@ -6,7 +6,8 @@ import type { CopyRecord } from "../facts/copy-record.ts";
 import type { SharedEpoch } from "../facts/leaders.ts";
 import { formatTime } from "../../messages/format.ts";
 import type { SettingValue } from "../../topologies/settings.ts";
-import type { Interleaving } from "./statements/interleaving.ts";
+import type { Interleaving } from "./statements/interleave.ts";
+import type { CauseKind } from "../../scenarios/remedies.ts";
 
 /** The most steps that a story chooses to explain its result. Those of `on-the-way/` come on top. */
 export const MAX_STEPS = 12;
@@ -64,6 +65,13 @@ export interface StoryStep {
   readonly log?: readonly string[];
 }
 
+/** What "Why" says, as data. Remedies and pictures are chosen by it. */
+export interface StoryCause {
+  readonly kind: CauseKind;
+  /** Present if a read had returned the missing change before that was acknowledged or replicated. */
+  readonly isShownEarly?: boolean;
+}
+
 /** What prevents the harm or the finding of a story, and what came of trying it on the same plan. */
 export interface Remedy {
   readonly message: Message;
@@ -112,10 +120,12 @@ export interface Story {
   readonly unlisted?: number;
   /** The statements of the transactions that it is about, if they tell more than the steps. */
   readonly interleaving?: Interleaving;
-  /** One sentence: the cause, what protected the data, or what was seen if the run does not show the cause. */
+  /** The cause, what protected the data, or what was seen if the run does not show the cause. */
   readonly why: Message;
   /** Whether `why` names a cause. It does not if anything was left out. */
   readonly explained: boolean;
+  /** Present if `why` names a cause in the data. The stories of earlier releases lack it. */
+  readonly cause?: StoryCause | undefined;
   /** The indexes of the records that prove `why` and the title. */
   readonly evidence: readonly number[];
   /** The ids of the sentences that were left out, because the run does not show all that they state. */
@@ -152,6 +162,8 @@ export interface Story {
   readonly ext4?: Ext4Rerun | undefined;
   /** The settings that were drawn for the run, if the story is about a finding or a harm. Default none. */
   readonly settings?: readonly StorySetting[];
+  /** Present if it is told from a smaller plan than that of its seed. The sizes count operations and faults. */
+  readonly shrunkFrom?: { readonly seed: number; readonly before: number; readonly after: number };
   /** Present if its servers began from prepared disks, and the story is about a finding or a harm. */
   readonly beganPrepared?: true;
   /** The features that programs asked for and did not get, if the story is about a finding or a harm. Default none. */

@@ -1,69 +1,38 @@
 import type { Message } from "../../host/text/message.ts";
 import { judgedHarmOf, type JudgedHarm } from "../../runs/judge/data-outcome.ts";
-import { accessesOf } from "../../runs/plans/operation-table.ts";
 import type { Finding, Shown } from "../../runs/scenario.ts";
 import type { IdAfter } from "../../messages/english.ts";
 import { titleMessage } from "../describe-problem.ts";
 import { quoteReplies } from "./answering-node.ts";
-import { cluesBehind } from "./steps/behind-steps.ts";
-import { clueAt, storyMessage, Weight, type Clue, type Trail } from "./clues.ts";
-import { compose, extendWhy, MAX_FOLLOWED, quoteFinding, rankClues, type Body } from "./compose.ts";
-import { is, recordsIn, type StoryRecord } from "../facts/events.ts";
+import { storyMessage, Weight, endOf, type Trail } from "./clues.ts";
+import { compose, type Body } from "./compose.ts";
+import { recordsIn } from "../facts/events.ts";
 import type { Sources } from "./evidence/evidence.ts";
 import { PROOFS, prove } from "./evidence/prove.ts";
 import type { FieldChange } from "../facts/field-history.ts";
-import { explainFiles } from "./files/explain-files.ts";
 import { followContents } from "./trails/follow-contents.ts";
-import { followContradiction } from "./trails/follow-contradiction.ts";
+import { followContradiction, followCrash, followState } from "./trails/follow-contradiction.ts";
 import { followFiles, trailOf } from "./trails/follow-files.ts";
-import { followOutage, withOnlyDisk } from "./trails/follow-outage.ts";
-import { roleClues } from "./steps/follow-roles.ts";
-import { followStall } from "./trails/follow-stall.ts";
-import { followCrash, followState } from "./trails/follow-state.ts";
-import { storeClues } from "./steps/follow-stores.ts";
+import { followOutage, withOnlyDisk, followCalls } from "./trails/follow-outage.ts";
+import { followStall, isStall } from "./trails/follow-stall.ts";
 import { followValue } from "./trails/follow-value.ts";
 import { lineagesOf } from "../facts/lineage.ts";
-import { hasHeldKey, lostFileClues } from "./files/lost-files.ts";
-import { describeStruckProgram, focusFaults, neededFaults } from "./reruns/needed-faults.ts";
-import { listFurther } from "./on-the-way/list-further.ts";
-import { keysOf } from "./on-the-way/operations.ts";
-import { markOverlaps } from "./on-the-way/overlaps.ts";
-import { scopeOf } from "./on-the-way/scope.ts";
-import { operatorClues } from "./steps/operator-steps.ts";
-import { followProgramEnd, followReportedFailure, programClues } from "./steps/program-steps.ts";
+import { followProgramEnd, followReportedFailure } from "./steps/program-steps.ts";
 import { addCopies } from "./protection/acknowledgement.ts";
 import { followProtection, type ProtectionScope } from "./protection/follow-protection.ts";
-import { sqlErrorClues } from "./statements/failed-statement.ts";
 import { findCluster } from "./replication/cluster.ts";
-import { followReplication } from "./replication/follow-replication.ts";
-import { listHealingSteps, listRoleSteps } from "./replication/turn-steps.ts";
-import { focusOnRace, labelSteps, omitReplies, tellStatements } from "./statements/tell-statements.ts";
-import { decisiveStep, MAX_CLUSTER_STEPS, MAX_LIFELINE_STEPS, MAX_STEPS, type Story } from "./story.ts";
+import { tellReplication } from "./replication/follow-replication.ts";
+import { decisiveStep, MAX_STEPS, type Story } from "./story.ts";
 import type { ToldRun } from "./told-run.ts";
 import { propertiesOf } from "../../runs/judge/finding-table.ts";
-import { followCalls } from "./trails/follow-calls.ts";
-
-/** Whether a finding is told as a stall. If a read has shown that nodes did not converge, its value is followed. */
-function isStall({ kind, operation }: Finding): boolean {
-  return propertiesOf(kind).follows === "stall" && (kind !== "no-convergence" || operation === undefined);
-}
-
-/**
- * Whether experiments on the nodes' own files are to find the cause. The last words of a program that has crashed name
- * none. The story of a model has its stores, unless it keeps all its data in its own files.
- */
-function needsExperiments(run: ToldRun, { kind }: Finding, { why }: Trail, isMissed: boolean): boolean {
-  if (run.machines.disks.length > 0) return false;
-  if (run.isCompiled) return why === undefined || propertiesOf(kind).harms === undefined;
-  return isMissed && why === undefined && (run.fileEdits?.length ?? 0) > 0;
-}
+import { tellTrail } from "./tell-trail.ts";
+import { followStandby } from "./statements/application-steps.ts";
 
 /**
  * Tells the story of a finding.
  *
  * @param isBroken false if it is only the evidence of a harm that the mode allows
  */
-// oxlint-disable-next-line complexity
 export async function tellFinding(
   run: ToldRun,
   finding: Finding,
@@ -78,125 +47,16 @@ export async function tellFinding(
   };
   const found = quoteReplies(run, await follow({ ...run, fieldsUntil }, finding));
   const cluster = await findCluster(run);
-  const replicated = cluster && (await followReplication(cluster, finding, found));
-  if (replicated !== undefined) {
-    const sources = { ...run, fields: [], reported: finding.message };
-    const story = compose(sources, replicated.trail, MAX_CLUSTER_STEPS, (chosen) =>
-      listFurther(run, { keys: [], spaces: [] }, replicated.faults, chosen, "faults"),
-    );
-    const steps = markOverlaps(sources, story.steps);
-    const faults = replicated.faults.summary;
-    const named = extendWhy(sources, story, describeStruckProgram(run, replicated.faults));
-    return { ...named, ...nameFinding(finding, judged, isBroken), steps, faults, isOfCluster: true };
-  }
+  const named = nameFinding(finding, judged, isBroken);
+  const ofCluster = cluster && (await tellReplication(cluster, finding, found));
+  if (ofCluster !== undefined) return { ...ofCluster, ...named };
   const trail = judged?.all === true ? withOnlyDisk(run, finding, found) : withStoppedClock(run, finding, found);
-  // If one machine's outage stops the writes, what else befell the others is beside the point.
-  const least = judged?.harm === "offline" ? Weight.ESSENTIAL : Weight.BACKGROUND;
-  // The record of copies has the stores and the roles, which other stories look up in the trace and in a further run.
-  const isCounted = trail.copies !== undefined;
-  const followed = rankClues(trail.clues.filter(({ weight }) => weight >= least)).slice(
-    0,
-    isCounted || trail.needsAllClues === true ? undefined : MAX_FOLLOWED,
-  );
-  const [marked] = followed;
-  const at = marked?.record;
-  const event = at?.event ?? 0;
-  const write = run.operations[Number((trail.seen ?? trail.why)?.params["operation"] ?? finding.related?.[0])];
-  const stores = isCounted ? [] : storeClues(run, write, at);
-  const isMissed =
-    at !== undefined && (trail.seen?.params["operation"] !== undefined || judged?.harm === "lost-writes");
-  const witness = run.trace.records[Number(trail.seen?.params["witnessRecord"])];
-  const bytes =
-    at !== undefined && stores.length === 0 && needsExperiments(run, finding, trail, isMissed)
-      ? await explainFiles(run, { finding, at, missed: isMissed ? write : undefined, witness })
-      : undefined;
-  const isAlone = run.machines.nodes.length === 1;
-  const faults = await neededFaults(
-    run,
-    finding,
-    [...followed, ...stores, ...(bytes?.clues ?? [])],
-    isAlone && bytes?.why !== undefined,
-  );
-  const { clues: struck, isOfOmittedFault } = faults;
-  const strikes = faults.needed.map(({ strike }) => strike);
-  const own = followed.filter(
-    (clue) =>
-      clue.wrong === true ||
-      clue.observed !== undefined ||
-      !(isOfOmittedFault(clue) || struck.some(({ record }) => record === clue.record)),
-  );
-  if (event > known && !isCounted)
-    fields = [...fields, ...(await run.fieldsUntil(event, "roles")).filter((each) => each.event > known)];
-  const around = [...(faults.summary.complete ? struck : []), ...own, ...stores];
-  let roles: Clue[] = [];
-  if (cluster !== undefined && cluster.reigns.length > 0 && at !== undefined) {
-    const since = Math.min(...[...around, ...struck].map(({ record }) => record.time));
-    roles = [...listRoleSteps(cluster, since, at), ...listHealingSteps(cluster, faults, at)];
-  } else if (!isCounted && !(run.isCompiled && isAlone)) roles = roleClues(run, fields, around);
-  // A story with too many steps drops the last clues, so those that show two primaries at once come early.
-  const steps = [...own, ...roles.filter(({ message }) => message?.id === "story-role-shared"), ...stores, ...roles];
-  // Look for no wrong decision behind a stall, whose marked step is only the end of the wait, or behind an allowed harm
-  // whose cause is known.
-  const behind =
-    isStall(finding) || (!isBroken && trail.why !== undefined)
-      ? []
-      : cluesBehind(run, finding, { ...trail, clues: steps });
-  // Beside a proven cause of another kind, such as a replica that lagged, the losses of files would only mislead.
-  const mayConcernFiles =
-    trail.why === undefined ||
-    finding.kind === "node-crashed" ||
-    own.some(({ record }) => is(record, "program-hangs")) ||
-    (trail.copies?.changes.some(({ lostBy }) => lostBy === "restart") ??
-      own.some(({ record }) => is(record, "database-opened")));
-  const isRelevant = (loss: StoryRecord): boolean => !isMissed || (write !== undefined && hasHeldKey(run, loss, write));
-  const losses = mayConcernFiles && bytes === undefined ? lostFileClues(run, strikes, at, isRelevant) : [];
-  const statements = tellStatements(run, finding, faults.needed, (bytes?.why ?? trail.why) !== undefined);
-  const { interleaving } = statements ?? {};
-  // Beside the statements that show a race, the server's log and the other operations would only distract.
-  const isRace = run.isCompiled && interleaving?.isDecisive === true;
-  // A cycle may come from a fault long before its transactions, such as one that has made a replica lag.
-  const focused = isRace && interleaving.edges.length === 0 ? focusFaults(run, faults, interleaving) : faults;
-  const logged = run.isCompiled && !isRace && marked !== undefined ? programClues(run, marked, write) : [];
-  const ofProgram = logged.filter(({ weight }) => weight >= (bytes?.leastWeight ?? Weight.BACKGROUND));
-  // A likely mistake in a user's code proves no cause, but it is the first thing to look at.
-  const suspect = recordsIn(run, 0, finding.time).find((record) => is(record, "promise-read", "unknown-field-read"));
-  own.push(...clueAt(isBroken ? suspect : undefined, Weight.ESSENTIAL));
-  if (run.isCompiled && at !== undefined) own.push(...sqlErrorClues(run, finding), ...operatorClues(run, at));
-  const sources = { ...run, fields, reported: finding.message };
-  const leading = bytes === undefined ? [...focused.clues, ...own] : [...own, ...bytes.clues, ...focused.clues];
-  // Only a workload's judge can say what its calls lack, so its sentence stays beside the cause.
-  const symptom =
-    bytes?.why !== undefined && isMissed && trail.seen === undefined ? [quoteFinding(finding.message)] : [];
-  const operations = [finding.operation ?? [], finding.related ?? []]
-    .flat()
-    .flatMap((each) => run.operations[each] ?? []);
-  const keys = trail.keys?.length ? trail.keys : operations.flatMap(keysOf);
-  const spaces = operations.flatMap(accessesOf).map(({ space }) => space);
-  const clues = [...leading, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...behind];
-  const ofStatements = statements?.clues.filter(({ record }) => !clues.some((each) => each.record === record)) ?? [];
-  const story = compose(
-    sources,
-    {
-      ...trail,
-      why: bytes?.why ?? trail.why,
-      seen: trail.seen ?? statements?.conclusion,
-      ...(bytes && { facts: [...symptom, ...bytes.facts, ...(trail.facts ?? [])] }),
-      clues: isRace ? omitReplies([...ofStatements, ...clues]) : [...clues, ...ofStatements],
-    },
-    isCounted ? MAX_LIFELINE_STEPS : MAX_STEPS + Math.max(0, followed.length - MAX_FOLLOWED),
-    (chosen) => listFurther(run, { keys, spaces }, focused, chosen, isRace ? "faults" : scopeOf(run)),
-  );
-  let told = story.steps;
-  if (isRace) told = focusOnRace(sources, told, interleaving);
-  else if (scopeOf(run) !== "faults") told = markOverlaps(sources, told);
-  return {
-    ...extendWhy(sources, story, describeStruckProgram(run, focused)),
-    steps: interleaving === undefined ? told : labelSteps(sources, told, interleaving),
-    ...(interleaving && { interleaving }),
-    faults: focused.summary,
-    ...nameFinding(finding, judged, isBroken),
-    claim: (story.explained ? trail.claim : undefined) ?? finding.claim,
-  };
+  const withRoles = async (event: number): Promise<readonly FieldChange[]> =>
+    event > known
+      ? [...fields, ...(await run.fieldsUntil(event, "roles")).filter((each) => each.event > known)]
+      : fields;
+  const story = await tellTrail({ run, finding, judged, isBroken, cluster, fieldsUntil: withRoles }, trail);
+  return { ...story, ...named, claim: story.claim ?? finding.claim };
 }
 
 function nameFinding(finding: Finding, judged: JudgedHarm | undefined, isBroken: boolean) {
@@ -210,9 +70,11 @@ function nameFinding(finding: Finding, judged: JudgedHarm | undefined, isBroken:
   };
 }
 
-/** The summaries name the invariant after the title, so the story does the same. */
+/** A story's title is about one run, so it names the invariant, or the operation whose result a model does not allow. */
 function titleOf(finding: Finding): Message {
-  const [title, { invariant }] = [titleMessage(finding), finding.message.params];
+  const [title, { invariant, call, value }] = [titleMessage(finding), finding.message.params];
+  const isOfModel = finding.kind === "workload-violated" && finding.rule === undefined;
+  if (isOfModel && call !== undefined && value !== undefined) return storyMessage("title-of-result", { call, value });
   const isOfInvariant = finding.kind === "invariant-broken" && invariant !== undefined;
   return isOfInvariant ? storyMessage("title-of-invariant", { invariant }, { title }) : title;
 }
@@ -268,7 +130,10 @@ async function follow(run: ToldRun, finding: Finding): Promise<Trail> {
   if (isStall(finding)) return (await followOutage(run, finding)) ?? followStall(run, finding);
   const isOfState = operation === undefined || propertiesOf(kind).follows === "state";
   if (isOfState) return followState(run, finding);
-  return followValue(run, finding);
+  const [trail, read] = [await followValue(run, finding), run.operations[operation]];
+  const end = read?.readOnly === true && trail.why === undefined ? endOf(run, read) : undefined;
+  const lag = read && end && followStandby(run, read, end);
+  return lag === undefined ? trail : { ...trail, ...lag, clues: [...trail.clues, ...lag.clues] };
 }
 
 /**

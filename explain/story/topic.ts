@@ -3,6 +3,10 @@ import { isNamedAnomaly } from "../../runs/judge/naming/anomaly-name.ts";
 import { harmOf } from "../../runs/judge/harms.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
+import { writtenBy } from "../facts/observations.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
+import { HAZARDS, type Hazard } from "../../scenarios/hazards/all.ts";
+import { listStaleAfterFaults } from "../facts/stale-reads.ts";
 
 /** Relates the findings of a run to its harms. The evidence of a harm has the form of a finding, also if it is allowed. */
 
@@ -15,6 +19,25 @@ export function findingNamed({ findings, data }: Judged, name: string | undefine
   // A stale read that proves a write to be lost counts only for that worse harm.
   const lost = name === "stale-reads" ? evidenceOf("lost-writes") : undefined;
   return findings.find(({ kind }) => kind === name) ?? evidenceOf(name) ?? lost;
+}
+
+/**
+ * Returns the earliest lost value in place of another lost change. Only a value can be followed through messages and
+ * files, and a later loss may merely follow from the first.
+ */
+export function findFirstDamage(
+  { findings, operations }: Pick<RunReport, "findings" | "operations">,
+  named: Finding,
+): Finding {
+  const acknowledgedAt = ({ kind, claim, build, related = [] }: Finding): number => {
+    const write =
+      kind === "lost-write" && claim === named.claim && build === named.build
+        ? operations[related[0] ?? -1]
+        : undefined;
+    return write !== undefined && typeof writtenBy(write) === "string" ? write.completed : Infinity;
+  };
+  if (named.kind !== "lost-write") return named;
+  return findings.reduce((first, each) => (acknowledgedAt(each) < acknowledgedAt(first) ? each : first), named);
 }
 
 /** Whether a finding is a broken promise, and not just the evidence of an allowed harm. */
@@ -39,4 +62,24 @@ export function withEvidence(finding: Finding, harm: FoundHarm | undefined): Fin
 
 function isSame(one: Finding, other: Finding): boolean {
   return one.kind === other.kind && one.operation === other.operation && one.time === other.time;
+}
+
+/** In a link or after `--finding`, this word asks for what the hazard of the run's scenario did. */
+export const HAZARD_TOPIC = "hazard";
+
+/** Returns the hazard in whose column of the table a run stands. */
+export function hazardOf({ scenario, topology }: Pick<Plan, "scenario" | "topology">): Hazard | undefined {
+  return HAZARDS.find(({ column, illustrations }) => [column.name, illustrations?.[topology]?.name].includes(scenario));
+}
+
+/** Returns the finding, or the evidence of a harm, that a hazard has added to lag. Undefined if it has added none. */
+export function findAddedHarm(report: RunReport, { id, reads }: Hazard): Finding | undefined {
+  const all = [...report.findings, ...report.data.harms.map(({ evidence }) => evidence.finding)];
+  const other = all.find((finding) => harmShownBy(report, finding)?.harm !== "stale-reads");
+  if (other !== undefined || id === "lag") return other ?? all[0];
+  if (reads === "replica") return undefined;
+  const stale = listStaleAfterFaults(report);
+  // The checkers report only the first wrong read of each key, so the oldest value may have no finding.
+  const reported = stale.flatMap(({ read }) => all.filter(({ operation }) => operation === read));
+  return stale.length === 0 ? undefined : (reported[0] ?? all[0]);
 }

@@ -1,9 +1,8 @@
-import { eventField } from "../../runs/events.ts";
+import { eventField, isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { ContentValue } from "../contents/contents.ts";
 import { EventSelection } from "./event-selection.ts";
 import type { IndexedRun } from "./indexed-run.ts";
-import { omitAdapterCheck } from "./server-rows.ts";
 import { isOpeningPacket, type Transmission } from "./transmissions.ts";
 
 /** These events change something each time that they happen. */
@@ -136,4 +135,18 @@ function describeMessage(run: IndexedRun, { sent }: Transmission): ContentValue 
     " ",
   );
   return [label + JSON.stringify(writes), body ?? Number(eventField(data, "bytes"))];
+}
+
+const ADAPTER_CHECK_EVENTS =
+  /^(message-|connection-|server-|client-note$|program-(erred|reported-error)$|file-(written|synced)$)/;
+
+/**
+ * Leaves out the messages and file writes before the first operation or fault, most of which are the adapter check.
+ * If the records end before that, the start is what their reader wants to see.
+ */
+function omitAdapterCheck(run: IndexedRun, records: readonly TraceRecord[]): readonly TraceRecord[] {
+  if (!run.hasAdapter) return records;
+  const beginning = run.records.findIndex(({ data }) => isEvent(data, "client-invoked", "fault-began"));
+  if (records.every(({ index }) => index < beginning)) return records;
+  return records.filter(({ index, data }) => index >= beginning || !ADAPTER_CHECK_EVENTS.test(data.kind));
 }

@@ -1,6 +1,10 @@
 import type { TraceEvent, TraceValue } from "../../host/trace.ts";
 import type { Act } from "./acts.ts";
-import { findClockFields } from "./clock-fields.ts";
+import { MILLISECOND } from "../../host/time.ts";
+import type { CoreInspection, PeerInspection } from "../../topologies/raft/core/inspection.ts";
+import type { ReplicaState } from "../../topologies/sharded/inspection.ts";
+import type { WalStreamNodeState } from "../../topologies/wal-stream/node.ts";
+import type { LeaseState } from "../../topologies/wal-stream/supervised/supervisor.ts";
 
 /** The acts of one run, each with its counterpart in the other. */
 export interface AlignedRun {
@@ -96,4 +100,29 @@ function labelOf({ type, data }: Act, known: ReadonlySet<string>): string | unde
     (type === "event" ? known.has(`event ${eventOf(data)} ${name}`) : !COUNTED.has(name));
   const fields = Object.keys(data).filter(isCompared).sort();
   return [kind, ...fields.map((name) => `${name}=${worded(data[name])}`)].join("|");
+}
+
+/** The members of the built-in designs' states that only measure how time passes. */
+const DECLARED: ReadonlySet<string | undefined> = new Set([
+  ...(["now", "longestSilence"] satisfies (keyof CoreInspection)[]),
+  ...(["heardAt", "freshAt"] satisfies (keyof PeerInspection)[]),
+  "now" satisfies keyof LeaseState,
+  "ticked" satisfies keyof WalStreamNodeState,
+  "traced" satisfies keyof ReplicaState,
+]);
+
+/**
+ * Returns the paths of the fields that hold a time, and so differ between two runs that decide alike. A user's design
+ * declares no types, so one of its `fields` counts as a clock if it advances like a reading in nanoseconds.
+ */
+function findClockFields(acts: readonly Act[]): Set<string> {
+  const clocks = new Set<string>();
+  for (const { type, data } of acts) {
+    if (type !== "state") continue;
+    const { kind: path, before, after } = data;
+    const advances =
+      typeof before === "number" && typeof after === "number" && before > 0 && after - before >= MILLISECOND;
+    if (DECLARED.has(path.split(".").at(-1)) || (path.startsWith("fields.") && advances)) clocks.add(path);
+  }
+  return clocks;
 }

@@ -37,7 +37,8 @@ export class KernelRunner implements Runner {
     return this.kernel?.programs;
   }
 
-  listFailedCalls(): readonly FailedCall[] {
+  listFailedCalls(when?: "ever"): readonly FailedCall[] {
+    if (when === "ever") return [...(this.kernel?.failedCalls.distinct.values() ?? [])];
     return this.kernel?.failedCalls.list(this.kernel.thread) ?? [];
   }
 

@@ -98,8 +98,8 @@ export class GuestProcess implements ProgramProcess {
     this.notify({ kind: "signal", name });
   }
 
-  listFailedCalls(): readonly FailedCall[] {
-    return this.setting.runner.listFailedCalls?.() ?? [];
+  listFailedCalls(when?: "ever"): readonly FailedCall[] {
+    return this.setting.runner.listFailedCalls?.(when) ?? [];
   }
 
   listWaits(): readonly ProgramWait[] {

@@ -48,6 +48,8 @@ export abstract class ProgramCluster implements ProgramRun {
   readonly outside = new OutsideWatch();
   /** Whether a handler of any node has panicked. */
   hasPanicked = false;
+  /** The patterns of the errors that programs have logged, and of the calls that have failed, in starts that succeeded. */
+  readonly survived = new Set<string>();
   readonly assertions = new RunAssertions();
   protected hasRestarted = false;
 

@@ -1,9 +1,12 @@
 import type { Host } from "../../host/host.ts";
+import { patternOfLine } from "../../host/text/line-pattern.ts";
+import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { trace, type CommonEvent } from "../../topologies/events.ts";
 import { readGoStack } from "../program-stack.ts";
 import type { Ending, FailedCall, HandlerPanic } from "../program.ts";
 import { excerpt } from "./maelstrom/protocol.ts";
 import { describeLastFailure, listFailureEvents } from "./program-waits.ts";
+import { shortenLine } from "./log-line.ts";
 
 /** Maelstrom's libraries log every message. The timeline has those already, and they would hide all other lines. */
 const ECHO = /\b(Sent|Sending|Received):? .?\{/;
@@ -20,6 +23,15 @@ const ERROR =
 const WARNING = /\b(warn|warning|wrn)\b|^W(\d{4}| \|) /i;
 /** How loggers mark a line as mere information, such as that an optional file cannot be found. */
 const INFORMATION = /\b(INFO?|DEBUG|TRACE)\b|\blevel\W+(info|debug|trace)\b/;
+/** How loggers mark a line after which the program ends. */
+const FATAL = /(?<!non-?)\b(fatal|crit|critical|panic|segmentation fault)\b|^[CF](\d{4}| \|) |\bF> /i;
+/** An error is a sentence at the margin. A frame of a stack is indented, and a register of a dump has only one word. */
+const SENTENCE = /^(?=\S).*\b[a-z]{2,}\b.*\b[a-z]{2,}\b/i;
+/** A program that has logged an error so long before its end has survived it. */
+const MAX_SHUTDOWN = 5 * SECOND;
+/** Errors that follow each other within this time have one reason. */
+const MAX_BURST_GAP = 100 * MILLISECOND;
+const MAX_ERRORS = 200;
 /** After a wrong flag, a program names the mistake and then prints its help, whose last line says nothing. */
 const USAGE = /^usage(:| of )/i;
 /** What the C library and Node call the errors of a path that is not on the disk. */
@@ -43,9 +55,20 @@ export class ProgramLog {
   private firstError: string | undefined;
   private lastLines: string[] = [];
   private readonly lastOf: Record<Stream, string> = { stdout: "", stderr: "" };
+  private errors: { readonly line: string; readonly time: number }[] = [];
+  private readonly survived: Set<string>;
 
-  constructor(host: Host) {
+  /** @param survived the patterns of the errors and failed calls of all starts that have succeeded in this run */
+  constructor(host: Host, survived = new Set<string>()) {
     this.host = host;
+    this.survived = survived;
+  }
+
+  /** Call this when the program has started. What it has logged or failed to do until then is harmless. */
+  noteReady(failedCalls: readonly FailedCall[] = []): void {
+    this.refused.clear();
+    for (const text of [...this.errors.map(({ line }) => line), ...failedCalls.flatMap((call) => call.text ?? [])])
+      this.survived.add(patternOfLine(text));
   }
 
   add(printed: string, stream: Stream): void {
@@ -62,7 +85,7 @@ export class ProgramLog {
     if (!this.isInUsage) this.remember(line, stream);
     this.host.recorder?.trace({
       kind: "program-logged",
-      line: excerpt(line),
+      line: shortenLine(line),
       ...findLevel(line),
       ...(stream === "stdout" && { stream }),
     } satisfies CommonEvent);
@@ -137,16 +160,45 @@ export class ProgramLog {
     return isInLog ? readGoStack(this.panicLines) : frames;
   }
 
-  /** Traces the end of the program, and returns the words for it that follow "the program". */
+  /** Traces the end of the program, and returns the words for it that follow "the program", with its last line. */
   reportEnd(ending: Ending, failedCalls: readonly FailedCall[] = []): string {
-    const { status, signal, trap, error } = ending;
+    const { status, signal, error } = ending;
     if (error !== undefined) this.panic = excerpt(error);
     const { panic } = this;
     const frames = joinFrames(this.findFrames(ending));
-    if (panic === undefined) for (const event of listFailureEvents(failedCalls)) this.host.recorder?.trace(event);
+    const unusual = failedCalls.filter(({ text = "" }) => !this.survived.has(patternOfLine(text)));
+    if (panic === undefined) for (const event of listFailureEvents(unusual)) this.host.recorder?.trace(event);
     if (frames !== "") this.host.recorder?.trace({ kind: "program-stack", frames } satisfies CommonEvent);
-    trace(this.host, { kind: "program-ended", status, panic, ...(signal !== undefined && { signal }) });
-    const said = panic ?? excerpt(this.last);
+    const fatal = this.findFatalLine();
+    trace(this.host, {
+      kind: "program-ended",
+      status,
+      panic,
+      ...(signal !== undefined && { signal }),
+      ...(fatal !== undefined && { fatal }),
+    });
+    return this.describeEnd(ending, this.last);
+  }
+
+  /** Returns the same words as {@link reportEnd}, but with the first fatal line. A crash is known by these. */
+  describeCrash(ending: Ending): string {
+    return this.describeEnd(ending, this.findFatalLine() ?? this.last);
+  }
+
+  /** Returns the first line of the last errors, or rather one that is marked as fatal. Later lines tell the shutdown. */
+  private findFatalLine(): string | undefined {
+    const since = this.host.clock.monotonic() - MAX_SHUTDOWN;
+    const errors = this.errors.filter(({ line, time }) => time >= since && !this.survived.has(patternOfLine(line)));
+    const burst = errors.slice(
+      errors.findLastIndex(({ time }, at) => time - (errors[at - 1]?.time ?? -Infinity) > MAX_BURST_GAP),
+    );
+    const isFatal = ({ line }: { readonly line: string }): boolean => FATAL.test(line);
+    const first = burst.find(isFatal) ?? errors.findLast(isFatal) ?? burst[0];
+    return this.panic === undefined ? first && shortenLine(first.line) : undefined;
+  }
+
+  private describeEnd({ status, signal, trap }: Ending, line: string): string {
+    const said = this.panic ?? excerpt(line);
     if (/(failed to|can't) spawn (worker )?thread/.test(said))
       return "started a thread, which WASI preview 1 cannot do; wait for input and timers with poll on one thread";
     const cause = signal ?? (trap === undefined ? `status ${status}` : `a trap (${trap})`);
@@ -167,6 +219,8 @@ export class ProgramLog {
     this.lastOf[stream] = line;
     this.lastLines = [...this.lastLines, line].slice(-LAST_LINES);
     if (this.firstError === undefined && isError(line)) this.firstError = line;
+    if ((isError(line) || FATAL.test(line)) && SENTENCE.test(line))
+      this.errors = [...this.errors.slice(1 - MAX_ERRORS), { line, time: this.host.clock.monotonic() }];
   }
 }
 

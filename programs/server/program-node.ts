@@ -1,5 +1,5 @@
 import type { Host } from "../../host/host.ts";
-import { withFrames } from "../../host/program-crash.ts";
+import { withFormerError, withFrames } from "../../host/program-crash.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import type { ProgramControl } from "../../topologies/compiled-program.ts";
 import { trace, type BlockEvent } from "../../topologies/events.ts";
@@ -45,7 +45,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     this.host = host;
     this.shared = shared;
     this.role = host.name === shared.settings.primary ? "primary" : "replica";
-    this.log = new ProgramLog(host);
+    this.log = new ProgramLog(host, shared.survived);
     this.program = shared.settings.programs.choose(host.name);
     this.process = this.program.launcher.createProcess(host, {
       stdout: (line) => this.takeOutput(line),
@@ -132,7 +132,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
   protected serve(execute: (operation: ClientOperation, client: string) => Promise<ClientReply>): Promise<void> {
     this.isReady = true;
     this.shared.hasServed = true;
-    this.log.refused.clear();
+    this.log.noteReady(this.process.listFailedCalls?.("ever"));
     const builds = this.shared.builds.get(this.host.name);
     if (builds !== undefined) builds.lastServed[builds.next] = this.host.incarnation;
     trace(this.host, { kind: "node-ready" });
@@ -222,10 +222,10 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     const ended = this.log.reportEnd(ending, failedCalls);
     if (onExit !== undefined) return onExit(ending);
     if (ending.isAfterFault === true) return this.process.programs?.reportExit();
-    const words =
-      ended +
-      (this.isFailureFinding() ? "" : this.log.describeFailedStart(failedCalls, this.process.listAddresses?.()));
-    const failure = this.createFailure(words + this.suggestOption(given));
+    const failWith = (words: string): Error => this.createFailure(words + this.suggestOption(given));
+    const failure = this.isFailureFinding()
+      ? withFormerError(failWith(this.log.describeCrash(ending)), failWith(ended))
+      : failWith(ended + this.log.describeFailedStart(failedCalls, this.process.listAddresses?.()));
     throw withFrames(failure, this.log.findFrames(ending));
   }
 }

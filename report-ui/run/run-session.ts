@@ -2,7 +2,7 @@ import { batch, computed, signal, type ReadonlySignal } from "@preact/signals";
 import type { Language } from "../../messages/render.ts";
 import type { Engine } from "../engine-room/engine.ts";
 import type { RunOutcome, RunPhase } from "../../explain/recording/run-outcome.ts";
-import { HAZARD_TOPIC } from "../../explain/story/hazard-topic.ts";
+import { HAZARD_TOPIC } from "../../explain/story/topic.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
 import { RunView } from "./run-view.ts";
 

@@ -3,7 +3,7 @@ import { isOwnDesign } from "../../topologies/family.ts";
 import { designName, modeName } from "../../messages/design-names.ts";
 import { StoryFilm } from "../../explain/picture/story-film.ts";
 import { plainMessage } from "../../explain/story/describe-story.ts";
-import { HAZARD_TOPIC } from "../../explain/story/hazard-topic.ts";
+import { HAZARD_TOPIC } from "../../explain/story/topic.ts";
 import { focusIn, focusOf } from "../../explain/picture/story-focus.ts";
 import type { Recording, RunOutcome } from "../../explain/recording/run-outcome.ts";
 import type { EngineAnswer } from "../engine-room/engine.ts";

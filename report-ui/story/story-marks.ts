@@ -5,7 +5,7 @@ import type { NodeScene } from "../../explain/picture/scene.ts";
 import type { StoryFilm } from "../../explain/picture/story-film.ts";
 import { tablesIn } from "../../explain/picture/story-tables.ts";
 import { endOf, isWrite, resultOf } from "../../explain/picture/write-index.ts";
-import { lifelinesAt } from "../../explain/story/copies/lifelines.ts";
+import { lifelinesAt } from "../../explain/story/copies/record-write.ts";
 import { decisiveStep, type PlainName, type Story, type StoryStep } from "../../explain/story/story.ts";
 import type { Mark } from "../picture/marks.ts";
 import { Words } from "../picture/words.ts";
@@ -165,7 +165,7 @@ export function marksOf(film: StoryFilm, step: StoryStep, words: Words): Mark[] 
     return [missed, { on: { host: result.node ?? "", key: write.key }, tone, caption: words.say("told-too-late") }];
   }
   // Some causes have a short form, which points at the machine that they are about.
-  const cause = `told-cause-${story.why.id.replace("story-why-", "")}`;
+  const cause = `told-cause-${story.cause?.kind ?? ""}`;
   if (step.wrong && isMessageId(cause)) {
     const { params: named } = plainMessage(story, story.why);
     return [{ on: { host: String(named["host"]) }, tone, caption: words.say(cause, named) }];

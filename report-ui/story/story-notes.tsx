@@ -1,5 +1,5 @@
 import { notesOf, plainMessage } from "../../explain/story/describe-story.ts";
-import { hazardOf } from "../../explain/story/hazard-topic.ts";
+import { hazardOf } from "../../explain/story/topic.ts";
 import { testedLines } from "../../explain/describe-tested.ts";
 import { isEvent } from "../../runs/events.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { plainMessage } from "../../explain/story/describe-story.ts";
-import type { Interleaving, StatementRow } from "../../explain/story/statements/interleaving.ts";
+import type { Interleaving, StatementRow } from "../../explain/story/statements/interleave.ts";
 import type { Story } from "../../explain/story/story.ts";
 import type { Message } from "../../host/text/message.ts";
 import { formatMoment } from "../../messages/format.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { storyMessage } from "../../explain/story/clues.ts";
-import type { Interleaving } from "../../explain/story/statements/interleaving.ts";
+import type { Interleaving } from "../../explain/story/statements/interleave.ts";
 import type { Story, StoryStep } from "../../explain/story/story.ts";
 import { say } from "../../messages/render.ts";
 import { printStory } from "../../terminal/print-story.ts";

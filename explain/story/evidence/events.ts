@@ -1,49 +1,35 @@
-import { statesTheSame } from "../../../messages/shown-values.ts";
-import { nameMessageOf } from "../../wording/message-name.ts";
-import { describeClientProblem } from "../client-problem.ts";
-import { describeEventOn, endOf, readsTheSame } from "../clues.ts";
-import { describeState, heldBefore, quote } from "../describe-arrival.ts";
+import { nameMessageOf, withoutServices } from "../../wording/message-name.ts";
+import { describeEventOn, readsTheSame } from "../clues.ts";
+import { heldBefore } from "../describe-arrival.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import { describeLoss, lossesAt } from "../files/lost-files.ts";
-import { findSides } from "../partition-sides.ts";
-import { NOTHING } from "../../../runs/describe-stored.ts";
-import { describeDisturbedReply } from "../statements/disturbed-reply.ts";
-import { listFailedStatements } from "../statements/failed-statement.ts";
-import { findBearing } from "../steps/stopped-messages.ts";
-import { isChangeOrSync } from "../on-the-way/disk-calls.ts";
 import { isSameMessage } from "../on-the-way/node-calls.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
-import { DOWN, type Evidence, type Proof, type Proofs } from "./evidence.ts";
+import { DOWN, anyOf, TAKEOVER, type Evidence, type Proof, type Proofs } from "./evidence.ts";
+import { leads } from "../steps/follow-roles.ts";
 
 /** Proves sentences about single events, and about events that repeat. */
 
 /** For a part that only joins or names others, and states nothing by itself. */
 export const joins: Proof = () => {};
 
+/** One function reads each of these from the recording, so a proof could only call that function again. */
+const QUOTATIONS = [
+  ...["message-carries", "message-carries-deletion", "message-names-key", "message-lacks", "message-content"],
+  ...["reply-delayed", "reply-lost", "statement-failed", "changed-next", "synced-next", "unsure-why", "fault-sides"],
+  ...["cause-reported", "cause-saved", "cause-log", "cause-log-end", "answer", "bytes-written"],
+];
+
 export const EVENT_PROOFS: Proofs = {
+  ...Object.fromEntries(QUOTATIONS.map((id) => [`story-${id}`, joins])),
   "story-none": joins,
   "story-list": joins,
   "story-maybe-unrelated": joins,
-  "story-message-carries": (t) => t.that(bearingOf(t) === "carries"),
-  "story-message-carries-deletion": (t) => t.that(bearingOf(t) === "carries"),
-  "story-message-names-key": (t) => t.that(bearingOf(t) === "names-key"),
-  "story-message-lacks": (t) => t.that(bearingOf(t) === "lacks"),
-  "story-message-content": (t) => t.that(quote(t.some(t.sources.contentOf(t.at)?.body)) === t.text("fields")),
   "story-message-resent": (t) => {
     const arrival = t.named("arrivalRecord", { kind: "message-delivered" });
     t.that(isSameMessage(t.sources, arrival, t.at) && arrival.time - t.at.time === t.number("age"));
   },
-  "story-reply-delayed": disturbedReply,
-  "story-reply-lost": disturbedReply,
-  "story-statement-failed": (t) =>
-    t.that(
-      listFailedStatements(t.sources).some(
-        ({ record, message }) => record === t.at && statesTheSame(message, t.message),
-      ),
-    ),
-  "story-changed-next": nextCall,
-  "story-synced-next": nextCall,
   "story-host": joins,
   "story-host-in-group": joins,
   "story-event": event,
@@ -51,11 +37,6 @@ export const EVENT_PROOFS: Proofs = {
   "story-unsure": (t) => {
     const { outcome, error } = t.operationOf(t.cite(t.at, { kind: "client-invoked" }));
     t.that(outcome === "info" && error === t.text("code"));
-  },
-  "story-unsure-why": (t) => {
-    const operation = t.operationOf(t.cite(t.at, { kind: "client-invoked" }));
-    t.that(operation.outcome === "info");
-    t.reads("problem", t.some(describeClientProblem(t.sources, endOf(t.sources, operation))));
   },
   "story-pending": (t) => {
     const { returned } = t.operationOf(t.cite(t.at, { kind: "client-invoked" }));
@@ -72,10 +53,6 @@ export const EVENT_PROOFS: Proofs = {
   "story-seen-cycle-in-order": joins,
   "story-fault-with": (t) =>
     t.that(Object.values(t.some(t.sources.faults[t.number("place")]).planned.fault).includes(t.text("detail"))),
-  "story-fault-sides": (t) => {
-    const { side, otherSide } = t.some(findSides(t.sources.machines, t.some(t.sources.faults[t.number("place")])));
-    t.that(side === t.text("side") && otherSide === t.text("otherSide"));
-  },
   "story-more-messages": (t) => {
     const [first, ...others] = t.some(t.sources.faults[t.number("place")]?.strike?.messages);
     t.that(first?.packet === t.at.data.number && others.length === t.number("count"));
@@ -95,10 +72,6 @@ export const EVENT_PROOFS: Proofs = {
     t.that(arrivalBehind(t.sources.trace, t.named("decision.eventRecord")) === t.named("arrivalRecord")),
   "story-cause-with-cut": (t) =>
     t.that(heldBefore(t.sources, t.named("cutRecord", { host: t.text("host") })).log?.length === t.number("length")),
-  "story-cause-reported": hadState,
-  "story-cause-saved": hadState,
-  "story-cause-log": hadState,
-  "story-cause-log-end": hadState,
 
   "story-losses": joins,
   "story-losses-list": joins,
@@ -145,24 +118,10 @@ function event(t: Evidence): StoryRecord {
   return record;
 }
 
-function disturbedReply(t: Evidence): void {
-  t.that(statesTheSame(t.some(describeDisturbedReply(t.sources, t.at)), t.message));
-}
-
-function nextCall(t: Evidence): void {
-  const file = { host: t.text("host"), path: t.text("path") };
-  const { index } = t.named("failureRecord", file);
-  t.that(t.all(file, index + 1, t.cite(t.at, file).index).find(isChangeOrSync) === t.at);
-}
-
 function got(t: Evidence): void {
   const arrival = t.named("arrivalRecord", { kind: "message-delivered", host: t.text("host"), from: t.text("from") });
   t.reads("name", nameMessageOf(arrival.data));
   t.that(arrival.time <= (t.sources.trace.records[t.at.index + 1]?.time ?? Infinity));
-}
-
-function hadState(t: Evidence): void {
-  t.that(describeState(t.sources, t.named("arrivalRecord")).some((part) => statesTheSame(part, t.message)));
 }
 
 function travelOf(t: Evidence): { readonly arrival: StoryRecord; readonly age: number } {
@@ -200,8 +159,31 @@ function crash(t: Evidence): void {
   t.find({ host: t.text("host"), kind: DOWN, task: t.text("task"), error: t.text("error") }, from, to);
 }
 
-/** Compares the message of a step with the change that its sentence names. */
-function bearingOf(t: Evidence): ReturnType<typeof findBearing> {
-  const value = t.message.params["value"]?.toString();
-  return findBearing(t.sources, t.at, { key: t.text("key"), value: value === NOTHING ? null : value });
-}
+/** Proves why the loss of one machine or disk stopped the writes or destroyed the data. */
+export const OUTAGE_PROOFS: Proofs = {
+  "story-why-only-node": (t) => t.that(withoutServices(t.sources.machines.nodes).join() === t.text("host")),
+  "story-why-no-successor": (t) => {
+    const struck = t.at.time - t.number("age");
+    for (const host of t.sources.machines.nodes) {
+      const roles = t.sources.fields.filter((each) => each.host === host && each.path === "role");
+      const before = roles.filter(({ time }) => time < struck).slice(-1);
+      const during = roles.filter(({ time }) => time >= struck && time <= t.at.time);
+      t.that(host === t.text("host") ? before.some(leads) : ![...before, ...during].some(leads));
+    }
+  },
+  "story-why-successor-unused": (t) => {
+    const { host, index } = t.named("takeoverRecord", { host: t.text("successor"), ...TAKEOVER });
+    t.that(t.named("attemptRecord", { from: t.text("client"), to: t.text("host") }).index > index);
+    const arrival = { kind: "message-delivered", aboutType: t.text("op"), aboutKey: t.text("key") } as const;
+    // That no request arrived can be said only if the trace names such requests at all.
+    t.find(arrival);
+    t.none({ ...arrival, host, from: t.text("client") }, index, t.at.index);
+  },
+  "story-why-only-disk": (t) => {
+    const { host, index } = t.named("wipeRecord", { host: t.text("host"), kind: "disk-wiped" });
+    const { nodes, disks } = t.sources.machines;
+    t.that((disks.length > 0 ? disks : nodes).join() === host);
+    t.find({ host, kind: anyOf("file-synced", "range-synced") }, 0, index);
+    t.none({ host: (other) => other !== host, kind: anyOf("file-synced", "range-synced") }, 0, index);
+  },
+};

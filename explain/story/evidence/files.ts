@@ -1,12 +1,13 @@
 import type { TraceValue } from "../../../host/trace.ts";
 import { namesFile } from "../../../scenarios/shared-disk/names-file.ts";
 import { dropsTable, type StoryRecord } from "../../facts/events.ts";
-import type { Evidence, Pattern, Proofs } from "./evidence.ts";
+import { joins } from "./events.ts";
+import { anyOf, type Evidence, type Pattern, type Proofs } from "./evidence.ts";
 import { answered, firstStore } from "./stores.ts";
 
 const CACHED = /^stale-(read|attributes|listing)$/;
 
-/** Proves sentences about files that one node writes and another reads. */
+/** Proves sentences about files: those that one node writes and another reads, and those that a disk has damaged. */
 export const FILE_PROOFS: Proofs = {
   "story-checks-file": (t) =>
     t.cite(t.at, { host: t.text("host"), ...fromDisk(t), aboutFile: (file) => String(file).includes(t.text("file")) }),
@@ -94,6 +95,18 @@ export const FILE_PROOFS: Proofs = {
     t.find({ host: t.text("host"), kind: "recovery-started", manifest: t.text("manifest") }, made.index);
     t.none({ host: t.text("host"), kind: "manifest-created", manifest: t.text("manifest") });
   },
+
+  // Other runs prove these. The trace can only confirm that the call came before its loss.
+  "story-why-experiment": (t) => {
+    const host = t.text("host");
+    const loss = t.named("lossRecord", { host, kind: anyOf("disk-crashed", "sync-failed") });
+    t.that(t.named("callRecord", { host }).index < loss.index);
+  },
+  "story-experiment-cured": joins,
+  "story-experiment-cured-with-later": joins,
+  "story-experiment-and": joins,
+  "story-experiment-on": joins,
+  "story-sentences": joins,
 };
 
 function isDisk(t: Evidence): (host: TraceValue) => boolean {

@@ -2,11 +2,9 @@ import type { Message } from "../../../host/text/message.ts";
 import { nestedIn } from "../../../messages/render.ts";
 import { shownParams } from "../../wording/record-message.ts";
 import type { StoryRecord } from "../../facts/events.ts";
-import { EVENT_PROOFS } from "./events.ts";
+import { EVENT_PROOFS, OUTAGE_PROOFS } from "./events.ts";
 import { Evidence, Unproven, type Proofs, type Sources } from "./evidence.ts";
 import { FILE_PROOFS } from "./files.ts";
-import { OUTAGE_PROOFS } from "./outages.ts";
-import { PROGRAM_PROOFS } from "./programs.ts";
 import { PROTECTION_PROOFS } from "./protection.ts";
 import { STATE_PROOFS } from "./state.ts";
 import { VALUE_PROOFS } from "./values.ts";
@@ -17,7 +15,6 @@ export const PROOFS: Proofs = {
   ...FILE_PROOFS,
   ...STATE_PROOFS,
   ...OUTAGE_PROOFS,
-  ...PROGRAM_PROOFS,
   ...PROTECTION_PROOFS,
 };
 

@@ -3,15 +3,15 @@ import { statesTheSame } from "../../../messages/shown-values.ts";
 import { printable } from "../../../messages/printable.ts";
 import { fieldOf, type FieldChange, type StatePath } from "../../facts/field-history.ts";
 import { observationsOf } from "../trails/follow-contradiction.ts";
-import { describeAbsence, shortPath, textOf } from "../steps/state-steps.ts";
+import { shortPath, textOf } from "../steps/state-steps.ts";
 import { joins } from "./events.ts";
 import type { Evidence, Proofs } from "./evidence.ts";
 
 /** Proves sentences about the states of nodes, by the values that `inspect()` gave between two steps. */
 export const STATE_PROOFS: Proofs = {
   "story-with-states": (t) => t.some(t.sources.reported),
-  "story-is-down": absent,
-  "story-reports-nothing": absent,
+  "story-is-down": (t) => t.that(now(t, "role") === undefined),
+  "story-reports-nothing": (t) => t.that(now(t, "role") === undefined),
   "story-has-failed": (t) => t.that(now(t, "fields.failed") === true),
   "story-has-no-role": (t) => t.that(now(t, "role") === "none"),
   "story-role": role,
@@ -43,11 +43,6 @@ export const STATE_PROOFS: Proofs = {
 /** Returns a field of the sentence's host at the time of its step. */
 function now(t: Evidence, path: StatePath): TraceValue {
   return fieldOf(t.sources.fields, t.text("host"), path, { time: t.number("stateTime") });
-}
-
-function absent(t: Evidence): void {
-  const { id } = describeAbsence(t.sources, t.text("host"), t.number("stateTime"));
-  t.that(now(t, "role") === undefined && id === t.message.id);
 }
 
 /** Requires that the invariant has stated this observation, and that the node reported something in that step. */

@@ -42,13 +42,6 @@ export function lacks(t: Evidence, host: string, until: number, more: Pattern = 
   t.cite(rewinds[0] ?? t.all({ host, kind: REPLACED }, last.index, until)[0]);
 }
 
-/** Requires that the sentence's `holders`, and no other nodes, had the change at a record. */
-export function onlyHolders(t: Evidence, until: number): void {
-  const holders = t.text("holders").split(", ");
-  for (const holder of holders) applied(t, holder, until);
-  for (const node of t.sources.machines.nodes) if (!holders.includes(node)) lacks(t, node, until);
-}
-
 /** Requires that a replica's last store of the key before a record had a value, unless its data was replaced since. */
 export function had(t: Evidence, replica: Pattern & { readonly host: string }, shown: string, before: number): void {
   const last = t.all(storeOf(t, undefined, { ...replica, kind: "key-stored" }), 0, before - 1).at(-1);

@@ -4,20 +4,8 @@ import type { StoryRecord } from "../../facts/events.ts";
 import { effectsOf, observationsOf } from "../../facts/observations.ts";
 import { appliedPath } from "../../facts/field-history.ts";
 import { joins } from "./events.ts";
-import { TAKEOVER, anyOf, type Evidence, type Pattern, type Proofs } from "./evidence.ts";
-import {
-  answered,
-  applied,
-  changeOf,
-  existed,
-  firstStore,
-  had,
-  hasRead,
-  lacks,
-  onlyHolders,
-  REPLACED,
-  storeOf,
-} from "./stores.ts";
+import type { Evidence, Pattern, Proofs } from "./evidence.ts";
+import { answered, changeOf, existed, firstStore, had, hasRead, lacks, REPLACED, storeOf } from "./stores.ts";
 
 /** Proves sentences about the values of a key: who stored, lacked, lost or returned which. */
 export const VALUE_PROOFS: Proofs = {
@@ -57,48 +45,6 @@ export const VALUE_PROOFS: Proofs = {
     t.that(storesBy(t, changeOf(t)).length === 0);
   },
 
-  "story-why-left-behind": (t) => onlyHolders(t, takesOverWithout(t).index),
-  "story-why-all-lost": (t) => {
-    const { index } = takesOverWithout(t);
-    t.that(t.cite(firstStore(t), { host: t.text("writer") }).index < index);
-    for (const node of t.sources.machines.nodes) lacks(t, node, index);
-  },
-  "story-why-deposed-writer": (t) => {
-    const { index } = takesOverWithout(t);
-    t.that(index < t.cite(firstStore(t), { host: t.text("writer") }).index && changeOf(t).node === t.text("writer"));
-  },
-  "story-why-undone-recovered": (t) => undone(t, { kind: "database-opened" }),
-  "story-why-undone-copied": (t) => undone(t, { kind: anyOf("database-opened", "full-sync-installed", "key-stored") }),
-  "story-why-undone-computed": (t) => undone(t, storeOf(t, t.text("old"))),
-  "story-why-undone-restored": (t) => {
-    undone(t, storeOf(t, t.text("old")));
-    existed(t, t.text("old"), t.number("lossRecord") - 1);
-  },
-
-  "story-why-older-state": (t) => {
-    const host = t.text("host");
-    const stored = t.find(storeOf(t, t.text("value"), { host }), firstStore(t).index, t.indexAt(answered(t).invoked));
-    t.none({ host, kind: REPLACED }, stored.index, t.number("answerRecord"));
-    t.none(storeOf(t, t.text("shown"), { host }), stored.index + 1, t.number("answerRecord"));
-  },
-  "story-why-not-there": notThere,
-  "story-why-lagged": (t) => {
-    notThere(t);
-    const arrival = t.named("arrivalRecord", { host: t.text("host") });
-    t.that(arrival.time - t.cite(firstStore(t), { host: t.text("writer") }).time === t.number("lag"));
-    applied(t, t.text("host"), arrival.index);
-  },
-  "story-why-never-arrived": (t) => {
-    t.that(!t.text("holders").split(", ").includes(t.text("host")));
-    onlyHolders(t, t.at.index);
-  },
-  "story-why-never-sent": (t) => {
-    const [{ invoked, returned, node }, host, stored] = [changeOf(t), t.text("host"), firstStore(t)];
-    const completed = t.some(returned).time;
-    t.that(node === stored.host && stored.time <= completed && completed < t.at.time);
-    t.none({ host: node, kind: "message-sent", to: host, packet: "data" }, t.indexAt(invoked), t.indexAt(completed));
-    t.none(storeOf(t, t.text("value"), { host }), stored.index, t.at.index);
-  },
   "story-why-reordered": (t) => {
     const [one, two] = ["host", "other"].map((name) =>
       t
@@ -203,28 +149,6 @@ function storesBy(t: Evidence, change: RecordedOperation): StoryRecord[] {
 
 function changesBoth(t: Evidence): boolean {
   return ["key", "other"].every((name) => effectsOf(changeOf(t)).some(({ key }) => key === t.text(name)));
-}
-
-/** Cites the takeover of a node that did not have the change then, and did not store it afterwards. */
-function takesOverWithout(t: Evidence): StoryRecord {
-  const takeover = t.named("takeoverRecord", { host: t.text("successor"), ...TAKEOVER });
-  const { host, index } = takeover;
-  lacks(t, host, index, groupOf(takeover));
-  // A counter may reach the same value by other changes.
-  if (!/^-?\d+$/.test(t.text("value")) && t.text("value") !== NOTHING)
-    t.none(storeOf(t, t.text("value"), { host, ...groupOf(takeover) }), index, t.at.index);
-  return takeover;
-}
-
-function undone(t: Evidence, how: Pattern): void {
-  const { host, index } = t.named("lossRecord", { ...how, host: t.text("loser") });
-  applied(t, host, index - 1);
-  existed(t, t.text("old"), index);
-}
-
-function notThere(t: Evidence): void {
-  t.that(!t.text("holders").split(", ").includes(t.text("host")));
-  onlyHolders(t, t.indexAt(answered(t).invoked));
 }
 
 /** Cites the record in which the other group became the owner, and had not stored the change. */

@@ -10,17 +10,17 @@ import { listLosses, type Loss } from "../../experiments/losses.ts";
 import { is, type StoryRecord } from "../../facts/events.ts";
 import { isDown } from "../../facts/outages.ts";
 import { findNodeOf } from "../answering-node.ts";
-import { joinSentences, storyMessage, Weight, type Clue } from "../clues.ts";
+import { endOf, joinSentences, storyMessage, Weight, type Clue } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";
 import { describeLoss, type ToldLoss } from "./describe-loss.ts";
 import { findOwnCall } from "./find-reliance.ts";
 import { listFacts } from "./recorded-facts.ts";
-import { findStoredChange, listWrites, showPath, type StoredChange } from "./stored-change.ts";
+import { findStoredChange, listWrites, showPath, tellReturnedCopy, type StoredChange } from "./stored-change.ts";
 
 /** How many losses of one node are told. The sentence about the experiment names all. */
 const MAX_TOLD = 2;
 
-interface FilesTrail {
+export interface FilesTrail {
   readonly clues: readonly Clue[];
   /** Present only if an experiment has proved it. */
   readonly why: Message | undefined;
@@ -151,6 +151,9 @@ function tellFacts(inquiry: Inquiry, result: Message | undefined, suspected: rea
   const hosts = [findNodeOf(run, at), change?.operation.node, finding.host, ...run.machines.nodes];
   const host = hosts.find((each) => run.machines.nodes.some((node) => node === each)) ?? "";
   const facts = change === undefined && result === undefined ? [] : listFacts(run, host, change, end);
+  const read = run.operations.find((each) => each.returned?.time === at.time && endOf(run, each) === at);
+  const returned = change && read && tellReturnedCopy(run, read, host, at);
+  if (returned !== undefined) facts.push(returned);
   const sentences = [facts.flatMap(({ sentence }) => sentence ?? []), result ?? []].flat();
   return {
     clues: [

@@ -6,8 +6,10 @@ import { extentOf, isFileCall } from "../../facts/file-calls.ts";
 import { locateChange, type LocatedChange } from "../../facts/locate-change.ts";
 import { pathOnMount } from "../../wording/mounted-path.ts";
 import { findAdapterResult } from "../answering-node.ts";
-import { clueAt, endOf, storyMessage, type Clue } from "../clues.ts";
+import { clueAt, endOf, stepAt, storyMessage, Weight, type Clue } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";
+import { writtenBy } from "../../facts/observations.ts";
+import { listOrigins } from "../trails/old-read.ts";
 
 /** The change that a finding misses, and what the nodes did to their files for it. */
 export interface StoredChange extends LocatedChange {
@@ -20,8 +22,6 @@ export interface StoredChange extends LocatedChange {
   readonly during: readonly StoryRecord[];
   /** Whether no other change was under way meanwhile. */
   readonly isAlone: boolean;
-  /** The record up to which its copies were followed. */
-  readonly end: StoryRecord;
 }
 
 /** @param end the last record of the story */
@@ -35,7 +35,7 @@ export function findStoredChange(run: ToldRun, operation: RecordedOperation, end
   const isAlone = run.operations.every(
     (each) => each === operation || each.readOnly || each.invoked > until || (each.returned?.time ?? until) < invoked,
   );
-  return { ...locateChange(run, operation, end), operation, key: printable(key), answer, during, isAlone, end };
+  return { ...locateChange(run, operation, end), operation, key: printable(key), answer, during, isAlone };
 }
 
 /** Finds the record in which the answer to an operation left its node, or else that in which it reached the client. */
@@ -61,13 +61,33 @@ export function callClue(
   if (change === undefined || call === undefined || copy === undefined) return clueAt(call, weight);
   const { position, bytes } = copy;
   const shown = { key: change.key, path: showPath(run, call.data.path), position, bytes: bytes.length };
-  const params = { host: call.host, operation: change.operation.index, untilRecord: change.end.index };
   const { from, to } = extentOf(call);
   const write =
     to - from > bytes.length
       ? checkedMessage("bytes-written-within", { ...shown, start: from, size: to - from })
       : checkedMessage("bytes-written", shown);
-  return clueAt(call, weight, storyMessage("bytes-written", params, { write }));
+  return clueAt(call, weight, storyMessage("bytes-written", { host: call.host }, { write }));
+}
+
+/** Names the files in which a node still had the outdated value that it has returned; undefined if none is known. */
+export function tellReturnedCopy(run: ToldRun, read: RecordedOperation, host: string, at: StoryRecord) {
+  const origin = listOrigins(run.operations, read).at(-1);
+  const older = origin && typeof writtenBy(origin) === "string" ? findStoredChange(run, origin, at) : undefined;
+  const copies = older?.copies.filter(({ file, destroyed }) => file.host === host && destroyed === undefined) ?? [];
+  if (older?.by !== "value" || copies.length === 0) return undefined;
+  const path = [...new Set(copies.map((copy) => showPath(run, copy.path)))].join(", ");
+  const write = run.trace.records[copies.at(-1)?.written ?? -1] as StoryRecord;
+  const params = { host, key: older.key, value: String(writtenBy(older.operation)) };
+  return {
+    sentence: checkedMessage("file-fact-returned", { ...params, path }),
+    clues: [
+      stepAt(
+        write,
+        Weight.IMPORTANT,
+        storyMessage("writes-returned", { ...params, path: showPath(run, write.data.path) }),
+      ),
+    ],
+  };
 }
 
 /** Returns the parameters that say how a call has destroyed content: `act` names a message, which has `former`. */

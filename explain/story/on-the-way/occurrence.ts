@@ -3,7 +3,7 @@ import type { StoredKind } from "../../../topologies/stored-values.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import { storyMessage, type Clue } from "../clues.ts";
 import type { StoryFaults } from "../reruns/needed-faults.ts";
-import type { Scope } from "./scope.ts";
+import type { ToldRun } from "../told-run.ts";
 
 /** The part of a run that a story covers. */
 export interface Way {
@@ -30,11 +30,8 @@ export interface Occurrence {
 }
 
 /** Sorts records into groups, in the order of their first records. */
-export function groupRecords(
-  records: readonly StoryRecord[],
-  nameOf: (record: StoryRecord) => string,
-): StoryRecord[][] {
-  const groups = new Map<string, StoryRecord[]>();
+export function groupRecords<Item>(records: readonly Item[], nameOf: (record: Item) => string): Item[][] {
+  const groups = new Map<string, Item[]>();
   for (const record of records) {
     const name = nameOf(record);
     const group = groups.get(name) ?? [];
@@ -49,4 +46,24 @@ export function countRepetitions(event: Message, record: StoryRecord, group: rea
   const alike = group.filter(({ index, data }) => index >= record.index && data.kind === record.data.kind);
   const params = { count: alike.length, lastRecord: alike.at(-1)?.index ?? -1 };
   return alike.length > 1 ? storyMessage("times-first", params, { event }) : event;
+}
+
+/**
+ * - `all`: everything. A plan does not say whether it was shrunk, so this holds for every short run.
+ * - `latest`: the last few operations and failed calls, in a long run of a user's code.
+ * - `faults`: only what the story's faults did, in a long run of a built-in design, whose own steps show the cause, or
+ *   beside the statements that show a race.
+ */
+export type Scope = "all" | "latest" | "faults";
+
+/** The runs of the table have more operations than this. */
+const MAX_SHORT_RUN = 40;
+
+export function scopeOf(run: Pick<ToldRun, "operations" | "isOwn">): Scope {
+  if (countClientOperations(run) <= MAX_SHORT_RUN) return "all";
+  return run.isOwn ? "latest" : "faults";
+}
+
+export function countClientOperations({ operations }: Pick<ToldRun, "operations">): number {
+  return operations.filter(({ by }) => by === "client").length;
 }

@@ -10,8 +10,7 @@ import { quoteReply } from "../answering-node.ts";
 import { endOf, eventAt, storyMessage, Weight, type Clue } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";
 import { operationClue } from "../steps/value-clues.ts";
-import type { Occurrence, Way } from "./occurrence.ts";
-import { countClientOperations } from "./scope.ts";
+import { countClientOperations, type Occurrence, type Way } from "./occurrence.ts";
 
 /** If shrinking has left so few operations, the finding probably needs those on other keys too. */
 const MAX_ALL_KEYS = 8;
@@ -24,11 +23,17 @@ export function listOperationsOn(run: ToldRun, { keys, spaces, end }: Way): Reco
     if (by === "client") return invoked <= end && (listsAllKeys || isOwn(operation));
     return by === "verifier" && outcome === "ok" && completed <= end && isOwn(operation);
   });
-  // The verifier repeats its calls, which tell something new only if their result changes.
+  return omitRepeated(run, listed);
+}
+
+/** The verifier's calls, and the reads from a real program, tell something new only if their result changes. */
+export function omitRepeated({ isCompiled }: ToldRun, listed: readonly RecordedOperation[]): RecordedOperation[] {
   const resultOf = ({ by, f, key, node, value }: RecordedOperation): string =>
     JSON.stringify([by, f, key, node, value]);
   return listed.filter(
-    (each) => each.by === "client" || listed.find((other) => resultOf(other) === resultOf(each)) === each,
+    (each) =>
+      (each.by === "client" && !(isCompiled && each.readOnly)) ||
+      listed.find((other) => resultOf(other) === resultOf(each)) === each,
   );
 }
 

@@ -2,12 +2,11 @@
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { copyAt, hasCopy, type CopyRecord } from "../../facts/copy-record.ts";
 import { clueAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
-import { describeUpload, findUpload, listSenders, nameWrite } from "../copies/copy-facts.ts";
+import { exchangeOf, describeUpload, findUpload, listSenders, nameWrite } from "../copies/record-write.ts";
 import type { Exchange } from "../../facts/exchanges.ts";
-import { exchangeOf } from "../copies/follow-copies.ts";
 import { is } from "../../facts/events.ts";
-import type { Protection, SafeRun } from "./protection.ts";
-import { changeClue, countSynced, findGain, outageClues, recordSafeWrite } from "./safe-copies.ts";
+import type { Protection, SafeRun } from "./requests.ts";
+import { changeClue, countSynced, findGain, outageClues, recordSafeWrite } from "./kept-write.ts";
 
 /** Adds the copies of its acknowledged write to a story. If they are not all known, it says nothing about them. */
 export async function addCopies(run: SafeRun, found: Protection): Promise<Trail> {

@@ -1,9 +1,10 @@
 import { tableName } from "../../../engine/base/file-names.ts";
 import { traceOfRead } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import { clueAt, endOf, storyMessage, Weight } from "../clues.ts";
-import { dropsTable, recordsIn, tablesIn, type StoryRecord } from "../../facts/events.ts";
-import { MAX_TRIED, type Protection, type ReadFilter, type SafeRun } from "./protection.ts";
+import { clueAt, endOf, storyMessage, Weight, type Clue } from "../clues.ts";
+import { dropsTable, recordsIn, tablesIn, is, type StoryRecord } from "../../facts/events.ts";
+import { MAX_TRIED, type Protection, type ReadFilter, type SafeRun } from "./requests.ts";
+import { endOfLease, isGrantTo, isLeaseHeld, leasedTables } from "../../facts/table-leases.ts";
 
 /** Finds a read of a version whose table a compaction had replaced, and shows that the file outlived the read. */
 export function keptTable(run: SafeRun, isWanted: ReadFilter): Protection | undefined {
@@ -70,4 +71,115 @@ export function readBehind({ operations, trace }: SafeRun, used: StoryRecord): R
   if (used.data.kind === "get-served") return open.find((read) => traceOfRead(read, trace.records) === used);
   // The engine's record does not name the read, so it can be attributed only if exactly one read was under way.
   return open.length === 1 ? open[0] : undefined;
+}
+
+/** A read of a replica, and a table of its version that was replaced while the replica still used that table. */
+interface LeasedRead {
+  readonly file: string;
+  readonly loaded: StoryRecord;
+  readonly granted: StoryRecord;
+  readonly held: StoryRecord;
+  readonly served: StoryRecord;
+  readonly replaced: StoryRecord;
+  /** The primary's next manifest, if it was begun between the loading and the read. */
+  readonly renewed: StoryRecord | undefined;
+  /** The primary's decision to keep the file. Soon after its start, it keeps all files without one. */
+  readonly kept: StoryRecord | undefined;
+  readonly deleted: StoryRecord | undefined;
+  /** Whether the replica had opened the file by the end of the read. */
+  readonly isOpened: boolean;
+}
+
+/** @param of with "manifest", only a read counts whose manifest the primary had replaced */
+export function keptByLease(run: SafeRun, isWanted: ReadFilter, of: "table" | "manifest"): Protection | undefined {
+  const candidates = run.machines.nodes
+    .flatMap((host) => listLeasedReads(run, host))
+    .filter(({ renewed }) => of === "table" || renewed !== undefined)
+    .sort((a, b) => rateClarity(b) - rateClarity(a));
+  for (const found of candidates) {
+    const read = readBehind(run, found.served);
+    if (read !== undefined && isWanted(read, found.served)) return describeLease(run, found, read, of);
+  }
+  return undefined;
+}
+
+function listLeasedReads({ trace: { records } }: SafeRun, host: string): LeasedRead[] {
+  const own = records.filter((record) => record.host === host);
+  const loads = own.filter((record) => is(record, "manifest-read"));
+  const leases = own.filter(isLeaseHeld);
+  const grants = records.filter((record) => isGrantTo(record, host));
+  const changes = records.filter((record) => is(record, "version-installed", "manifest-created"));
+  const ofFiles = records.filter(
+    (record) => is(record, "table-opened", "file-delete-started") || record.data.outcome === "kept",
+  );
+  const listTables = (served: StoryRecord): LeasedRead[] => {
+    const { index, data } = served;
+    const loaded = loads.findLast((each) => each.index < index && each.data.version === data.version);
+    if (loaded === undefined) return [];
+    const ofPrimary = changes.filter((each) => each.data.database === loaded.data.database);
+    const renewed = ofPrimary.find(
+      (each) => is(each, "manifest-created") && each.index > loaded.index && each.index < index,
+    );
+    return tablesIn(loaded.data.files).flatMap((table) => {
+      const replaced = ofPrimary.find((each) => dropsTable(each.data, table));
+      const end = loads.find((each) => each.index > index && !tablesIn(each.data.files).includes(table))?.index;
+      if (replaced === undefined || replaced.index > (end ?? Infinity)) return [];
+      const last = replaced.index > index ? replaced : served;
+      const held = leases.findLast((each) => each.index < last.index);
+      if (held === undefined || !leasedTables(held).includes(table) || endOfLease(held) < last.time) return [];
+      const earlier = grants.filter((each) => each.index < held.index);
+      const granted = earlier[earlier.findLastIndex((each) => !leasedTables(each).includes(table)) + 1];
+      const file = tableName(Number(table));
+      const ofFile = ofFiles.filter((each) => each.data.file === file);
+      const deleted = ofFile.find(
+        (each) => is(each, "file-delete-started") && each.data.database === loaded.data.database,
+      );
+      if (granted === undefined || (deleted?.index ?? Infinity) < last.index) return [];
+      const kept = ofFile.find(
+        (each) => is(each, "decided") && each.index > granted.index && each.time <= endOfLease(held),
+      );
+      const isOpened = ofFile.some((each) => each.host === host && each.index < index);
+      return { file, loaded, granted, held, served, replaced, renewed, kept, deleted, isOpened };
+    });
+  };
+  return own.filter((record) => is(record, "get-served")).flatMap(listTables);
+}
+
+/** The clearest case is a read after the compaction, of a file that the primary has kept for an earlier lease. */
+function rateClarity({ granted, served, replaced, kept, isOpened }: LeasedRead): number {
+  const traits = [
+    (kept?.index ?? Infinity) < served.index,
+    replaced.index < served.index,
+    isOpened,
+    granted.index < replaced.index,
+  ];
+  return traits.reduce((rating, trait) => 2 * rating + Number(trait), 0);
+}
+
+function describeLease(run: SafeRun, found: LeasedRead, read: RecordedOperation, of: "table" | "manifest"): Protection {
+  const { file, loaded, granted, held, served, replaced, renewed, kept, deleted } = found;
+  const params = { host: served.host, deleter: replaced.host, file };
+  const records = { leaseRecord: held.index, replaceRecord: replaced.index, serveRecord: served.index };
+  const acknowledged = writeBehind(run, read);
+  const steps: Clue[] = [
+    ...clueAt(granted, Weight.ESSENTIAL, storyMessage("lease-granted", params)),
+    ...clueAt(replaced, Weight.ESSENTIAL, storyMessage(kept ? "table-replaced" : "table-stays", params)),
+    ...clueAt(kept, Weight.ESSENTIAL),
+  ];
+  // The file is saved in the last of these steps, when it has both been replaced and been leased.
+  const saving = Math.max(...steps.map(({ record }) => record.index));
+  return {
+    titles: [of === "table" ? "kept-leased" : "kept-old-manifest"],
+    clues: [
+      ...clueAt(acknowledged && endOf(run, acknowledged), Weight.ESSENTIAL),
+      ...clueAt(loaded, Weight.ESSENTIAL),
+      ...clueAt(of === "manifest" ? renewed : undefined, Weight.ESSENTIAL),
+      ...steps.map((clue) => ({ ...clue, protects: clue.record.index === saving })),
+      ...clueAt(endOf(run, read), Weight.ESSENTIAL),
+      ...clueAt(deleted, Weight.ESSENTIAL),
+    ],
+    why: storyMessage(replaced.index < served.index ? "kept-leased-read" : "kept-leased", { ...params, ...records }),
+    keys: read.key === undefined ? [] : [read.key],
+    acknowledged,
+  };
 }

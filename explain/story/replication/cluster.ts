@@ -3,6 +3,12 @@ import { isHeard, type StoryRecord } from "../../facts/events.ts";
 import { isLeading } from "../../facts/leaders.ts";
 import { listReigns, type Reign } from "../../facts/reigns.ts";
 import type { ToldRun } from "../told-run.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
+import type { Clue } from "../clues.ts";
+import type { Conclusion, Remark } from "../missed/explain-miss.ts";
+import type { CopyLoss, Miss } from "../missed/holdings.ts";
+import type { Decision } from "./decision.ts";
+import type { RecordedHoldings } from "./recorded-holdings.ts";
 
 /** A run of real servers that keep copies of the same data on their own disks. */
 export interface Cluster {
@@ -43,4 +49,33 @@ export function listUnreachable({ run, stores }: Cluster, host: string, { time }
       : [],
   );
   return stores.filter((other) => other !== host && (cutsLink(rules, host, other) || cutsLink(rules, other, host)));
+}
+
+/** What the recording says about the replication behind a finding. */
+export interface Account extends Conclusion {
+  /** Without the steps of faults and of logs. */
+  readonly clues: readonly Clue[];
+  /** The spans of true time in which a fault may matter. */
+  readonly spans: readonly (readonly [from: number, to: number])[];
+  /** The records at which the log of their node matters, besides the changes of roles. The decisive one comes first. */
+  readonly turns: readonly StoryRecord[];
+  readonly decisiveLoss?: CopyLoss | undefined;
+  /** Present if the copies do not show why a node lacks this change after a restart, so that its files must be examined. */
+  readonly unexplainedLoss?: RecordedOperation | undefined;
+}
+
+/** A part of an account. */
+export interface Part {
+  readonly remarks: readonly Remark[];
+  readonly clues: readonly Clue[];
+}
+
+export const NO_PART: Part = { remarks: [], clues: [] };
+
+export interface RecordedMiss extends Miss {
+  readonly cluster: Cluster;
+  readonly holdings: RecordedHoldings;
+  readonly promise: Decision;
+  readonly read: RecordedOperation;
+  readonly answer: Decision;
 }

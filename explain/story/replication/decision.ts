@@ -9,15 +9,9 @@ import { endOf } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { Carriers } from "./carriers.ts";
 import type { Cluster } from "./cluster.ts";
+import type { Answer } from "../missed/holdings.ts";
 
-export interface Decision {
-  /** The asked node, or the leader to which that has passed the operation on. */
-  readonly host: string;
-  /** The arrival of the operation there, and the sending of the answer. */
-  readonly request: StoryRecord;
-  readonly answer: StoryRecord;
-  /** The sending of the answer to the client. */
-  readonly reply: StoryRecord;
+export interface Decision extends Answer {
   /** The arrivals from other nodes that answer its messages about the operation, and the one that set off its answer. */
   readonly awaited: readonly StoryRecord[];
   /** The nodes from which any message arrived meanwhile. */

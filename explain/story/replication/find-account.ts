@@ -2,21 +2,23 @@
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { explainSum } from "../../../runs/judge/naming/wrong-sum.ts";
 import type { Finding } from "../../../runs/scenario.ts";
-import type { StoryRecord } from "../../facts/events.ts";
-import { writtenBy } from "../../facts/observations.ts";
+import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { quoteReply } from "../answering-node.ts";
 import { endOf, Weight, type Trail } from "../clues.ts";
-import { listOrigins, valueReadBy } from "../trails/old-read.ts";
+import { findRefusedOrigin, listOrigins } from "../trails/old-read.ts";
 import { operationClue } from "../steps/value-clues.ts";
-import type { Account } from "./account.ts";
+import type { Account, Cluster } from "./cluster.ts";
 import { Carriers } from "./carriers.ts";
-import type { Cluster } from "./cluster.ts";
 import { findDecision, type Decision } from "./decision.ts";
-import { Holdings, isLacked } from "./holdings.ts";
-import { explainMiss } from "./missed-change.ts";
-import { showWrongSum } from "./sum-steps.ts";
+import { RecordedHoldings } from "./recorded-holdings.ts";
+import { isLacked } from "../missed/holdings.ts";
+import { followRecording } from "./recorded-miss.ts";
 import { explainRefusal, explainRepetition, findRepetition } from "./surplus-change.ts";
-import { addTwoLeaders, explainTwoLeaders } from "./two-leaders.ts";
+import { addTwoLeaders, explainTwoLeaders, listRoleSteps } from "./turn-steps.ts";
+import { arrivalBehind } from "../../facts/cause-chain.ts";
+import { sendingOf } from "../../facts/exchanges.ts";
+import { hearingStep, recordStep } from "./spread-steps.ts";
+import { phrase } from "../missed/words.ts";
 
 /** Following a change reads the whole trace, so of a counter only the latest increments before the read are followed. */
 const MAX_SUSPECTS = 60;
@@ -61,33 +63,22 @@ export function findAccount(cluster: Cluster, finding: Finding, { seen, why }: T
   if (change === undefined || change.readOnly) return undefined;
   return explainChange(
     wrong,
-    new Holdings(cluster, carriers, change),
+    new RecordedHoldings(cluster, carriers, change),
     witnessRecord === undefined ? undefined : answeredAt(witnessRecord),
   );
 }
 
-/** Returns the change that was reported as failed, if no other one can have written the value of a read. */
-function findRefusedOrigin(
-  operations: readonly RecordedOperation[],
-  read: RecordedOperation,
-): RecordedOperation | undefined {
-  const value = valueReadBy(read);
-  const [origin, rival] = operations.filter(
-    (each) =>
-      value !== undefined && each.key === read.key && each.invoked <= read.completed && writtenBy(each) === value,
-  );
-  return origin?.outcome === "fail" && rival === undefined ? origin : undefined;
-}
-
 /** @param witness an earlier read that has returned the change */
-function explainChange(wrong: WrongRead, holdings: Holdings, witness?: RecordedOperation): Account | undefined {
+function explainChange(wrong: WrongRead, holdings: RecordedHoldings, witness?: RecordedOperation): Account | undefined {
   const { cluster, carriers, read, answer, end } = wrong;
   const { change } = holdings;
   const promise = findDecision(cluster, carriers, witness ?? change);
   if (promise === undefined) return undefined;
   if (change.outcome === "fail" && witness === undefined)
     return withOperations(wrong, explainRefusal(cluster, holdings, promise, end), [change]);
-  const account = explainMiss({ cluster, holdings, promise, isAcknowledged: witness === undefined, read, answer });
+  const promisedBy = witness === undefined ? "acknowledged" : "returned";
+  const miss = { run: cluster.run, cluster, holdings, promise, read, answer, shownAt: answer.answer };
+  const account = followRecording({ ...miss, promisedBy });
   const origin = listOrigins(cluster.run.operations, read).slice(-1);
   return withOperations(wrong, account, [change, witness ?? [], origin].flat());
 }
@@ -101,16 +92,16 @@ function explainWrongSum(wrong: WrongRead, key: string): Account | undefined {
     (each) => each.key === key && each.readOnly && explainSum(each, key, operations) === cause,
   );
   const until = cause === "missing" ? read.completed : (first ?? read).completed;
-  const follow = (isSuspect: (change: RecordedOperation) => boolean): Holdings[] =>
+  const follow = (isSuspect: (change: RecordedOperation) => boolean): RecordedHoldings[] =>
     operations
       .filter((each) => each.workload === "counter" && each.key === key && !each.readOnly && each.invoked < until)
       .filter(isSuspect)
       .slice(-MAX_SUSPECTS)
-      .map((change) => new Holdings(cluster, carriers, change));
+      .map((change) => new RecordedHoldings(cluster, carriers, change));
   if (cause === "missing") {
     // A later increment may travel as a sum that includes the earlier ones, so only the last absence is certain.
     const acknowledged = follow(({ outcome, completed }) => outcome === "ok" && completed <= read.invoked);
-    const findLacked = (decision: Decision | undefined): Holdings | undefined =>
+    const findLacked = (decision: Decision | undefined): RecordedHoldings | undefined =>
       decision &&
       acknowledged.findLast(
         (each) => each.change.completed <= decision.request.time && isLacked(each.at(decision.host, decision.answer)),
@@ -139,15 +130,8 @@ function explainWrongSum(wrong: WrongRead, key: string): Account | undefined {
 }
 
 function showSum(wrong: WrongRead): Account | undefined {
-  const { account, operations = [] } = showWrongSum(wrong.cluster, wrong.carriers, wrong.read) ?? {};
-  return (
-    account &&
-    withOperations(
-      wrong,
-      account,
-      operations.filter((each) => each !== wrong.read),
-    )
-  );
+  const sum = showWrongSum(wrong.cluster, wrong.carriers, wrong.read);
+  return sum && withOperations(wrong, sum.account, sum.operations);
 }
 
 function withOperations({ cluster, read }: WrongRead, account: Account, others: readonly RecordedOperation[]): Account {
@@ -159,4 +143,71 @@ function withOperations({ cluster, read }: WrongRead, account: Account, others: 
     })),
   );
   return addTwoLeaders(cluster, { ...account, clues: [...clues, ...account.clues] });
+}
+
+const MAX_OPERATIONS = 10;
+/** More messages than this would not fit into a story, and a part of them might mislead. */
+const MAX_EXCHANGED = 14;
+
+interface SumAccount {
+  readonly account: Account;
+  /** The operations to show besides the wrong read, the most important first. */
+  readonly operations: readonly RecordedOperation[];
+}
+
+/**
+ * Shows the last operations before the first wrong sum, what the nodes told each other during those increments, and what
+ * they wrote. Returns undefined without an increment.
+ */
+function showWrongSum(cluster: Cluster, carriers: Carriers, read: RecordedOperation): SumAccount | undefined {
+  const { run, stores } = cluster;
+  const key = read.key ?? "";
+  const own = run.operations.filter((each) => each.workload === "counter" && each.key === key);
+  const first = own.find((each) => each.readOnly && explainSum(each, key, own) !== undefined) ?? read;
+  const operations = own.filter(({ invoked }) => invoked <= first.invoked).slice(-MAX_OPERATIONS);
+  const increments = operations.filter(({ readOnly }) => !readOnly);
+  const [since, end] = [increments[0]?.invoked, endOf(run, first)];
+  if (since === undefined || end === undefined) return undefined;
+  const until = Math.min(end.time, Math.max(...increments.map(({ completed }) => completed)));
+  const during = recordsIn(run, since, until).filter(({ host }) => stores.includes(host));
+  const isAboutKey = (arrival: StoryRecord): boolean => {
+    const asked = arrivalBehind(run.trace, sendingOf(run, arrival));
+    return carriers.namesKey(arrival) || (asked?.data.from === arrival.host && carriers.namesKey(asked));
+  };
+  const exchanged = during.filter((each) => isHeard(each) && stores.includes(each.data.from) && isAboutKey(each));
+  const shown = exchanged.length <= MAX_EXCHANGED ? exchanged : [];
+  const restarts = during.filter((each) => is(each, "host-started"));
+  const restarted = [...new Set(restarts.map(({ host }) => host))];
+  // What a node wrote before its restart tells whether it has forgotten something, or never saved it.
+  const writes = during.filter(
+    (each) => is(each, "file-written") && carriers.namesKey(each) && restarted.includes(each.host) && shown.length > 0,
+  );
+  const states = stores.flatMap(
+    (host) =>
+      recordsIn(run, 0, first.invoked).findLast(
+        (each) => each.host === host && is(each, "file-written") && carriers.findState(each),
+      ) ?? [],
+  );
+  const isMissing = explainSum(first, key, own) === "missing";
+  const account: Account = {
+    sentences: [
+      phrase("sum-unexplained", { key }),
+      ...(shown.length > 0 ? [phrase("sum-exchanged", { key })] : []),
+      ...(shown.length > 0 && restarted.length > 0 ? [phrase("sum-restarted", { hosts: restarted.join(", ") })] : []),
+    ],
+    isCause: false,
+    clues: [
+      ...(first === read ? states : []).map((write) => recordStep(cluster, write, carriers.findState(write))),
+      ...shown.map((arrival) => hearingStep(cluster, arrival)),
+      ...writes
+        .filter((write) => first !== read || !states.includes(write))
+        .slice(0, MAX_EXCHANGED / 2)
+        .map((write) => recordStep(cluster, write, carriers.findLastText(write))),
+      ...listRoleSteps(cluster, since, end),
+    ],
+    spans: [[since, end.time]],
+    turns: restarts,
+    unexplainedLoss: isMissing ? increments.findLast(({ outcome }) => outcome === "ok") : undefined,
+  };
+  return { account, operations: operations.filter((each) => each !== read).reverse() };
 }

@@ -1,37 +1,34 @@
 /** Completes the account of a finding with the faults, the logs and the files that belong to it. */
 import type { Message } from "../../../host/text/message.ts";
 import type { Finding } from "../../../runs/scenario.ts";
-import { is, type StoryRecord } from "../../facts/events.ts";
-import { joinSentences, Weight, type Clue, type Trail } from "../clues.ts";
+import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
+import { Weight, type Clue, type Trail } from "../clues.ts";
 import { explainFiles } from "../files/explain-files.ts";
-import { neededFaults, showOnly, type StoryFaults } from "../reruns/needed-faults.ts";
-import { operatorClues } from "../steps/operator-steps.ts";
-import type { Account } from "./account.ts";
-import type { Cluster } from "./cluster.ts";
+import { describeStruckProgram, neededFaults, showOnly, type StoryFaults } from "../reruns/needed-faults.ts";
+import { operatorClues } from "../steps/follow-roles.ts";
+import type { Account, Cluster } from "./cluster.ts";
 import { findAccount } from "./find-account.ts";
-import { addAnnouncements, listLogSteps } from "./log-steps.ts";
+import { addAnnouncements, listLogSteps, listLoopSteps } from "../steps/log-steps.ts";
 import { listHealingSteps } from "./turn-steps.ts";
-import { phrase } from "./words.ts";
+import { phrase } from "../missed/words.ts";
+import { SECOND } from "../../../host/time.ts";
+import { propertiesOf } from "../../../runs/judge/finding-table.ts";
+import { compose, type Body } from "../compose.ts";
+import { toWhy } from "../missed/explain-miss.ts";
+import { listFurther } from "../on-the-way/list-further.ts";
+import { markOverlaps } from "../on-the-way/overlaps.ts";
+import { MAX_CLUSTER_STEPS } from "../story.ts";
+import type { ToldRun } from "../told-run.ts";
 
 /** A plan with more faults than this has probably not been shrunk. */
 const MAX_FAULTS = 5;
-const MAX_LEADING_FAULTS = 2;
-
-interface ReplicationTrail {
-  readonly trail: Trail;
-  readonly faults: StoryFaults;
-}
 
 /**
  * Returns undefined if the finding is about no single change and no epoch.
  *
  * @param found what the history alone says about the finding
  */
-export async function followReplication(
-  cluster: Cluster,
-  finding: Finding,
-  found: Trail,
-): Promise<ReplicationTrail | undefined> {
+export async function tellReplication(cluster: Cluster, finding: Finding, found: Trail): Promise<Body | undefined> {
   const { run } = cluster;
   const account = findAccount(cluster, finding, found);
   const at = account?.clues.find(({ wrong }) => wrong)?.record;
@@ -50,30 +47,53 @@ export async function followReplication(
     at,
   );
   const healings = listHealingSteps(cluster, faults, last);
-  // Steps of equal weight keep their order, so a terminal that lacks room keeps the takeovers and the nearest faults.
   const takeovers = own.filter(({ record }) => is(record, "epoch-began"));
+  const changesRole = ({ record }: Clue): boolean => is(record, "epoch-began", "state-reported", "fault-ended");
+  const turns = [...account.turns, ...[...own, ...healings].filter(changesRole).map(({ record }) => record)];
+  // What a former leader logs when it steps down says what became of its data.
+  const until = recordsIn(run, 0, last.time + (is(last, "state-reported") ? SECOND : 0)).at(-1)?.index ?? 0;
+  const logged = listLogSteps(run, turns, account.spans[0]?.[0] ?? 0, until);
+  // Steps of equal weight keep their order, so a terminal that lacks room keeps the earlier ones of this list.
   const steps = [
+    ...(propertiesOf(finding.kind).severity === "progress" ? listLoopSteps(run, at) : []),
     ...takeovers,
-    ...faults.allClues.slice(0, MAX_LEADING_FAULTS),
+    ...logged.slice(0, 1),
+    ...faults.allClues.slice(0, 1),
+    ...logged.slice(1),
     ...own.filter((clue) => !takeovers.includes(clue)),
-    ...faults.allClues.slice(MAX_LEADING_FAULTS),
+    ...faults.allClues.slice(1),
     ...healings,
     ...listOperatorSteps(cluster, account, at),
   ];
-  const changesRole = (record: StoryRecord): boolean => is(record, "epoch-began", "state-reported", "fault-ended");
-  const turns = [...account.turns, ...steps.map(({ record }) => record).filter(changesRole)];
-  const sentences = [...account.sentences, ...(files?.why ? [files.why] : [])];
-  const isCause = (account.isCause || files?.why !== undefined) && sentences.length > 0;
+  const { facts = describeSum(finding), ...recorded } = toWhy({ ...account, isCause: account.isCause && !files });
   const trail: Trail = {
-    clues: [...addAnnouncements(cluster, steps), ...listLogSteps(cluster, turns, steps)],
+    ...(files ? { why: files.why, cause: { kind: "experiment" } } : recorded),
+    facts: [...facts, ...describeStruckProgram(faults)],
+    clues: addAnnouncements(run, steps),
     isRecorded: true,
-    why: isCause ? joinSentences(sentences) : undefined,
     seen: found.seen ?? found.why,
-    facts: isCause ? describeSum(finding) : sentences.length === 0 ? [] : [joinSentences(sentences)],
     keys: found.keys ?? [],
     turns: account.clues.flatMap(({ act }) => act?.event ?? []),
   };
-  return { trail, faults };
+  const sources = { ...run, fields: [], reported: finding.message };
+  const story = compose(sources, trail, MAX_CLUSTER_STEPS, (chosen) =>
+    listFurther(run, { keys: [], spaces: [] }, faults, chosen, "faults"),
+  );
+
+  return { ...story, steps: markOverlaps(sources, story.steps), faults: faults.summary, isOfCluster: true };
+}
+
+/**
+ * Names how a single node has lost a change, if it did that itself. Only an experiment can tell whether a power loss
+ * is to blame.
+ */
+export function explainAlone(run: ToldRun, finding: Finding, found: Trail): Omit<Trail, "clues"> | undefined {
+  const { nodes } = run.machines;
+  if (nodes.length > 1) return undefined;
+  const account = findAccount({ run, stores: nodes, reigns: [], hasLeader: false }, finding, found);
+  const { how, stage } = account?.decisiveLoss ?? {};
+  const isOwnLoss = how === "file-call" || (how === "exit" && stage === "unwritten");
+  return account && isOwnLoss && account.cause?.kind !== "lost-before-reply" ? toWhy(account) : undefined;
 }
 
 /** The step of a read shows its sum, but not which sums were allowed. */

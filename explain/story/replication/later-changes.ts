@@ -5,18 +5,18 @@ import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
 import { writtenBy } from "../../facts/observations.ts";
-import { Weight } from "../clues.ts";
-import type { Part } from "./account.ts";
-import type { Cluster } from "./cluster.ts";
-import type { Holdings } from "./holdings.ts";
-import { hearingStep, receiptStep, recordStep } from "./spread-steps.ts";
-import { nameChange, phrase, quoteMessage, stepAt } from "./words.ts";
+import { Weight, stepAt } from "../clues.ts";
+import { NO_PART, type Part, type Cluster } from "./cluster.ts";
+import type { RecordedHoldings } from "./recorded-holdings.ts";
+import { hearingStep, receiptStep, recordStep, nameChange, quoteMessage } from "./spread-steps.ts";
+import { phrase } from "../missed/words.ts";
+import { remark } from "../missed/explain-miss.ts";
 
 /**
  * Shows the first write that a store has got and written although it never got an earlier change, and what it had
  * asked for. Without a leader, changes have no common order, so that says nothing.
  */
-export function tellLaterChange(cluster: Cluster, holdings: Holdings, host: string, until: StoryRecord): Part {
+export function tellLaterChange(cluster: Cluster, holdings: RecordedHoldings, host: string, until: StoryRecord): Part {
   const { run, stores, hasLeader } = cluster;
   const passing = holdings.at(host, until).state === "passed" ? holdings.findPassing(host, until.index) : undefined;
   if (passing !== undefined) return tellPassing(cluster, holdings, passing);
@@ -38,12 +38,12 @@ export function tellLaterChange(cluster: Cluster, holdings: Holdings, host: stri
     (each) => isHeard(each) && stores.includes(each.data.from) && changeIn(each) && written.has(changeIn(each)),
   );
   const change = arrival && changeIn(arrival);
-  if (arrival === undefined || change === undefined) return { sentences: [], clues: [] };
+  if (arrival === undefined || change === undefined) return NO_PART;
   const params = { host, from: String(arrival.data.from) };
   const parts: Record<string, Message> = { change: nameChange(change), message: quoteMessage(cluster, arrival) };
   const request = arrivalBehind(run.trace, sendingOf(run, arrival));
   return {
-    sentences: [phrase("skipped", params, parts)],
+    remarks: remark("reason", phrase("skipped", params, parts)),
     clues: [
       stepAt(arrival, Weight.ESSENTIAL, phrase("gets-later", params, parts)),
       ...(request?.data.from === host ? [hearingStep(cluster, request)] : []),
@@ -52,7 +52,7 @@ export function tellLaterChange(cluster: Cluster, holdings: Holdings, host: stri
 }
 
 /** Shows where the file of a store ended, what the store had asked for, and with what it went on in place of the change. */
-function tellPassing(cluster: Cluster, holdings: Holdings, write: StoryRecord): Part {
+function tellPassing(cluster: Cluster, holdings: RecordedHoldings, write: StoryRecord): Part {
   const { run } = cluster;
   const { host } = write;
   const arrival = arrivalBehind(run.trace, write) as StoryRecord;
@@ -72,7 +72,7 @@ function tellPassing(cluster: Cluster, holdings: Holdings, write: StoryRecord): 
   ]);
   const receipts = holdings.listReceipts(host).slice(0, 1);
   return {
-    sentences: [phrase("went-on", { host, from: String(arrival.data.from) })],
+    remarks: remark("reason", phrase("went-on", { host, from: String(arrival.data.from) })),
     clues: [
       ...[...heard].map((each) => hearingStep(cluster, each)),
       ...receipts.map((receipt) => receiptStep(cluster, holdings, receipt, Weight.IMPORTANT)),

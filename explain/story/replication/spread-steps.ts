@@ -5,22 +5,30 @@ import { sendingOf } from "../../facts/exchanges.ts";
 import { extentOf } from "../../facts/file-calls.ts";
 import { isDown } from "../../facts/outages.ts";
 import type { StoredBytes } from "../../facts/track-bytes.ts";
-import { eventAt, Weight, type Clue } from "../clues.ts";
+import { eventAt, Weight, stepAt, storyMessage, type Clue } from "../clues.ts";
 import { showPath } from "../files/stored-change.ts";
 import type { Cluster } from "./cluster.ts";
 import { isInBatch, type Decision } from "./decision.ts";
-import type { Holdings } from "./holdings.ts";
-import { describeDelay, nameChange, phrase, quoteMention, quoteMessage, stepAt } from "./words.ts";
+import type { RecordedHoldings } from "./recorded-holdings.ts";
+import { phrase } from "../missed/words.ts";
+import { isOnlyTransport } from "../../../host/message-name.ts";
+import type { Message } from "../../../host/text/message.ts";
+import { printable } from "../../../messages/printable.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
+import { accessesOf } from "../../../runs/plans/operation-table.ts";
+import { nameMessageOf } from "../../wording/message-name.ts";
+import { shortenHttp } from "../../wording/shorten-http.ts";
+import { classifyArrival, quote } from "../describe-arrival.ts";
 
 const MAX_AWAITED = 4;
 
 /** Returns the arrivals of the change from other nodes. */
-export function listPeerReceipts({ run }: Cluster, holdings: Holdings, host: string): StoryRecord[] {
+export function listPeerReceipts({ run }: Cluster, holdings: RecordedHoldings, host: string): StoryRecord[] {
   return holdings.listReceipts(host).filter(({ data }) => run.machines.nodes.includes(String(data.from)));
 }
 
 /** Returns all its arrivals, except the request of a client that the store has passed on to get it back from a leader. */
-export function listDeliveries(cluster: Cluster, holdings: Holdings, host: string): readonly StoryRecord[] {
+export function listDeliveries(cluster: Cluster, holdings: RecordedHoldings, host: string): readonly StoryRecord[] {
   const receipts = holdings.listReceipts(host);
   const [ofPeer] = listPeerReceipts(cluster, holdings, host);
   const hasKept = holdings.listCopies(host).some(({ written }) => written < (ofPeer?.index ?? 0));
@@ -28,7 +36,7 @@ export function listDeliveries(cluster: Cluster, holdings: Holdings, host: strin
 }
 
 /** Returns the message with which a store has answered the first arrival of the change from another node. */
-export function findConfirmation(cluster: Cluster, holdings: Holdings, host: string): StoryRecord | undefined {
+export function findConfirmation(cluster: Cluster, holdings: RecordedHoldings, host: string): StoryRecord | undefined {
   const { trace } = cluster.run;
   const [receipt] = listPeerReceipts(cluster, holdings, host);
   if (receipt === undefined || isInBatch(cluster.run, receipt)) return undefined;
@@ -43,10 +51,10 @@ export function findConfirmation(cluster: Cluster, holdings: Holdings, host: str
   return first === undefined || holdings.carriers.carries(first, holdings.change) ? undefined : first;
 }
 
-export function receiptStep(cluster: Cluster, holdings: Holdings, receipt: StoryRecord, weight: number): Clue {
+export function receiptStep(cluster: Cluster, holdings: RecordedHoldings, receipt: StoryRecord, weight: number): Clue {
   const { host, data } = receipt;
   const parts = {
-    change: nameChange(holdings.change),
+    change: holdings.name,
     delay: describeDelay(cluster, receipt),
     message: quoteMessage(cluster, receipt, holdings.findText(receipt)),
   };
@@ -54,11 +62,11 @@ export function receiptStep(cluster: Cluster, holdings: Holdings, receipt: Story
   return stepAt(receipt, weight, phrase(isRepeated ? "gets-again" : "gets", { host, from: String(data.from) }, parts));
 }
 
-export function writeStep({ run }: Cluster, holdings: Holdings, copy: StoredBytes, weight: number): Clue {
+export function writeStep({ run }: Cluster, holdings: RecordedHoldings, copy: StoredBytes, weight: number): Clue {
   const write = run.trace.records[copy.written] as StoryRecord;
   const sync = holdings.findSync(copy);
   const params = { host: write.host, path: showPath(run, write.data.path), position: copy.position };
-  const parts = { change: nameChange(holdings.change) };
+  const parts = { change: holdings.name };
   const message = sync
     ? phrase(
         sync.time === write.time ? "writes-synced" : "writes-and-syncs",
@@ -70,7 +78,12 @@ export function writeStep({ run }: Cluster, holdings: Holdings, copy: StoredByte
 }
 
 /** Returns how a store got, confirmed and wrote the change before a record. */
-export function listSpreadSteps(cluster: Cluster, holdings: Holdings, host: string, until: StoryRecord): Clue[] {
+export function listSpreadSteps(
+  cluster: Cluster,
+  holdings: RecordedHoldings,
+  host: string,
+  until: StoryRecord,
+): Clue[] {
   const [receipt] = listPeerReceipts(cluster, holdings, host);
   const [copy] = holdings.listCopies(host);
   const confirmation = findConfirmation(cluster, holdings, host);
@@ -82,17 +95,17 @@ export function listSpreadSteps(cluster: Cluster, holdings: Holdings, host: stri
   return steps.filter((step) => step !== undefined).filter(({ record }) => record.index < until.index);
 }
 
-function confirmationStep(cluster: Cluster, holdings: Holdings, sent: StoryRecord): Clue {
+function confirmationStep(cluster: Cluster, holdings: RecordedHoldings, sent: StoryRecord): Clue {
   const { host, data } = sent;
   const { state } = holdings.at(host, sent);
   const isEarly = state === "unsynced" || (state === "unwritten" && wasPending(cluster, holdings, sent));
-  const parts = { change: nameChange(holdings.change), message: quoteMessage(cluster, sent) };
+  const parts = { change: holdings.name, message: quoteMessage(cluster, sent) };
   const message = phrase(isEarly ? `replies-${state}` : "replies", { host, to: String(data.to) }, parts);
   return stepAt(sent, isEarly ? Weight.ESSENTIAL : Weight.IMPORTANT, message);
 }
 
 /** A store that stays up without writing the change, or that gets it again first, may have refused it in its reply. */
-function wasPending({ run }: Cluster, holdings: Holdings, { host, index }: StoryRecord): boolean {
+function wasPending({ run }: Cluster, holdings: RecordedHoldings, { host, index }: StoryRecord): boolean {
   const again = holdings.listReceipts(host).find((each) => each.index > index)?.index ?? Infinity;
   const crash = run.trace.records.slice(index, again).find((each) => each.host === host && isDown(each));
   return (
@@ -102,13 +115,13 @@ function wasPending({ run }: Cluster, holdings: Holdings, { host, index }: Story
 }
 
 /** Returns the first message with the change that the network has lost on its way to a store. */
-export function listDropSteps(cluster: Cluster, holdings: Holdings, host: string, until: StoryRecord): Clue[] {
+export function listDropSteps(cluster: Cluster, holdings: RecordedHoldings, host: string, until: StoryRecord): Clue[] {
   const dropped = holdings
     .listMessages("message-dropped")
     .filter(({ index, data }) => data.to === host && index < until.index);
   return dropped.slice(0, 1).map((record) => {
     const parts = {
-      change: nameChange(holdings.change),
+      change: holdings.name,
       message: quoteMessage(cluster, record, holdings.findText(record)),
     };
     return stepAt(record, Weight.IMPORTANT, phrase("dropped", { from: String(record.data.from), to: host }, parts));
@@ -116,12 +129,8 @@ export function listDropSteps(cluster: Cluster, holdings: Holdings, host: string
 }
 
 /** Returns the step in which a store loses the change, or removes it. */
-export function endStep(holdings: Holdings, end: StoryRecord): Clue {
-  return stepAt(
-    end,
-    Weight.ESSENTIAL,
-    phrase("removes", {}, { event: eventAt(end), change: nameChange(holdings.change) }),
-  );
+export function endStep(holdings: RecordedHoldings, end: StoryRecord): Clue {
+  return stepAt(end, Weight.ESSENTIAL, phrase("removes", {}, { event: eventAt(end), change: holdings.name }));
 }
 
 /**
@@ -182,4 +191,50 @@ function isSynced({ run }: Cluster, write: StoryRecord): boolean {
     .slice(write.index)
     .find((each) => each.host === write.host && (isDown(each) || covers(each)));
   return next !== undefined && !isDown(next);
+}
+
+/** The row of a message in the timeline has all its fields. */
+const MAX_QUOTED = 200;
+
+export function nameChange(change: RecordedOperation): Message {
+  const { key = change.key ?? "", does, value } = accessesOf(change).find((each) => each.does !== "reads") ?? {};
+  if (does === "sets")
+    return typeof value === "string" ? storyMessage("assignment", { key, value }) : storyMessage("deletion", { key });
+  if (does === "inserts" && typeof value === "number") return phrase("element", { key, value });
+  return phrase(does === "adds" ? "increment" : "change", { key });
+}
+
+/**
+ * Returns the name of a message with its fields, as far as they can be read.
+ *
+ * @param kept the part of a long message that must not be cut off
+ */
+export function quoteMessage({ run }: Cluster, record: StoryRecord, kept?: string): Message {
+  const whole = run.contentOf(record)?.body ?? "";
+  const body = typeof whole === "string" ? shortenHttp(whole, record.data.name) : whole;
+  const text = body === "" ? "" : quote(body);
+  const name = nameMessageOf(record.data);
+  if (text === "" || text.startsWith("<")) return name;
+  const isCutOff = kept !== undefined && text.length > MAX_QUOTED && !text.slice(0, MAX_QUOTED).includes(kept);
+  const fields = isCutOff
+    ? `${cutText(text, MAX_QUOTED / 2)} ${cutText(printable(kept), MAX_QUOTED)} …`
+    : cutText(text, MAX_QUOTED);
+  // A message that is known only by its port and size has no name that would add anything.
+  const isNamed =
+    record.data.name !== undefined && !isOnlyTransport(record.data.aboutType) && !fields.includes(record.data.name);
+  return isNamed ? phrase("named-fields", { fields }, { name }) : phrase("fields", { fields });
+}
+
+/** Quotes the part of a message or of a write that names a key. */
+export function quoteMention(text = ""): Message {
+  return phrase("fields", { fields: cutText(printable(text), 2 * MAX_QUOTED) });
+}
+
+function cutText(text: string, length: number): string {
+  return text.length > length ? `${text.slice(0, length)}…` : text;
+}
+
+/** Says that a message came late or for the second time, if it did. */
+export function describeDelay({ run }: Cluster, arrival: StoryRecord): Message {
+  return storyMessage(classifyArrival(run, arrival), { age: arrival.time - sendingOf(run, arrival).time });
 }

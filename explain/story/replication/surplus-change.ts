@@ -9,11 +9,11 @@ import { reignAt } from "../../facts/reigns.ts";
 import type { StoredBytes } from "../../facts/track-bytes.ts";
 import { Weight, type Clue } from "../clues.ts";
 import { showPath } from "../files/stored-change.ts";
-import type { Account, Part } from "./account.ts";
-import type { Cluster } from "./cluster.ts";
+import type { Account, Cluster } from "./cluster.ts";
 import type { Decision } from "./decision.ts";
-import { isHeld, type Holdings } from "./holdings.ts";
-import { listMentions } from "./mentions.ts";
+import { type RecordedHoldings } from "./recorded-holdings.ts";
+import { isHeld, listHoldings } from "../missed/holdings.ts";
+import { listMentions } from "./carriers.ts";
 import {
   hearingStep,
   listAwaitedSteps,
@@ -22,15 +22,16 @@ import {
   receiptStep,
   recordStep,
   writeStep,
+  quoteMention,
 } from "./spread-steps.ts";
 import { listRoleSteps, takeoverStep } from "./turn-steps.ts";
-import { describeHoldings, nameChange, nameLeader, phrase, quoteMention } from "./words.ts";
+import { describeHoldings, nameLeader, phrase } from "../missed/words.ts";
 
 const MAX_HEARD = 3;
 
 /** Two arrivals of one change on a store, or two copies of it in one of its files, or both. */
 interface Repetition {
-  readonly holdings: Holdings;
+  readonly holdings: RecordedHoldings;
   readonly host: string;
   readonly receipts: readonly StoryRecord[];
   readonly copies: readonly StoredBytes[];
@@ -42,7 +43,7 @@ interface Repetition {
  *
  * @returns undefined if no change stands out
  */
-export function findRepetition(cluster: Cluster, suspects: readonly Holdings[]): Repetition | undefined {
+export function findRepetition(cluster: Cluster, suspects: readonly RecordedHoldings[]): Repetition | undefined {
   const all = cluster.stores.flatMap((host) => {
     const own = suspects.map((holdings) => {
       const copies = holdings.listCopies(host);
@@ -64,7 +65,7 @@ export function findRepetition(cluster: Cluster, suspects: readonly Holdings[]):
 }
 
 /** A store that writes a change has not taken it from an arrival that no write followed, such as one that it refused. */
-function listTaken(cluster: Cluster, holdings: Holdings, host: string): readonly StoryRecord[] {
+function listTaken(cluster: Cluster, holdings: RecordedHoldings, host: string): readonly StoryRecord[] {
   const copies = holdings.listCopies(host);
   return listDeliveries(cluster, holdings, host).filter(
     ({ index }, at, all) =>
@@ -81,7 +82,7 @@ export function explainRepetition(
 ): Account {
   const { run, reigns } = cluster;
   const { records } = run.trace;
-  const change = nameChange(holdings.change);
+  const change = holdings.name;
   const [first, second] = receipts;
   const writes = copies.slice(0, 2).map(({ written }) => records[written] as StoryRecord);
   const [begin, end] = (second === undefined ? writes : [first, second]) as [StoryRecord, StoryRecord];
@@ -149,7 +150,12 @@ export function explainRepetition(
  * Tells that a store has written the key without the change in it, as in a snapshot, and had no copy of the change when
  * that came again. The write shows whether anything was left by which to recognise the repetition.
  */
-function tellSummary(cluster: Cluster, holdings: Holdings, host: string, again: StoryRecord): Part | undefined {
+function tellSummary(
+  cluster: Cluster,
+  holdings: RecordedHoldings,
+  host: string,
+  again: StoryRecord,
+): Pick<Account, "sentences" | "clues"> | undefined {
   const { run } = cluster;
   const { carriers, change } = holdings;
   const copies = holdings.listCopies(host).filter(({ written }) => written < again.index);
@@ -182,7 +188,7 @@ function findRecord(body: ContentValue, key: string): ContentValue {
  */
 function listHeardBetween(
   cluster: Cluster,
-  { carriers, change }: Holdings,
+  { carriers, change }: RecordedHoldings,
   first: StoryRecord,
   again: StoryRecord,
 ): Clue[] {
@@ -201,14 +207,19 @@ function listHeardBetween(
 }
 
 /** @param read the answer that has shown the refused change */
-export function explainRefusal(cluster: Cluster, holdings: Holdings, refusal: Decision, read: StoryRecord): Account {
+export function explainRefusal(
+  cluster: Cluster,
+  holdings: RecordedHoldings,
+  refusal: Decision,
+  read: StoryRecord,
+): Account {
   const { host, reply } = refusal;
-  const all = holdings.allAt(reply);
-  const holders = describeHoldings(cluster, all, reply);
+  const all = listHoldings(holdings, reply);
+  const holders = describeHoldings(cluster.run, all, reply);
   const spread = cluster.stores.flatMap((store) => listSpreadSteps(cluster, holdings, store, read));
   const { invoked } = holdings.change;
   return {
-    sentences: holders ? [phrase("when-refused", { host }, { change: nameChange(holdings.change), holders })] : [],
+    sentences: holders ? [phrase("when-refused", { host }, { change: holdings.name, holders })] : [],
     isCause: all.some(isHeld),
     clues: [...listAwaitedSteps(cluster, refusal, spread), ...spread, ...listRoleSteps(cluster, invoked, read)],
     spans: [[invoked, reply.time]],

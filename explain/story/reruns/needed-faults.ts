@@ -11,13 +11,14 @@ import type { FaultKind } from "../../../topologies/fault-model.ts";
 import { clueAt, eventAt, storyMessage, Weight, type Clue } from "../clues.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { isDown } from "../../facts/outages.ts";
-import { scopeOf } from "../on-the-way/scope.ts";
-import { findSides } from "../partition-sides.ts";
-import { describeDisturbedReply } from "../statements/disturbed-reply.ts";
-import type { Interleaving } from "../statements/interleaving.ts";
+import { scopeOf } from "../on-the-way/occurrence.ts";
+import { describeDisturbedReply } from "../statements/failed-statement.ts";
+import type { Interleaving } from "../statements/interleave.ts";
 import type { Story } from "../story.ts";
 import type { ToldRun } from "../told-run.ts";
 import { harmShownBy, withEvidence } from "../topic.ts";
+import type { Message } from "../../../host/text/message.ts";
+import type { Machines } from "../../facts/machines.ts";
 
 type Struck = FaultReport & { readonly strike: StrikeReport };
 
@@ -178,9 +179,18 @@ export function focusFaults(run: ToldRun, faults: StoryFaults, { rows }: Interle
 /** Shows these of the needed faults instead. It advises excluding a kind only if further runs have shown it to matter. */
 export function showOnly(run: ToldRun, faults: StoryFaults, shown: readonly Struck[]): StoryFaults {
   const { excludable, ...summary } = faults.summary;
-  const clues = shown.flatMap((fault) => faultClue(run, fault, hostsToName(fault, shown), Weight.ESSENTIAL));
+  const clues = shown
+    .toSorted((a, b) => Number(isBackground(a)) - Number(isBackground(b)))
+    .flatMap((fault) =>
+      faultClue(run, fault, hostsToName(fault, shown), isBackground(fault) ? Weight.IMPORTANT : Weight.ESSENTIAL),
+    );
   const advice = summary.complete && excludable && { excludable };
   return { ...faults, summary: { ...summary, shown: shown.length, ...advice }, shown, clues, allClues: clues };
+}
+
+/** Such faults mostly shift the timing. */
+function isBackground({ planned: { fault } }: Struck): boolean {
+  return fault.kind === "slow-link" || fault.kind === "unreliable-messages";
 }
 
 /** Whether a record is the loss of a message on a link that one of the faults had cut. */
@@ -265,14 +275,13 @@ function findBeginningOf(run: ToldRun, { planned: { fault }, strike }: Struck, h
  * Returns the sentence which says that the nearest shown fault of a single program has spared the rest of its node. The
  * steps of the other programs would otherwise look like those of a node that is down or paused.
  */
-export function describeStruckProgram(run: ToldRun, { shown }: StoryFaults): Clue | undefined {
-  const struck = shown.find(({ planned }) => programOfFault(planned.fault) !== undefined);
-  const record = struck && findBeginningOf(run, struck);
-  if (record === undefined) return undefined;
-  const { host, data } = record;
-  const id = data.fault === "kill-process" ? "why-program-killed" : "why-program-paused";
-  const message = storyMessage(id, { host, program: printable(String(data.program)) });
-  return { record, weight: Weight.ESSENTIAL, message };
+export function describeStruckProgram({ shown }: StoryFaults): Message[] {
+  const struck = shown.flatMap(({ planned: { fault }, strike: { hosts } }) => {
+    const program = programOfFault(fault);
+    const id = fault.kind === "kill-process" ? "why-program-killed" : "why-program-paused";
+    return program === undefined ? [] : storyMessage(id, { host: hosts.join(", "), program: printable(program) });
+  });
+  return struck.slice(0, 1);
 }
 
 /** Shows the first message that a fault has lost, delayed or repeated, and counts the others. */
@@ -321,4 +330,21 @@ function identityOf({ operations }: RunReport, { host, operation = -1 }: Finding
   // The verifier repeats its reads until they succeed, so their number says nothing.
   const turn = by === "client" && operations.slice(0, operation).filter((each) => each.process === process).length;
   return op === undefined ? host : [process, op, key, turn, node].join();
+}
+
+/** Returns undefined for other faults and shapes. The machine that bridges two sides is on neither of them. */
+export function findSides(
+  { nodes, disks, clients }: Machines,
+  { planned: { fault }, strike }: FaultReport,
+): { readonly side: string; readonly otherSide: string } | undefined {
+  if (fault.kind !== "partition" || strike === undefined) return undefined;
+  if (fault.shape !== "halves" && fault.shape !== "bridge") return undefined;
+  const servers = [...nodes, ...disks];
+  const rules = partitionRules(fault.shape, strike.hosts, { servers, clients });
+  const hosts = [...new Set([...strike.hosts, ...servers])];
+  const listUnreachable = (from: string): string[] => hosts.filter((to) => cutsLink(rules, from, to));
+  const otherSide = hosts.map(listUnreachable).find(({ length }) => length > 0) ?? [];
+  const [opposite] = otherSide;
+  if (opposite === undefined) return undefined;
+  return { side: listUnreachable(opposite).join(", "), otherSide: otherSide.join(", ") };
 }

@@ -4,7 +4,7 @@ import { printable } from "../../../messages/printable.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { propertiesOf } from "../../../runs/judge/finding-table.ts";
 import type { Finding } from "../../../runs/scenario.ts";
-import type { StoryRecord } from "../../facts/events.ts";
+import { is, type StoryRecord } from "../../facts/events.ts";
 import { storyMessage, Weight, type Clue } from "../clues.ts";
 import { keysOf } from "../on-the-way/operations.ts";
 import type { ToldRun } from "../told-run.ts";
@@ -57,4 +57,46 @@ function findFailedRequest(
   if (named !== undefined) return hasFailed(named) ? named : undefined;
   if (propertiesOf(kind).severity !== "progress") return undefined;
   return operations.findLast((each) => hasFailed(each) && each.invoked <= time);
+}
+
+/** Tells a delayed or lost packet as the reply to a statement, if it is one. */
+export function describeDisturbedReply(
+  { trace, databaseConnections = [] }: Pick<ToldRun, "trace" | "databaseConnections">,
+  record: StoryRecord,
+): Message | undefined {
+  if (!is(record, "message-delayed", "message-dropped")) return undefined;
+  const { from, to = "", number } = record.data;
+  const answered = databaseConnections
+    .filter(({ client, server }) => server === from && client === to)
+    .flatMap(({ statements }) => statements)
+    .find(({ reply }) => trace.records[reply?.firstSent ?? -1]?.data.number === number);
+  // The whole statement stands in its own row.
+  const [statement] = /^\w+/.exec(answered?.text ?? "") ?? [];
+  if (statement === undefined) return undefined;
+  const params = { host: from, to, statement };
+  return is(record, "message-delayed")
+    ? storyMessage("reply-delayed", { ...params, delay: record.data.delay })
+    : storyMessage("reply-lost", params);
+}
+
+/** The classes of SQLSTATE that concern a single transaction: a constraint, its state, and its rollback. */
+const CLASSES_OF_TRANSACTIONS: ReadonlySet<string> = new Set(["23", "25", "40"]);
+
+/**
+ * Removes the lines in which a database logs a message that it has also sent as such an error. Under contention there are
+ * many, and they say nothing about the other transactions. One that matters is the result of a step or of a statement.
+ */
+export function omitErrorsOfTransactions(
+  run: Pick<ToldRun, "trace" | "databaseConnections">,
+  lines: readonly StoryRecord[],
+): StoryRecord[] {
+  const replies = [
+    ...run.trace.records.flatMap((record) => (is(record, "server-replied") ? record.data : [])),
+    ...(run.databaseConnections ?? []).flatMap(({ statements }) => statements),
+  ];
+  const errors = replies.flatMap(({ sqlState = "", sqlError = "" }) =>
+    CLASSES_OF_TRANSACTIONS.has(sqlState.slice(0, 2)) && sqlError !== "" ? sqlError : [],
+  );
+  const distinct = [...new Set(errors)];
+  return lines.filter(({ data: { line = "" } }) => !distinct.some((error) => line.includes(error)));
 }

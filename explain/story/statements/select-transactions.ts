@@ -1,13 +1,11 @@
 /** Chooses the few transactions whose statements a story shows. A run may have hundreds. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import { listDependencies, type Dependency } from "../../../runs/judge/naming/dependencies.ts";
+import { listDependencies, listSteps, type Dependency } from "../../../runs/judge/naming/dependencies.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { is, recordsIn } from "../../facts/events.ts";
 import { isOn, keysOf } from "../on-the-way/operations.ts";
 import type { ToldRun } from "../told-run.ts";
-import { matchTransaction } from "./match-transaction.ts";
-import { OperationStatements } from "./operation-statements.ts";
-import { listSentTransactions } from "./sent-transactions.ts";
+import { OperationStatements, listSentTransactions } from "./operation-statements.ts";
 import { listRaces, listRepetitions, type Suspects } from "./suspects.ts";
 import {
   compareBeginnings,
@@ -16,9 +14,11 @@ import {
   mentions,
   overlaps,
   spanOf,
+  hasWritten,
   type Statement,
   type Transaction,
 } from "./transaction.ts";
+import { describeValue } from "../../../checkers/support/describe-value.ts";
 
 /** The most transactions that no cycle or pattern asks for. */
 const MAX_PLAIN = 3;
@@ -80,9 +80,10 @@ export class TransactionSelector {
     return suspects.toSorted((one, other) => countNamed(other) - countNamed(one))[0];
   }
 
-  /** Selects the transactions of the finding's operations, unless their steps already quote all that was sent. */
+  /** Selects the transactions of the finding's operations, unless steps already quote them, as those of an application do. */
   selectPlain(): Selection | undefined {
     const { named, keys, finding, run } = this;
+    if (this.ofNodes.length > 0) return undefined;
     // A change that was cut short may have left half of its effect, and a library may have repeated one that succeeded.
     const isUnsure = (each: RecordedOperation): boolean =>
       each.outcome === "info" || (finding.name === "twice" && each.outcome === "ok" && this.wasDisturbed(each));
@@ -90,11 +91,7 @@ export class TransactionSelector {
       (each) => !each.readOnly && each.invoked <= finding.time && isOn(each, keys) && isUnsure(each),
     );
     const operations = [...named.slice(0, MAX_PLAIN), ...(named.every(({ readOnly }) => readOnly) ? unsure : [])];
-    const all =
-      this.ofNodes.length > 0
-        ? joinByConnection(this.ofNodes.filter((each) => operations.some((one) => mayServe(each, one, true))))
-        : this.listWithRivals(operations);
-    const transactions = all.slice(0, MAX_PLAIN).sort(compareBeginnings);
+    const transactions = this.listWithRivals(operations).slice(0, MAX_PLAIN).sort(compareBeginnings);
     return transactions.some(tellsMore) ? { pattern: "plain", transactions } : undefined;
   }
 
@@ -159,17 +156,13 @@ function tellsMore({ statements }: Transaction): boolean {
 /**
  * Whether a transaction began while an operation was under way, and had sent all its statements at the operation's
  * success.
- *
- * @param needsKey whether a statement must also have the operation's key
  */
-function mayServe(transaction: Transaction, operation: RecordedOperation, needsKey = false): boolean {
+function mayServe(transaction: Transaction, operation: RecordedOperation): boolean {
   if (transaction.operation !== undefined) return transaction.operation === operation;
   const { statements } = transaction;
   const { invoked, returned, completed } = operation;
   const [{ time }] = spanOf(transaction);
-  if (time < invoked || time > (returned?.time ?? Infinity) || (statements.at(-1)?.start.time ?? 0) > completed)
-    return false;
-  return !needsKey || statements.some(({ text }) => keysOf(operation).some((key) => mentions(text, key)));
+  return time >= invoked && time <= (returned?.time ?? Infinity) && (statements.at(-1)?.start.time ?? 0) <= completed;
 }
 
 function hasArguments({ statements }: Transaction, { input }: RecordedOperation): boolean {
@@ -179,12 +172,49 @@ function hasArguments({ statements }: Transaction, { input }: RecordedOperation)
     .every((value) => statements.some(({ text }) => mentions(text, String(value))));
 }
 
-/** Outside of BEGIN and COMMIT, each statement would have a column of its own. */
-function joinByConnection(transactions: readonly Transaction[]): Transaction[] {
-  const joined = new Map<number | undefined, Transaction>();
-  for (const transaction of transactions) {
-    const earlier = joined.get(transaction.connection?.number)?.statements ?? [];
-    joined.set(transaction.connection?.number, { ...transaction, statements: [...earlier, ...transaction.statements] });
-  }
-  return [...joined.values()];
+/**
+ * Returns the only transaction that has all steps of a `txn`, unless it has those of another operation too.
+ *
+ * @param sent the transactions that nodes have sent to a database
+ */
+function matchTransaction(
+  operation: RecordedOperation,
+  operations: readonly RecordedOperation[],
+  sent: readonly Transaction[],
+): Transaction | undefined {
+  const all = operations.filter(({ op }) => op === "txn");
+  if (!all.includes(operation)) return undefined;
+  const keys = [...new Set(all.flatMap(keysOf).map((key) => describeValue(key)))];
+  const fits = (transaction: Transaction, each: RecordedOperation): boolean =>
+    isWithin(transaction, each) && hasSteps(transaction, each, keys);
+  // An application may repeat a transaction that the database has aborted.
+  const hasOutcome = (transaction: Transaction): boolean =>
+    operation.outcome !== "ok" || operation.readOnly || hasWritten(transaction);
+  const [match, rival] = sent.filter((each) => fits(each, operation) && hasOutcome(each));
+  if (match === undefined || rival !== undefined) return undefined;
+  return all.some((other) => other !== operation && fits(match, other)) ? undefined : { ...match, operation };
+}
+
+/** An operation whose outcome is unknown never completes, because the application may still work on it. */
+function isWithin(transaction: Transaction, { invoked, completed }: RecordedOperation): boolean {
+  const last = transaction.statements.at(-1) as Statement;
+  return spanOf(transaction)[0].time >= invoked && last.start.time <= completed;
+}
+
+/** Whether a transaction uses exactly the operation's keys, changes exactly those of its appends, and has their elements. */
+function hasSteps({ statements }: Transaction, operation: RecordedOperation, keys: readonly string[]): boolean {
+  const steps = listSteps(operation).map(({ f, key, value }) => ({
+    f,
+    key: describeValue(key),
+    value: describeValue(value),
+  }));
+  const appends = steps.filter(({ f }) => f === "append");
+  const writes = statements.filter(isWrite);
+  const hasKeysOf = (some: readonly Statement[], wanted: typeof steps): boolean =>
+    keys.every((key) => some.some(({ text }) => mentions(text, key)) === wanted.some((step) => step.key === key));
+  return (
+    appends.every(({ key, value }) => writes.some(({ text }) => mentions(text, key) && mentions(text, value))) &&
+    hasKeysOf(statements, steps) &&
+    hasKeysOf(writes, appends)
+  );
 }

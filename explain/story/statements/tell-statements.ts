@@ -14,8 +14,7 @@ import { prove } from "../evidence/prove.ts";
 import type { StoryStep } from "../story.ts";
 import type { ToldRun } from "../told-run.ts";
 import { operationClue } from "../steps/value-clues.ts";
-import { interleave } from "./interleave.ts";
-import type { Interleaving } from "./interleaving.ts";
+import { interleave, type Interleaving } from "./interleave.ts";
 import { TransactionSelector } from "./select-transactions.ts";
 
 interface ToldStatements {

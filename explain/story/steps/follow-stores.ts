@@ -1,10 +1,13 @@
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { chainBehind } from "../../facts/cause-chain.ts";
-import { endOf, Weight, type Clue } from "../clues.ts";
+import { endOf, Weight, type Clue, type Trail } from "../clues.ts";
 import { is, recordsIn, type RecordOf, type StoryRecord } from "../../facts/events.ts";
 import type { ToldRun } from "../told-run.ts";
 import { writtenBy } from "../../facts/observations.ts";
+import type { Finding } from "../../../runs/scenario.ts";
+import { AS_TRACED, messageOf } from "../../wording/record-message.ts";
+import { isRead } from "../../contents/shown-operations.ts";
 
 const MAX_STORES = 4;
 
@@ -50,4 +53,52 @@ export function storeClues(run: ToldRun, write: RecordedOperation | undefined, a
   });
   distinct.sort((one, other) => one.index - other.index);
   return distinct.slice(0, MAX_STORES).map((record) => ({ record, weight: Weight.ESSENTIAL }));
+}
+
+/** Decisions that only wait, or report what an earlier one has settled. */
+const PASSIVE = /^(proposal applied|read-index reached|file obsolete)$| (held|open|unknown)$/;
+
+/** A user's event may have a key that is no string. */
+const keysIn = ({ data }: StoryRecord): string[] => [data.key ?? data.keys].join().match(/[^\s,:#]+/g) ?? [];
+const kindOf = ({ data }: StoryRecord): string => [data.kind, data.decision, data.outcome, data.command].join();
+const isUsers = ({ data, incarnation }: StoryRecord): boolean => incarnation > 0 && messageOf(data).id === AS_TRACED;
+
+/** Returns the decisions, and the events of a user's design, from which the marked step of a trail follows. Each kind comes once. */
+export function cluesBehind(run: ToldRun, { message: { params }, host }: Finding, trail: Trail): Clue[] {
+  const { clues, keys = [] } = trail;
+  const at = clues.find(({ wrong }) => wrong)?.record;
+  if (at === undefined) return [];
+  const isTelling = (record: StoryRecord): boolean =>
+    (is(record, "decided") ? !PASSIVE.test(`${record.data.decision} ${record.data.outcome}`) : isUsers(record)) &&
+    (params["group"] === undefined || [params["group"], undefined].includes(record.data.group)) &&
+    (keys.length === 0 || keysIn(record).length === 0 || keysIn(record).some((key) => keys.includes(key)));
+  const last = chainBehind(run.trace, at).filter((each) => isTelling(each) && !isOfStore(run, each));
+  const own = recordsIn(run, 0, at.time).filter((each) => [host, at.host, at.data.node].includes(each.host));
+  const past = own.filter(isTelling).reverse();
+  const named = past.filter(({ data }) =>
+    (["index", "lsn", "change", "procedure", "file"] as const).some(
+      (name) => name in params && data[name] === params[name],
+    ),
+  );
+  // A user's event of any age, even without a key, may matter, such as the filling of a cache or a restore. Leave out
+  // the events about a key that a client's write has caused, since they only describe that write.
+  const isOfWrite = (record: StoryRecord): boolean =>
+    keysIn(record).length > 0 &&
+    chainBehind(run.trace, record).some((each) => is(each, "client-invoked") && !isRead(each.data.op));
+  const users = firstOfKinds(past.filter(isUsers)).filter((each) => !isOfWrite(each) && !isOfStore(run, each));
+  const found = [...last.slice(0, 1), ...named.slice(0, 1), ...last.slice(1, 3), ...users];
+  return firstOfKinds(found)
+    .filter((record) => !clues.some((clue) => clue.record === record && clue.message?.params["event.eventRecord"]))
+    .slice(0, trail.why === undefined ? 4 : 3)
+    .map((record, rank) => ({ record, weight: rank < 2 ? Weight.ESSENTIAL : Weight.IMPORTANT }));
+}
+
+function firstOfKinds(records: readonly StoryRecord[]): StoryRecord[] {
+  return [...new Set(records.map(kindOf))].flatMap((kind) => records.find((each) => kindOf(each) === kind) ?? []);
+}
+
+/** Whether a user's event reports a store of a key. Only the store has the value, which tells two writes apart. */
+function isOfStore(run: ToldRun, record: StoryRecord): boolean {
+  const isStore = (each: StoryRecord): boolean => each.host === record.host && is(each, "key-stored");
+  return isUsers(record) && keysIn(record).length > 0 && recordsIn(run, record.time, record.time).some(isStore);
 }

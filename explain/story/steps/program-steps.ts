@@ -2,17 +2,22 @@
  * Steps for a compiled program. The trace has its messages, its calls on files and its log, but not what it stores or
  * decides, so these steps state nothing about that.
  */
-import { printable } from "../../../messages/printable.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { findAdapterResult, findNodeOf } from "../answering-node.ts";
-import { clueAt, eventAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
+import { clueAt, eventAt, Weight, type Clue, type Trail } from "../clues.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { findBeginning, is, recordsIn, type StoryRecord } from "../../facts/events.ts";
-import { omitErrorsOfTransactions } from "../statements/other-errors.ts";
+import { omitErrorsOfTransactions } from "../statements/failed-statement.ts";
 import type { ToldRun } from "../told-run.ts";
+import { MILLISECOND } from "../../../host/time.ts";
+import { propertiesOf } from "../../../runs/judge/finding-table.ts";
+import { listConnectionSteps } from "../statements/application-steps.ts";
+import { listLogSteps, listLoopSteps } from "./log-steps.ts";
 
 const MAX_LINES = 3;
+/** The time in which a program answers a request, and so notices that its client has hung up. */
+const AFTER_HANG_UP = 10 * MILLISECOND;
 
 /** Tells how a program ended by itself; undefined if the node crashed in another way. */
 export function followProgramEnd(run: ToldRun, { host, time }: Finding): Trail | undefined {
@@ -22,30 +27,22 @@ export function followProgramEnd(run: ToldRun, { host, time }: Finding): Trail |
   const start = own.findLast((record) => is(record, "host-started"));
   const isStarting = !own.some((record) => is(record, "node-ready") && record.incarnation === end.incarnation);
   const lines = linesBefore(run, host, end);
-  const errors = selectUnusual(run, lines).filter(({ data }) => data.level === "error");
-  const error = end.data.panic === undefined ? errors.at(-1) : undefined;
-  const lastOfStreams = new Map(lines.map((line) => [line.data.stream, line])).values();
-  const failures =
-    error === undefined
-      ? own.filter((record) => record.time === time && is(record, "last-failed-call", "earlier-failed-call"))
-      : [];
-  const hasExited = end.data.panic === undefined && end.data.status !== undefined;
-  // An older line, such as the greeting of the start, says nothing about the exit.
-  const said = hasExited ? lines.findLast((line) => line.time === time) : end;
+  const fatal = lines.findLast(({ data }) => data.line === end.data.fatal);
+  const failures = own.filter(
+    (record) => record.time === time && is(record, "last-failed-call", "earlier-failed-call"),
+  );
+  // Without a fatal line, the last words are all that the program has said of its end.
+  const lastWords = fatal === undefined ? new Map(lines.map((line) => [line.data.stream, line])).values() : [];
   return {
     clues: [
       { record: end, weight: Weight.ESSENTIAL, wrong: true },
-      ...[errors[0], error, ...failures].flatMap((line) => clueAt(line, Weight.FIRST)),
-      ...[...lastOfStreams].flatMap((line) => clueAt(line, Weight.ESSENTIAL)),
+      ...(fatal === undefined ? failures : [fatal]).flatMap((line) => clueAt(line, Weight.FIRST)),
+      ...[...lastWords].flatMap((line) => clueAt(line, Weight.ESSENTIAL)),
       ...clueAt(isStarting ? start : arrivalBehind(run.trace, end), Weight.ESSENTIAL),
-      ...clueAt(lines.at(-2), Weight.IMPORTANT),
     ],
-    why:
-      error === undefined
-        ? said && eventAt(said)
-        : storyMessage("why-last-error", { host, line: printable(error.data.line ?? ""), errorRecord: error.index }),
-    // A call may have failed harmlessly, so it is not given as the cause.
-    seen: eventAt(failures.at(-1) ?? end),
+    // A line of a log is only evidence, and a call may have failed harmlessly, so neither is given as the cause.
+    why: end.data.panic === undefined ? undefined : eventAt(end),
+    seen: eventAt(fatal ?? failures.at(-1) ?? end),
   };
 }
 
@@ -94,22 +91,47 @@ export function listHangs(run: ToldRun, { time }: Finding): StoryRecord[] {
  */
 export function programClues(
   run: ToldRun,
+  finding: Finding,
   { record: at, message }: Clue,
   write: RecordedOperation | undefined,
 ): Clue[] {
-  const { nodes } = run.machines;
   const node = findNodeOf(run, at);
-  const lines = (node === undefined ? nodes : [node]).flatMap((host) =>
-    omitErrorsOfTransactions(run, selectLines(run, linesBefore(run, host, at))).slice(
-      node === undefined ? -1 : -MAX_LINES,
-    ),
-  );
+  const isOfProgress = propertiesOf(finding.kind).severity === "progress";
+  const loops = isOfProgress ? [...listLoopSteps(run, at), ...listConnectionSteps(run, at)] : [];
   return [
+    ...loops,
     ...clueAt(message?.id === "story-answer" ? undefined : findAdapterResult(run, at), Weight.ESSENTIAL),
     ...startClues(run, at, node, write),
     ...errorClues(run, at, node),
     ...clueAt(findHangUp(run, at), Weight.IMPORTANT),
-    ...lines.reverse().map((record, age) => ({ record, weight: age === 0 ? Weight.IMPORTANT : Weight.HELPFUL })),
+    ...listLines(run, at, node, write).filter(({ record }) => !loops.some((loop) => loop.record === record)),
+  ];
+}
+
+/** Returns the rare lines of the marked node, or of all nodes. A quiet program logs only what matters. */
+function listLines(
+  run: ToldRun,
+  at: StoryRecord,
+  node: string | undefined,
+  write: RecordedOperation | undefined,
+): Clue[] {
+  const hosts = node === undefined ? run.machines.nodes : [node];
+  const past = run.trace.records.slice(0, at.index + 1);
+  const starts = hosts.flatMap((host) => past.findLast((each) => each.host === host && is(each, "host-started")) ?? []);
+  const lines = node === undefined ? [] : linesBefore(run, node, at);
+  // What follows the fatal line or the panic only describes the end.
+  const fatal = is(at, "program-ended")
+    ? (lines.findLast(({ data }) => data.line === at.data.fatal) ?? lines.at(-1))
+    : undefined;
+  const until = fatal?.index ?? (is(at, "program-ended") ? (starts[0]?.index ?? 0) : at.index);
+  const since = Math.min(write?.invoked ?? Infinity, ...starts.map(({ time }) => time));
+  const rare = listLogSteps(run, [...hosts.map((host) => ({ ...at, host })), ...starts], since, until);
+  const all =
+    lines.length <= MAX_LINES ? omitErrorsOfTransactions(run, lines).filter(({ index }) => index <= until) : [];
+  return [
+    // A failure that the program has survived already quotes its stack.
+    ...rare.filter(({ record }) => !is(at, "handler-panicked") || "level" in record.data),
+    ...all.reverse().map((record, age) => ({ record, weight: age === 0 ? Weight.IMPORTANT : Weight.HELPFUL })),
   ];
 }
 
@@ -159,13 +181,11 @@ function errorClues(run: ToldRun, at: StoryRecord, node: string | undefined): Cl
   );
 }
 
-/** Returns the last hang-up of a client, if the program has then ended of a broken connection. */
+/** Returns the last hang-up of a client, if the program has then ended of SIGPIPE, or has ended at once. */
 function findHangUp(run: ToldRun, at: StoryRecord): StoryRecord | undefined {
   if (!is(at, "program-ended")) return undefined;
-  const own = recordsIn(run, 0, at.time).filter(({ host }) => host === at.host);
-  const lastWords = own.filter(({ time }) => time === at.time).map(({ data }) => data);
-  if (!/SIGPIPE|EPIPE|broken ?pipe/i.test(JSON.stringify(lastWords))) return undefined;
-  return own.findLast((record) => is(record, "client-hung-up"));
+  const since = at.data.signal === "SIGPIPE" ? 0 : at.time - AFTER_HANG_UP;
+  return recordsIn(run, since, at.time).findLast((record) => record.host === at.host && is(record, "client-hung-up"));
 }
 
 /** Returns the lines that a program has logged since it started, without a panic and the stack that follows it. */
@@ -176,26 +196,4 @@ function linesBefore(run: ToldRun, host: string, at: StoryRecord): StoryRecord[]
   const panic = life.find((record) => is(record, "program-ended"))?.data.panic;
   const first = lines.findLastIndex(({ data }) => panic?.startsWith(data.line) === true);
   return first < 0 ? lines : lines.slice(0, first);
-}
-
-/**
- * Selects the lines that are worth quoting. A quiet program logs only what matters. Of a server's many lines, these are
- * the warnings and errors that it does not also log in a healthy start.
- */
-function selectLines(run: ToldRun, lines: readonly StoryRecord[]): readonly StoryRecord[] {
-  if (lines.length <= MAX_LINES) return lines;
-  const unusual = selectUnusual(run, lines);
-  const latest = new Map(unusual.map((line) => [patternOf(line), line]));
-  return unusual.filter((line) => latest.get(patternOf(line)) === line);
-}
-
-function selectUnusual(run: ToldRun, lines: readonly StoryRecord[]): StoryRecord[] {
-  const start = run.trace.records.slice(0, findBeginning(run)).filter((record) => is(record, "program-logged"));
-  const usual = new Set(start.map(patternOf));
-  return lines.filter((line) => "level" in line.data && !usual.has(patternOf(line)));
-}
-
-/** Returns a line of a log without its numbers, which differ between lines of one kind. */
-export function patternOf({ data }: StoryRecord): string {
-  return (data.line ?? "").replaceAll(/\w*\d[\w.]*/g, "0");
 }

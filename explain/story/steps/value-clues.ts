@@ -2,7 +2,7 @@ import type { Message } from "../../../host/text/message.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import { describeClientProblem } from "../client-problem.ts";
+import { describeClientProblem } from "../answering-node.ts";
 import { clueAt, endOf, eventAt, storyMessage, type Clue } from "../clues.ts";
 import { recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { ancestorsOf, replicaOf, type Holding, type Lineage, type Version } from "../../facts/lineage.ts";

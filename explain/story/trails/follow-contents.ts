@@ -1,6 +1,6 @@
 import type { Message } from "../../../host/text/message.ts";
 import type { Finding } from "../../../runs/scenario.ts";
-import { clueAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
+import { because, clueAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import {
   ancestorsOf,
@@ -12,7 +12,7 @@ import {
   type Version,
 } from "../../facts/lineage.ts";
 import { appliedPath } from "../../facts/field-history.ts";
-import { followMiss } from "./missed-change.ts";
+import { followVersions } from "../missed/applied-source.ts";
 import { isSameValue, type QualifiedKey } from "../../facts/observations.ts";
 import { lastRecord, type ToldRun } from "../told-run.ts";
 import { originClue, holdingClue, storeClue, valueOfVersion } from "../steps/value-clues.ts";
@@ -74,8 +74,8 @@ export async function followContents(run: ToldRun, finding: Finding): Promise<Tr
   };
   const trail =
     explainReordering(lineage, [one, two]) ??
-    explainDivergence(run, lineage, parted, at, ancestorsOf(own).includes(parted) ? [two, others] : [one, own]);
-  return { clues: [wrong, ...trail.clues], why: trail.why, keys: [key] };
+    (await explainDivergence(run, lineage, parted, at, ancestorsOf(own).includes(parted) ? [two, others] : [one, own]));
+  return { ...trail, clues: [wrong, ...trail.clues], keys: [key] };
 }
 
 /** Returns the index of a record at which a replica had applied exactly the compared entry; undefined if it passed over it. */
@@ -111,24 +111,24 @@ function comparedIn(run: ToldRun, { kind, message, host, time }: Finding): Messa
   return mismatch && { host, other: String(primary), place: Number(mismatch.data.lsn) };
 }
 
-function explainDivergence(
+async function explainDivergence(
   run: ToldRun,
   lineage: Lineage,
   parted: Version,
   at: StoryRecord,
   [{ host }, shown]: readonly [Side, Version],
-): Trail {
+): Promise<Trail> {
   const change = parted.operation;
   if (change === undefined) return { clues: storeClue(lineage, parted, Weight.ESSENTIAL), why: undefined };
-  const { clues, why } = followMiss(run, { lineage, change, host, shown, at, since: at.time });
+  const trail = await followVersions(run, { lineage, change, host, shown, at, since: at.time });
   const rejoined = recordsIn(run, change.invoked, at.time).findLast((record) => is(record, "stream-joined"));
   return {
+    ...trail,
     clues: [
-      ...clues,
+      ...trail.clues,
       ...originClue(run, lineage, change, Weight.HELPFUL, at.time),
       ...clueAt(rejoined, Weight.ESSENTIAL),
     ],
-    why,
   };
 }
 
@@ -141,7 +141,7 @@ function explainReordering(lineage: Lineage, sides: readonly [Side, Side]): Trai
   if (!isSwapped || sides[0].host === sides[1].host) return undefined;
   return {
     clues: [...one, ...two].flatMap((holding) => holdingClue(lineage, holding, Weight.ESSENTIAL)),
-    why: storyMessage("why-reordered", {
+    ...because("reordered", {
       host: sides[0].host,
       other: sides[1].host,
       ...lineage.place,

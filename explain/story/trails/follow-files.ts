@@ -1,15 +1,14 @@
-import { traceOfRead } from "../../../runs/judge/operation-trace.ts";
-import type { Finding, Shown, Telling } from "../../../runs/scenario.ts";
+import { traceOfRead, traceOfCall, traceOfClient } from "../../../runs/judge/operation-trace.ts";
+import type { Finding, Shown } from "../../../runs/scenario.ts";
 import { namesFile } from "../../../scenarios/shared-disk/names-file.ts";
 import { findStepsAsWritten } from "../../../scenarios/shared-disk/steps-as-written.ts";
-import { checkedMessage } from "../../../messages/english.ts";
-import { clueAt, endOf, storyMessage, Weight, type Trail } from "../clues.ts";
-import { dropsTable, recordsIn, tablesIn, type StoryRecord, type StoryTrace } from "../../facts/events.ts";
-import { explainForeignWriter } from "../shared-disk/foreign-writer.ts";
-import { explainUnflushed } from "../shared-disk/unflushed.ts";
+import { because, clueAt, endOf, tellFiles, Weight, type Telling, type Trail } from "../clues.ts";
+import { dropsTable, recordsIn, tablesIn, isFromCache, type StoryRecord, type StoryTrace } from "../../facts/events.ts";
 import { lastRecord, type ToldRun } from "../told-run.ts";
 import { propertiesOf } from "../../../runs/judge/finding-table.ts";
 import { baseName } from "../../contents/formats/files.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
+import { describeValue } from "../../../checkers/support/describe-value.ts";
 
 /** Follows a failed or outdated read on a shared disk to the file that it needed, and to the node that changed the file. */
 export function followFiles(run: ToldRun, finding: Finding): Trail | undefined {
@@ -31,6 +30,7 @@ function followRead(run: ToldRun, finding: Finding): Trail | undefined {
   const trail = trailOf({ ...telling, claim: telling.claim, record }, true);
   return {
     ...trail,
+    cause: telling.cause,
     clues: [...trail.clues, ...clueAt(answer, Weight.IMPORTANT)],
     keys: read.key === undefined ? [] : [read.key],
   };
@@ -96,7 +96,7 @@ function followFailedCall(run: ToldRun, { host, time, operation, message }: Find
       ...[call, deleted, dropped].flatMap((record) => clueAt(record, Weight.ESSENTIAL)),
       ...[loaded, unlinked].flatMap((record) => clueAt(record, Weight.HELPFUL)),
     ],
-    why: storyMessage(deleted === undefined ? "why-file-dropped" : "why-file-deleted", params),
+    ...because(deleted === undefined ? "file-dropped" : "file-deleted", params),
   };
 }
 
@@ -120,11 +120,7 @@ function explainLocked(refused: StoryRecord, records: readonly StoryRecord[]): T
   const began = past.findLast(({ host, data }) => host === refused.host && data.kind === "flock-failed");
   if (taken === undefined) return undefined;
   const params = { host: refused.host, holder: taken.host, held: refused.time - taken.time };
-  return {
-    claim: "SD-10",
-    context: began === undefined ? [taken] : [taken, began],
-    message: checkedMessage("explain-locked", params),
-  };
+  return { ...tellFiles("locked", params, began === undefined ? [taken] : [taken, began]), claim: "SD-10" };
 }
 
 /** Explains which newer version the reader did not see. */
@@ -135,7 +131,7 @@ function explainStale(finding: Finding, record: StoryRecord, trace: StoryTrace):
     ({ data }) => data.kind === "version-installed" && data.version === finding.message.params["version"],
   );
   const params = { ...finding.message.params, held, serveRecord: record.index };
-  return { message: checkedMessage("explain-stale-version", params), context: installed };
+  return tellFiles("stale-version", params, installed);
 }
 
 /** Explains which node deleted the table, when, and how long the reader had held the version that names it. */
@@ -165,7 +161,7 @@ function explainVanished(
     held: record.time - taken.time,
     gap: record.time - unlinked.time,
   };
-  const telling = { message: checkedMessage(`explain-${kind}`, params), context: [taken, unlinked] };
+  const telling = tellFiles(kind, params, [taken, unlinked]);
   const steps = findStepsAsWritten(trace.records, record);
   if (steps === undefined) {
     const table = String(Number.parseInt(file, 10));
@@ -176,4 +172,108 @@ function explainVanished(
   }
   const { compaction, installed, manifest } = steps;
   return { ...telling, context: [...telling.context, compaction, installed, manifest] };
+}
+
+/**
+ * Explains why a replica's read missed an acknowledged write that no table held. Either the replica does not read the
+ * log. Or it does, but its machine had cached an older log, the primary's machine had not written the log back, or the
+ * log did not show yet that the write is durable.
+ *
+ * @param record the record in which the replica reported the read
+ * @param records a full trace
+ */
+function explainUnflushed(
+  finding: Finding,
+  record: StoryRecord,
+  records: readonly StoryRecord[],
+  read: RecordedOperation | undefined,
+  missed: RecordedOperation | undefined,
+): Telling | undefined {
+  const held = record.data.version;
+  if (typeof held !== "number" || read === undefined || missed?.position === undefined) return undefined;
+  const { position } = missed;
+  const installed = records.filter(({ data }) => data.kind === "version-installed");
+  const served = installed.findLast(({ data }) => data.version === held);
+  const asked = traceOfCall(missed, records);
+  const began = records.findLast(
+    ({ host, time, data }) =>
+      host === record.host && time <= record.time && data.kind === "get-began" && data.key === record.data.key,
+  );
+  const context = [served, asked, began].flatMap((each) => each ?? []);
+  const params = { ...finding.message.params, position, serveRecord: record.index, callRecord: asked?.index ?? -1 };
+  // Only a replica that reads the log reports a position.
+  if (read.position === undefined) {
+    const later = installed.find(({ time, data }) => time > record.time && Number(data.flushed) >= position);
+    const files = { ...params, held, flushed: served?.data.flushed ?? 0 };
+    return later === undefined
+      ? tellFiles("unflushed-read", files, context)
+      : tellFiles("flushed-later", { ...files, wait: later.time - record.time }, context);
+  }
+  const remembered = records
+    .filter(isFromCache)
+    .filter(({ host, time }) => host === record.host && time >= (began?.time ?? 0) && time <= record.time);
+  const log = remembered.findLast(({ data }) => String(data.path).endsWith(".log")) ?? remembered.at(-1);
+  if (log !== undefined) {
+    const cached = { ...params, file: String(log.data.path), old: Number(log.data.age) };
+    return { ...tellFiles("cached-log", cached, [...context, log]), claim: "SD-9" };
+  }
+  const synced = records.find(
+    ({ time, data }) =>
+      time >= missed.invoked && time <= record.time && data.kind === "file-synced" && data.path.endsWith(".log"),
+  );
+  if (synced === undefined) return { ...tellFiles("unwritten-log", params, context), claim: "SD-9" };
+  return { ...tellFiles("unproven-log", params, [...context, synced]), claim: "SD-7" };
+}
+
+/**
+ * Explains that another node destroyed a write: it had opened the same database for writing, and deleted the log that
+ * held the write, or installed a manifest without it.
+ *
+ * @param records a full trace
+ * @param lost the write
+ * @returns undefined when the write was lost otherwise
+ */
+function explainForeignWriter(
+  records: readonly StoryRecord[],
+  lost: RecordedOperation | undefined,
+): Telling | undefined {
+  if (lost?.node === undefined) return undefined;
+  const { node, completed } = lost;
+  const begun = records.findLast(
+    ({ host, time, data }) =>
+      host === node && time <= completed && (data.kind === "wal-created" || data.kind === "version-installed"),
+  );
+  if (begun === undefined) return undefined;
+  const clientRecords = traceOfClient(lost, records);
+  const file = `${String(begun.data.log).padStart(6, "0")}.log`;
+  const params = { host: node, value: describeValue(lost.value), key: lost.key ?? "", file };
+  const after = records.slice(begun.index + 1);
+  // Ignore deletions on a node's own disk: every node has files with such names there.
+  const unlinked = after.filter(({ data }) => data.kind === "file-unlinked" && namesFile(data.path, file));
+  const deleted = after.find(
+    ({ host, index, data }) =>
+      host !== node &&
+      data.kind === "file-deleted" &&
+      data.file === file &&
+      unlinked.findLast((before) => before.index < index)?.host !== host,
+  );
+  if (deleted !== undefined) {
+    const [recovery, replayed] = ["recovery-started", "recovery-log-replayed"].map((kind) =>
+      records.findLast(({ host, index, data }) => host === deleted.host && index < deleted.index && data.kind === kind),
+    );
+    const broken = after.find(({ host, data }) => host === node && data.kind === "database-failed");
+    const context = [begun, recovery, replayed, ...clientRecords, deleted, broken].flatMap((record) => record ?? []);
+    return { ...tellFiles("foreign-deletion", { ...params, other: deleted.host }, context), claim: "SD-11" };
+  }
+  const recovered = after.find(({ host, data }) => host === node && data.kind === "recovery-started");
+  if (recovered === undefined) return undefined;
+  const makers = records.filter(
+    ({ data }) => data.kind === "manifest-created" && data.manifest === recovered.data.manifest,
+  );
+  const [made] = makers;
+  // The node may have made this manifest itself: on separate disks, manifests can have equal numbers.
+  if (made === undefined || makers.some(({ host }) => host === node)) return undefined;
+  const manifest = String(made.data.manifest);
+  const context = [begun, made, ...clientRecords, recovered];
+  return { ...tellFiles("foreign-manifest", { ...params, other: made.host, manifest }, context), claim: "SD-11" };
 }

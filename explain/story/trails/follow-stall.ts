@@ -11,6 +11,8 @@ import { listHangs } from "../steps/program-steps.ts";
 import { latestKinds } from "../steps/state-events.ts";
 import { describeAbsence } from "../steps/state-steps.ts";
 import { lastRecord, type ToldRun } from "../told-run.ts";
+import { propertiesOf } from "../../../runs/judge/finding-table.ts";
+import { groupRecords } from "../on-the-way/occurrence.ts";
 
 /** Something that happens again and again. */
 interface Repetition {
@@ -48,6 +50,11 @@ const TURNS = [
 ] as const;
 const BAD_TURN = /failed$|crashed$|unusable|refused$/;
 
+/** Whether a finding is told as a stall. If a read has shown that nodes did not converge, its value is followed. */
+export function isStall({ kind, operation }: Finding): boolean {
+  return propertiesOf(kind).follows === "stall" && (kind !== "no-convergence" || operation === undefined);
+}
+
 /**
  * Explains why a cluster made no progress: who refused the clients and with which code, what the nodes kept trying, and the
  * last events before that began.
@@ -71,6 +78,9 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
   const isOfNodes = (record: StoryRecord): boolean => {
     const { host, incarnation, data } = record;
     if (!nodes.includes(host)) return data.kind === "operator-refused";
+    // The lines of a program get steps of their own, and so do its connections to a database.
+    if (data.kind === "program-logged" || (data.kind === "message-sent" && run.databaseConnections?.length))
+      return false;
     if (data.kind === "message-sent")
       return data.aboutType !== undefined && nodes.includes(data.to) && !isRoutineMessage(record);
     return (
@@ -102,6 +112,7 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
       (record) =>
         nodes.includes(record.host) &&
         !isOvercome(record) &&
+        record.data.kind !== "feature-refused" &&
         (beginsWith(record, ...TURNS) || BAD_TURN.test(record.data.kind)) &&
         (record.incarnation > 0 || isDown(record)),
     ),
@@ -142,18 +153,15 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
 
 /** Counts the records that are alike, and returns the last of each kind, the most frequent first. */
 function repetitionsIn(records: readonly StoryRecord[], min: number): Repetition[] {
-  const counts = new Map<string, Repetition>();
-  for (const record of records) {
-    const name = repetitionKey(record);
-    const { count = 0, firstRecord = record.index, areEqual = true, record: last = record } = counts.get(name) ?? {};
-    counts.set(name, { record, count: count + 1, firstRecord, areEqual: areEqual && readsTheSame(last, record) });
-  }
+  const repetitions = groupRecords(records, repetitionKey).map((group): Repetition => {
+    const [first, record] = [group[0], group.at(-1)] as [StoryRecord, StoryRecord];
+    const areEqual = group.every((each) => readsTheSame(first, each));
+    return { record, count: group.length, firstRecord: first.index, areEqual };
+  });
   // A failure says more than an attempt, and a request more than the change of role that goes with it.
   const rank = ({ record: { data } }: Repetition): number =>
     FAILURE.test(data.kind) ? 2 : Number(data.kind === "message-sent");
-  return [...counts.values()]
-    .filter(({ count }) => count >= min)
-    .sort((a, b) => rank(b) - rank(a) || b.count - a.count);
+  return repetitions.filter(({ count }) => count >= min).sort((a, b) => rank(b) - rank(a) || b.count - a.count);
 }
 
 /** Records with the same key are attempts at the same thing. */

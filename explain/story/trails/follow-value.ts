@@ -1,18 +1,17 @@
-import { NOTHING } from "../../../runs/describe-stored.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { clueAt, endOf, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
-import { listFacts, listSenders, stateCause } from "../copies/copy-facts.ts";
-import { copyClues, listTurns } from "../copies/copy-steps.ts";
-import { exchangeOf, followCopies, type MissedWrite } from "../copies/follow-copies.ts";
+import { exchangeOf } from "../copies/record-write.ts";
+import { followVersions } from "../missed/applied-source.ts";
+import { followSamples } from "../missed/sampled-source.ts";
 import { recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { ancestorsOf, includes, lineagesOf, type Lineage, type Version } from "../../facts/lineage.ts";
-import { followMiss } from "./missed-change.ts";
 import { effectsOf, isAt, observationsOf, type QualifiedKey } from "../../facts/observations.ts";
-import { findOldRead, listOrigins, valueReadBy } from "./old-read.ts";
+import { findOldRead, findRefusedOrigin, listOrigins, valueReadBy } from "./old-read.ts";
 import type { ToldRun } from "../told-run.ts";
 import { changeClues, commandsIn } from "../steps/shard-steps.ts";
 import { originClue, operationClue, storeClue, valueOfVersion } from "../steps/value-clues.ts";
+import type { Message } from "../../../host/text/message.ts";
 
 /** The version of a key that an operation has read. */
 interface Sight {
@@ -95,20 +94,13 @@ export async function followValue(run: ToldRun, finding: Finding): Promise<Trail
 
 /** Recognizes by the history alone that a read has returned the value of a write that was reported as failed. */
 function explainRefusedWrite(run: ToldRun, [read]: readonly RecordedOperation[]): Trail | undefined {
-  const [seen] = read?.op === "read" ? observationsOf(read) : [];
-  const at = read && endOf(run, read);
-  if (read === undefined || seen === undefined || at === undefined || seen.value === NOTHING) return undefined;
-  const [write, rival] = run.operations.filter(
-    (each) =>
-      each.invoked <= read.completed &&
-      effectsOf(each).some((effect) => isAt(effect, seen) && effect.explains("", seen.value)),
-  );
-  if (write?.op !== "write" || write.outcome !== "fail" || rival !== undefined) return undefined;
-  const params = { key: seen.key, shown: seen.value, code: write.error ?? "", operation: write.index };
+  const [write, at] = [read && findRefusedOrigin(run.operations, read), read && endOf(run, read)];
+  if (read === undefined || at === undefined || write?.op !== "write") return undefined;
+  const params = { key: read.key ?? "", shown: write.input as string, code: write.error ?? "", operation: write.index };
   return {
     clues: [...proofClues(run, [read, write]), ...operationClue(run, write, Weight.ESSENTIAL, write.invoked)],
     why: storyMessage("why-refused-but-read", { ...params, answerRecord: at.index }),
-    keys: [seen.key],
+    keys: [params.key],
   };
 }
 
@@ -133,7 +125,7 @@ async function explainOldRead(run: ToldRun, proof: readonly RecordedOperation[])
     answerRecord: endOf(run, read)?.index ?? -1,
   };
   const earlier = witness && { value: valueReadBy(witness) ?? "", witnessRecord: endOf(run, witness)?.index ?? -1 };
-  const trail = await countCopies(run, old);
+  const trail = await followSamples(run, old);
   return {
     why: undefined,
     ...trail,
@@ -145,95 +137,72 @@ async function explainOldRead(run: ToldRun, proof: readonly RecordedOperation[])
   };
 }
 
-/** Explains a missed write by which nodes had a copy. If some copies are unknown, it names no cause. */
-async function countCopies(run: ToldRun, missed: MissedWrite): Promise<Trail | undefined> {
-  const followed = await followCopies(run, missed);
-  if (followed === undefined) return undefined;
-  if (followed === "unknown") {
-    const { by, laterValues = [] } = missed.read;
-    const answer = exchangeOf(run, missed.read);
-    // That a node asked nobody would suggest a lag, which does not explain a change that is still missing at the end.
-    const isLasting = by === "verifier" && laterValues.length === 0;
-    const senders = answer === undefined || isLasting ? [] : listSenders(run, answer);
-    return { clues: [], why: undefined, facts: senders };
-  }
-  const facts = listFacts(run, followed);
-  return {
-    clues: copyClues(run, followed),
-    why: stateCause(followed),
-    facts,
-    copies: followed.record,
-    turns: listTurns(followed),
-  };
-}
-
 /** Returns the operations of a finding as they are. */
 function proofClues(run: ToldRun, proof: readonly RecordedOperation[]): Clue[] {
   const clues = proof.flatMap((operation) => operationClue(run, operation, Weight.ESSENTIAL));
   return clues.map((clue, at) => ({ ...clue, wrong: at === 0 }));
 }
 
-// oxlint-disable-next-line complexity
-async function followLack(run: ToldRun, { read, at, lineage, version, change, witness }: Lack): Promise<Trail> {
-  const isTorn = witness?.read === read;
-  const miss = { lineage, change, host: read.node ?? "", shown: version, at, since: read.invoked };
-  const stored = lineage.versionBy(change);
-  const { key } = lineage.place;
+async function followLack(run: ToldRun, lack: Lack): Promise<Trail> {
+  const { read, at, lineage, version, change, witness } = lack;
+  const host = read.node ?? "";
   const about = {
     ...lineage.place,
-    host: miss.host,
+    host,
     shown: valueOfVersion(lineage, version),
     operation: change.index,
     answerRecord: at.index,
   };
-  const other = isTorn ? witness.lineage.versionBy(change) : undefined;
-  const weight = witness === undefined ? Weight.ESSENTIAL : Weight.HELPFUL;
+  const isTorn = witness?.read === read;
+  const keys = [...new Set([lineage, witness?.lineage ?? lineage].map(({ place }) => place.key))];
   const clues = [
     { record: at, weight: Weight.ESSENTIAL, wrong: true },
-    ...originClue(run, witness?.lineage ?? lineage, change, weight, at.time),
-    ...(isTorn ? storeClue(witness.lineage, other, Weight.ESSENTIAL) : []),
-    ...(witness === undefined || isTorn ? [] : [{ record: witness.at, weight: Weight.ESSENTIAL }]),
+    ...originClue(run, witness?.lineage ?? lineage, change, witness ? Weight.HELPFUL : Weight.ESSENTIAL, at.time),
+    ...(isTorn
+      ? storeClue(witness.lineage, witness.lineage.versionBy(change), Weight.ESSENTIAL)
+      : clueAt(witness?.at, Weight.ESSENTIAL)),
   ];
-  if (isTorn && stored === undefined) {
-    const steps = changeClues(commandsIn(run.trace.records), [other?.record]);
-    const params = { ...about, other: witness.lineage.place.key, otherRecord: other?.record?.index ?? -1 };
-    return { clues: [...clues, ...steps], why: storyMessage("why-half-stored", params), keys: [key, params.other] };
-  }
-  const keys = [...new Set([key, witness?.lineage.place.key ?? key])];
-  const isKept = lineage.versions.some((each) => each.parent === stored) || lineage.versions.at(-1) === stored;
-  if (isTorn && stored?.parent === version && isKept && (stored.record?.time ?? 0) >= read.invoked) {
-    const first = {
-      value: valueOfVersion(lineage, stored),
-      writer: stored.record?.host ?? "",
-      storeRecord: stored.record?.index ?? -1,
-    };
-    const params = { ...about, ...first, other: witness.lineage.place.key };
-    return {
-      clues: [...clues, ...storeClue(lineage, stored, Weight.ESSENTIAL)],
-      why: storyMessage("why-torn", params),
-      keys,
-    };
-  }
+  const torn = isTorn ? explainTornRead(run, lack, witness.lineage, about) : undefined;
+  if (torn !== undefined) return { ...torn, clues: [...clues, ...torn.clues], keys };
+  const miss = { lineage, change, witness: witness?.read, host, shown: version, at, since: read.invoked };
   // On a shared disk there is only one copy, and what matters is which of its files a node has read.
-  const counted = lineage.isShared
+  const sampled = lineage.isShared
     ? undefined
-    : await countCopies(run, { read, write: change, witness: witness?.read });
-  const trail = counted ?? followMiss(run, miss);
+    : await followSamples(run, { read, write: change, witness: miss.witness });
+  const trail = sampled ?? (await followVersions(run, { ...miss, reply: exchangeOf(run, read)?.reply }));
   // The write whose value the read has returned instead.
-  const former =
-    version.operation === undefined ? [] : originClue(run, lineage, version.operation, Weight.HELPFUL, at.time);
-  const earlier = witness && {
-    ...about,
-    value: valueOfVersion(witness.lineage, witness.version),
-    witnessRecord: witness.at.index,
-  };
-  const seen =
-    change.outcome === "ok" && change.completed <= read.invoked
-      ? storyMessage("seen-stale", { ...about, age: read.invoked - change.completed })
-      : isTorn || earlier === undefined
-        ? undefined
-        : storyMessage("seen-older", earlier);
+  const former = version.operation ? originClue(run, lineage, version.operation, Weight.HELPFUL, at.time) : [];
+  const older = witness &&
+    !isTorn && { value: valueOfVersion(witness.lineage, witness.version), witnessRecord: witness.at.index };
+  let seen = older ? storyMessage("seen-older", { ...about, ...older }) : undefined;
+  if (change.outcome === "ok" && change.completed <= read.invoked)
+    seen = storyMessage("seen-stale", { ...about, age: read.invoked - change.completed });
   return { ...trail, clues: [...clues, ...former, ...trail.clues], seen, keys };
+}
+
+/** @param other the key at which the same read includes the change */
+function explainTornRead(
+  run: ToldRun,
+  { read, lineage, version, change }: Lack,
+  other: Lineage,
+  about: Message["params"],
+) {
+  const stored = lineage.versionBy(change);
+  const params = { ...about, other: other.place.key };
+  if (stored === undefined) {
+    const record = other.versionBy(change)?.record;
+    const why = storyMessage("why-half-stored", { ...params, otherRecord: record?.index ?? -1 });
+    return { clues: changeClues(commandsIn(run.trace.records), [record]), why };
+  }
+  const { record, parent } = stored;
+  const isKept = lineage.versions.some((each) => each.parent === stored) || lineage.versions.at(-1) === stored;
+  if (parent !== version || !isKept || record === undefined || record.time < read.invoked) return undefined;
+  const why = storyMessage("why-torn", {
+    ...params,
+    value: valueOfVersion(lineage, stored),
+    storeRecord: record.index,
+  });
+  return { clues: storeClue(lineage, stored, Weight.ESSENTIAL), why };
 }
 
 /** Returns the changes that a read lacks, although they were acknowledged or shown to another read before it began. */

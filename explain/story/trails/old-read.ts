@@ -1,7 +1,7 @@
 /** Recognizes an outdated read of a register by the history alone, for a design whose stores the trace does not show. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
-import { effectsOf, isAt, observationsOf } from "../../facts/observations.ts";
+import { effectsOf, isAt, observationsOf, writtenBy } from "../../facts/observations.ts";
 
 interface OldRead {
   readonly read: RecordedOperation;
@@ -20,6 +20,15 @@ export function valueReadBy(read: RecordedOperation): string | undefined {
 export function listOrigins(operations: readonly RecordedOperation[], read: RecordedOperation): RecordedOperation[] {
   const value = valueReadBy(read) ?? "";
   return listChanges(operations, read).filter((each) => effectsOf(each)[0]?.explains("", value));
+}
+
+/** Returns the write that was reported as failed, if no other one can have written the value of a read. */
+export function findRefusedOrigin(operations: readonly RecordedOperation[], read: RecordedOperation) {
+  const value = valueReadBy(read);
+  const [origin, rival] = operations.filter(
+    (each) => each.key === read.key && each.invoked <= read.completed && writtenBy(each) === value,
+  );
+  return value !== undefined && origin?.outcome === "fail" && rival === undefined ? origin : undefined;
 }
 
 /** Returns the first outdated read of a finding, or else a later read of the same key that has the same promise. */

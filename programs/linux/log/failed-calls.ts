@@ -15,6 +15,7 @@ const WORK: ReadonlySet<number> = new Set(
     .map(numberOfCall),
 );
 const KEPT = 8;
+const MAX_DISTINCT = 500;
 
 interface Failure {
   readonly call: FailedCall;
@@ -28,6 +29,8 @@ interface Failure {
  * probes, such as the search for a module, so one is forgotten once the program has gone on with its work.
  */
 export class FailedCalls {
+  /** The first different failures of all, by their texts. */
+  readonly distinct = new Map<string | undefined, FailedCall>();
   private readonly hasArguments: boolean;
   private failures: Failure[] = [];
 
@@ -60,6 +63,7 @@ export class FailedCalls {
     if (isUsual || name === "futex" || thread.call >= FIRST_HOOK || thread.process.addressSpace.loader.isStarting)
       return;
     const call = { name, code, text: this.hasArguments ? formatFailedCall(thread) : undefined };
+    if (this.distinct.size < MAX_DISTINCT) this.distinct.set(call.text, call);
     this.failures = [...this.failures.slice(1 - KEPT), { call, thread, workers: new WeakSet() }];
   }
 }

@@ -1,4 +1,4 @@
-import { framesOfProgram } from "../../../host/program-crash.ts";
+import { formerErrorOf, framesOfProgram } from "../../../host/program-crash.ts";
 import { SECOND, type Duration } from "../../../host/time.ts";
 import { describeError } from "../../../sim/failure.ts";
 import type { NodeCrash } from "../../../sim/machine.ts";
@@ -18,7 +18,12 @@ export function findUnexplainedCrashes(evidence: Evidence): Finding[] {
       const finding = findingAt("node-crashed", host, time, { host, task, error: describeError(error) });
       // A built-in design has no guard. Its stacks would differ between the bundles for Node and for the browser.
       const frames = framesOfProgram(error) ?? guardOf(evidence.topology)?.listFrames(error) ?? [];
-      return frames.length === 0 ? finding : { ...finding, frames };
+      const former = formerErrorOf(error);
+      return {
+        ...finding,
+        ...(frames.length > 0 && { frames }),
+        ...(former && { formerError: describeError(former) }),
+      };
     });
 }
 

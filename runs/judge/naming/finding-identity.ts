@@ -16,6 +16,8 @@ export interface FindingIdentity extends Partial<CrashStack>, Partial<FindingNee
   readonly claim?: string | undefined;
   /** The name of the broken invariant, the id of the assertion, or the error of a crash without its values. */
   readonly detail?: string | undefined;
+  /** The detail that cases up to release 1.5.0 have for the same crash, if it differs. Cases do not save it. */
+  readonly formerDetail?: string | undefined;
   /** Present if the old build of a server has the finding without an upgrade. */
   readonly build?: "old" | undefined;
   /** Where a user's code threw the error of a crash. Cases do not save it, because any edit may move the line. */
@@ -26,13 +28,23 @@ export interface FindingIdentity extends Partial<CrashStack>, Partial<FindingNee
 
 export const MAX_DETAIL_LENGTH = 200;
 
-export function identityOf({ kind, name, rule, claim, build, message, frames = [] }: Finding): FindingIdentity {
+export function identityOf({
+  kind,
+  name,
+  rule,
+  claim,
+  build,
+  message,
+  frames = [],
+  formerError,
+}: Finding): FindingIdentity {
   const { distinguishedBy } = propertiesOf(kind);
   const common = { kind, ...(name && { name }), ...(rule && { rule }), claim, ...(build && { build }) };
   if (distinguishedBy === undefined) return common;
   const value = String(message.params[distinguishedBy] ?? "");
   const detail = distinguishedBy === "error" ? withoutValues(value) : value;
-  return { ...common, detail: detail.slice(0, MAX_DETAIL_LENGTH), ...reduceStack(frames) };
+  const former = formerError !== undefined && { formerDetail: withoutValues(formerError).slice(0, MAX_DETAIL_LENGTH) };
+  return { ...common, detail: detail.slice(0, MAX_DETAIL_LENGTH), ...former, ...reduceStack(frames) };
 }
 
 /**
@@ -53,7 +65,7 @@ export function isSameFinding(found: FindingIdentity, wanted: FindingIdentity): 
 }
 
 /** Returns a text that is equal for equal identities. The sentence of a rule may differ in every run. */
-export function keyOfIdentity({ rule: _, ...identity }: FindingIdentity): string {
+export function keyOfIdentity({ rule: _, formerDetail: _former, ...identity }: FindingIdentity): string {
   return JSON.stringify(identity);
 }
 
@@ -66,7 +78,8 @@ export function hasSameTitle(found: FindingIdentity, wanted: FindingIdentity): b
 function hasSameCause(found: FindingIdentity, wanted: FindingIdentity): boolean {
   // The oldest cases lack the detail, and then any detail matches.
   const { stack, line, detail = found.detail, isSaved = false } = wanted;
-  const hasSameDetail = found.detail === detail;
+  const hasSameDetail =
+    found.detail === detail || (isSaved && found.formerDetail !== undefined && found.formerDetail === detail);
   const { stack: foundStack } = found;
   if (stack === undefined || foundStack === undefined) return hasSameDetail;
   if (!isSameStack(foundStack, stack)) return false;

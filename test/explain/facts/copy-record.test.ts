@@ -3,11 +3,8 @@ import { expect, test } from "vitest";
 import { kafka } from "../../../examples/kafka/kafka.ts";
 import { quorumStore } from "../../../examples/quorum/quorum.ts";
 import { slateDb } from "../../../examples/slatedb/slatedb.ts";
-import { listFacts, stateCause } from "../../../explain/story/copies/copy-facts.ts";
-import type { FollowedCopies } from "../../../explain/story/copies/follow-copies.ts";
 import type { StoryRecord } from "../../../explain/facts/events.ts";
 import { resumesEpoch, resumesOldEpoch } from "../../../explain/facts/leaders.ts";
-import type { ToldRun } from "../../../explain/story/told-run.ts";
 import { findSeed } from "../../support/find-seed.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { plansToTry } from "../../support/thorough.ts";
@@ -67,9 +64,7 @@ test("no node is said to lack a value that a service stores", async () => {
   const { story, text } = await firstTold(plansOf("hazard-partition", design), { kind: "lost-write" });
   expect(story.copies).toBeUndefined();
   const lacks = listIds(story).filter((id) =>
-    /^story-(without|copies-lost-|why-(led-|read-|lagged|not-there|left-behind|old-owner|log-behind|copy-missing))/.test(
-      id,
-    ),
+    /^story-(without|copies-lost-|cluster-had-|why-(held|old-owner|log-behind|copy-missing))/.test(id),
   );
   expect(lacks, text).toEqual([]);
 });
@@ -90,43 +85,3 @@ test("a restarted leader resumes an old epoch only if a later one has begun", ()
   expect(takeovers.map((each) => resumesEpoch(each, takeovers))).toEqual([false, true, false, true, true]);
   expect(takeovers.map((each) => resumesOldEpoch(each, takeovers))).toEqual([false, false, false, true, false]);
 });
-
-test.each([
-  [2, "story-copies-lost-before-reply", "a"],
-  [4, "story-why-led-without", "b"],
-])("if the only copy is lost in event %i and acknowledged in event 3, the cause is %s on %s", (event, id, host) => {
-  const changes = [
-    { host: "a", event: 1, copy: "unsynced" },
-    { host: "a", event, copy: "none" },
-  ];
-  const followed: unknown = {
-    record: { key: "x", value: "1", nodes: ["a", "b"], changes },
-    write: { index: 0 },
-    promise: { node: "a", reply: { event: 3, index: 3 } },
-    takeover: { host: "b", event: 5, index: 5 },
-    answer: { node: "b", arrival: { event: 6 } },
-  };
-  expect(stateCause(followed as FollowedCopies)).toMatchObject({
-    id,
-    params: { host, missed: "story-assignment", key: "x", value: "1" },
-  });
-});
-
-test.each([
-  [["1"], "story-copies-read-again-found", { missed: "story-assignment", key: "x", value: "1" }],
-  [[], "story-copies-read-again-same", { key: "x" }],
-])(
-  "if a node keeps a copy and the repeated final read has the new values %j, the fact is %s",
-  (laterValues, id, params) => {
-    const moment = { event: 3, index: 0 };
-    const followed: unknown = {
-      record: { key: "x", value: "1", nodes: ["a", "b"], changes: [{ host: "a", event: 2, copy: "synced" }] },
-      promise: { node: "a", reply: moment },
-      answer: { node: "b", arrival: moment, reply: moment, end: moment },
-      read: { laterValues },
-      takeovers: [],
-    };
-    const run: unknown = { trace: { records: [] }, machines: { nodes: [], disks: [] } };
-    expect(listFacts(run as ToldRun, followed as FollowedCopies).at(-1)).toMatchObject({ id, params });
-  },
-);

@@ -6,7 +6,7 @@ import { printStory } from "../../../terminal/print-story.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
 import type { CopyRecord } from "../../../explain/facts/copy-record.ts";
 import { render, say } from "../../../messages/render.ts";
-import { lifelinesAt } from "../../../explain/story/copies/lifelines.ts";
+import { lifelinesAt } from "../../../explain/story/copies/record-write.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import type { TracedRun } from "../../../explain/story/story-of-run.ts";
 import { filesAt, type OpenedFiles } from "../../../runs/files-at.ts";
@@ -181,29 +181,19 @@ async function expectTrueWait(story: Story, run: TracedRun): Promise<void> {
 
 /** Checks the lifelines and the sentences at the acknowledgement, and at the takeover or read that the cause names. */
 export async function expectTrueCopies(story: Story, run: Run): Promise<void> {
-  const count = story.facts.find(({ params }) => "replyRecord" in params);
-  const reply = run.trace.records[Number(count.params["replyRecord"])];
-  const turn = run.trace.records[Number(story.why.params["turnRecord"])];
-  await expectTrueLifelines(story, run, [reply.event, turn.event]);
-  const ofNodes = lifelinesAt(story, reply).filter(({ host }) => host !== "object-store");
-  const countOf = (state: RegExp): number => ofNodes.filter(({ copy }) => state.test(copy)).length;
-  if (count.id.endsWith("-upload")) expectTrueUpload(story, reply);
-  else
-    expect(count).toMatchObject({
-      id: expect.stringMatching(/^story-copies-(acknowledged|returned)$/) as string,
-      params: { host: reply.host, copies: countOf(/synced/), synced: countOf(/^synced/) },
-    });
-  // These two sentences only add a remark to the cause.
-  const cause = listParts(story.why).find(({ id }) => !/^story-why-(shown-early|clock-stopped)$/.test(id));
-  expect(cause.params["host"]).toBe(turn.host);
-  expect(turn.data.kind).toMatch(
-    cause.id.startsWith("story-why-led-") ? /^(epoch-began|became-leader)$/ : /^message-delivered$/,
-  );
-  const parts = listParts(cause).filter(({ id }) => /^story-copies-(holder|nowhere)/.test(id));
-  const holders = parts.filter(({ id }) => id !== "story-copies-nowhere").map(({ params }) => params);
-  for (const { host, copy } of parts.length === 0 ? [] : lifelinesAt(story, turn)) {
-    const state = holders.find((holder) => holder["host"] === host)?.["state"];
-    expect([state !== undefined, state === "story-copies-state-synced"]).toEqual([copy !== "none", copy === "synced"]);
+  const parts = [story.why, ...(story.facts ?? [])].flatMap(listParts);
+  const promise = parts.find(({ id }) => id.startsWith("story-cluster-when-"));
+  const reply = run.trace.records[Number(promise.params["replyRecord"])];
+  const turn = run.trace.records[Number(parts.find(({ id }) => id === "story-why-held")?.params["turnRecord"])];
+  await expectTrueLifelines(story, run, turn === undefined ? [reply.event] : [reply.event, turn.event]);
+  const holders = listParts(promise).filter(({ id }) => id.startsWith("story-cluster-holders"));
+  for (const { host, copy } of lifelinesAt(story, reply)) {
+    const state = holders.find(({ params }) => String(params["hosts"]).split(", ").includes(host))?.params["state"];
+    for (const held of ["synced", "unsynced"]) expect(state === `story-cluster-had-${held}`).toBe(copy === held);
+  }
+  if (story.cause?.kind.startsWith("led-")) {
+    expect(turn.data.kind).toMatch(/^(epoch-began|became-leader)$/);
+    expect(lifelinesAt(story, turn).find(({ host }) => host === turn.host).copy).not.toMatch(/synced/);
   }
 }
 
@@ -218,7 +208,7 @@ function expectLastLossTold(story: Story, text: string): void {
 
 /** The ids of the sentences that say how many copies there are, or where. */
 const COUNTS_COPIES =
-  /^story-(copies-(acknowledged|returned|unacknowledged|then|(after|before)-upload|earlier-write|acknowledges|synced-by)|why-led-(without|after-.*)|why-read-(without|after-loss|unsynced|despite-copy))$/;
+  /^story-(copies-(unacknowledged|(after|before)-upload|earlier-write|acknowledges|synced-by)|cluster-had-(synced|unsynced|unstored))$/;
 
 /** Checks the length of the chosen steps of any story, and what it says about copies. Returns whether it was compared with the disks. */
 export async function checkStory(story: Story, run: Run): Promise<boolean> {
@@ -229,7 +219,9 @@ export async function checkStory(story: Story, run: Run): Promise<boolean> {
   const text = `${run.plan.scenario}, seed ${run.plan.seed}:${out.text}`;
   expect.soft(out.text.trim().split("\n").length, text).toBeLessThanOrEqual(34);
   const claimsCount = listIds(story).some((id) => COUNTS_COPIES.test(id));
-  expect(claimsCount, text).toBe(story.copies !== undefined);
+  expect(story.copies !== undefined || !claimsCount, text).toBe(true);
+  // The cause of a wiped cluster or of a failed read needs no count.
+  if (!claimsCount) return false;
   if (!story.safe) expectLastLossTold(story, text);
   // A deletion leaves no bytes to search for.
   if (typeof story.copies?.value !== "string") return false;

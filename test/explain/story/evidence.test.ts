@@ -44,18 +44,16 @@ async function checked(plan: Plan, kind?: string | null) {
 }
 
 test("every sentence about a run has a proof", () => {
-  // The results of experiments and of a remedy come from other runs.
+  // The results of experiments and of a remedy come from other runs, and a struck program is named by the plan.
   const isAboutNoRun =
-    /^story-(title-|note-|experiment-|remedy|harm-|(why|why-safe|seen|allowed|beyond-model|times-from|reported)$)/;
-  // These are read from the record of copies, which copy-record.test.ts compares with the disks. For every story
-  // that a test tells, untrue-outcome.ts compares "why-shown-early" with the clients' operations.
-  const ids = Object.keys(storyEnglish).filter((id) => !/^story-(copies-|why-led-|why-read-|why-shown-early)/.test(id));
+    /^story-(title-|note-|why-program-|experiment-|remedy|harm-|(why|why-safe|seen|allowed|beyond-model|times-from|reported)$)/;
+  // These are read from the record of copies, which copy-record.test.ts compares with the disks.
+  const ids = Object.keys(storyEnglish).filter((id) => !id.startsWith("story-copies-"));
   expect(ids.filter((id) => !(id in PROOFS) && !isAboutNoRun.test(id))).toEqual([]);
 });
 
 test.each<[string, Plan, Message["params"][]]>([
   ["vanishing table", saved("vanishing-table"), [{ file: "000004.sst" }, { deleter: "replica-1" }, { gap: 1 }]],
-  ["lost entry", saved("missed-entry"), [{ holders: "node-1" }, { host: "node-3" }]],
   ["safe crash", planOf("hazard-crash", "single", 1), [{ value: "other" }, { writer: "node-2" }, { read: 0 }]],
 ])("the cause of a %s is proved, and no longer with a wrong detail", async (name, plan, wrong) => {
   const { story, holds } = await checked(plan, name.startsWith("safe") ? null : undefined);
@@ -67,8 +65,8 @@ test.each<[string, Plan, Message["params"][]]>([
 test("a change that was shown early is confirmed by the operations, and no longer with another node", async () => {
   const { run } = CONCLUSIONS.find(({ id }) => id === "full-sync") as (typeof CONCLUSIONS)[number];
   const { story, ...traced } = await told(planOf(run.scenario, run.topology, run.seed));
-  expect(story.why.id).toBe("story-why-shown-early");
-  const why = { ...story.why, params: { ...story.why.params, host: "node-9" } };
+  expect(story.cause.isShownEarly).toBe(true);
+  const why = { ...story.why, params: { ...story.why.params, "sentences.first.host": "node-9" } };
   expect(untrueOutcome({ ...story, why }, traced)).toEqual(["nothing was shown early"]);
 });
 

@@ -2,7 +2,7 @@
 /** A sample of the cells. `test/report-ui/story/story-pictures.test.ts` checks them all. */
 import { expect, test } from "vitest";
 import { findCell } from "../../../cli/replay/cell-run.ts";
-import { HAZARD_TOPIC } from "../../../explain/story/hazard-topic.ts";
+import { HAZARD_TOPIC } from "../../../explain/story/topic.ts";
 import { storyOfRun } from "../../../explain/story/story-of-run.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { recordStaleAfterFaults } from "../../../report/stale-after-faults.ts";

@@ -51,7 +51,7 @@ async function toldOf(first: Serve, second: Serve, kind: string, more: Partial<D
 
 test("a cache is not said to read the primary's files because the cluster has a shared disk", async () => {
   const { story, text } = await toldOf(storing, remembering, "nonlinearizable");
-  expect(text).toMatch(saying("story-why-read-without", { host: "node-2", holders: /node-1 .*/ }));
+  expect(text).toMatch(saying("story-cluster-answered", { host: "node-2", state: "story-cluster-had-unstored" }));
   expect(textOf(story, "zh-CN")).not.toMatch(/文件|MANIFEST/);
   expect(story.steps.map(({ time }) => timeInStory(story.steps, time)).join("|")).toMatch(/^(−[\d.]+ ms\|)+0 ms$/);
 });
@@ -108,7 +108,9 @@ test.each([
   ["JSON", encodeUtf8('{"version":2,"value":null}')],
 ])("a record in %s whose value is null is told as a deletion", { tags: ["slow"] }, async (_, mark) => {
   const { text } = await toldOf(ignoringDeletions(mark), storing, "nonlinearizable", { route: () => "node-1" });
-  expect(text).toMatch(saying("story-why-older-state", { host: "node-1", missed: "story-deletion", key: /k\d+/ }));
+  expect(text).toMatch(
+    saying("story-cluster-when-acknowledged", { change: "story-deletion", key: /k\d+/, holders: /node-1 .*/ }),
+  );
 });
 
 test(

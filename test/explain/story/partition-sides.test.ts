@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findSides } from "../../../explain/story/partition-sides.ts";
+import { findSides } from "../../../explain/story/reruns/needed-faults.ts";
 
 const machines = { nodes: ["n0", "n1", "n2", "n3", "n4"], disks: [], clients: ["alice"] };
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { findCell } from "../../../cli/replay/cell-run.ts";
-import { lifelinesAt } from "../../../explain/story/copies/lifelines.ts";
+import { lifelinesAt } from "../../../explain/story/copies/record-write.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import { toldRunOf } from "../../../explain/story/story-of-run.ts";
 import { tellProtection } from "../../../explain/story/tell.ts";

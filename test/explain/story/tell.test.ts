@@ -44,7 +44,7 @@ describe("a value that is wrong", () => {
     async () => {
       const plan = withOwnTimeout(plainPlansOf("failover", "sharded:as-written")(1));
       const { story, text, read, write } = await told(plan);
-      expect(story.why.id).toBe("story-why-lagged");
+      expect(story.cause.kind).toBe("read-without");
       expect(text).toMatch(saying("trace-message-dropped", { message: /AppendEntries .*/ }));
       expect(story.machines).toEqual(expect.arrayContaining([read.node, write.node]));
     },
@@ -58,13 +58,13 @@ describe("a value that is wrong", () => {
         kind: "stale-reads",
         where: (run) => eventsBetween(run, "full-sync-installed").some(({ host }) => host === run.read.node),
       });
-      expect(story.why.id).toBe("story-why-read-without");
+      expect(story.cause.kind).toBe("read-without");
     },
   );
 
   test("was never applied, because the next leader did not have the entry", { tags: ["slow"] }, async () => {
     const { story } = await firstTold(plansOf("early-answers", "raft:as-written"), { kind: "lost-write" });
-    expect(story.why.id).toBe("story-why-led-without");
+    expect(story.cause.kind).toBe("led-without");
   });
 
   test("is not blamed on the lag of the node that stored the change first", { tags: ["slow"] }, async () => {
@@ -72,7 +72,7 @@ describe("a value that is wrong", () => {
       kind: "wrong-total",
       from: 9,
     });
-    expect(story.why.id).not.toBe("story-why-lagged");
+    expect(story.cause?.kind).not.toBe("read-without");
     expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
   });
 
@@ -107,7 +107,8 @@ describe("replicas that differ", () => {
     expect(text).toMatch(
       saying("story-differ", { host: "node-1", key: /k\d+/, value: /\S+/, other: "node-2", otherValue: /\S+/ }),
     );
-    expect(story.why).toMatchObject({ id: "story-why-never-sent", params: { writer: "node-1", host: "node-2" } });
+    expect(story.cause.kind).toBe("never-arrived");
+    expect(text).toMatch(saying("story-cluster-sent-nothing", { writer: "node-1", host: "node-2" }));
     expect(text).toContain("send-failed");
   });
 });

@@ -91,6 +91,9 @@ export async function expectTrueTo(story: Story, traced: TracedRun): Promise<voi
   const chosen = story.steps.filter(({ added }) => added === undefined);
   const most = story.copies ? MAX_LIFELINE_STEPS : MAX_STEPS;
   expect(chosen.length).toBeLessThanOrEqual(story.isOfCluster ? MAX_CLUSTER_STEPS : most);
+  // A quotation of a program may be long, so only the sentences about copies have a limit.
+  if (story.why.id === "story-why-held")
+    expect(render(story.why).split(" ").length, render(story.why)).toBeLessThanOrEqual(65);
   expect(await untruths(story, traced)).toEqual([]);
   const steps = story.steps.map((step) => ({ ...step, message: plainMessage(story, step.message) }));
   const plain = { ...story, steps, why: plainMessage(story, story.why) };

@@ -1,6 +1,7 @@
 import { observationsOf } from "../../../explain/facts/observations.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import type { TracedRun } from "../../../explain/story/story-of-run.ts";
+import { nestedIn } from "../../../messages/render.ts";
 
 /** Checks what a story says about the data against its outcome, and returns what is wrong with it. */
 export function untrueOutcome(story: Story, run: TracedRun): string[] {
@@ -12,16 +13,17 @@ export function untrueOutcome(story: Story, run: TracedRun): string[] {
   if (steps.filter(({ protects }) => protects).length !== Number(safe)) wrong.push("not one moment of protection");
   const isAsTold = story.isBesideLag ? harms.map((each) => each.harm).join() === "stale-reads" : state === "safe";
   if (safe && (!isAsTold || steps.some((step) => step.wrong))) wrong.push("the run is not safe");
-  if (story.why.id === "story-why-shown-early" && !wasShownEarly(story, run)) wrong.push("nothing was shown early");
+  if (story.cause?.isShownEarly && story.copies && !wasShownEarly(story, run)) wrong.push("nothing was shown early");
   return wrong;
 }
 
 /** Whether the node that the cause names answered a read with the followed write before that was acknowledged. */
-function wasShownEarly({ why: { params }, copies }: Story, { report: { operations } }: TracedRun): boolean {
+function wasShownEarly({ why, copies }: Story, { report: { operations } }: TracedRun): boolean {
+  const { params } = why.id === "story-why-clock-stopped" ? nestedIn(why.params, "why") : why;
   const write = operations[Number(params["operation"])];
   return operations.some(
     (read) =>
-      read.node === params["host"] &&
+      read.node === params["sentences.first.host"] &&
       // A scan, a transaction or a compare-and-set also shows values, each in a form of its own.
       (read.op !== "read" || (read.key === write.key && (read.value ?? null) === copies.value)) &&
       observationsOf(read).length > 0 &&

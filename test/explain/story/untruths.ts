@@ -20,6 +20,7 @@ const STORES = [
   ),
 ].map((sentence) => pattern`^${sentence}`);
 const LACKS = pattern`${saying("story-without", { missed: "story-assignment", ...ASSIGNMENT })}$`;
+const APPLIED = pattern`, ${saying("story-cluster-holders", { hosts: /(node-\d(?:, node-\d)*)/, state: "story-cluster-had-applied" })}`;
 const DIFFERS = saying("story-differ", {
   ...STORING,
   other: /(?<other>\S+)/,
@@ -101,17 +102,14 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
           text,
         });
   });
-  const cause = story.why.id === "story-why-clock-stopped" ? nestedIn(story.why.params, "why") : story.why;
-  const missed = nestedIn(cause.params, "missed");
-  const [key, value] = ["key", "value"].map((name) => String(missed.params[name]));
-  const isPlainValue = missed.id === "story-assignment" && pattern`^${VALUE}$`.test(value);
-  if (/^story-why-(lagged|not-there)$/.test(cause.id) && isPlainValue) {
-    const [late, holders] = ["host", "holders"].map((name) => String(cause.params[name]));
+  // A node that is said to have applied a value must have stored it.
+  const { key, value } = (story.why.id === "story-why-clock-stopped" ? nestedIn(story.why.params, "why") : story.why)
+    .params;
+  if (story.cause?.kind === "read-without" && pattern`^${VALUE}$`.test(String(value)) && value !== "nothing") {
     const until = story.steps.find((step) => step.wrong).time;
-    check(!holders.split(", ").includes(late), why);
-    for (const holder of holders.split(", "))
+    for (const holder of APPLIED.exec(why)?.[1].split(", ") ?? [])
       check(
-        storesOf(holder, key, until).some(({ data }) => shows(data["value"], value)),
+        storesOf(holder, String(key), until).some(({ data }) => shows(data["value"], String(value))),
         `${holder}: ${why}`,
       );
   }

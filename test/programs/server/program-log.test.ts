@@ -2,8 +2,10 @@ import { expect, test } from "vitest";
 import type { Host } from "../../../host/host.ts";
 import { ProgramLog } from "../../../programs/server/program-log.ts";
 
+const HOST = { clock: { monotonic: () => 0 }, trace: () => {} } as unknown as Host;
+
 function logOf(...lines: string[]): ProgramLog {
-  const log = new ProgramLog({} as Host);
+  const log = new ProgramLog(HOST);
   for (const line of lines) log.add(line, "stderr");
   return log;
 }
@@ -63,4 +65,19 @@ test("the dump after SIGQUIT is no panic, even if the program has survived one b
   log.forgetPanic();
   for (const line of ["SIGQUIT: quit", ...GO_STACK]) log.add(line, "stderr");
   expect(log.findFrames({ status: 2, frames: [] })).toEqual([]);
+});
+
+test("a crash is named by its first fatal line, and not by an error of a healthy start or by the shutdown", () => {
+  const log = logOf("ERROR cannot find the optional file 1");
+  log.noteReady();
+  for (const line of ["ERROR cannot find the optional file 2", "ERROR bad checksum", "ERROR cannot close", "bye"])
+    log.add(line, "stderr");
+  expect(log.describeCrash({ status: 1 })).toContain("bad checksum");
+  // Released cases know the crash by its last line.
+  expect(log.reportEnd({ status: 1 })).toContain("bye");
+});
+
+test("a long line of JSON keeps its message and its error", () => {
+  const line = JSON.stringify({ level: "fatal", caller: "x".repeat(300), msg: "cannot open", error: "bad checksum" });
+  expect(logOf(line).describeCrash({ status: 1 })).toContain("cannot open: bad checksum");
 });

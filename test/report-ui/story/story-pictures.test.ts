@@ -5,7 +5,7 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { marksOf, openingStep, wordsOf } from "../../../report-ui/story/story-marks.ts";
 import { stageOf } from "../../../report-ui/picture/stage.ts";
 import { filmKeptFile } from "../../../report-ui/story/same-again.tsx";
-import { HAZARD_TOPIC } from "../../../explain/story/hazard-topic.ts";
+import { HAZARD_TOPIC } from "../../../explain/story/topic.ts";
 import { buildHazardTable, type HazardCell } from "../../../report/hazard-table.ts";
 import { StoryFilm } from "../../../explain/picture/story-film.ts";
 import { focusIn, focusOf } from "../../../explain/picture/story-focus.ts";

@@ -11,11 +11,11 @@ import { RetainedTrace } from "../../../sim/trace.ts";
 
 /** What each conclusion says of its run: the cause that the story proves, and what else the text mentions. */
 const SAID: Readonly<Record<Conclusion["id"], object>> = {
-  "local-reads": { cause: "story-why-read-without", isCutOff: true },
-  promotion: { cause: "story-why-led-without" },
-  "full-sync": { cause: "story-why-shown-early", faults: 0 },
-  routing: { cause: "story-why-old-owner" },
-  "shared-disk": { cause: "explain-table-vanished", faults: 0 },
+  "local-reads": { cause: { kind: "read-without" }, isCutOff: true },
+  promotion: { cause: { kind: "led-without" } },
+  "full-sync": { cause: { isShownEarly: true }, faults: 0 },
+  routing: { cause: { kind: "old-owner" } },
+  "shared-disk": { cause: { kind: "table-vanished" }, faults: 0 },
 };
 
 test.each(CONCLUSIONS)(
@@ -40,7 +40,7 @@ test.each(CONCLUSIONS)(
         strike.from < finding.time &&
         finding.time < strike.to,
     );
-    expect({ cause: story?.why.id, faults: plan.faults.length, isCutOff }).toMatchObject(SAID[id]);
+    expect({ cause: story?.cause, faults: plan.faults.length, isCutOff }).toMatchObject(SAID[id]);
   },
 );
 

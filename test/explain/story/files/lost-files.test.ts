@@ -3,7 +3,7 @@ import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../../../host/time.ts";
 import { notesOf } from "../../../../explain/story/describe-story.ts";
 import { storyOfRun, toldRunOf } from "../../../../explain/story/story-of-run.ts";
-import { describeExt4, tryExt4 } from "../../../../explain/story/reruns/try-ext4.ts";
+import { describeExt4, tryExt4 } from "../../../../explain/story/reruns/try-remedy.ts";
 import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../../../runs/plans/plan-schema.ts";
 import { completeScenario } from "../../../../scenarios/complete-scenario.ts";

@@ -4,6 +4,7 @@ import type { Story } from "../../../../explain/story/story.ts";
 import type { Message } from "../../../../host/text/message.ts";
 import { nestedIn } from "../../../../messages/render.ts";
 import { ask, faultOn, forgetfulPrimary, primaryBackup, quorums, tell, twoRounds } from "./servers.ts";
+import { listParts } from "../told.ts";
 
 const CUT_OFF = { kind: "partition", shape: "from-nodes" } as const;
 const POWER_LOSS = { kind: "power-loss", keeps: "nothing" } as const;
@@ -15,9 +16,9 @@ function split(message: Message, joiner: string): Message[] {
   return ["first", "rest"].flatMap((part) => split(nestedIn(message.params, part), joiner));
 }
 
-/** Returns the parameters of a sentence of "Why"; undefined if it has no such sentence. */
-function sentence({ why }: Story, id: string): Message["params"] | undefined {
-  return split(why, "story-sentences").find((each) => each.id === `story-cluster-${id}`)?.params;
+/** Returns the parameters of a sentence below the steps; undefined if the story has no such sentence. */
+function sentence({ why, facts = [] }: Story, id: string): Message["params"] | undefined {
+  return [why, ...facts].flatMap(listParts).find((each) => each.id === `story-cluster-${id}`)?.params;
 }
 
 /** Returns what a sentence says that the nodes had. */
@@ -38,7 +39,7 @@ test("a write that only a cut-off primary had is followed to the takeover, the h
   expect(story.explained).toBe(true);
   expect(holdersIn(story, "when-acknowledged")).toEqual({ n0: "synced", "n1, n2": "none" });
   expect(sentence(story, "took-over-without")).toMatchObject({ host: "n1", "leader.epoch": 2 });
-  expect(sentence(story, "removed")).toMatchObject({ host: "n0", act: "file-act-truncated" });
+  expect(stepsOf(story, "removes")).toMatchObject([{ hosts: ["n0"] }]);
   const events = story.steps.map(({ message }) => message.params);
   expect(events.map((params) => params["event"])).toContain("event-fault-ended");
   expect(events.map((params) => params["event.line"])).toContain("discarding my data");
@@ -48,9 +49,9 @@ test("a write that only a cut-off primary had is followed to the takeover, the h
 test("nothing is called absent if the messages are encoded", async () => {
   const steps = [ask(60, "n0", write("v1")), ask(900, "n1", READ)];
   const story = await tell(primaryBackup("encodes"), steps, [faultOn(["n0"], 50, 500, CUT_OFF)]);
-  const all = { ...story, why: story.explained ? story.why : story.facts[0] };
-  expect(holdersIn(all, "when-acknowledged")).toEqual({ n0: "synced" });
-  expect(sentence(all, "took-over")).toMatchObject({ host: "n1" });
+  expect(holdersIn(story, "when-acknowledged")).toEqual({ n0: "synced" });
+  expect(sentence(story, "took-over-without")).toBeUndefined();
+  expect(story.explained).toBe(false);
 });
 
 test("backups that confirmed a write before their syncs are named, and no single file is blamed", async () => {
@@ -60,7 +61,7 @@ test("backups that confirmed a write before their syncs are named, and no single
     [ask(60, "n0", write("v1")), ask(600, "n1", READ)],
     faults,
   );
-  expect(sentence(story, "lost-confirmed")).toMatchObject({ to: "n0", stage: "story-cluster-stage-unsynced" });
+  expect(sentence(story, "lost-later")).toMatchObject({ hosts: "n1, n2", stage: "story-cluster-stage-unsynced" });
   expect(
     stepsOf(story, "replies-unsynced")
       .map(({ hosts }) => hosts[0])
@@ -82,12 +83,10 @@ test("a replaced primary that answers a read is named with both epochs", async (
   expect(sentence(story, "took-over-without")).toBeUndefined();
 });
 
-test("a primary that leads again has accepted its write itself, and its HTTP is quoted without headers", async () => {
+test("a primary that leads again is not said to lack its own write, and its HTTP is quoted without headers", async () => {
   const steps = [ask(60, "n0", write("v1")), ask(600, "n0", READ)];
   const story = await tell(forgetfulPrimary(), steps, [faultOn(["n0"], 100, 50, { kind: "kill" })]);
-  expect(stepsOf(story, "with-holding")).toMatchObject([
-    { message: { params: { holding: "story-cluster-with-own" } } },
-  ]);
+  expect(stepsOf(story, "with-holding")).toEqual([]);
   expect(stepsOf(story, "hears")).toMatchObject([{ message: { params: { "message.fields": "you-lead" } } }]);
 });
 
@@ -119,7 +118,7 @@ test("a lost increment is followed to the backups that confirmed it too early", 
   const faults = [faultOn(["n1", "n2"], 80, 10, POWER_LOSS), faultOn(["n0"], 80, 900, { kind: "kill" })];
   const steps = [ask(60, "n0", { op: "increment", key: "c", delta: 1 }), ask(600, "n1", READ)];
   const story = await tell(primaryBackup("backup-never-syncs"), steps, faults);
-  expect(sentence(story, "lost-confirmed")).toMatchObject({ to: "n0", stage: "story-cluster-stage-unsynced" });
+  expect(sentence(story, "lost-later")).toMatchObject({ hosts: "n1, n2", stage: "story-cluster-stage-unsynced" });
 });
 
 test("of several increments, the one that was sent again is followed", async () => {
@@ -144,7 +143,7 @@ test("without a leader, a read that asked nobody is told from one that asked the
   const steps = [ask(60, "n0", write("v1")), ask(110, "n0", READ), ask(150, "n2", READ)];
   const faults = [faultOn(["n0"], 50, 20, CUT_OFF), faultOn(["n0"], 140, 100, CUT_OFF)];
   const unrepaired = await tell(quorums("reads-two"), steps, faults);
-  expect(holdersIn(unrepaired, "when-returned")).toEqual({ n0: "synced", "n1, n2": "none" });
+  expect(holdersIn(unrepaired, "when-shown-early")).toEqual({ n0: "synced", "n1, n2": "none" });
   expect(sentence(unrepaired, "waited-for")).toMatchObject({ host: "n2", senders: "n1" });
 });
 
@@ -158,8 +157,8 @@ test("an older value that arrives late is shown as the reason for a stale copy",
 test("if synced copies vanish, an experiment names the missing sync", async () => {
   const faults = [faultOn(["n0", "n1", "n2"], 100, 10, POWER_LOSS)];
   const story = await tell(quorums("never-syncs-folder"), [ask(60, "n0", write("v1")), ask(300, "n0", READ)], faults);
-  expect(sentence(story, "lost")).toMatchObject({ stage: "story-cluster-stage-synced" });
-  expect(split(story.why, "story-sentences").at(-1).id).toBe("story-why-experiment");
+  expect(sentence(story, "lost-later")).toMatchObject({ stage: "story-cluster-stage-synced" });
+  expect(story.cause.kind).toBe("experiment");
 });
 
 test("a node that has seen a value only in the reply to a read does not count as having received it", async () => {
@@ -170,7 +169,7 @@ test("a node that has seen a value only in the reply to a read does not count as
     faultOn(["n0"], 140, 100, CUT_OFF),
   ];
   const story = await tell(quorums("reads-two"), steps, faults);
-  expect(holdersIn(story, "when-returned")).toEqual({ n0: "synced", n1: "seen", n2: "none" });
+  expect(holdersIn(story, "when-shown-early")).toEqual({ n0: "synced", n1: "seen", n2: "none" });
   expect(stepsOf(story, "gets")).toEqual([]);
 });
 

@@ -74,10 +74,19 @@ describe("a remedy cures", () => {
   test("and every remedy has an example here", () => {
     const modes = [...topologies.keys()].flatMap((mode) => [mode, `${mode}+switch`, `${mode}+RF-17`]);
     const troubles = [...HARMS, undefined].flatMap((harm) => FINDINGS.map((finding) => ({ harm, finding })));
-    const causes = [[], ["shown-early"], ["left-behind"], ["never-sent"], ["table-vanished"], ["lagged"]];
-    causes.push(["only-disk"], ["only-node"], ["successor-unused"], ["led-without-upload"], ["read-without"]);
+    const kinds = [
+      "led-without",
+      "never-arrived",
+      "table-vanished",
+      "only-disk",
+      "only-node",
+      "successor-unused",
+      "led-without-upload",
+      "read-without",
+    ];
+    const causes = [undefined, { kind: "read-replaced", isShownEarly: true }, ...kinds.map((kind) => ({ kind }))];
     const offered = modes.flatMap((mode) =>
-      troubles.flatMap((trouble) => causes.flatMap((each) => repairsFor(mode, { ...trouble, causes: each }))),
+      troubles.flatMap((trouble) => causes.flatMap((cause) => repairsFor(mode, { ...trouble, cause }))),
     );
     const examples = new Set(
       [...EXAMPLES.map(([advice]) => advice), "careful"].map((advice) => `story-remedy-${advice}`),
@@ -87,12 +96,12 @@ describe("a remedy cures", () => {
 });
 
 test("advice is given only for a cause that it cures", () => {
-  const adviceFor = (cause: string): string[] =>
-    repairsFor("raft:as-written", { finding: "nonlinearizable", harm: "stale-reads", causes: [cause] }).map(
+  const adviceFor = (kind: string): string[] =>
+    repairsFor("raft:as-written", { finding: "nonlinearizable", harm: "stale-reads", cause: { kind } }).map(
       ({ message }) => message.id,
     );
   expect(adviceFor("read-without")).toEqual(["story-remedy-commit-and-confirm"]);
-  expect(adviceFor("threw")).toEqual(["story-remedy-careful"]);
+  expect(adviceFor("read-replaced")).toEqual(["story-remedy-careful"]);
 });
 
 test("a design in which the plan cannot run is not offered", async () => {

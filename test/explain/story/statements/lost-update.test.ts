@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import type { StoryRecord } from "../../../../explain/facts/events.ts";
-import { isLostUpdate } from "../../../../explain/story/statements/lost-update.ts";
-import { listRaces } from "../../../../explain/story/statements/suspects.ts";
+import { isLostUpdate, listRaces } from "../../../../explain/story/statements/suspects.ts";
 import type { Transaction } from "../../../../explain/story/statements/transaction.ts";
 
 const READ = "select total from counters where name = 'k'";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { StoryRecord, StoryTrace } from "../../../../explain/facts/events.ts";
-import { omitErrorsOfTransactions } from "../../../../explain/story/statements/other-errors.ts";
+import { omitErrorsOfTransactions } from "../../../../explain/story/statements/failed-statement.ts";
 
 const recordOf = (data: object) => ({ data }) as StoryRecord;
 

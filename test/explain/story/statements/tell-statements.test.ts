@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { RunRecorder } from "../../../../explain/facts/run-recorder.ts";
-import type { Interleaving } from "../../../../explain/story/statements/interleaving.ts";
+import type { Interleaving } from "../../../../explain/story/statements/interleave.ts";
 import { storyJson } from "../../../../explain/story/story-json.ts";
 import { storyOfRun, toldRunOf } from "../../../../explain/story/story-of-run.ts";
 import type { Story } from "../../../../explain/story/story.ts";
@@ -22,6 +22,7 @@ import { textTerminal } from "../../../../terminal/terminal.ts";
 import type { Design } from "../../../../topologies/design.ts";
 import { folderWith } from "../../../programs/node/support/programs.ts";
 import { expectTrueTo } from "../told.ts";
+import { faultOn } from "../replication/servers.ts";
 
 const DATABASE = readFileSync("test/browser/fixtures/weak-database.mjs", "utf8");
 
@@ -42,6 +43,11 @@ const LIBRARY = `
     return (sql) => ask(frame("Q", sql + "\\0"));
   }`;
 
+const COUNTER: Partial<ServerOptions> = {
+  increment: async ({ key, delta }, { http }) => (await http("POST", `/${key}/${delta}`), { ok: true }),
+  "read-counter": async ({ key }, { http }) => ({ ok: true, value: Number((await http("GET", `/${key}`)).text) }),
+};
+
 /** Sends `steps` with `sql`, and adds their results to `value`. */
 const TRANSACTION = `
   await sql("begin /* \\x1b[2J */");
@@ -61,10 +67,7 @@ function applicationWith(increment: string): Design {
       if (delta !== undefined) { ${increment} }
       response.end(delta === undefined ? String(await read()) : "");
     }).listen(80);`;
-  return applicationOf(source, {
-    increment: async ({ key, delta }, { http }) => (await http("POST", `/${key}/${delta}`), { ok: true }),
-    "read-counter": async ({ key }, { http }) => ({ ok: true, value: Number((await http("GET", `/${key}`)).text) }),
-  });
+  return applicationOf(source, COUNTER);
 }
 
 /** An application that carries out each `txn` in one transaction. */
@@ -418,4 +421,51 @@ test("a commit that an application repeats is shown twice, and is not called a l
     "statements-closed",
     "statements-undelivered-reply",
   ]);
+});
+
+const INCREMENT_THEN_READ = [
+  clientWith("a", { 100: { op: "increment", key: "c", delta: 1 }, 900: { op: "read-counter", key: "c" } }),
+];
+
+test("a read from a standby that has not heard of a change is put down to its lag", async () => {
+  const source = `${LIBRARY}
+    require("node:http").createServer(async (request, response) => {
+      const [, key, delta] = request.url.split("/");
+      const sql = await open(key === "c" && delta === undefined ? "standby" : "db");
+      const statement = delta === undefined ? "select v from t" : "update t set v = add(" + delta + ")";
+      response.end((await sql(statement + " where k = '" + key + "'")) ?? "0");
+    }).listen(80);`;
+  const follows = `(await import("node:net")).connect(6000, "db").on("error", () => {}).write("\\0");`;
+  const standby = `${DATABASE}\nsetTimeout(async () => { ${follows} }, 50);`;
+  const folder = folderWith({ "app.cjs": source, "db.mjs": DATABASE, "standby.mjs": standby });
+  const design = serverDesign(join(folder, "app.cjs"), {
+    nodes: ["app", "db", "standby"],
+    programs: { db: join(folder, "db.mjs"), standby: join(folder, "standby.mjs") },
+    clients: ["app"],
+    port: ({ id }) => (id === "app" ? 80 : 6000),
+    ...COUNTER,
+  });
+  const { why } = await tell(design, INCREMENT_THEN_READ);
+  expect(why).toMatchObject({ id: "story-why-standby-lagged", params: { standby: "standby", primary: "db" } });
+});
+
+test("a server that loops after a restart has the repeated line once, with its count", async () => {
+  const source = `const fs = require("node:fs");
+    const isStuck = fs.existsSync("lock");
+    fs.writeFileSync("lock", "");
+    let tries = 0;
+    if (isStuck) setInterval(() => console.error("waiting for the lock, try " + ++tries), 5);
+    const sums = {};
+    require("node:http").createServer((request, response) => {
+      const [, key, delta = 0] = request.url.split("/");
+      if (!isStuck) response.end(String((sums[key] = (sums[key] ?? 0) + Number(delta))));
+    }).listen(80);`;
+  const design = serverDesign(join(folderWith({ "app.cjs": source }), "app.cjs"), {
+    nodes: 1,
+    port: 80,
+    ...COUNTER,
+  });
+  const clients = [clientWith("a", { 100: { op: "read-counter", key: "c" }, 900: { op: "read-counter", key: "c" } })];
+  const { steps } = await tell(design, clients, [faultOn(["n0"], 300, 10, { kind: "kill" })]);
+  expect(steps.filter(({ message }) => message.id === "story-repeats")).toHaveLength(1);
 });

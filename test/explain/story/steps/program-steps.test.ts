@@ -66,18 +66,21 @@ test("of a long log, a story quotes only the warnings that a healthy start lacks
   expect(listLogged(story)).toEqual(["[WARN] dropped record 9"]);
 });
 
-test("a failed start is told by its first error, its last error and its last lines", async () => {
+test("a failed start is told by its first fatal line, which is no cause, and not by a later error", async () => {
+  const survived = new Set<string>();
   const serve: Design["serve"] = async (host) => {
-    const log = new ProgramLog(host);
-    log.add("failed to load a plugin");
-    if (host.incarnation === 1) return () => Promise.resolve({ ok: true });
-    for (const line of ["Can't handle format 12", "closing", "FATAL: no data", "cleaning", "shut down"]) log.add(line);
+    const log = new ProgramLog(host, survived);
+    log.add("FATAL: failed to load a plugin");
+    if (host.incarnation === 1) {
+      log.noteReady();
+      return () => Promise.resolve({ ok: true });
+    }
+    for (const line of ["Can't handle format 12", "F> no data", "err 0x4 4", "error: unexpected EOF"]) log.add(line);
     await host.clock.sleep(1000);
     throw new Error(log.reportEnd({ status: 1 }));
   };
   const story = await tell(serve, "node-crashed", "program-ended");
-  expect(listLogged(story)).toEqual(["Can't handle format 12", "FATAL: no data", "cleaning", "shut down"]);
-  expect(story).toMatch(pattern`${saying("story-why-last-error", { line: "FATAL: no data" })}$`);
+  expect(listLogged(story)).toEqual(["Can't handle format 12", "F> no data", "F> no data"]);
 });
 
 test("a line from long before a silent exit is not given as its cause", async () => {

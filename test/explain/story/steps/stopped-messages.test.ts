@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { listSenders } from "../../../../explain/story/copies/copy-facts.ts";
+import { listSenders } from "../../../../explain/story/copies/record-write.ts";
 import type { Exchange } from "../../../../explain/facts/exchanges.ts";
 import { isHeard, type StoryRecord } from "../../../../explain/facts/events.ts";
 import { stoppedClue } from "../../../../explain/story/steps/stopped-messages.ts";

@@ -54,3 +54,9 @@ test("a static method is the same in a Node that does not name its class", () =>
   expect(isSame(crashIn("torn", "Function.open (log.mjs:1)"), open)).toBe(true);
   expect(isSame(crashIn("torn", "Table.open (log.mjs:9)"), open)).toBe(false);
 });
+
+test("a saved case that knows a crash by its last line still matches", () => {
+  const found = { kind: "node-crashed", detail: "bad checksum", formerDetail: "bye" } as const;
+  const isKnownAs = (detail: string): boolean => isSameFinding(found, { kind: found.kind, detail, isSaved: true });
+  expect(["bad checksum", "bye", "no space"].map(isKnownAs)).toEqual([true, true, false]);
+});

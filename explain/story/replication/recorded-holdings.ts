@@ -1,4 +1,4 @@
-/** Follows one change on each store: when it arrived, was written and synced, and when it was lost. */
+/** Answers who held a change from the bytes of real servers: when it arrived, was written and synced, and when it was lost. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";
@@ -6,48 +6,19 @@ import { sendingOf } from "../../facts/exchanges.ts";
 import { extentOf, isFileCall } from "../../facts/file-calls.ts";
 import { findChanged, locateChange } from "../../facts/locate-change.ts";
 import { isDown } from "../../facts/outages.ts";
-import { findReplacement, reignAt } from "../../facts/reigns.ts";
+import { findReplacement, reignAt, type Reign } from "../../facts/reigns.ts";
 import { trackBytes, type StoredBytes } from "../../facts/track-bytes.ts";
 import type { Carriers } from "./carriers.ts";
 import type { Cluster } from "./cluster.ts";
+import type { Message } from "../../../host/text/message.ts";
+import type { CopyLoss, Holding, Holdings, HoldingState } from "../missed/holdings.ts";
+import { nameChange } from "./spread-steps.ts";
 
-/**
- * What a store has of a change. "received" says nothing about its files, whereas "unwritten" says that they lack the
- * change. "none", "unwritten", "lost" and "removed" state an absence, so each needs a complete record. So does
- * "ignored": only replaced leaders have sent the change, and the store has never written it. And so does
- * "passed": the store has never written the change, but has written what another store sent after it. And so does
- * "seen": the store has got it only while it served a client or looked the key up, and has not written it.
- */
-export type HoldingState =
-  | "synced"
-  | "unsynced"
-  | "unwritten"
-  | "received"
-  | "lost"
-  | "removed"
-  | "ignored"
-  | "passed"
-  | "seen"
-  | "none"
-  | "unknown";
-
-export interface Holding {
-  readonly host: string;
-  readonly state: HoldingState;
-  /** The crash in which the change was lost, or the call that removed its last copy. */
-  readonly end?: StoryRecord;
-}
-
-export function isHeld({ state }: Holding): boolean {
-  return state === "synced" || state === "unsynced" || state === "unwritten" || state === "received";
-}
-
-export function isLacked({ state }: Holding): boolean {
-  return ["none", "seen", "ignored", "passed", "lost", "removed"].includes(state);
-}
-
-export class Holdings {
+export class RecordedHoldings implements Holdings {
   readonly change: RecordedOperation;
+  readonly name: Message;
+  readonly stores: readonly string[];
+  readonly reigns: readonly Reign[];
   readonly carriers: Carriers;
   private readonly cluster: Cluster;
   /** The records from the request on. */
@@ -65,8 +36,12 @@ export class Holdings {
     this.cluster = cluster;
     this.carriers = carriers;
     this.change = change;
+    this.name = nameChange(change);
+    this.stores = cluster.stores;
+    this.reigns = cluster.reigns;
     this.since = recordsIn(run, change.invoked, end.time);
-    this.isVisibleInMessages = carriers.areVisibleIn("message-sent", change);
+    // No other node can send a single one the change in a form that is not recognised.
+    this.isVisibleInMessages = cluster.stores.length === 1 || carriers.areVisibleIn("message-sent", change);
     this.isVisibleInFiles = run.fileEdits !== undefined && carriers.areVisibleIn("file-written", change);
     const located = locateChange(run, change, end);
     this.knowsAllCopies = located.by === "value" && (located.copies.length > 0 || this.isVisibleInFiles);
@@ -147,10 +122,6 @@ export class Holdings {
     });
   }
 
-  allAt(at: StoryRecord): Holding[] {
-    return this.cluster.stores.map((host) => this.at(host, at));
-  }
-
   /** Returns what a store had just before a record. */
   at(host: string, { index }: Pick<StoryRecord, "index">): Holding {
     const own = this.since.filter((each) => each.host === host && each.index < index);
@@ -169,7 +140,7 @@ export class Holdings {
     const ending = destroyed > received ? this.cluster.run.trace.records[destroyed] : undefined;
     // A compaction may have kept the change in another form.
     if (ending !== undefined && isFileCall(ending))
-      return this.knowsAllCopies ? { host, state: "removed", end: ending } : { host, state: "received" };
+      return this.knowsAllCopies ? this.lose(host, ending, "file-call") : { host, state: "received" };
     const crash =
       ending === undefined ? later.find(isDown) : own.findLast((each) => isDown(each) && each.index <= last);
     const writes = later.filter((each) => is(each, "file-written") && each.index < (crash?.index ?? index));
@@ -180,13 +151,17 @@ export class Holdings {
       isUnwritten && this.isVisibleInFiles && this.findPassing(host, crash?.index ?? index) !== undefined;
     if (hasPassed) return { host, state: "passed" };
     if (crash !== undefined && isUnwritten)
-      return isComplete ? { host, state: "lost", end: crash } : { host, state: "unknown" };
+      return isComplete ? this.lose(host, crash, classifyCrash(crash)) : { host, state: "unknown" };
     if (isUnwritten && this.isVisibleInFiles) return { host, state: "unwritten" };
     // A store that has since stepped down may have replaced all that it had in memory.
     const mayHaveDropped = later.some(
       (each) => is(each, "state-reported") && this.cluster.reigns.some((reign) => reign.end === each),
     );
     return { host, state: mayHaveDropped ? "unknown" : "received" };
+  }
+
+  private lose(host: string, record: StoryRecord, how: CopyLoss["how"]): Holding {
+    return { host, state: "lost", loss: { record, time: record.time, how, stage: this.at(host, record).state } };
   }
 
   /** @param own the records of a store that has had no receipt */
@@ -222,4 +197,8 @@ export class Holdings {
     const receipts = this.listReceipts(host).filter(({ index }) => index < until);
     return this.isVisibleInFiles && this.listCopies(host).length === 0 && receipts.every(isOfReplaced);
   }
+}
+
+function classifyCrash(crash: StoryRecord): CopyLoss["how"] {
+  return is(crash, "host-lost-power") ? "power" : is(crash, "host-wiped") ? "wipe" : "exit";
 }

@@ -1,9 +1,11 @@
-import { clueAt, storyMessage, Weight, type Trail } from "../clues.ts";
+import { because, clueAt, Weight, type Trail } from "../clues.ts";
 import { namesKey, recordsIn, type StoryRecord } from "../../facts/events.ts";
-import { includes, replicaOf } from "../../facts/lineage.ts";
-import type { StoredMiss } from "./miss.ts";
+import { includes, replicaOf, type Lineage, type Version } from "../../facts/lineage.ts";
 import { arrivalsOf, commandsIn, moveClues } from "../steps/shard-steps.ts";
 import { holdingClue } from "../steps/value-clues.ts";
+import type { Message } from "../../../host/text/message.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
+import type { ToldRun } from "../told-run.ts";
 
 /** Explains a miss by the moves of its key between groups: one left the change behind, or a former owner answered. */
 export function missedInMove(miss: StoredMiss): Trail | undefined {
@@ -54,7 +56,7 @@ function explainLossInMove(
       { record: arrival, weight: Weight.IMPORTANT },
       ...moveClues(commands, arrival),
     ],
-    why: storyMessage("why-copy-missing", {
+    ...because("copy-missing", {
       ...params,
       group: String(group),
       other: String(other),
@@ -104,10 +106,35 @@ function explainFormerOwner(
         Weight.IMPORTANT,
       ),
     ],
-    why: storyMessage(gone === undefined ? "why-other-group" : "why-old-owner", {
+    ...because(gone === undefined ? "other-group" : "old-owner", {
       ...params,
       group: String(owner),
       other: asked,
     }),
   };
+}
+
+/** A node of a model shows a version of a key that lacks a change. */
+export interface VersionMiss {
+  readonly lineage: Lineage;
+  readonly change: RecordedOperation;
+  /** An earlier read that has returned the change. */
+  readonly witness?: RecordedOperation | undefined;
+  readonly host: string;
+  readonly shown: Version;
+  /** The record in which it shows the version. */
+  readonly at: StoryRecord;
+  /** The sending of the answer, if a read shows it. */
+  readonly reply?: StoryRecord | undefined;
+  /** True time from which on it should have had the change: when the read began, or when replicas were compared. */
+  readonly since: number;
+}
+
+/** A miss whose change some node has stored. */
+export interface StoredMiss extends VersionMiss {
+  readonly run: ToldRun;
+  /** Where the change was stored first. */
+  readonly first: StoryRecord;
+  /** The parameters that all sentences share. */
+  readonly params: Message["params"];
 }

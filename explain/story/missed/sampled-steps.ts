@@ -4,14 +4,30 @@ import { NOTHING } from "../../../runs/describe-stored.ts";
 import { copyAt, hasCopy, type CopyChange, type CopyRecord } from "../../facts/copy-record.ts";
 import { routineDecisionsOf } from "../../facts/routine-decisions.ts";
 import { chainBehind } from "../../facts/cause-chain.ts";
-import { clueAt, eventAt, storyMessage, Weight, type Clue } from "../clues.ts";
+import { clueAt, eventAt, stepAt, storyMessage, Weight, type Clue } from "../clues.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { resumesEpoch } from "../../facts/leaders.ts";
 import { findStoppedMessages, stoppedClue } from "../steps/stopped-messages.ts";
 import { isService } from "../../wording/message-name.ts";
 import type { ToldRun } from "../told-run.ts";
-import { isReplicated, nameWrite } from "./copy-facts.ts";
-import type { FollowedCopies } from "./follow-copies.ts";
+import type { Exchange } from "../../facts/exchanges.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
+import { nameWrite } from "../copies/record-write.ts";
+import { isReplicated } from "./find-cause.ts";
+import type { Holdings } from "./holdings.ts";
+
+/** A missed write with the complete record of its copies. */
+interface FollowedCopies {
+  readonly record: CopyRecord;
+  readonly group: number | undefined;
+  readonly read: RecordedOperation;
+  readonly holdings: Holdings;
+  /** The acknowledgement, or else the answer of an earlier read. */
+  readonly promise: Exchange;
+  readonly answer: Exchange;
+  /** The takeover without the write. */
+  readonly takeover: StoryRecord | undefined;
+}
 
 /** The changes in which a node itself gives up its copy. */
 const DROPS: ReadonlySet<string> = new Set(["lost-truncation", "lost-new-data", "lost-removal", "replaces"]);
@@ -21,14 +37,10 @@ const MAX_PROMPT_REPLY = 20_000_000;
 
 /** Returns the changes of the copies, and the takeovers, truncations and decisions that came before their loss. */
 export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
-  const { record, write, promise, answer, takeover, takeovers, group } = followed;
+  const { record, holdings, promise, answer, takeover, group } = followed;
+  const takeovers = holdings.reigns.map(({ begin }) => begin).filter(({ index }) => index < answer.reply.index);
   const params = nameWrite(record);
-  const stated = (at: StoryRecord, message: Message, weight: number = Weight.ESSENTIAL): Clue => ({
-    record: at,
-    message,
-    weight,
-    observed: at,
-  });
+  const stated = (at: StoryRecord, message: Message, weight: number = Weight.ESSENTIAL) => stepAt(at, weight, message);
   const describeTakeover = (at: StoryRecord): Message =>
     resumesEpoch(at, takeovers)
       ? storyMessage("copies-resumes", { host: at.host, epoch: Number(at.data.epoch) })
@@ -36,7 +48,7 @@ export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
   // What follows the first takeover without a copy only spreads the loss.
   const last = Math.max(takeover?.event ?? answer.reply.event, promise.reply.event);
   const changes = changeClues(run, followed, last);
-  const span = recordsIn(run, write.invoked, answer.reply.time).filter(
+  const span = recordsIn(run, holdings.change.invoked, answer.reply.time).filter(
     ({ event, data }) => event <= last && data.group === group && data.part === undefined,
   );
   const cuts: StoryRecord[] = span.filter((each) =>
@@ -102,12 +114,12 @@ function backupClues({ trace }: ToldRun, takeover: StoryRecord, span: readonly S
  * Returns the events that decided the fate of the write: an acknowledgement before it was replicated, each loss
  * of a copy up to the takeover or answer that lacked it, and that takeover or answer.
  */
-export function listTurns({ record, promise, answer, takeover }: FollowedCopies): number[] {
+export function listTurns({ record, holdings, promise, answer, takeover }: FollowedCopies): number[] {
   const last = (takeover ?? answer.end).event;
   // A node may take over without a write that has not been acknowledged yet.
   if (last < promise.reply.event) return [promise.end.event];
   const losses = record.changes.filter(({ lostBy, event }) => lostBy !== undefined && event < last);
-  const early = isReplicated(record, promise.reply.event) ? [] : [promise.end];
+  const early = isReplicated(holdings, promise.reply) ? [] : [promise.end];
   return [...[...early, ...losses].map(({ event }) => event), last];
 }
 

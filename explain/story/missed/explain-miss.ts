@@ -1,0 +1,157 @@
+/** Puts the cause of a missed change into words: who had it when it was promised, who lost it, and who went on without it. */
+import type { Message } from "../../../host/text/message.ts";
+import { findStepDown, findSuccessor, reignAt } from "../../facts/reigns.ts";
+import { joinSentences, storyMessage, type Trail } from "../clues.ts";
+import { describeGivingUp } from "../files/stored-change.ts";
+import type { StoryCause } from "../story.ts";
+import type { MissCause } from "./find-cause.ts";
+import { isHeld, isLacked, listHoldings, type Answer, type CopyLoss, type Miss } from "./holdings.ts";
+import { describeHoldings, nameLeader, phrase } from "./words.ts";
+
+/** Together they have about fifty words. The steps show the rest. */
+const MAX_SENTENCES = 4;
+
+/** The order in which sentences get the room. A "reason" names a cause even if the holdings alone show none. */
+const NEEDS = ["frame", "reason", "detail", "aside"] as const;
+
+/** A sentence that may become a part of "Why". */
+export interface Remark {
+  readonly message: Message;
+  readonly need: (typeof NEEDS)[number];
+}
+
+/** What only the source of the holdings knows: of the promise, and of the takeover or the answer. */
+export interface Remarks {
+  readonly ofPromise?: readonly Remark[];
+  readonly ofTurn?: readonly Remark[];
+}
+
+export interface Conclusion {
+  readonly sentences: readonly Message[];
+  /** Whether they say where things went wrong, and not only what was seen and ruled out. */
+  readonly isCause: boolean;
+  readonly cause?: StoryCause;
+  /** The parameters by which pictures find the change and the decisive node. */
+  readonly params?: Message["params"];
+}
+
+export function remark(need: Remark["need"], ...messages: readonly (Message | undefined)[]): Remark[] {
+  return messages.flatMap((message) => (message === undefined ? [] : { message, need }));
+}
+
+export function explainMiss(miss: Miss, cause: MissCause, { ofPromise = [], ofTurn = [] }: Remarks): Conclusion {
+  const { holdings, promise, promisedBy, answer } = miss;
+  const { kind, isShownEarly, holding, turn, leader } = cause;
+  const ofReader = [...(leader || miss.isCompared ? [] : describeRole(miss, answer, "answered")), ...ofTurn];
+  const isCause = kind !== "read-unexplained" || ofReader.some(({ need }) => need === "reason");
+  const all = [
+    ...remark("frame", describePromise(miss, cause)),
+    ...(promisedBy === "applied" ? [] : describeRole(miss, promise, promisedBy)),
+    ...ofPromise,
+    ...describeLosses(miss, cause),
+    ...describeTurn(miss, cause),
+    ...ofReader,
+  ];
+  const kept = all
+    .toSorted((a, b) => NEEDS.indexOf(a.need) - NEEDS.indexOf(b.need))
+    .filter(({ need }, place) => place < MAX_SENTENCES - (need === "aside" ? 1 : 0));
+  const ruledOut =
+    !isCause && (holding.state === "synced" || holding.state === "unsynced")
+      ? [phrase("ruled-out", { host: holding.host })]
+      : [];
+  return {
+    sentences: [...all.filter((each) => kept.includes(each)).map(({ message }) => message), ...ruledOut],
+    isCause,
+    cause: { kind, ...(isShownEarly && { isShownEarly }) },
+    params: { ...holdings.name.params, operation: holdings.change.index, host: holding.host, turnRecord: turn.index },
+  };
+}
+
+/** Makes the sentences the "Why" of a trail, or else one fact, because a terminal that lacks room keeps only the first. */
+export function toWhy({ sentences, isCause, cause, params }: Conclusion): Omit<Trail, "clues"> {
+  if (sentences.length === 0) return { why: undefined };
+  const joined = joinSentences(sentences);
+  return isCause
+    ? { why: storyMessage("why-held", params, { sentences: joined }), cause, isRead: true }
+    : { why: undefined, facts: [joined] };
+}
+
+function describePromise({ run, holdings, promise, promisedBy }: Miss, { isShownEarly }: MissCause): Message {
+  const holders = describeHoldings(run, listHoldings(holdings, promise.reply), promise.reply);
+  if (holders === undefined) return phrase("holders-unknown", {}, { change: holdings.name });
+  const params = { host: promise.host, replyRecord: promise.reply.index };
+  return phrase(`when-${isShownEarly ? "shown-early" : promisedBy}`, params, { change: holdings.name, holders });
+}
+
+/** Says that a node answered as a replaced leader, or after it had given up the lead in which it got the request. */
+function describeRole({ holdings: { reigns } }: Miss, given: Answer, verb: "acknowledged" | "returned" | "answered") {
+  const { host, request, answer } = given;
+  const [former, reign] = [reignAt(reigns, host, request), reignAt(reigns, host, answer)];
+  const [successor, act] = [findSuccessor(reigns, given), phrase(`act-${verb}`)];
+  if (reign !== undefined && successor !== undefined) {
+    const params = { host, successor: successor.host, age: answer.time - successor.begin.time };
+    return remark(
+      "reason",
+      phrase("as-replaced", params, { act, leader: nameLeader(reign), next: nameLeader(successor) }),
+    );
+  }
+  if (former === undefined || former === reign) return [];
+  const leader = nameLeader(former);
+  if (reign !== undefined)
+    return remark("reason", phrase("in-later-lead", { host }, { act, leader, next: nameLeader(reign) }));
+  const stepDown = findStepDown(former);
+  return remark(
+    "reason",
+    stepDown && phrase("after-stepping-down", { host, age: answer.time - stepDown.time }, { act, leader }),
+  );
+}
+
+/** Tells the losses that the result needs: before a takeover those of any store, and otherwise that of the decisive one. */
+function describeLosses({ run, promise }: Miss, { losers, holding, leader }: MissCause): Remark[] {
+  const losses = losers.flatMap(({ host, loss }) =>
+    loss && (leader || host === holding.host) ? { host, ...loss } : [],
+  );
+  const isAlike = (one: CopyLoss, other: CopyLoss): boolean =>
+    one.time === other.time && one.how === other.how && one.stage === other.stage;
+  return losses
+    .filter((loss) => losses.find((other) => isAlike(loss, other)) === loss)
+    .sort((one, other) => one.time - other.time)
+    .flatMap((loss, place) => {
+      const { record, time, how, stage } = loss;
+      const hosts = losses.filter((other) => isAlike(loss, other)).map(({ host }) => host);
+      const isCrash = how === "power" || how === "exit" || how === "restart";
+      const isStaged = isCrash && (stage === "synced" || stage === "unsynced" || stage === "unwritten");
+      const parts = {
+        crash: phrase(`crash-${how}`, how === "file-call" ? describeGivingUp(run, record) : {}),
+        stage: phrase(isStaged ? `stage-${stage}` : "stage-unknown"),
+      };
+      const age = time - promise.reply.time;
+      const message = phrase(age > 0 ? "lost-later" : "lost-earlier", { hosts: hosts.join(", "), age }, parts);
+      return remark(place === 0 || hosts.includes(holding.host) ? "frame" : "detail", message);
+    });
+}
+
+function describeTurn({ run, holdings, promise, isCompared }: Miss, { kind, holding, leader }: MissCause): Remark[] {
+  const { host, state, instead } = holding;
+  if (leader !== undefined) {
+    const { begin } = leader;
+    const isLater = begin.index > promise.answer.index;
+    const holders = isLater ? describeHoldings(run, listHoldings(holdings, begin).filter(isHeld), begin) : undefined;
+    const id = isLater ? "took-over-without" : "had-taken-over-without";
+    return [
+      // The sentence about the replaced leader's role has already told a takeover that came before the change.
+      ...remark(
+        begin.time < holdings.change.invoked ? "aside" : "frame",
+        phrase(id, { host }, { leader: nameLeader(leader) }),
+      ),
+      ...remark("detail", holders && phrase("at-that-time", {}, { holders })),
+    ];
+  }
+  if (instead !== undefined) return remark("frame", phrase("had-older", { host, old: instead }));
+  if (state === "unknown" || state === "overtaken" || kind === "lost-before-reply") return [];
+  const parts = { state: phrase(kind === "read-unapplied" ? "had-only-logged" : `had-${state}`) };
+  if (isCompared === true) return remark("frame", phrase("compared", { host }, parts));
+  if (state === "lost") return remark("frame", phrase("answered-without", { host }));
+  const isReason = isLacked(holding) || kind === "read-unapplied";
+  return remark("frame", phrase(isReason ? "answered" : "answered-despite", { host }, parts));
+}

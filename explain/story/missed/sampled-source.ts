@@ -1,0 +1,110 @@
+/** Answers who held a written value from the samples of a model's logs and databases. */
+import { NOTHING } from "../../../runs/describe-stored.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
+import { copyAt, hasCopy, type CopyChange } from "../../facts/copy-record.ts";
+import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
+import type { Exchange } from "../../facts/exchanges.ts";
+import { writtenBy } from "../../facts/observations.ts";
+import { listModelReigns } from "../../facts/reigns.ts";
+import { storyMessage, type Trail } from "../clues.ts";
+import {
+  exchangeOf,
+  listSenders,
+  nameWrite,
+  hasUnknownCopies,
+  recordWrite,
+  writesUntil,
+  type RecordedWrite,
+} from "../copies/record-write.ts";
+import type { ToldRun } from "../told-run.ts";
+import { explainMiss, remark, toWhy } from "./explain-miss.ts";
+import { findCause } from "./find-cause.ts";
+import type { Answer, CopyLoss, Holding, Holdings, Miss } from "./holdings.ts";
+import { copyClues, listTurns } from "./sampled-steps.ts";
+
+/** A read lacks a write that was acknowledged, or that an earlier read, the witness, had returned. */
+export interface MissedWrite {
+  readonly read: RecordedOperation;
+  readonly write: RecordedOperation;
+  readonly witness?: RecordedOperation | undefined;
+}
+
+/** Returns undefined if the samples cannot explain the read, and a trail without a cause if some copies are unknown. */
+export async function followSamples(run: ToldRun, missed: MissedWrite): Promise<Trail | undefined> {
+  const { read, write } = missed;
+  if (write.key === undefined || writtenBy(write) === undefined || write.by === "preparation") return undefined;
+  const witness = write.outcome === "ok" && write.completed <= read.invoked ? undefined : missed.witness;
+  const [promise, answer] = [exchangeOf(run, witness ?? write), exchangeOf(run, read)];
+  // That a node asked nobody would suggest a lag, which does not explain a change that is still missing at the end.
+  const isLasting = read.by === "verifier" && !read.laterValues?.length;
+  const senders = answer === undefined || isLasting ? [] : listSenders(run, answer);
+  const unknown = { clues: [], why: undefined, facts: senders };
+  if (hasUnknownCopies(run, write)) return unknown;
+  if (!promise || !answer || promise.end.index > answer.end.index) return undefined;
+  const recorded = await recordWrite(run, write, { end: answer.end, hosts: [promise.node, answer.node] });
+  if (typeof recorded !== "object") return recorded && unknown;
+  const { record, group } = recorded;
+  // A node that gets the read before it has opened its files may or may not have a copy.
+  if (copyAt(record, answer.node, answer.arrival.event).copy === "unknown") return undefined;
+  const demotions = record.changes.filter(({ leads }) => !leads);
+  const holdings: Holdings = {
+    change: write,
+    name: { id: String(nameWrite(record)["missed"]), params: nameWrite(record) },
+    stores: record.nodes,
+    reigns: listModelReigns(run.trace.records, group, demotions),
+    at: (host, { event }) => findHolding(run, missed, recorded, copyAt(record, host, event)),
+  };
+  const promisedBy = witness === undefined ? "acknowledged" : "returned";
+  const exchanges = { promise: toAnswer(promise), answer: toAnswer(answer), shownAt: answer.arrival };
+  const miss: Miss = { run, holdings, promisedBy, ...exchanges };
+  const cause = findCause(miss);
+  const isLate = read.laterValues?.includes(record.value) === true;
+  const ofTurn = [
+    ...remark("detail", ...(cause.leader === undefined && cause.losers.length === 0 ? senders : [])),
+    ...remark("aside", isLate ? storyMessage("copies-read-again-found", nameWrite(record)) : undefined),
+  ];
+  const followed = { record, group, read, holdings, promise, answer, takeover: cause.leader?.begin };
+  return {
+    ...toWhy(explainMiss(miss, cause, { ofTurn })),
+    clues: copyClues(run, followed),
+    copies: record,
+    turns: listTurns(followed),
+  };
+}
+
+export function toAnswer({ node, arrival, reply }: Exchange): Answer {
+  return { host: node, request: arrival, answer: reply, reply };
+}
+
+function findHolding(run: ToldRun, { read, write }: MissedWrite, recorded: RecordedWrite, own: CopyChange): Holding {
+  const { host, copy, current } = own;
+  const { changes, value, key } = recorded.record;
+  const past = changes.filter((each) => each.host === host && each.event <= own.event);
+  if (copy === "unknown") return { host, state: copy };
+  if (copy === "synced" || copy === "unsynced") {
+    const hasDatabase = recorded.stores.some(
+      (each) => each.host === host && each.writes.some(({ length }) => length > 0),
+    );
+    const hadApplied = past.some((each) => each.current === value);
+    const hasRestarted = past.some((each) => each.isDown && each.storedAs !== undefined);
+    if (hasDatabase && own.storedAs === undefined && (!hadApplied || hasRestarted))
+      return { host, state: copy, isOnlyLogged: true };
+    return { host, state: copy, ...(hadApplied && current === read.value && { instead: current ?? NOTHING }) };
+  }
+  const isLater = (each: RecordedOperation): boolean =>
+    each.key === key && each.invoked > write.invoked && current !== null && writtenBy(each) === current;
+  if (current !== read.value && writesUntil(run, read.completed).some(isLater)) return { host, state: "overtaken" };
+  if (copy === "replaced") return { host, state: copy, instead: current ?? NOTHING };
+  const loss = findLoss(run, past);
+  return loss === undefined ? { host, state: "unstored" } : { host, state: "lost", loss };
+}
+
+/** @param past the changes of the copy on one node */
+function findLoss(run: ToldRun, past: readonly CopyChange[]): CopyLoss | undefined {
+  const { lostBy, host, time = 0, record = 0 } = past.findLast((each) => each.lostBy !== undefined) ?? {};
+  if (lostBy === undefined) return undefined;
+  const isOfPower = recordsIn(run, time, time).some((each) => each.host === host && is(each, "host-lost-power"));
+  const how = lostBy !== "crash" ? lostBy : isOfPower ? "power" : "exit";
+  const stage = past.findLast(hasCopy)?.copy === "synced" ? "synced" : "unsynced";
+  return { record: run.trace.records[record] as StoryRecord, time, how, stage };
+}

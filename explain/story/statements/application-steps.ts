@@ -1,0 +1,124 @@
+/** The steps of an application's statements: which connection carried a change, which server lagged, and what got stuck. */
+import { printable } from "../../../messages/printable.ts";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
+import { isHeard, type StoryRecord } from "../../facts/events.ts";
+import { sendingOf } from "../../facts/exchanges.ts";
+import { because, stepAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
+import { groupRecords } from "../on-the-way/occurrence.ts";
+import type { ToldRun } from "../told-run.ts";
+import { listSentTransactions } from "./operation-statements.ts";
+import {
+  hasEffect,
+  hasWritten,
+  isBeginning,
+  isEnding,
+  isWrite,
+  mentions,
+  spanOf,
+  type Statement,
+  type Transaction,
+} from "./transaction.ts";
+
+const MAX_CHANGES = 3;
+const MAX_QUOTED = 110;
+
+/** Returns what the nodes that clients ask have sent to databases until a record. */
+function listOfApplication(run: ToldRun, until: StoryRecord): Transaction[] {
+  const isOfApplication = ({ connection }: Transaction) => run.askedNodes?.includes(connection?.client ?? "");
+  return listSentTransactions(run).filter((each) => isOfApplication(each) && spanOf(each)[0].index <= until.index);
+}
+
+/** A worker's statement may name no key, but return the row that it has changed. */
+function isAbout({ text, result = "" }: Statement, key: string): boolean {
+  return mentions(text, key) || mentions(result, key);
+}
+
+function describeStatement({ connection }: Transaction, { text, result, undelivered }: Statement) {
+  const cut = (whole: string): string =>
+    printable(whole.length > MAX_QUOTED ? `${whole.slice(0, MAX_QUOTED)}…` : whole);
+  return {
+    ...connection,
+    statement: cut(text.replaceAll('"', "")),
+    returned: cut(result ?? "–"),
+    fate: storyMessage(undelivered === "reply" ? "sends-lost-reply" : "sends-delivered").id,
+  };
+}
+
+/** Returns the changes of a key that came nearest to the faults, or else last, each with the end of its transaction. */
+export function listChangeSteps(run: ToldRun, key: string, at: StoryRecord, faultTimes: readonly number[]): Clue[] {
+  const times = faultTimes.length > 0 ? faultTimes : [at.time];
+  const distanceOf = ({ record }: Clue): number => Math.min(...times.map((time) => Math.abs(time - record.time)));
+  const steps = listOfApplication(run, at).flatMap((transaction) => {
+    const { statements } = transaction;
+    const fate = !statements.some(isBeginning) ? "alone" : hasWritten(transaction) ? "committed" : "uncommitted";
+    return statements
+      .filter((each) => isWrite(each) && hasEffect(each) && each.end !== undefined && isAbout(each, key))
+      .map((each) =>
+        stepAt(each.start, Weight.ESSENTIAL, storyMessage(`sends-${fate}`, describeStatement(transaction, each))),
+      );
+  });
+  return steps.sort((one, other) => distanceOf(one) - distanceOf(other)).slice(0, MAX_CHANGES);
+}
+
+/** Tells a read that a standby has answered after the application had changed its key on another server. */
+export function followStandby(
+  run: ToldRun,
+  { key = "", invoked }: RecordedOperation,
+  at: StoryRecord,
+): Trail | undefined {
+  const all = listOfApplication(run, at).filter(({ statements }) => statements.some((each) => isAbout(each, key)));
+  const changes = all.filter((each) => hasWritten(each) && spanOf(each)[1].time <= invoked);
+  const primary = changes.at(-1)?.connection?.server;
+  const read = all.findLast(
+    (each) => spanOf(each)[0].time >= invoked && !hasWritten(each) && each.connection?.server !== primary,
+  );
+  const [standby, statement] = [read?.connection?.server, read?.statements.find((each) => isAbout(each, key))];
+  if (primary === undefined || read === undefined || standby === undefined || statement === undefined) return undefined;
+  const stream = run.trace.records.filter(
+    (each) => each.host === standby && isHeard(each) && each.data.from === primary,
+  );
+  const follows = run.trace.records.some(({ host, data }) => host === standby && data.to === primary);
+  if (!follows || all.some((each) => hasWritten(each) && each.connection?.server === standby)) return undefined;
+  const heard = stream.findLast(({ index }) => index < spanOf(read)[1].index);
+  const lastSent = heard === undefined ? -1 : sendingOf(run, heard).index;
+  // Nothing that the primary sent before it got a commit can contain that commit.
+  const missed = changes.find(({ statements }) => (statements.at(-1) as Statement).start.index > lastSent);
+  const change = (missed ?? changes.at(-1)) as Transaction;
+  const params = { key, standby, primary, age: statement.start.time - spanOf(change)[1].time };
+  const clues = [
+    stepAt(statement.start, Weight.FIRST, storyMessage("sends-to-standby", describeStatement(read, statement))),
+  ];
+  return missed === undefined
+    ? { clues, why: undefined, facts: [storyMessage("standby-asked", params)] }
+    : { clues, ...because("standby-lagged", params), isRead: true };
+}
+
+/** Tells the connections that were left in the middle of a statement or a transaction, and the last statement of all. */
+export function listConnectionSteps(run: ToldRun, at: StoryRecord): Clue[] {
+  const all = listOfApplication(run, at);
+  const lasts = [...new Map(all.map((each) => [each.connection?.number, each])).values()];
+  const stuck = lasts.flatMap((transaction) => {
+    const last = transaction.statements.at(-1) as Statement;
+    const isUnanswered = last.end === undefined || last.undelivered !== undefined;
+    const isOpen = transaction.statements.some(isBeginning) && !isEnding(last);
+    return isUnanswered || isOpen
+      ? { last, transaction, fate: isUnanswered ? ("unanswered" as const) : ("open" as const) }
+      : [];
+  });
+  const groups = groupRecords(stuck, ({ last, fate }) => `${fate} ${last.text.split(" ", 1).join()}`);
+  const steps = groups
+    .sort((one, other) => other.length - one.length)
+    .flatMap((group) =>
+      group.slice(-1).map(({ last, transaction, fate }) => {
+        const params = { ...describeStatement(transaction, last), count: group.length, all: lasts.length };
+        return stepAt(last.start, Weight.FIRST, storyMessage(`connections-${fate}`, params));
+      }),
+    );
+  const silences = all.slice(-1).flatMap((transaction) => {
+    const [, end] = spanOf(transaction);
+    const isAsked = run.operations.filter(({ invoked }) => invoked > end.time && invoked < at.time).length > 1;
+    const params = { ...transaction.connection, lasted: at.time - end.time };
+    return isAsked ? stepAt(end, Weight.FIRST, storyMessage("connections-silent", params)) : [];
+  });
+  return [...steps.slice(0, 2), ...silences];
+}

@@ -1,0 +1,221 @@
+/** Completes the trail of a finding with the faults, roles, files, logs and statements that belong to it. */
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
+import type { JudgedHarm } from "../../runs/judge/data-outcome.ts";
+import { propertiesOf } from "../../runs/judge/finding-table.ts";
+import { accessesOf } from "../../runs/plans/operation-table.ts";
+import type { Finding } from "../../runs/scenario.ts";
+import { is, recordsIn, type StoryRecord } from "../facts/events.ts";
+import type { FieldChange } from "../facts/field-history.ts";
+import { clueAt, Weight, type Clue, type Trail } from "./clues.ts";
+import { compose, MAX_FOLLOWED, quoteFinding, rankClues, type Body } from "./compose.ts";
+import { explainFiles, type FilesTrail } from "./files/explain-files.ts";
+import { hasHeldKey, lostFileClues } from "./files/lost-files.ts";
+import { listFurther } from "./on-the-way/list-further.ts";
+import { keysOf } from "./on-the-way/operations.ts";
+import { markOverlaps } from "./on-the-way/overlaps.ts";
+import { scopeOf } from "./on-the-way/occurrence.ts";
+import type { Cluster } from "./replication/cluster.ts";
+import { explainAlone } from "./replication/follow-replication.ts";
+import { listHealingSteps, listRoleSteps } from "./replication/turn-steps.ts";
+import { describeStruckProgram, focusFaults, neededFaults, type StoryFaults } from "./reruns/needed-faults.ts";
+import { listChangeSteps } from "./statements/application-steps.ts";
+import { sqlErrorClues } from "./statements/failed-statement.ts";
+import { focusOnRace, labelSteps, omitReplies, tellStatements } from "./statements/tell-statements.ts";
+import { cluesBehind, storeClues } from "./steps/follow-stores.ts";
+import { roleClues, operatorClues } from "./steps/follow-roles.ts";
+import { programClues } from "./steps/program-steps.ts";
+import { MAX_LIFELINE_STEPS, MAX_STEPS } from "./story.ts";
+import type { ToldRun } from "./told-run.ts";
+import { isStall } from "./trails/follow-stall.ts";
+
+/** What a story is about. */
+export interface Subject {
+  readonly run: ToldRun;
+  readonly finding: Finding;
+  readonly judged: JudgedHarm | undefined;
+  /** False if the finding is only the evidence of a harm that the mode allows. */
+  readonly isBroken: boolean;
+  readonly cluster: Cluster | undefined;
+  /** Returns the changes of state that the trail has looked up, and those of the roles up to an event. */
+  readonly fieldsUntil: (event: number) => Promise<readonly FieldChange[]>;
+}
+
+/** A trail with what the further runs have added. */
+interface Inquiry extends Subject {
+  readonly trail: Trail;
+  /** The trail's own steps, of which the first is the marked one. */
+  readonly followed: readonly Clue[];
+  readonly at: StoryRecord | undefined;
+  readonly write: RecordedOperation | undefined;
+  /** Whether the marked step lacks `write`. */
+  readonly isMissed: boolean;
+  readonly stores: readonly Clue[];
+  readonly files: FilesTrail | undefined;
+  readonly faults: StoryFaults;
+}
+
+export async function tellTrail(subject: Subject, found: Trail): Promise<Body> {
+  const inquiry = await inquire(subject, found);
+  const { run, finding, trail, followed, at, files, faults } = inquiry;
+  // The record of copies has the stores and the roles, which other stories look up in the trace and in a further run.
+  const fields = await subject.fieldsUntil(trail.copies === undefined ? (at?.event ?? 0) : -1);
+  const statements = tellStatements(run, finding, faults.needed, trail.why !== undefined);
+  const { interleaving } = statements ?? {};
+  // Beside the statements that show a race, the server's log and the other operations would only distract.
+  const isRace = run.isCompiled && interleaving?.isDecisive === true;
+  // A cycle may come from a fault long before its transactions, such as one that has made a replica lag.
+  const focused = isRace && interleaving.edges.length === 0 ? focusFaults(run, faults, interleaving) : faults;
+  const clues = listClues(inquiry, fields, focused, isRace);
+  const ofStatements = statements?.clues.filter(({ record }) => !clues.some((each) => each.record === record)) ?? [];
+  const operations = [finding.operation ?? [], finding.related ?? []]
+    .flat()
+    .flatMap((each) => run.operations[each] ?? []);
+  const keys = trail.keys?.length ? trail.keys : operations.flatMap(keysOf);
+  const spaces = operations.flatMap(accessesOf).map(({ space }) => space);
+  const sources = { ...run, fields, reported: finding.message };
+  const story = compose(
+    sources,
+    {
+      ...trail,
+      facts: [...(trail.facts ?? []), ...describeStruckProgram(focused)],
+      seen: trail.seen ?? statements?.conclusion,
+      clues: isRace ? omitReplies([...ofStatements, ...clues]) : [...clues, ...ofStatements],
+    },
+    trail.copies ? MAX_LIFELINE_STEPS : MAX_STEPS + Math.max(0, followed.length - MAX_FOLLOWED),
+    (chosen) => listFurther(run, { keys, spaces }, focused, chosen, isRace ? "faults" : scopeOf(run)),
+  );
+  let { steps } = story;
+  if (isRace) steps = focusOnRace(sources, steps, interleaving);
+  else if (scopeOf(run) !== "faults") steps = markOverlaps(sources, steps);
+  return {
+    ...story,
+    ...(interleaving ? { interleaving, steps: labelSteps(sources, steps, interleaving) } : { steps }),
+    faults: focused.summary,
+    claim: story.explained && files?.why === undefined ? trail.claim : undefined,
+  };
+}
+
+async function inquire(subject: Subject, found: Trail): Promise<Inquiry> {
+  const { run, finding, judged } = subject;
+  // If one machine's outage stops the writes, what else befell the others is beside the point.
+  const least = judged?.harm === "offline" ? Weight.ESSENTIAL : Weight.BACKGROUND;
+  const ranked = rankClues(found.clues.filter(({ weight }) => weight >= least));
+  const followed = found.copies !== undefined || found.needsAllClues === true ? ranked : ranked.slice(0, MAX_FOLLOWED);
+  const at = followed[0]?.record;
+  const write = run.operations[Number((found.seen ?? found.why)?.params["operation"] ?? finding.related?.[0])];
+  const stores = found.copies === undefined ? storeClues(run, write, at) : [];
+  const isMissed =
+    at !== undefined && (found.seen?.params["operation"] !== undefined || judged?.harm === "lost-writes");
+  const witness = run.trace.records[Number(found.seen?.params["witnessRecord"])];
+  const files =
+    at !== undefined && stores.length === 0 && needsExperiments(run, finding, found, isMissed)
+      ? await explainFiles(run, { finding, at, missed: isMissed ? write : undefined, witness })
+      : undefined;
+  const clues = [...followed, ...stores, ...(files?.clues ?? [])];
+  const faults = await neededFaults(run, finding, clues, run.machines.nodes.length === 1 && files?.why !== undefined);
+  const trail = files === undefined ? found : addFiles(subject, found, files, isMissed);
+  return { ...subject, trail, followed, at, write, isMissed, stores, files, faults };
+}
+
+/**
+ * Whether experiments on the nodes' own files are to find the cause. The last words of a program that has crashed name
+ * none. The story of a model has its stores, unless it keeps all its data in its own files.
+ */
+function needsExperiments(run: ToldRun, { kind }: Finding, { why }: Trail, isMissed: boolean): boolean {
+  if (run.machines.disks.length > 0) return false;
+  if (run.isCompiled) return why === undefined || propertiesOf(kind).harms === undefined;
+  return isMissed && why === undefined && (run.fileEdits?.length ?? 0) > 0;
+}
+
+/** An experiment's cause goes before any other. Without one, the holdings of a single server may still show a loss. */
+function addFiles({ run, finding }: Subject, trail: Trail, { why, facts }: FilesTrail, isMissed: boolean): Trail {
+  if (why === undefined) {
+    const loss = isMissed ? explainAlone(run, finding, trail) : undefined;
+    const untold = facts.filter(({ id }) => loss?.why === undefined || id !== "file-fact-given-up");
+    return { ...trail, ...loss, facts: [...untold, ...(trail.facts ?? [])] };
+  }
+  // Only a workload's judge can say what its calls lack, so its sentence stays beside the cause.
+  const symptom = isMissed && trail.seen === undefined ? [quoteFinding(finding.message)] : [];
+  return { ...trail, why, cause: { kind: "experiment" }, facts: [...symptom, ...(trail.facts ?? [])] };
+}
+
+/** Among clues of equal weight, the earlier ones in this list get the room. */
+function listClues(inquiry: Inquiry, fields: readonly FieldChange[], shown: StoryFaults, isRace: boolean): Clue[] {
+  const { run, finding, isBroken, trail, followed, stores, files, faults } = inquiry;
+  const own = followed.filter(
+    (clue) =>
+      clue.wrong === true ||
+      clue.observed !== undefined ||
+      !(faults.isOfOmittedFault(clue) || faults.clues.some(({ record }) => record === clue.record)),
+  );
+  const roles = listRoles(inquiry, fields, [...(faults.summary.complete ? faults.clues : []), ...own, ...stores]);
+  // A story with too many steps drops the last clues, so those that show two primaries at once come early.
+  const steps = [...own, ...roles.filter(({ message }) => message?.id === "story-role-shared"), ...stores, ...roles];
+  // Look for no wrong decision behind a stall, whose marked step is only the end of the wait, or behind an allowed harm
+  // whose cause is known.
+  const isSettled = isStall(finding) || (!isBroken && trail.why !== undefined);
+  const behind = isSettled ? [] : cluesBehind(run, finding, { ...trail, clues: steps });
+  const losses = listFileLosses(inquiry, own);
+  // A likely mistake in a user's code proves no cause, but it is the first thing to look at.
+  const suspect = recordsIn(run, 0, finding.time).find((record) => is(record, "promise-read", "unknown-field-read"));
+  const first = [
+    ...own,
+    ...clueAt(isBroken ? suspect : undefined, Weight.ESSENTIAL),
+    ...listProgramActs(inquiry, isRace),
+  ];
+  const leading =
+    files === undefined || files.clues.length === 0
+      ? [...shown.clues, ...first]
+      : [...first, ...files.clues, ...shown.clues];
+  const [marked] = followed;
+  const logged =
+    run.isCompiled && !isRace && marked !== undefined ? programClues(run, finding, marked, inquiry.write) : [];
+  const ofProgram = logged.filter(({ weight }) => weight >= (files?.leastWeight ?? Weight.BACKGROUND));
+  return [...leading, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...behind];
+}
+
+function listRoles(
+  { run, cluster, trail, at, faults }: Inquiry,
+  fields: readonly FieldChange[],
+  around: readonly Clue[],
+): Clue[] {
+  if (cluster !== undefined && cluster.reigns.length > 0 && at !== undefined) {
+    const since = Math.min(...[...around, ...faults.clues].map(({ record }) => record.time));
+    return [...listRoleSteps(cluster, since, at), ...listHealingSteps(cluster, faults, at)];
+  }
+  const isAlone = run.isCompiled && run.machines.nodes.length === 1;
+  return trail.copies !== undefined || isAlone ? [] : roleClues(run, fields, around);
+}
+
+/** Returns what an application has sent to its database, and what an operator has done. */
+function listProgramActs({ run, finding, trail, at, faults }: Inquiry, isRace: boolean): Clue[] {
+  if (!run.isCompiled || at === undefined) return [];
+  const [key] = isRace ? [] : (trail.keys ?? []);
+  const times = trail.why === undefined ? faults.shown.map(({ strike }) => strike.from) : [];
+  return [
+    ...(key === undefined ? [] : listChangeSteps(run, key, at, times)),
+    ...sqlErrorClues(run, finding),
+    ...operatorClues(run, at),
+  ];
+}
+
+function listFileLosses(
+  { run, finding, trail, at, write, isMissed, files, faults }: Inquiry,
+  own: readonly Clue[],
+): Clue[] {
+  // Beside a proven cause of another kind, such as a replica that lagged, the losses of files would only mislead.
+  const mayConcernFiles =
+    trail.why === undefined ||
+    finding.kind === "node-crashed" ||
+    own.some(({ record }) => is(record, "program-hangs")) ||
+    (trail.copies?.changes.some(({ lostBy }) => lostBy === "restart") ??
+      own.some(({ record }) => is(record, "database-opened")));
+  if (!mayConcernFiles || files !== undefined) return [];
+  const isRelevant = (loss: StoryRecord): boolean => !isMissed || (write !== undefined && hasHeldKey(run, loss, write));
+  return lostFileClues(
+    run,
+    faults.needed.map(({ strike }) => strike),
+    at,
+    isRelevant,
+  );
+}
