@@ -85,6 +85,18 @@ export async function recordUserDesignRuns(
   return runs;
 }
 
+/** Records the smaller plan that tells the failure of a seed; undefined if the page has no room beside `others`. */
+export async function recordShrunkRun(
+  { entry: { scenario, topology }, seed, plan }: WantedRun & { readonly plan: Plan },
+  others: readonly PackedRun[],
+): Promise<PackedRun | undefined> {
+  const packed = packForPage(savedRunText(await savedRun(plan)));
+  const size = others.reduce((sum, run) => sum + run.packed.length, packed.length);
+  return size > MAX_RECORDED_BYTES
+    ? undefined
+    : { scenario, topology, seed, case: { file: undefined, plan }, isShrunk: true, packed };
+}
+
 function isInTable({ scenario }: SuiteReportEntry): boolean {
   return HAZARDS.some(({ column }) => column.name === scenario);
 }

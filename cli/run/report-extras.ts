@@ -3,7 +3,7 @@ import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts
 import { listUnexpected } from "../../report/describe-entry.ts";
 import { listFailures } from "../../report/entry-result.ts";
 import { ownPlans } from "../reporters/own-plans.ts";
-import { recordUserDesignRuns } from "../reporters/own-runs.ts";
+import { recordShrunkRun, recordUserDesignRuns } from "../reporters/own-runs.ts";
 import { build } from "../../files/build.ts";
 import type { OwnParts } from "../../files/report-page.ts";
 import { subjectOfEntry } from "../replay/entry-subject.ts";
@@ -13,28 +13,41 @@ import { textTerminal } from "../../terminal/terminal.ts";
 import { UsageError } from "../../terminal/usage-error.ts";
 import type { CommandContext } from "../shell/command.ts";
 import { replayPlan } from "../replay/replay-plan.ts";
+import { printStory } from "../../terminal/print-story.ts";
+import type { ShrunkSeed } from "./shrink-first-failure.ts";
 
 /** The maximum number of violations to explain. Each needs several more runs, and GitHub shows only ten errors. */
 const MAX_EXPLAINED = 10;
 
-/** Collects what the chosen reporters show besides the report itself. @param own what the caller has recorded for the page */
+/**
+ * Collects what the chosen reporters show besides the report itself.
+ *
+ * @param own what the caller has recorded for the page
+ * @param shrunk the failure that is told from a smaller plan
+ */
 export async function extrasFor(
   report: SuiteReport,
   reporters: ReporterSet,
   context: CommandContext,
   own?: OwnParts,
+  shrunk?: ShrunkSeed,
 ): Promise<ReportExtras> {
   // Another build may make another run from the same seed, whose story would not be that of the failure.
   const needsStories = (reporters.has("github") || reporters.has("junit")) && report.build === build;
   return {
-    own: reporters.has("html") ? (own ?? (await ownParts(report, context))) : undefined,
-    explained: needsStories ? await explainViolations(report, context) : [],
+    own: reporters.has("html") ? (own ?? (await partsWith(shrunk, await ownParts(report, context)))) : undefined,
+    explained: needsStories ? await explainViolations(report, context, shrunk) : [],
   };
 }
 
 /** Collects what a page needs in place of the user's code. @param path of the report, if it was read from a file */
 export async function ownParts(report: SuiteReport, context: CommandContext, path?: string): Promise<OwnParts> {
   return { plans: await ownPlans(report, context.err), runs: await recordUserDesignRuns(report, context, path) };
+}
+
+async function partsWith(shrunk: ShrunkSeed | undefined, own: OwnParts): Promise<OwnParts> {
+  const run = shrunk && (await recordShrunkRun(shrunk, own.runs));
+  return run === undefined ? own : { ...own, runs: [...own.runs, run] };
 }
 
 /** Lists the first unexpected violation of each entry whose runs can be repeated. */
@@ -46,11 +59,20 @@ export function listViolations(report: SuiteReport): { readonly entry: SuiteRepo
 }
 
 /** Replays an unexpected violation of each entry, and returns what `faultline replay` prints. */
-async function explainViolations(report: SuiteReport, context: CommandContext): Promise<ExplainedSeed[]> {
+async function explainViolations(
+  report: SuiteReport,
+  context: CommandContext,
+  shrunk?: ShrunkSeed,
+): Promise<ExplainedSeed[]> {
   const explained: ExplainedSeed[] = [];
   for (const { entry, seed } of listViolations(report)) {
     if (explained.length === MAX_EXPLAINED || context.interrupted.aborted) break;
     const buffer = textTerminal(context.out.language);
+    if (shrunk?.entry === entry) {
+      printStory(buffer, shrunk.story);
+      explained.push({ entry, seed, text: buffer.text, story: shrunk.story });
+      continue;
+    }
     let story: Story | undefined;
     try {
       const subject = await subjectOfEntry(report, entry, seed);

@@ -6,7 +6,7 @@ import { writeBlob } from "./blob.ts";
 import { build } from "../../files/build.ts";
 import { saveFailures, type SavedFailure } from "./save-failures.ts";
 import type { CommandContext } from "../shell/command.ts";
-import { extrasFor } from "./report-extras.ts";
+import { extrasFor, listViolations } from "./report-extras.ts";
 import { ExitCode, exitCodeOf } from "../shell/exit-code.ts";
 import { OtherRunError } from "./other-run.ts";
 import { checkOutput, OutputError } from "../../files/output-file.ts";
@@ -27,6 +27,7 @@ import { labelled, printWrapped, type Terminal } from "../../terminal/terminal.t
 import { wordsOf } from "../../terminal/usage-error.ts";
 import type { SeedThread } from "../workers/worker-pool.ts";
 import { workerProgram } from "../../files/worker-program.ts";
+import { shrinkSeed } from "./shrink-first-failure.ts";
 
 /** Above this many seeds, the user is told that the run takes minutes. A seed with faults can take 0.1 s. */
 const MANY_SEEDS = 1_000;
@@ -43,7 +44,7 @@ export async function runAsAsked(
   context: CommandContext,
   started: SeedThread | undefined,
 ): Promise<number> {
-  const { request, tries, notes } = await parseRunOptions(parsed);
+  const { request, tries, shrinksFirst, notes } = await parseRunOptions(parsed);
   const { blob, cases, resume } = parsed.values;
   const { err } = context;
   for (const note of notes) printWrapped(err, wordsOf(note, err.language), "  ", err.yellow);
@@ -61,9 +62,10 @@ export async function runAsAsked(
   const report = await runSuite({ ...request, unmeasured }, reporters, context, file, started);
   const runsEnded = performance.now();
   const exitCode = blob !== undefined && awaitsOtherShards(report) ? ExitCode.AS_EXPECTED : exitCodeOf(report);
-  const extras = await extrasFor(report, reporters, context);
+  const shrunk = shrinksFirst ? await shrinkFirst(report, reporters, context) : undefined;
+  const extras = await extrasFor(report, reporters, context, undefined, shrunk);
   const errors = reporters.end(report, { ...extras, exitCode });
-  if (resume !== undefined && (report.ended === "interrupted" || report.ended === "time")) {
+  if (resume !== undefined && ["interrupted", "time"].includes(report.ended)) {
     err.write(`${err.say("console-resumable", { path: resume })}\n`);
   }
   if (blob !== undefined) errors.push(...tried(() => writeBlob(blob, report)));
@@ -72,8 +74,8 @@ export async function runAsAsked(
     cases === undefined ? undefined : await keepFailures(report, request, { folder: cases, budget: tries }, context);
   if (kept?.error !== undefined) errors.push(kept.error);
   const testsCases = cases !== undefined || (parsed.values.suite === undefined && request.cases.length > 0);
-  if (testsCases && reporters.printsList)
-    await tellFirstFailure(report, extras.explained ?? [], kept?.saved ?? [], context);
+  if ((testsCases || shrunk !== undefined) && reporters.printsList)
+    await tellFirstFailure(report, shrunk ? [shrunk] : (extras.explained ?? []), kept?.saved ?? [], context);
   const ending = conclude(errors, exitCode, context);
   reporters.conclude(report, ending, context, (performance.now() - runsEnded) / 1000);
   return ending;
@@ -219,4 +221,11 @@ function titleOf(request: SuiteRequest, before: number, out: Terminal): RunTitle
     name: out.say("console-suite", { suite }),
     details: [casesAndModes(cases.length, modes.length, out), seeds, ...common],
   };
+}
+
+/** Shrinks the first failing seed, if a reporter will tell its story. */
+async function shrinkFirst(report: SuiteReport, reporters: ReporterSet, context: CommandContext) {
+  const [first] = listViolations(report);
+  const isTold = reporters.printsList || (["github", "junit", "html"] as const).some((name) => reporters.has(name));
+  return isTold && first !== undefined ? shrinkSeed(report, first, context) : undefined;
 }

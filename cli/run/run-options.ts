@@ -39,6 +39,8 @@ export interface RunOptions {
   readonly request: SuiteRequest;
   /** The most runs for shrinking each failing plan that is saved. */
   readonly tries: number;
+  /** Whether the story of the first failure is told from a smaller plan. */
+  readonly shrinksFirst: boolean;
   /** Warnings about what runs differently than the user may expect, such as skipped scenarios and cases. */
   readonly notes: readonly Sentence[];
 }
@@ -75,8 +77,9 @@ export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions>
   }
   const drawOption = ["seed", "seeds", "seed-base"].find((name) => name in values) ?? traceOption;
   if (hasOnlyCases && drawOption !== undefined) throw new UsageError(text("error-case-option", { option: drawOption }));
-  if (values.tries !== undefined && cases === undefined) throw new UsageError(text("error-tries-without-cases"));
   const tries = wholeNumber("tries", values.tries ?? "0", 0, MAX_SEEDS);
+  if (tries > 0 && cases === undefined) throw new UsageError(text("error-tries-without-cases"));
+  const shrinksFirst = values.tries === undefined || tries > 0;
   const variants = wholeNumber("variants", values.variants ?? String(DEFAULT_VARIANTS), 0, MAX_SEEDS);
   const repeated = chosen.find((topology, at) => chosen.indexOf(topology) !== at);
   if (repeated !== undefined) throw new UsageError(text("error-same-topology", { topology: repeated }));
@@ -106,7 +109,12 @@ export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions>
   const added = sourcesOf([], designs).filter(({ path }) => known.every((source) => source.path !== path));
   const all = { ...request, cases: [...kept, ...request.cases], sources: [...known, ...added] };
   const workers = Math.max(1, Math.min(lanes, seedsToRun(all) + kept.length * variants));
-  return { request: { ...all, workers, variants }, tries, notes: [...notes, ...describeExtraSeeds(request)] };
+  return {
+    request: { ...all, workers, variants },
+    tries,
+    shrinksFirst,
+    notes: [...notes, ...describeExtraSeeds(request)],
+  };
 }
 
 /** Says which modes run more seeds than the user asked for. */

@@ -9,6 +9,7 @@ import { readSubject } from "../inputs/read-case.ts";
 import { subjectOfEntry } from "../replay/entry-subject.ts";
 import { replayPlan } from "../replay/replay-plan.ts";
 import type { ExplainedSeed } from "../reporters/reporter.ts";
+import { replayOf } from "../reporters/wording.ts";
 import type { CommandContext } from "../shell/command.ts";
 import { listViolations } from "./report-extras.ts";
 import type { SavedFailure } from "./save-failures.ts";
@@ -19,12 +20,12 @@ const MAX_LINES = 25;
 /**
  * Prints the story of the first violation of a run that this command has made.
  *
- * @param explained what other reporters have replayed already
+ * @param explained the stories that this command has told already
  * @param saved the cases that this command has saved
  */
 export async function tellFirstFailure(
   report: SuiteReport,
-  explained: readonly ExplainedSeed[],
+  explained: readonly Pick<ExplainedSeed, "entry" | "story">[],
   saved: readonly SavedFailure[],
   context: CommandContext,
 ): Promise<void> {
@@ -49,4 +50,6 @@ export async function tellFirstFailure(
     await replayPlan(subject, { hasEndedBefore: true }, silent, (told) => void (story = told));
   }
   if (story !== undefined) printStory(out, story, { maxLines: MAX_LINES });
+  if (story?.shrunkFrom !== undefined)
+    out.write(`  ${out.say("console-replay")} ${out.cyan(replayOf(report, entry, seed))}\n`);
 }

@@ -31,6 +31,9 @@ export function ResultStory({ result }: { readonly result: EntryResult }) {
         </a>
         <a href={page.addressOf("timeline")}>{page.say("timeline-title")}</a>
       </p>
+      {result.entry.case === null && "plan" in opened.subject && (
+        <p class="hint">{page.say("results-shrunk", { seed: result.seed })}</p>
+      )}
       <RunWarnings opened={opened} outcome={outcome} />
       {view && <StoryScreen key={view} view={view} outcome={outcome} isEmbedded />}
     </>
@@ -42,6 +45,8 @@ export function runOfResult(page: Page, { entry, seed, finding }: EntryResult): 
   const { scenario, topology, case: file } = entry;
   const recorded = page.savedRuns.filter((run) => run.topology === topology && (run.case?.file ?? null) === file);
   if (file === null) {
+    const small = recorded.find((run) => run.isShrunk && run.scenario === scenario && run.seed === seed)?.case;
+    if (small !== undefined) return { subject: { plan: small.plan }, finding };
     const isRecorded = recorded.some((run) => run.scenario === scenario && run.seed === seed);
     return isRecorded || !isOwnDesign(topology) ? { ...page.runOf({ scenario, topology, seed }), finding } : undefined;
   }

@@ -1,0 +1,49 @@
+/** The story of a seed's whole plan mostly repeats the symptom, so `run` tells its first failure from a smaller plan. */
+import type { Story } from "../../explain/story/story.ts";
+import { shrinkFailure, tellFailure } from "../../hunt/make-case.ts";
+import { runQuickly } from "../../hunt/plan-runner.ts";
+import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
+import { selectFinding } from "../../runs/scenario.ts";
+import { planSize } from "../../runs/shrink/items.ts";
+import { topologyOf } from "../../scenarios/run-plan.ts";
+import { realProgramOf } from "../../topologies/real-program.ts";
+import { subjectOfEntry } from "../replay/entry-subject.ts";
+import type { CommandContext } from "../shell/command.ts";
+import { withWatchedRunner } from "../workers/watched-runner.ts";
+
+/** A run of a real program takes about a hundred times as long as one of a model. */
+const MAX_TRIES = { ofModel: 300, ofProgram: 20 };
+/** This only bounds designs whose runs are unusually slow. */
+const MAX_MILLISECONDS = 20_000;
+
+export interface ShrunkSeed {
+  readonly entry: SuiteReportEntry;
+  readonly seed: number;
+  readonly plan: Plan;
+  /** Its `shrunkFrom` says that the seed's own replay shows a longer run. */
+  readonly story: Story;
+}
+
+/** Returns undefined for a saved case, which is told as it was saved, and if no smaller plan has the same finding. */
+export async function shrinkSeed(
+  report: SuiteReport,
+  { entry, seed }: Pick<ShrunkSeed, "entry" | "seed">,
+  { interrupted }: CommandContext,
+): Promise<ShrunkSeed | undefined> {
+  if (entry.case !== null || interrupted.aborted) return undefined;
+  const { plan, expectation } = await subjectOfEntry(report, entry, seed);
+  const design = topologyOf(plan);
+  const whole = await runQuickly(design, plan);
+  const finding = selectFinding(whole.findings, expectation);
+  if (finding === undefined) return undefined;
+  const deadline = performance.now() + MAX_MILLISECONDS;
+  const budget = realProgramOf(design) === undefined ? MAX_TRIES.ofModel : MAX_TRIES.ofProgram;
+  const stopped = (): boolean => interrupted.aborted || performance.now() > deadline;
+  const failing = { design, designWord: plan.topology, plan, report: whole, finding };
+  const shrunk = await withWatchedRunner(interrupted, (run) => shrinkFailure(failing, { run, budget, stopped }));
+  if ("otherFingerprint" in shrunk || planSize(shrunk.plan) >= planSize(plan)) return undefined;
+  const story = await tellFailure(shrunk);
+  const shrunkFrom = { seed, before: planSize(plan), after: planSize(shrunk.plan) };
+  return story && { entry, seed, plan: shrunk.plan, story: { ...story, shrunkFrom } };
+}
