@@ -19,11 +19,12 @@ export function repeatsFindings(entry: SuiteReportEntry, { entries }: SuiteRepor
 }
 
 /** Says in which ways a hunt is unfinished. Its exit code does not tell whether it has reached the end of its checklist. */
-export function describeUnfinished({ hunt, ended }: SuiteReport, language: Language): string[] {
+export function describeUnfinished({ hunt, ended, shard }: SuiteReport, language: Language): string[] {
   if (hunt === undefined) return [];
   const checklist = describeUnfinishedChecklist(hunt.checklist, language);
   return [
     ...(ended === "interrupted" ? [say(language, "hunt-unfinished-interrupted")] : []),
+    ...(shard !== null && shard.of > 1 ? [say(language, "hunt-part", { ...shard })] : []),
     ...(checklist === undefined ? [] : [checklist]),
   ];
 }

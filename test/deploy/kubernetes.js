@@ -144,7 +144,6 @@ async function checkHunt(cluster, project) {
   const file = join(manifests, "kustomization.yaml");
   writeFileSync(file, readFileSync(file, "utf8").replace("# components:", "components:"));
   await cluster.kubectl(["delete", "jobs", "--all"]);
-  await cluster.kubectl(["delete", "pods", "--all"]);
   await cluster.kubectl(["apply", "--validate=strict", "--warnings-as-errors", "--kustomize", manifests]);
   const { completions } = (await cluster.get("job/faultline-shards")).spec;
   for (let index = 0; index < completions; index++)
