@@ -1,4 +1,5 @@
 import { existsSync, realpathSync } from "node:fs";
+import { suggestTemplate } from "../programs/server/installed/known-servers.ts";
 import { topologies, topologyNamed } from "../scenarios/catalogue.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { UnknownModeError } from "../topologies/unknown-mode.ts";
@@ -20,6 +21,8 @@ export function findTopology(id: string): Topology {
       text("error-valid", { names: known.join(", ") }),
     );
   }
+  const [advice] = suggestTemplate(id);
+  if (advice !== undefined) throw new UsageError(advice);
   return oneOf("topology", id, topologies);
 }
 

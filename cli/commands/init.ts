@@ -13,7 +13,9 @@ import { dirname, isAbsolute, join, relative, sep } from "node:path";
 import { OutputError } from "../../files/output-file.ts";
 import {
   adaptToProgram,
+  APPLICATION_TEMPLATES,
   CLIENT_TEMPLATES,
+  INSTALLED_TEMPLATES,
   PROGRAM_TEMPLATES,
   SERVER_TEMPLATES,
   type ProgramTemplate,
@@ -26,9 +28,15 @@ import { defineCommand } from "../shell/command.ts";
 import { ExitCode } from "../shell/exit-code.ts";
 import { printRows } from "../shell/rows.ts";
 import { wrap, type Terminal } from "../../terminal/terminal.ts";
-import { text, UsageError } from "../../terminal/usage-error.ts";
+import { text, UsageError, wordsOf } from "../../terminal/usage-error.ts";
 import { stripTypes } from "../../loading/typescript.ts";
 import type { MessageId } from "../../messages/english.ts";
+import {
+  explainMissing,
+  findCompatibleProgram,
+  findInstalled,
+  findKnownServer,
+} from "../../programs/server/installed/known-servers.ts";
 import { shellWord } from "../../explain/replay-command.ts";
 
 /** Both this file and the bundle lie two folders below the package's root. */
@@ -38,6 +46,8 @@ const MODELS = new Map(
 ).set("quorum", "../../../examples/quorum/quorum.ts");
 const DESIGNS = new Map(MODELS);
 for (const name of PROGRAM_TEMPLATES.keys()) DESIGNS.set(name, `${name}/design.mjs`);
+
+const DESIGN_PURPOSES = { server: "init-program-design", application: "init-application-design" } as const;
 
 interface NewFile {
   readonly path: string;
@@ -62,17 +72,21 @@ export const init = defineCommand({
   maxWords: 1,
   notes: [
     { help: "help-init-models", params: listNames(MODELS) },
+    { help: "help-init-installed", params: listNames(INSTALLED_TEMPLATES) },
+    { help: "help-init-application", params: listNames(APPLICATION_TEMPLATES) },
     { help: "help-init-servers", params: listNames(SERVER_TEMPLATES) },
     { help: "help-init-clients", params: listNames(CLIENT_TEMPLATES) },
   ],
 
-  run({ words: [folder = "."], values: { template = "chain", typescript } }, { out }) {
+  run({ words: [folder = "."], values: { template: named = "chain", typescript } }, { out }) {
+    const template = findKnownServer(named)?.template ?? named;
     const project = projectOf(folder);
     const design = typescript === true ? "design.ts" : "design.mjs";
     const source = oneOf("template", template, DESIGNS);
     const program = PROGRAM_TEMPLATES.get(template);
     const hasOwnServer = program?.ownServer !== undefined && exists(join(project.folder, program.ownServer.manifest));
-    const files = filesFor(project, source, design, hasOwnServer ? { ...program, files: [] } : program);
+    const server = chooseServer(program, named);
+    const files = filesFor(project, source, design, hasOwnServer ? { ...program, files: [] } : program, server);
     const taken = files.flatMap(({ path, appends = false }) => (!appends && exists(path) ? path : []));
     if (taken.length > 0)
       throw new UsageError(text("init-exists", { paths: taken.join(", ") }), text("init-elsewhere"));
@@ -82,6 +96,8 @@ export const init = defineCommand({
       out,
       files.map(({ path, purpose }) => [path, out.say(purpose)]),
     );
+    if (program?.server !== undefined && findInstalled(server) === undefined)
+      out.write(`\n${wordsOf(explainMissing(program.server, server), out.language)}\n`);
     printNextSteps(out, project, design, program, hasOwnServer);
     return Promise.resolve(ExitCode.AS_EXPECTED);
   },
@@ -91,13 +107,31 @@ function listNames(templates: ReadonlyMap<string, unknown>): { names: string } {
   return { names: [...templates.keys()].join(", ") };
 }
 
-/** @param design the name of the file to which the template `source` is written */
-function filesFor(project: Project, source: string, design: string, program: ProgramTemplate | undefined): NewFile[] {
+/** Chooses among compatible servers, such as Redis and Valkey: the one that the user has named, or one that is installed. */
+function chooseServer(program: ProgramTemplate | undefined, named: string): string {
+  if (program?.server === undefined) return "";
+  const { programs } = program.server;
+  const installed = programs.find((name) => findInstalled(name) !== undefined);
+  return findCompatibleProgram(program.server, named) ?? installed ?? programs[0];
+}
+
+/**
+ * @param design the name of the file to which the template `source` is written
+ * @param server takes the place of the template's usual server
+ */
+function filesFor(
+  project: Project,
+  source: string,
+  design: string,
+  program: ProgramTemplate | undefined,
+  server: string,
+): NewFile[] {
   const template = (name: string): string => {
     const content = readFileSync(new URL(name, TEMPLATES), "utf8").replaceAll("./design.mjs", `./${design}`);
     return program === undefined ? content : adaptToProgram(content, program);
   };
-  const typed = nameOwnProgram(template(source), project, program);
+  const usualServer = `serverDesign("${program?.server?.programs[0]}"`;
+  const typed = nameOwnProgram(template(source), project, program).replace(usualServer, `serverDesign("${server}"`);
   const code = design.endsWith(".ts") ? typed : toJavaScript(typed);
   const copy = (name: string, purpose: MessageId, from = ""): NewFile => ({
     path: join(project.folder, name),
@@ -109,10 +143,11 @@ function filesFor(project: Project, source: string, design: string, program: Pro
     {
       path: join(project.folder, design),
       content: `// ${design}\n${code}`,
-      purpose: program === undefined ? "init-design" : "init-program-design",
+      purpose: program === undefined ? "init-design" : DESIGN_PURPOSES[program.subject ?? "server"],
     },
-    copy("scenario.mjs", "init-scenario"),
-    copy("design.test.mjs", "init-test"),
+    ...(program?.subject === undefined
+      ? [copy("scenario.mjs", "init-scenario"), copy("design.test.mjs", "init-test")]
+      : [{ ...copy("cases.test.mjs", "init-cases-test"), path: join(project.folder, "design.test.mjs") }]),
     { path: workflowPath(project), content: fillWorkflow(template("workflow.yml"), project), purpose: "init-workflow" },
     ...ignoreOutputs(join(project.folder, ".gitignore"), program?.outputs ?? []),
   ];
@@ -216,6 +251,7 @@ function printNextSteps(
   const ownServer = hasOwnServer ? program?.ownServer : undefined;
   const fileToEdit = (hasOwnServer ? undefined : program?.files[0]?.name) ?? design;
   const build = program?.build === undefined ? [] : [program.build(manager.exec)];
+  const isApplication = program?.subject === "application";
   const hunt = `${manager.exec} faultline hunt ./${design}`;
   const above = foldersUp(home);
   const isInstalled = (name: string): boolean => above.some((each) => existsSync(join(each, "node_modules", name)));
@@ -232,16 +268,21 @@ function printNextSteps(
   if (ownServer !== undefined) {
     step(ownServer.adapt);
     step(ownServer.hunt, ...enter, ...build, hunt);
+  } else if (program?.subject === "server") {
+    step("init-next-hunt-server", ...enter, hunt);
   } else {
     const install = program?.install?.(add);
-    if (install !== undefined) step("init-next-install", ...enter, install);
-    step("init-next-hunt", ...(install === undefined ? enter : []), ...build, `${hunt} --time 10s`);
+    if (install !== undefined)
+      step(isApplication ? "init-next-install-packages" : "init-next-install", ...enter, install);
+    const limit = isApplication ? "--runs 3" : "--time 10s";
+    step("init-next-hunt", ...(install === undefined ? enter : []), ...build, `${hunt} ${limit}`);
     step("init-next-break", ...build, hunt);
   }
   step(
-    hasOwnServer ? "init-next-own-test" : "init-next-test",
-    ...(isInstalled("vitest") ? [] : [`${add} vitest`]),
+    hasOwnServer || program?.subject === "server" ? "init-next-own-test" : "init-next-test",
+    ...(isInstalled("vitest") || isApplication ? [] : [`${add} vitest`]),
     ...build,
     `${manager.exec} vitest run design.test.mjs`,
   );
+  if (isApplication) step("init-next-own-application");
 }

@@ -4,6 +4,7 @@ import type { Language } from "../../messages/render.ts";
 import { suiteSummary } from "../../messages/suites.ts";
 import type { Expectation } from "../../runs/scenario.ts";
 import { modesOf, type Suite } from "../../runs/suite.ts";
+import { suggestTemplate } from "../../programs/server/installed/known-servers.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { fittedScenarios } from "../../scenarios/fitted.ts";
 import { HAZARD_HUNTS, HAZARDS } from "../../scenarios/hazards/all.ts";
@@ -14,7 +15,7 @@ import { counted } from "../../explain/describe-problem.ts";
 import { expectationText } from "../../report/describe-entry.ts";
 import { printRows, type Row } from "../shell/rows.ts";
 import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
-import { text, UsageError } from "../../terminal/usage-error.ts";
+import { text, UsageError, wordsOf } from "../../terminal/usage-error.ts";
 import { defineCommand } from "../shell/command.ts";
 
 /** The version of the output of --json, which docs/json.md describes. */
@@ -57,13 +58,16 @@ export const list = defineCommand({
     const json = values.json === true;
     const all = everything(json ? namedLanguage : out.language);
     const found = filter === "" ? all : containing(all, filter.toLowerCase());
-    if (found.suites.length + found.scenarios.length + found.topologies.length === 0) {
+    const advice = suggestTemplate(filter);
+    const isEmpty = found.suites.length + found.scenarios.length + found.topologies.length === 0;
+    if (isEmpty && (json || advice.length === 0)) {
       const names = [...all.suites, ...all.scenarios, ...all.topologies].map(({ name }) => name);
-      throw new UsageError(text("error-nothing-listed", { text: filter }), ...didYouMean(filter, names));
+      throw new UsageError(text("error-nothing-listed", { text: filter }), ...advice, ...didYouMean(filter, names));
     }
     if (json) out.write(`${JSON.stringify({ schema: SCHEMA, ...found }, undefined, 2)}\n`);
     else if (filter === "" && values.all !== true) printOverview(out, all);
     else printFound(out, found, values.all === true || found.scenarios.length <= MAX_DETAILED);
+    for (const sentence of json ? [] : advice) out.write(`${isEmpty ? "" : "\n"}${wordsOf(sentence, out.language)}\n`);
     return Promise.resolve(ExitCode.AS_EXPECTED);
   },
 });

@@ -1,4 +1,5 @@
 import type { MessageId } from "../../messages/english.ts";
+import { KNOWN_SERVERS, POSTGRESQL, type KnownServer } from "../../programs/server/installed/known-servers.ts";
 import { NPM } from "./package-managers.ts";
 
 interface TemplateFile {
@@ -16,6 +17,13 @@ export interface ProgramTemplate {
   readonly build?: (exec: string) => string;
   /** Returns the command that installs a library. `add` adds a package to the project. */
   readonly install?: (add: string) => string;
+  /**
+   * What the template tests, if that is no store of its own. It then gets no scenario, because a hunt makes better use of
+   * its few runs.
+   */
+  readonly subject?: "server" | "application";
+  /** The server that must be installed for it. */
+  readonly server?: KnownServer;
   /** The steps of the workflow that install the compiler or the server. */
   readonly setup?: string;
   /** The patterns for .gitignore that match what the build writes. */
@@ -118,7 +126,10 @@ const JAVA_SERVER: ProgramTemplate = {
   isSlow: true,
 };
 
-const REDIS_SETUP = "      - run: sudo apt-get update && sudo apt-get install --yes redis-server\n";
+const createInstallStep = (debianPackage: string): string =>
+  `      - run: sudo apt-get update && sudo apt-get install --yes ${debianPackage}\n`;
+
+const REDIS_SETUP = createInstallStep("redis-server");
 const PYTHON_INSTALL = "python3 -m venv .venv && .venv/bin/pip install redis";
 
 const NODE_CLIENT: ProgramTemplate = {
@@ -139,6 +150,27 @@ const PYTHON_CLIENT: ProgramTemplate = {
   isSlow: true,
 };
 
+function createServerTemplate(server: KnownServer): ProgramTemplate {
+  const setup = createInstallStep(server.debianPackage);
+  return { files: [], subject: "server", server, setup, outputs: [], hasDelete: true };
+}
+
+const WEB_APP: ProgramTemplate = {
+  ...createServerTemplate(POSTGRESQL),
+  files: [
+    { name: "shop/app.ts", from: "web-app/", purpose: "init-application" },
+    { name: "shop/schema.sql", from: "web-app/", purpose: "init-application-schema" },
+  ],
+  subject: "application",
+  install: (add) => `${add} pg @types/pg rolldown vitest`,
+};
+
+export const INSTALLED_TEMPLATES: ReadonlyMap<string, ProgramTemplate> = new Map(
+  KNOWN_SERVERS.map((server) => [server.template, createServerTemplate(server)]),
+);
+
+export const APPLICATION_TEMPLATES: ReadonlyMap<string, ProgramTemplate> = new Map([["web-app", WEB_APP]]);
+
 export const SERVER_TEMPLATES: ReadonlyMap<string, ProgramTemplate> = new Map([
   ["node-server", NODE_SERVER],
   ["go-server", GO_SERVER],
@@ -155,6 +187,8 @@ export const CLIENT_TEMPLATES: ReadonlyMap<string, ProgramTemplate> = new Map([
 
 /** Each has a folder of its name among the templates, with its `design.mjs`. */
 export const PROGRAM_TEMPLATES: ReadonlyMap<string, ProgramTemplate> = new Map([
+  ...INSTALLED_TEMPLATES,
+  ...APPLICATION_TEMPLATES,
   ...SERVER_TEMPLATES,
   ...CLIENT_TEMPLATES,
 ]);
@@ -162,12 +196,16 @@ export const PROGRAM_TEMPLATES: ReadonlyMap<string, ProgramTemplate> = new Map([
 /** Fits a common template to a project whose store is a program. Its workflow must build that program. */
 export function adaptToProgram(
   template: string,
-  { build, setup = "", hasDelete, isSlow = false }: ProgramTemplate,
+  { build, setup = "", hasDelete, isSlow = false, subject }: ProgramTemplate,
 ): string {
   const buildStep =
     build === undefined ? "" : `      - run: ${build(`${NPM.exec} --no-install`)}\n        working-directory: "."\n`;
   const adapted = template
     .replace(/- run: npm ci\r?\n/, (line) => line + setup + buildStep)
     .replace(/(?<=const TIMEOUT = )\w+/, (usual) => (isSlow ? "600_000" : usual));
+  if (subject !== undefined)
+    return adapted
+      .replace("Run the saved cases and your scenario", "Run the saved cases")
+      .replace(/run: (.* run) \.\/scenario\.mjs .* --seeds \d+(.*)/, "run: test ! -d cases || $1 --cases cases$2");
   return hasDelete ? adapted : adapted.replace("delete: 1", "delete: 0");
 }

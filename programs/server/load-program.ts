@@ -1,6 +1,6 @@
 import { extname } from "node:path";
 import * as v from "valibot";
-import { findOnPath, isFile } from "../../files/real-files.ts";
+import { isFile } from "../../files/real-files.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
 import type { ClusterConfig } from "../../topologies/topology.ts";
 import { ELF_MAGIC, readRange } from "../linux/elf/image.ts";
@@ -12,6 +12,7 @@ import { findScript, loadNodeProgram } from "../node/hosted/load-program.ts";
 import type { Program } from "../program.ts";
 import { loadWasiProgram } from "../wasi/load-program.ts";
 import { toRealPath } from "./folder-options.ts";
+import { explainMissing, findInstalled, findKnownServer } from "./installed/known-servers.ts";
 import { listPathsInRoot, loadIntoRoot } from "./root-options.ts";
 
 /** The arguments for this cluster tell which code an interpreter runs. */
@@ -43,8 +44,10 @@ function findFile(file: string | URL): string {
   const path = toRealPath(file);
   if (isFile(path)) return path;
   const name = String(file).includes("/") ? undefined : String(file);
-  const installed = name === undefined ? undefined : findOnPath(name);
+  const installed = name === undefined ? undefined : findInstalled(name);
   if (installed !== undefined) return installed;
+  const known = findKnownServer(name ?? "");
+  if (known?.programs.includes(name ?? "") === true) throw new MessageError(explainMissing(known, name));
   if (isInterpreter(path)) throw new MessageError(text("linux-no-interpreter", { name: name ?? path }));
   throw new MessageError(text(extname(path) === ".py" ? "node-missing" : "wasi-missing", { path }));
 }

@@ -118,15 +118,16 @@ export function findMethods(adapter: object, options: StartOptions): FoundMethod
     throw new TypeError(
       `serverDesign: the client program carries out all operations, so remove the method '${method}'`,
     );
-  if (method !== undefined && options.operations !== undefined)
-    throw new TypeError(`serverDesign: methods such as '${method}' name the operations, so remove 'operations'`);
+  const lacking = method === undefined ? undefined : options.operations?.find((name) => !hasMethod(name));
+  if (lacking !== undefined && workloadOf(adapter) === undefined)
+    throw new TypeError(`serverDesign: 'operations' names '${lacking}', for which the adapter has no method`);
   const readsLines = takesInput(options) && method === undefined;
   const reader = readsLines ? options : client;
   const workload = workloadOf(adapter);
   if (workload !== undefined) {
-    if (reader?.operations !== undefined)
+    if ((reader ?? options).operations !== undefined)
       throw new TypeError(
-        `serverDesign: the 'workload' names the operations, so remove 'operations'${readsLines ? "" : " from 'clientProgram'"}`,
+        `serverDesign: the 'workload' names the operations, so remove 'operations'${client === undefined ? "" : " from 'clientProgram'"}`,
       );
     const missing = workload.operations.find(({ name }) => reader === undefined && !hasMethod(name));
     if (missing !== undefined)
@@ -135,14 +136,15 @@ export function findMethods(adapter: object, options: StartOptions): FoundMethod
       );
     return { methods: bindMethods(adapter, methodsOfWorkload(workload)), work: { workload }, readsLines };
   }
-  const listed: readonly string[] | undefined = reader && (reader.operations ?? ["read", "write"]);
+  const listed: readonly string[] | undefined = reader ? (reader.operations ?? ["read", "write"]) : options.operations;
   const has = (name: string): boolean => listed?.includes(name) ?? hasMethod(name);
   const operations = ADAPTED_OPERATIONS.filter(has);
   if (operations.length === 0)
     throw new TypeError("serverDesign needs 'read' and 'write', other operations, or a 'workload' (docs/servers.md)");
   const needed = operations.flatMap((op) => WORKLOADS[definitionOfOperation(op).workload as WorkloadKind].needs);
   const missing = needed.find((op) => !has(op));
-  const place = reader === undefined ? "" : ` among the 'operations'${readsLines ? "" : " of 'clientProgram'"}`;
+  const place =
+    listed === undefined ? "" : ` among the 'operations'${client === undefined ? "" : " of 'clientProgram'"}`;
   if (missing !== undefined) throw new TypeError(`serverDesign needs '${missing}'${place} (docs/servers.md)`);
   return { methods: bindMethods(adapter, builtInMethods(operations)), work: { operations }, readsLines };
 }

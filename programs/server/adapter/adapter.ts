@@ -203,6 +203,17 @@ export interface ClientProgramOptions extends Pick<FolderOptions, "hostFolders" 
   readonly timeout?: string | Duration;
 }
 
+/** A server that an application uses. Its `options` mean the same as those of an adapter. */
+export interface Database {
+  /** It is named like the first argument of {@link serverDesign}. */
+  readonly program: string | URL;
+  readonly options: Pick<StartOptions, "env" | "files" | "removeAtStart" | "hostFolders" | "setup"> & {
+    readonly port: number;
+    readonly args?: readonly string[];
+    readonly diskImage?: string | URL;
+  };
+}
+
 /** The options of {@link serverDesign} that say how its server is started and reached. */
 export interface StartOptions extends CompiledOptions {
   /**
@@ -211,8 +222,16 @@ export interface StartOptions extends CompiledOptions {
    * by default.
    */
   readonly port: number | "stdin" | ((node: StartingNode) => number | undefined);
-  /** The built-in operations that a program reads as lines of JSON. Default: "read" and "write", or those of `workload`. */
+  /**
+   * The built-in operations that clients use. Default: all that have a method. For a program that reads lines of JSON, the
+   * default is "read" and "write".
+   */
   readonly operations?: readonly AdaptedOperation[];
+  /**
+   * The servers that an application uses, by their host names, as in `{ db: installedPostgres() }`. Each gets a further node,
+   * and is ready before the application first starts. `nodes` is then `["app"]` by default.
+   */
+  readonly databases?: Readonly<Record<string, Database>>;
   /** The nodes that run another program, such as a proxy or a database, with the path or URL of each. It needs `nodes`. */
   readonly programs?: Readonly<Record<string, string | URL>>;
   /** The program that clients use instead of the adapter's methods. It reads operations and prints results, as lines of JSON. */

@@ -11,6 +11,7 @@ import type { ServerOptions, StartOptions, WorkloadServerOptions } from "./adapt
 import { findMethods, listMethodNames, selectOptions } from "./adapter-methods.ts";
 import { OPERATIONS_RULE } from "./client/client-options.ts";
 import { describeUse } from "./command-lines.ts";
+import { DATABASES_RULE, placeDatabases } from "./databases.ts";
 import { declareEpochs } from "./epoch-leaders.ts";
 import { checkInputOptions, takesInput } from "./input/input-options.ts";
 import { nameServerMessage } from "./name-message.ts";
@@ -27,6 +28,7 @@ const ADAPTER_RULES = {
   ...OPERATOR_RULES,
   port: [v.union([PORT_SCHEMA, v.literal("stdin")]), `${PORT_WORDS}, or "stdin"`],
   operations: OPERATIONS_RULE,
+  databases: DATABASES_RULE,
   joins: [v.boolean(), "true or false"],
   shortValues: [v.boolean(), "true or false"],
   keepsConnections: [v.boolean(), "true or false"],
@@ -55,6 +57,8 @@ const SYNONYMS = {
   init: "setup",
   onCall: "operator",
   config: "files",
+  database: "databases",
+  services: "databases",
   client: "clientProgram",
   upgrade: "upgradeFrom",
   downgrade: "rollback",
@@ -87,7 +91,12 @@ export function serverDesign(file: string | URL, adapter: StartOptions): Design 
   checkInputOptions(options);
   // A missing method is named before the program is loaded, which may take long or fail.
   findMethods(adapter, options);
-  return designOfServer(loadProgram(file, describeUse(options, "new")), adapter, loadOtherPrograms(options));
+  const ofDatabases = placeDatabases(options);
+  const placed = options.databases === undefined ? options : { ...options, ...ofDatabases };
+  // The adapter stays the prototype, because it may be an instance of a class.
+  const whole =
+    placed === options ? adapter : (Object.setPrototypeOf({ ...adapter, ...ofDatabases }, adapter) as StartOptions);
+  return designOfServer(loadProgram(file, describeUse(placed, "new")), whole, loadOtherPrograms(placed));
 }
 
 /** @param adapter its options have been checked */

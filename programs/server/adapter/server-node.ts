@@ -158,6 +158,10 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     configuration.port = port;
     const previous = adapter.joins === true && !beganPrepared ? node.ids[node.index - 1] : undefined;
     if (previous !== undefined) await stages.retry(() => started.has(previous));
+    // Many applications end if their database refuses the first query.
+    const databases = Object.keys(adapter.databases ?? {});
+    if (isFirst && !databases.includes(id) && databases.length > 0)
+      await stages.retry(() => databases.every((database) => started.has(database)));
     const mayStart = (): boolean => this.shared.operator?.hasStopped(id) !== true;
     if (!mayStart()) {
       trace(this.host, { kind: "start-withheld" });

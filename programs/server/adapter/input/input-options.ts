@@ -9,8 +9,6 @@ export function takesInput({ port }: StartOptions): boolean {
 export function checkInputOptions(options: StartOptions): void {
   if (takesInput(options) && options.clientProgram !== undefined)
     throw new TypeError(`serverDesign: 'clientProgram' needs a server with a port; remove it, or port: "stdin"`);
-  if (!takesInput(options) && options.operations !== undefined)
-    throw new TypeError(
-      `serverDesign: 'operations' needs port: "stdin" (docs/languages.md#a-library-without-a-server)`,
-    );
+  if (options.clientProgram !== undefined && options.operations !== undefined)
+    throw new TypeError(`serverDesign: with a client program, 'operations' belongs into 'clientProgram'`);
 }
