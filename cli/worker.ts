@@ -17,6 +17,7 @@ import { formatMessage } from "../host/text/translatable.ts";
 import { fitScenario } from "../scenarios/fitted.ts";
 import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
 import type { NodeCrash } from "../sim/machine.ts";
+import { SURVEY_SCENARIO } from "../scenarios/survey-plan.ts";
 import { findTopology } from "../loading/find-topology.ts";
 import { describeDivergence } from "./replay/describe-divergence.ts";
 import { loadScenario } from "../loading/load-scenario.ts";
@@ -50,7 +51,7 @@ async function runSeed(job: SeedJob, watched: Watched): Promise<SeedResult> {
     : { firstRun: undefined };
   if (firstRun !== undefined)
     return { ...firstRun, ...surveyed, seed: job.seed, seconds: (performance.now() - begun) / 1000 };
-  surveys.noteOtherRun();
+  if (plan.scenario !== SURVEY_SCENARIO) surveys.noteOtherRun();
   const limit = job.maxEvents === undefined ? {} : { maxEvents: job.maxEvents };
   const { answersOnly = false, unmeasured = false, countsMessages = false, isRepetition = false } = job;
   const crashes: NodeCrash[] = [];

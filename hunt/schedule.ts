@@ -14,7 +14,7 @@ import { hasNoLeader } from "../scenarios/competing-operations/scenario.ts";
 import type { DesignSurvey } from "../scenarios/design-survey.ts";
 import { calmPlan } from "../scenarios/survey-plan.ts";
 import { fitToSurvey } from "../scenarios/fitted.ts";
-import { isRealCluster, isReplicated } from "../scenarios/node-roles.ts";
+import { hasApplicationNodes, isRealCluster, isReplicated } from "../scenarios/node-roles.ts";
 import { listSafeActions } from "../scenarios/operator-actions/scenario.ts";
 import { modeOf } from "../topologies/family.ts";
 import { usesObjectStore } from "../topologies/uses-object-store.ts";
@@ -88,6 +88,9 @@ const hasBuiltInData = ({ workload }: Topology): boolean => workload === undefin
 /** On real clusters, `fault-chains` finds all that these scenarios find; see bench/README.md. */
 const lacksChains = (design: Topology, survey: DesignSurvey): boolean => !isRealCluster(design, survey);
 
+/** Faults of disks are injected only into an application's database, whose storage is not what its users want tested. */
+const hasOwnDisks = (_design: Topology, survey: DesignSurvey): boolean => !hasApplicationNodes(survey);
+
 const hasSafeActions = (design: Topology): boolean => listSafeActions(design).length > 0;
 
 const hasSharedDisk = (design: Topology): boolean => design.place(calmPlan(design).cluster).sharedDisk !== undefined;
@@ -107,11 +110,11 @@ const TURNS: TurnTable = {
   bank: { failover: 1, fixedRoles: 1, oneNode: 1, isFor: hasBuiltInData, workload: "bank" },
   "list-append": { failover: 1, fixedRoles: 1, oneNode: 1, isFor: hasBuiltInData, workload: "list-append" },
   "calm-requests": { failover: 1, fixedRoles: 1, oneNode: 1 },
-  "broken-disk": { failover: 1, fixedRoles: 1, oneNode: 1 },
+  "broken-disk": { failover: 1, fixedRoles: 1, oneNode: 1, isFor: hasOwnDisks },
   "compaction-race": { failover: 8, fixedRoles: 8, oneNode: 0, isFor: hasSharedDisk },
   "stale-manifest": { failover: 8, fixedRoles: 8, oneNode: 0, isFor: hasSharedDisk },
   "interrupted-reactions": { failover: 10, fixedRoles: 6, oneNode: 0, isFor: lacksChains },
-  "storage-faults": { failover: 4, fixedRoles: 8, oneNode: 60 },
+  "storage-faults": { failover: 4, fixedRoles: 8, oneNode: 60, isFor: hasOwnDisks },
   "tolerated-faults": { failover: 4, fixedRoles: 4, oneNode: 3 },
   "dense-faults": { failover: 220, fixedRoles: 60, oneNode: 20 },
   "competing-operations": { failover: 100, fixedRoles: 150, oneNode: 0, isFor: hasNoLeader },
@@ -135,7 +138,7 @@ const TURNS: TurnTable = {
 /** The scenarios for races between the tasks of one node. They end each cycle of a model. */
 const RACE_TURNS: TurnTable = {
   "busy-clients": { failover: 1, fixedRoles: 1, oneNode: 3 },
-  "stalled-disk": { failover: 1, fixedRoles: 1, oneNode: 1 },
+  "stalled-disk": { failover: 1, fixedRoles: 1, oneNode: 1, isFor: hasOwnDisks },
   "paused-reads": { failover: 2, fixedRoles: 1, oneNode: 0 },
 };
 

@@ -3,27 +3,27 @@
 import { isAwaited, REQUEST_SENT } from "../runs/faults/trigger.ts";
 import { keysText } from "../topologies/operation.ts";
 import { toClientOperation } from "../runs/plans/operation-table.ts";
-import type { RunPlanOptions, RunReport } from "../runs/run.ts";
+import type { RunPlanOptions } from "../runs/run.ts";
 import { realProgramOf } from "../topologies/real-program.ts";
 import type { NodeState, Topology } from "../topologies/topology.ts";
-import { ChangeSource, listChangeKinds, type ChangeKind } from "./checklist/change-kinds.ts";
-import { SECOND, type ClientPlan, type Duration, type Plan } from "./kit.ts";
+import {
+  ChangeSource,
+  hasOwnPath,
+  listChangeKinds,
+  type ChangeKind,
+  type SurveyedChange,
+} from "./checklist/change-kinds.ts";
+import { SECOND, type ClientPlan, type Duration } from "./kit.ts";
 import type { NodeRoles } from "./node-roles.ts";
-
-/** A kind of change that has succeeded. */
-export interface SurveyedChange extends ChangeKind {
-  /** How often the application has written to its connections; see `REQUEST_SENT`. */
-  readonly requests: number;
-}
+import { surveyJobs, type RunChanges, type SurveyedJob } from "./worker-survey.ts";
 
 export interface ApplicationSurvey extends NodeRoles {
   readonly changes: readonly SurveyedChange[];
+  /** Default none. */
+  readonly jobs?: readonly SurveyedJob[];
   /** The longest time that an operation took. The first also opens a connection. */
   readonly longestOperation: Duration;
 }
-
-type Observers = Pick<RunPlanOptions, "onStep" | "onStepTaken">;
-type RunChanges = (parts: Pick<Plan, "clients" | "limit">, observers: Observers) => Promise<RunReport>;
 
 /** No scenario uses such keys; `survey-plan.ts` says why. */
 const KEY_PREFIX = "survey";
@@ -45,12 +45,17 @@ export async function surveyApplication(design: Topology, run: RunChanges): Prom
   const roles = [...states.values()].map(({ role }) => role);
   const applications = [...states].flatMap(([node, { role }]) => (role === "application" ? node : []));
   if (applications.length === 0 && !hasClientProgram) return undefined;
-  const changes = kinds.map((kind, place) => ({ ...kind, requests: watch.count(measured[place] as string) }));
+  const changes = kinds
+    .map((kind, place) => ({ ...kind, requests: watch.count(measured[place] as string) }))
+    .filter(({ requests }) => requests > 0);
+  const paths = applications.length === 0 ? [] : changes.filter((change) => hasOwnPath(change, changes));
+  const jobs = paths.length === 0 ? [] : await surveyJobs(design, paths, run);
   const times = operations.flatMap(({ outcome, invoked, completed }) => (outcome === "ok" ? completed - invoked : []));
   return {
     applications,
     replicas: Math.max(1, roles.filter((role) => role !== "application" && role !== "database").length),
-    changes: changes.filter(({ requests }) => requests > 0),
+    changes,
+    ...(jobs.length > 0 && { jobs }),
     longestOperation: Math.max(0, ...times),
   };
 }
@@ -77,7 +82,7 @@ class RequestWatch {
   private key = "";
   private isOpen = false;
 
-  readonly noteStep: NonNullable<Observers["onStepTaken"]> = (step) => {
+  readonly noteStep: NonNullable<RunPlanOptions["onStepTaken"]> = (step) => {
     if (this.isOpen && isAwaited(step, REQUEST_SENT)) this.counts.set(this.key, this.count(this.key) + 1);
     if (!("event" in step)) return;
     if (step.event === "client-answered" || step.event === "client-refused") this.isOpen = false;

@@ -2,7 +2,7 @@ import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { CachedSurvey } from "../../hunt/cached-survey.ts";
 import { surveyWithFirstRun, type SurveyRequest, type SurveyWithRun } from "../../hunt/plan-runner.ts";
 import { findTopology } from "../../loading/find-topology.ts";
-import { isComplete, type DesignSurvey } from "../../scenarios/design-survey.ts";
+import { servesEveryScenario, type DesignSurvey } from "../../scenarios/design-survey.ts";
 import type { Watched } from "./serve-seeds.ts";
 
 /** The surveys that one worker thread has made. Each takes several runs, so all scenarios of a design share it. */
@@ -17,14 +17,16 @@ export class ThreadSurveys {
 
   async get(topology: string, request: SurveyRequest, watched: Watched): Promise<SurveyWithRun> {
     if (request !== true) return this.getPart(topology, request, watched);
-    const begun = await this.getPart(topology, "begin", watched);
-    if (isComplete(findTopology(topology), begun.survey)) return begun;
-    const { survey, hasFailedRun } = await this.getPart(topology, begun.survey, watched);
-    return { survey, firstRun: begun.firstRun, hasFailedRun: begun.hasFailedRun || hasFailedRun };
+    let whole = await this.getPart(topology, "begin", watched);
+    while (!servesEveryScenario(findTopology(topology), whole.survey)) {
+      const { survey, hasFailedRun } = await this.getPart(topology, whole.survey, watched);
+      whole = { survey, firstRun: whole.firstRun, hasFailedRun: whole.hasFailedRun || hasFailedRun };
+    }
+    return whole;
   }
 
   private async getPart(topology: string, request: "begin" | DesignSurvey, watched: Watched): Promise<SurveyWithRun> {
-    const part = request === "begin" ? "first" : "second";
+    const part = request === "begin" ? "first" : request.traffic === undefined ? "second" : "third";
     const key = `${part} ${topology}`;
     const earlier = this.made.get(key);
     if (earlier !== undefined) return earlier;

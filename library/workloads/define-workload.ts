@@ -67,8 +67,11 @@ export function defineWorkload<State, Operation = WorkloadRequest>(
   if (probe === undefined)
     throw new TypeError("defineWorkload: 'operations' needs a change: one that is not readOnly, with a weight above 0");
   const readNames = new Set(operations.flatMap(({ name, readOnly }) => (readOnly ? name : [])));
+  const plannedReads = new Set(
+    operations.flatMap(({ name, readOnly, weight }) => (readOnly && weight > 0 ? name : [])),
+  );
   const judges = [
-    model && judgeByModel(model, readNames),
+    model && judgeByModel(model, readNames, plannedReads),
     checker !== undefined && judgeByChecker(checker, operations, readNames, finish !== undefined, definedAt),
     check && judgeByCheck(check, readNames),
   ].filter((each) => typeof each === "function");

@@ -37,7 +37,8 @@ export interface SequentialModel<State, Operation = WorkloadRequest> {
   readonly initial: State;
   /**
    * Returns the next state and what the operation returns. Without `state`, the next state is the given one, which is a
-   * copy that the step may change. Without `value`, the result is not compared.
+   * copy that the step may change. Without `value`, the result is not compared. A read needs a `value`,
+   * unless its weight is 0, as for one with which `finish` waits for a job.
    */
   step(state: State, operation: Operation): { readonly state?: State; readonly value?: unknown };
 }
@@ -66,7 +67,8 @@ export interface WorkloadDefinition<State, Operation = WorkloadRequest> {
   /** Judges the history of one key. */
   readonly check?: (history: KeyHistory) => readonly WorkloadProblem[];
   /**
-   * Makes the final reads of a key. If its calls keep failing, it is stopped, and the cluster has made no progress. By
+   * Makes the final reads of a key. It runs for one key after another, so it should wait only while its key has work left.
+   * If its calls keep failing, it is stopped, and the cluster has made no progress. By
    * default, it calls each read-only operation until that succeeds, or the first change once if there is none. On a few
    * keys, it then makes each change, and reads again.
    *

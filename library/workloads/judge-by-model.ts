@@ -28,15 +28,17 @@ interface StepResult {
 
 type Step = (state: string, call: WorkloadCall) => StepResult;
 
+/** @param planned the reads that plans have, whose only purpose is to be compared. Others may serve to wait for something */
 export function judgeByModel<State, Request>(
   model: SequentialModel<State, Request>,
   reads: ReadonlySet<string>,
+  planned: ReadonlySet<string>,
 ): Workload["judge"] {
   const problem = findNonJson(model.initial);
   if (problem !== undefined)
     throw new TypeError(`defineWorkload: the model's 'initial' must be JSON data, but has ${problem}`);
   const initial = JSON.stringify(model.initial);
-  const step = createCheckedStep(model, reads);
+  const step = createCheckedStep(model, reads, planned);
 
   return ({ history }, steps) => {
     const machine = new ModelMachine(step, initial, history, reads);
@@ -119,7 +121,11 @@ function describeViolation(
 }
 
 /** Returns the model's step, which throws a TypeError that names the model at each of its mistakes. */
-function createCheckedStep<State, Request>(model: SequentialModel<State, Request>, reads: ReadonlySet<string>): Step {
+function createCheckedStep<State, Request>(
+  model: SequentialModel<State, Request>,
+  reads: ReadonlySet<string>,
+  planned: ReadonlySet<string>,
+): Step {
   return (before, call) => {
     const { op, key } = call;
     const refuse = (deed: string): TypeError =>
@@ -135,7 +141,8 @@ function createCheckedStep<State, Request>(model: SequentialModel<State, Request
     const after = JSON.stringify(state);
     const isCompared = Object.hasOwn(result as object, "value");
     if (reads.has(op) && after !== before) throw refuse("changed the state, although the operation is readOnly");
-    if (reads.has(op) && !isCompared) throw refuse("returned no 'value', although the operation is readOnly");
+    if (planned.has(op) && !isCompared)
+      throw refuse("returned no 'value', although the operation is readOnly and its weight is not 0");
     return { state: after, value: isCompared ? copyData(value) : undefined };
   };
 }

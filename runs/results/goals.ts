@@ -26,8 +26,9 @@ export function countGoals(program: CompiledProgram, run: RunWithGoals): GoalCou
   const { topology, plan, faults, promises, operations, storage = [], applications = [], seesValues } = run;
   const injected = faults.flatMap(({ planned, fate }) => (fate === "fired" ? planned.fault.kind : []));
   const performed = listPerformedActions(faults);
-  const isCluster = topology.place(plan.cluster).nodes.length - applications.length > 1;
-  const replicas = storage.length > 1 ? storage.map(({ name }) => name) : [];
+  // The replication of an application's database is not what its users want tested.
+  const isCluster = applications.length === 0 && topology.place(plan.cluster).nodes.length > 1;
+  const replicas = isCluster && storage.length > 1 ? storage.map(({ name }) => name) : [];
   const hasCompared =
     promises.some(({ property, status }) => property === "converges" && status === "judged") ||
     readsKeyAtSeveral(operations, replicas);

@@ -19,6 +19,12 @@ export interface ChangeKind {
   readonly isPrepared: boolean;
 }
 
+/** A kind of change that has succeeded. */
+export interface SurveyedChange extends ChangeKind {
+  /** How often the application has written to its connections; see `REQUEST_SENT`. */
+  readonly requests: number;
+}
+
 /** These change nothing on a new key. */
 const NEEDING_DATA: ReadonlySet<string> = new Set(["delete", "transfer"]);
 const VALUE_BYTES = 12;
@@ -28,6 +34,11 @@ export function listChangeKinds(design: Declared): ChangeKind[] {
   const names = listChangeNames(design);
   const onNewKeys = names.filter((op) => design.workload !== undefined || !NEEDING_DATA.has(op));
   return [...onNewKeys.map((op) => ({ op, isPrepared: false })), ...names.map((op) => ({ op, isPrepared: true }))];
+}
+
+/** A change that sends as many requests for a key with data as for a new key probably runs the same code for both. */
+export function hasOwnPath(change: SurveyedChange, all: readonly SurveyedChange[]): boolean {
+  return all.find(({ op, requests }) => op === change.op && requests === change.requests) === change;
 }
 
 function listChangeNames(design: Declared): string[] {
@@ -62,10 +73,14 @@ export class ChangeSource {
    * has opened its connection and prepared its statements, which would add requests.
    */
   prepare(key: string, spareKey: string): PlannedOperation[] {
+    return [...this.fill(key), ...this.createReads(key), this.createChange(spareKey)];
+  }
+
+  /** Gives a key its data, if the kind of change needs any. */
+  fill(key: string): PlannedOperation[] {
     const { design, workload, kind } = this;
     const simplest = workload === "custom" ? design.workload?.probe.name : WORKLOADS[workload].change;
-    const filling = kind.isPrepared ? [this.create(simplest as string, key, "earlier")] : [];
-    return [...filling, ...this.createReads(key), this.createChange(spareKey)];
+    return kind.isPrepared ? [this.create(simplest as string, key, "earlier")] : [];
   }
 
   /**

@@ -5,7 +5,7 @@ import type { FailedCall } from "../../program.ts";
 import { describeEmitter } from "../failure/emitters.ts";
 import { originalPlaces } from "../loader/source-maps.ts";
 import type { NodeProcess } from "../process/node-process.ts";
-import { isOwnPlace, type NotSimulatedError } from "../process/refusal.ts";
+import { isOwnPlace, REAL_NODE, type NotSimulatedError } from "../process/refusal.ts";
 import type { ProgramCode } from "./program-code.ts";
 
 /** `at NAME (FILE:LINE:COLUMN)`, or the place alone. */
@@ -46,5 +46,5 @@ export function describeRefusal({ parts }: NotSimulatedError): string {
   const { deed, reason, places } = parts;
   const [explanation, remedy = ""] = reason.split(/[:;] (.*)/s);
   const where = places.length === 0 ? "" : ` at ${places.join(" ← ")}`;
-  return `${deed}${where}, ${FOR_TESTS.test(remedy) ? explanation : reason} (docs/servers.md)`;
+  return `${deed}${where}, ${FOR_TESTS.test(remedy) ? explanation : reason}; ${REAL_NODE}`;
 }

@@ -128,16 +128,20 @@ function findSilent({ silent, reads, at }: Healing, evidence: Evidence, mustConv
 }
 
 /** Finds a verifier that the limit of the run has stopped, such as one whose client waits for an answer for ever. */
-function findUnfinished({ at }: Healing, { operations, finished, time }: Evidence): Stall | undefined {
+function findUnfinished(
+  { at, firstFinal, finishedKeys = [] }: Healing,
+  { operations, finished, time }: Evidence,
+): Stall | undefined {
   if (finished) return undefined;
   const open = operations.findLast(({ by, returned }) => by === "verifier" && returned === undefined);
+  const id = firstFinal === undefined ? "unknown-limit-reached" : "unknown-finish-too-slow";
   return {
     reason: "no-final-reads",
     host: "",
     covered: ["progress"],
     outlasts: (allowed) => open !== undefined && time - open.invoked > allowed,
-    ids: { broken: "finding-unanswered", cutShort: "unknown-limit-reached", unpromised: "unknown-limit-reached" },
-    params: { op: open?.f ?? "", time: time - at },
+    ids: { broken: "finding-unanswered", cutShort: id, unpromised: id },
+    params: { op: open?.f ?? "", time: time - at, ...(firstFinal !== undefined && { keys: finishedKeys.length }) },
   };
 }
 

@@ -8,7 +8,7 @@ export default serverDesign("etcd", {
   args: ({ id, ids }) => [
     `--name=${id}`,
     "--data-dir=/data/etcd",
-    "--heartbeat-interval=200",
+    "--election-timeout=500",
     `--initial-cluster=${ids.map((peer) => `${peer}=http://${peer}:2380`)}`,
     `--initial-advertise-peer-urls=http://${id}:2380`,
     "--listen-peer-urls=http://0.0.0.0:2380",

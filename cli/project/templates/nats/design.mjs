@@ -1,5 +1,5 @@
-import { SECOND } from "faultline/scenarios";
 import { natsProtocol, serverDesign } from "faultline/server";
+import { SECOND } from "faultline/topologies";
 
 const cluster = (ids) => `cluster { name: cluster, port: 6222, routes: [${ids.map((id) => `nats://${id}:6222`)}] }`;
 const configure = ({ id, ids }) =>
