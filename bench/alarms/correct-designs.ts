@@ -5,7 +5,6 @@ import { join, resolve } from "node:path";
 import { addDebianModules } from "../../test/wasi/go-modules.js";
 import { stepsOf } from "../../tooling/manual/steps.js";
 import { provideCompilers } from "../../tooling/programs/compilers.js";
-import { preparePostgres } from "./postgresql.ts";
 
 /** Builds a design in an empty folder, and returns its path for a command that runs there. */
 type BuildDesign = (folder: string) => string;
@@ -27,8 +26,8 @@ export const CORRECT_DESIGNS: Readonly<Record<string, BuildDesign>> = {
   "example-kafka": () => resolve("examples/kafka/repaired.ts"),
   "example-quorum": () => resolve("examples/quorum/repaired.ts"),
   "example-slatedb": () => resolve("examples/slatedb/repaired.ts"),
-  "postgresql-alone": (folder) => preparePostgres(folder),
-  "postgresql-cluster": (folder) => preparePostgres(folder, "./replicated.mjs"),
+  "postgresql-alone": () => resolve("examples/postgresql/alone.mjs"),
+  "postgresql-cluster": () => resolve("examples/postgresql/replicated.mjs"),
   "small-store": () => resolve("bench/flaws/small-store.ts"),
   "segments-exit": (folder) => buildSegmentStore(folder, []),
   "segments-survive": (folder) => buildSegmentStore(folder, ["survive"]),

@@ -1,9 +1,8 @@
 // Patroni on three nodes, each with its own PostgreSQL, and etcd on a fourth. Run prepare.sh first.
-import { serverDesign } from "faultline/server";
+import { postgresProtocol, serverDesign } from "faultline/server";
 
 const BIN = "/usr/lib/postgresql/15/bin";
 const ETCD = "--data-dir /data/etcd --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://etcd:2379";
-const READ_ONLY = "25006";
 const IS_STREAMING = `select exists (select from pg_stat_wal_receiver where status = 'streaming')
   or not pg_is_in_recovery() and (select count(*) from pg_stat_replication where state = 'streaming') = 2`;
 
@@ -57,8 +56,8 @@ export const patroniWith = (mode, options) =>
     fileSystem: "ext4",
 
     leads(line) {
-      const timeline = /selected new timeline ID: (\d+)/.exec(line);
-      if (timeline !== null) return { epoch: Number(timeline[1]) };
+      const promoted = postgresProtocol.leads(line);
+      if (typeof promoted === "object") return promoted;
       if (line.includes("initialized a new cluster")) return { epoch: 1 };
       if (line.includes("the leader with the lock")) return true;
       return /a secondary|entering standby mode|Demoting self/.test(line) ? false : undefined;
@@ -72,18 +71,7 @@ export const patroniWith = (mode, options) =>
       return !mode.synchronous_mode || (await http("GET", `http://${id}:8008/cluster`)).text.includes("sync_standby");
     },
 
-    async read({ key }, { postgres }) {
-      const { error, rows } = await postgres`select pg_is_in_recovery(), (select v from kv where k = ${key})`;
-      if (error !== undefined) return { unavailable: error };
-      const [[isStandby, value]] = rows;
-      return isStandby === "t" ? { unavailable: "a standby" } : { ok: true, value };
-    },
-    async write({ key, value }, { postgres }) {
-      const { error, code, warnings } =
-        await postgres`insert into kv values (${key}, ${value}) on conflict (k) do update set v = excluded.v`;
-      if (code === READ_ONLY) return { unavailable: error };
-      // A warning says that the commit has stopped waiting for its standby.
-      return error === undefined && warnings.length === 0 ? { ok: true } : undefined;
-    },
+    read: postgresProtocol.read,
+    write: postgresProtocol.write,
     ...options,
   });

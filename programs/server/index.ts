@@ -1,6 +1,6 @@
 /** The public module "faultline/server", for testing an ordinary server through an adapter. */
 export { serverDesign } from "./adapter/server-design.ts";
-export { installedPostgres, type PostgresOptions } from "./installed/installed-postgres.ts";
+export { installedPostgres, type InstalledPostgres, type PostgresOptions } from "./installed/installed-postgres.ts";
 export { etcdProtocol } from "./protocols/etcd.ts";
 export { natsProtocol } from "./protocols/nats.ts";
 export { postgresProtocol } from "./protocols/postgres.ts";

@@ -1,5 +1,5 @@
 /** Checks host folders and disk images with real processes, and follows the example for PostgreSQL with Debian's package. */
-import { appendFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { followSteps } from "../package/manual.js";
 import { check } from "../package/tools.js";
@@ -66,11 +66,11 @@ function checkCopiedCase(project) {
   for (const part of ["postgresql", file])
     cpSync(join(project.folder, part), join(copy.folder, part), { recursive: true });
   symlinkSync(join(project.folder, "node_modules"), join(copy.folder, "node_modules"));
-  const same = copy.faultline(["replay", file, "--json"]);
+  const same = copy.faultline(["replay", file, "--json"], { env: { XDG_CACHE_HOME: project.cache } });
   const hasWarned = OTHER_INPUTS.some((id) => saying(id).test(same.text));
   const repeats = JSON.parse(same.stdout).fingerprint === fingerprint && !hasWarned;
   check("a case repeats its run in a copy of the project", repeats, same.text.slice(-2000));
-  appendFileSync(join(copy.folder, "postgresql/images/primary/postgresql.conf"), "# changed\n");
+  // With a cache of its own, the copy calls initdb again.
   const { text } = copy.faultline(["replay", file]);
   const warning = saying("folder-other-content", { names: "diskImage" });
   check("its replay names an image that has changed", warning.test(text), text);

@@ -39,6 +39,7 @@ import { checkDataOutside } from "./outside-disk.js";
 import { checkOrdinaryServers } from "./ordinary/check.js";
 import { checkScriptWithHelper, checkSingleProcesses } from "./processes.js";
 import { Project } from "./project.js";
+import { checkRealNode } from "./real-node.js";
 import { checkCase, checkRace, checkRepeats, checkSpins, checkWithoutHome } from "./repeats.js";
 import { checkPatroni } from "./root-folder.js";
 import {
@@ -53,6 +54,7 @@ import { checkStartedPrograms, checkStartScripts } from "./scripts.js";
 import { checkLifetime, checkSeal } from "./sealing.js";
 import { checkLossStories } from "./stories/losses.js";
 import { checkTranscripts } from "./stories/transcripts.js";
+import { checkServerTemplates } from "./templates.js";
 import { checkRedisUpgrades } from "./upgrades.js";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-linux-test-"));
@@ -98,12 +100,14 @@ const FIRST_TIER = {
   repeats: () => checkRepeats(project, otherNodes().slice(-1)),
   spins: () => checkSpins(project),
   maelstrom: () => checkPythonForMaelstrom(project),
+  node: () => checkRealNode(project),
   case: () => checkCase(project),
 };
 
 const SECOND_TIER = {
   rocksdb: () => checkRocksDb(project.folder),
   redis: () => checkRedis(project.folder),
+  templates: () => checkServerTemplates(project),
   plugins: () => checkPlugins(project),
   scripts() {
     checkStartScripts(project);

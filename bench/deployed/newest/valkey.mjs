@@ -1,14 +1,14 @@
 // Valkey may lose writes in a failover, unless all stores have synced them. So each change waits for that, with WAITAOF.
 import { SECOND } from "faultline/scenarios";
-import { serverDesign } from "faultline/server";
+import { redisProtocol, serverDesign } from "faultline/server";
 import { cluster } from "../../../examples/jepsen/redis/redis.mjs";
 
 const WAIT_MILLISECONDS = 500;
 
-async function change({ redis }, ...command) {
-  const { error } = await redis(...command);
-  if (error !== undefined) return /^(LOADING|READONLY|MISCONF) /.test(error) ? { unavailable: error } : undefined;
-  const { value } = await redis("WAITAOF", 1, 2, WAIT_MILLISECONDS);
+async function write(operation, client) {
+  const result = await redisProtocol.write(operation, client);
+  if (!result?.ok) return result;
+  const { value } = await client.redis("WAITAOF", 1, 2, WAIT_MILLISECONDS);
   if (value?.[0] === 1 && value[1] === 2) return { ok: true };
 }
 
@@ -17,10 +17,7 @@ export default serverDesign(new URL("./installed/valkey/bin/valkey-server", impo
   fileSystem: "ext4",
   // A former primary may still answer a read, so reads can be stale.
   promises: ["values-written", "durable", { property: "progress", within: 30 * SECOND }],
-  async read({ key }, { redis }) {
-    if ((await redis("ROLE")).value?.[0] !== "master") return { unavailable: "not the primary" };
-    const { value, error } = await redis("GET", key);
-    return error === undefined ? { ok: true, value } : { unavailable: error };
-  },
-  write: ({ key, value }, client) => change(client, "SET", key, value),
+  read: async (operation, client) =>
+    (await client.redis("ROLE")).value?.[0] === "master" ? redisProtocol.read(operation, client) : { unavailable: "not the primary" },
+  write,
 });

@@ -1,4 +1,4 @@
-import { serverDesign } from "faultline/server";
+import { etcdProtocol, serverDesign } from "faultline/server";
 
 // With one processor and fewer heartbeats, a run makes far fewer system calls.
 const env = { GOMAXPROCS: "1" };
@@ -20,10 +20,7 @@ export const etcd = (args) =>
       `--advertise-client-urls=http://${id}:2379`,
       "--listen-client-urls=http://0.0.0.0:2379",
     ],
-    leads(line) {
-      const [, role, term] = /became (\S+) at term (\d+)/.exec(line) ?? [];
-      if (role !== undefined) return role === "leader" && { epoch: Number(term) };
-    },
+    leads: etcdProtocol.leads,
     oneLeaderPerEpoch: true,
     clientProgram: {
       program: new URL("./installed/client", import.meta.url),

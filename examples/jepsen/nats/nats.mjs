@@ -1,4 +1,4 @@
-import { serverDesign } from "faultline/server";
+import { natsProtocol, serverDesign } from "faultline/server";
 import { SECOND } from "faultline/scenarios";
 
 const configure = ({ id, ids }, syncInterval) => `
@@ -22,8 +22,7 @@ export const nats = (version, syncInterval) =>
     fileSystem: "ext4",
     args: ["--config", "/etc/nats.conf"],
     files: (node) => ({ "/etc/nats.conf": configure(node, syncInterval) }),
-    // A leader logs nothing when it steps down.
-    leads: (line) => (line.includes("new stream leader") ? true : undefined),
+    leads: natsProtocol.leads,
     clientProgram: { program: new URL("./client.mjs", import.meta.url), operations: ["add", "read-set"] },
     // A former leader may still answer a read, so reads can be stale.
     promises: ["values-written", "durable", { property: "progress", within: 30 * SECOND }],

@@ -1,4 +1,4 @@
-import { serverDesign } from "faultline/server";
+import { redisProtocol, serverDesign } from "faultline/server";
 import { SECOND } from "faultline/topologies";
 
 const STORES = ["n0", "n1", "n2"];
@@ -29,8 +29,7 @@ export const cluster = (persistence) => ({
   port: 6379,
   args: ({ id }) => [CONFIGURATION, ...(SENTINELS.includes(id) ? ["--sentinel"] : [])],
   files: (node) => ({ [CONFIGURATION]: ["protected-mode no", ...configure(node, persistence)].join("\n") }),
-  // Each line of the log begins with the process id and the role: M for a primary, and S for a replica.
-  leads: (line) => (/^\d+:[MS] /.test(line) ? /^\d+:M /.test(line) : undefined),
+  leads: redisProtocol.leads,
   // Clients and faults begin once the replicas have their copies, and the sentinels know each other.
   async setup({ id }, { redis, connect }) {
     if (!STORES.includes(id)) return true;

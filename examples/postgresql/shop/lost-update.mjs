@@ -1,19 +1,12 @@
 // The shop reads a counter and then sets it. A hunt finds a lost update.
-import { serverDesign } from "faultline/server";
-import { options, POSTGRES } from "../alone.mjs";
+import { installedPostgres, serverDesign } from "faultline/server";
 
 export const APP = new URL("./app.mjs", import.meta.url);
 
 /** @satisfies {import("faultline/server").ServerOptions} */
 export const machines = {
-  nodes: ["app", "db"],
-  programs: { db: POSTGRES },
-  clients: ["app"],
-  port: ({ id }) => (id === "db" ? options.port : 8080),
-  args: ({ id }) => (id === "db" ? options.args : []),
-  diskImage: { db: options.diskImage },
-  hostFolders: options.hostFolders,
-  removeAtStart: options.removeAtStart,
+  port: 8080,
+  databases: { db: installedPostgres({ schema: new URL("./tables.sql", import.meta.url) }) },
 };
 
 /** @returns {import("faultline/server").ServerOptions} */

@@ -26,6 +26,12 @@ export interface PostgresOptions {
   readonly program?: string | URL;
 }
 
+/** What {@link installedPostgres} returns. */
+export interface InstalledPostgres extends Database {
+  readonly program: string;
+  readonly options: Database["options"] & { readonly args: readonly string[]; readonly diskImage: string };
+}
+
 const [PATH] = FOLDER_RULES.rootFolder;
 const RULES: OptionRules<PostgresOptions> = {
   schema: [PATH, "the path or file URL of a file or folder"],
@@ -44,7 +50,7 @@ const RULES: OptionRules<PostgresOptions> = {
  *
  * @throws TypeError for a wrong option, and an Error if PostgreSQL is missing or the tables cannot be created
  */
-export function installedPostgres(options: PostgresOptions = {}): Database {
+export function installedPostgres(options: PostgresOptions = {}): InstalledPostgres {
   const synonyms = { migrations: "schema", command: "migrate", config: "settings" };
   checkByRules<PostgresOptions>("installedPostgres", options, RULES, synonyms);
   const { schema, migrate, settings = {}, standbyOf } = options;

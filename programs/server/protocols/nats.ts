@@ -33,16 +33,22 @@ async function request(
   const head = header === undefined ? "" : `NATS/1.0\r\n${header}\r\n\r\n`;
   const length = Buffer.byteLength(head + body);
   const publish = head === "" ? `PUB ${subject} ${inbox}` : `HPUB ${subject} ${inbox} ${head.length}`;
-  await server.write(
-    `CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\nSUB ${inbox} 1\r\n` +
-      `${publish} ${length}\r\n${head}${body}\r\n`,
-  );
+  if (!server.isReused) {
+    // The server begins with a line about itself, which a story would otherwise quote as its reply.
+    await server.readLine();
+    await server.write(`CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\n`);
+  }
+  await server.write(`SUB ${inbox} ${client.callId}\r\nUNSUB ${client.callId} 1\r\n`);
+  await server.write(`${publish} ${length}\r\n${head}${body}\r\n`);
   for (;;) {
     const [kind, ...words] = (await server.readLine()).split(" ");
     if (kind === "PING") await server.write("PONG\r\n");
-    if (kind === "MSG") return JSON.parse(await server.read(Number(words.at(-1)))) as Reply;
-    if (kind === "HMSG") return (await server.readLine()).startsWith("NATS/1.0 503") ? NO_RESPONDERS : undefined;
     if (kind === "-ERR") return undefined;
+    if (kind !== "MSG" && kind !== "HMSG") continue;
+    const message = await server.read(Number(words.at(-1)) + "\r\n".length);
+    server.keep();
+    if (kind === "MSG") return JSON.parse(message) as Reply;
+    return message.startsWith("NATS/1.0 503") ? NO_RESPONDERS : undefined;
   }
 }
 

@@ -1,18 +1,9 @@
 // OLD and NEW are the paths of two builds of Redis or Valkey. MODE is "rollback", "cluster" or "mixed".
-import { serverDesign } from "faultline/server";
+import { redisProtocol, serverDesign } from "faultline/server";
 
 const { OLD, NEW, MODE } = process.env;
 const DURABLE = ["dir /data", "appendonly yes", "appendfsync always", 'save ""', "auto-aof-rewrite-min-size 4kb"];
 const CLUSTER = ["cluster-enabled yes", "cluster-node-timeout 1000", "repl-diskless-sync-delay 0"];
-
-function toRefusal(error) {
-  return /^(LOADING|READONLY|MISCONF|MOVED|CLUSTERDOWN) /.test(error) ? { unavailable: error } : undefined;
-}
-
-async function change({ redis }, ...command) {
-  const { error } = await redis(...command);
-  return error === undefined ? { ok: true } : toRefusal(error);
-}
 
 /** The first node has all slots, and the others are its replicas. */
 const cluster = {
@@ -31,7 +22,7 @@ const cluster = {
 };
 
 const modes = {
-  rollback: { nodes: 1, upgradeFrom: OLD, rollback: true, delete: ({ key }, client) => change(client, "DEL", key) },
+  rollback: { nodes: 1, upgradeFrom: OLD, rollback: true, delete: redisProtocol.delete },
   cluster: { ...cluster, upgradeFrom: OLD },
   mixed: { ...cluster, programs: { n0: OLD } },
 };
@@ -41,10 +32,7 @@ export default serverDesign(NEW, {
   fileSystem: "ext4",
   args: ["/etc/r.conf"],
   files: { "/etc/r.conf": [...DURABLE, "protected-mode no", ...(MODE === "rollback" ? [] : CLUSTER)].join("\n") },
-  async read({ key }, { redis }) {
-    const { value, error } = await redis("GET", key);
-    return error === undefined ? { ok: true, value } : toRefusal(error);
-  },
-  write: ({ key, value }, client) => change(client, "SET", key, value),
+  read: redisProtocol.read,
+  write: redisProtocol.write,
   ...modes[MODE],
 });

@@ -58,7 +58,6 @@ const SERVERS = {
   postgresql: {
     source: "examples/postgresql",
     design: "async-commit.mjs",
-    build: "sh make-images.sh",
     flaw: ["async-commit.mjs", '"synchronous_commit=off"', '"fsync=off"'],
   },
 };

@@ -13,7 +13,7 @@ export function checkTranscripts(project) {
   project.compile("short-range/store", "cc -O1 -DSYNC=SHORT_RANGE programs/mapped-log.c");
   const adapter = new URL("../../../bench/stores/design.mjs", import.meta.url);
   copyFileSync(adapter, join(project.folder, "short-range/design.mjs"));
-  const postgresql = { source: "examples/postgresql", design: "async-commit.mjs", build: "sh make-images.sh" };
+  const postgresql = { source: "examples/postgresql", design: "async-commit.mjs" };
   prepare(project, "async-commit", postgresql);
   for (const name of ["short-range", "async-commit"]) {
     const path = join(import.meta.dirname, name);
