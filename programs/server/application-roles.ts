@@ -9,21 +9,31 @@ export interface Tiers {
   readonly applications: readonly string[];
   /** Those of the other nodes that have no replica, because no further node runs their program. */
   readonly loneDatabases: readonly string[];
+  /** Whether the option `databases` has said which nodes are which. No run refutes that. */
+  readonly isDeclared?: boolean;
 }
 
-/** Returns undefined unless some node runs another program than all the nodes that clients ask. */
+/**
+ * Returns undefined unless the databases are declared, or some node runs another program than all the nodes that clients ask.
+ */
 export function findTiers(
   nodes: readonly string[],
   asked: readonly string[],
   programOf: (node: string) => object,
+  declared: readonly string[] = [],
 ): Tiers | undefined {
   const ownPrograms = new Set(asked.map(programOf));
-  const databases = nodes.filter((node) => !ownPrograms.has(programOf(node)));
+  const isDeclared = declared.length > 0;
+  const databases = isDeclared ? declared : nodes.filter((node) => !ownPrograms.has(programOf(node)));
   if (asked.length === 0 || databases.length === 0) return undefined;
   const isAlone = (node: string): boolean => nodes.filter((each) => programOf(each) === programOf(node)).length === 1;
   // A node that runs the application's program without being asked, such as a worker, is no database either.
   const workers = nodes.filter((node) => !asked.includes(node) && !databases.includes(node));
-  return { applications: [...asked, ...workers], loneDatabases: databases.filter(isAlone) };
+  return {
+    applications: [...asked, ...workers],
+    loneDatabases: databases.filter(isAlone),
+    ...(isDeclared && { isDeclared }),
+  };
 }
 
 export class ApplicationRoles {
@@ -48,9 +58,9 @@ export class ApplicationRoles {
     return this.tiers?.loneDatabases.includes(node) === true ? "database" : undefined;
   }
 
-  /** From now on, all nodes are ordinary members of a cluster. */
+  /** From now on, all nodes are ordinary members of a cluster, unless their roles are declared. */
   refute(): void {
-    this.tiers = undefined;
+    if (this.tiers?.isDeclared !== true) this.tiers = undefined;
   }
 
   noteStored(node: string): void {

@@ -67,6 +67,8 @@ interface ProgramDriver {
     "dropsPages" | "keepsConnections" | "shortensValues" | "lacksLeads" | "readsLines" | "takesInput" | "preparedDisks"
   >;
   readonly gracefulStop?: GracefulStop | undefined;
+  /** The nodes that are known to be the databases of all others. Default none. */
+  readonly databases?: readonly string[];
   /** Whether the protocol promises that no message arrives twice, as Maelstrom's does. Default false. */
   readonly deliversOnce?: boolean;
   readonly createRun: (settings: ClusterSettings, config: ClusterConfig, values: SettingsOfRun) => ProgramRun;
@@ -126,7 +128,7 @@ const OPTIONAL_ROLES = ROLES.map((rule, index): RoleRule => ({
 export function createProgramDesign(
   program: Program,
   options: CompiledOptions,
-  { work, nameMessage, createRun, traits, gracefulStop, deliversOnce = false }: ProgramDriver,
+  { work, nameMessage, createRun, traits, gracefulStop, databases, deliversOnce = false }: ProgramDriver,
   others: OtherPrograms = {},
 ): Design {
   const { nodes, disk = "local", mount = {}, mountPoint = "/data", clients = "any", oldBuild, ...rest } = options;
@@ -164,7 +166,7 @@ export function createProgramDesign(
   const clientNodes = typeof clients === "object" ? clients : undefined;
   // A client program is the application of all nodes.
   const asked = ofClients.length > 0 ? [] : (clientNodes ?? []);
-  const tiers = findTiers(nameNodes(nodes ?? 0), asked, (id) => others.ofNodes?.get(id) ?? program);
+  const tiers = findTiers(nameNodes(nodes ?? 0), asked, (id) => others.ofNodes?.get(id) ?? program, databases);
   const onMemoryLost = (): void => {
     if (disk !== "none" && fields.faultModel === undefined)
       warnings.add({ kind: "memory-only", where: name, key: disk });

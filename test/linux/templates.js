@@ -3,7 +3,7 @@ import { delimiter, dirname } from "node:path";
 import { fromCondaForge } from "../../tooling/programs/conda-forge.js";
 import { check } from "../package/tools.js";
 
-const ONE_KEY = ["register", "counter", "set"];
+const ONE_KEY = ["hot-key", "counter", "set"];
 const ALL = [...ONE_KEY, "bank", "list-append"];
 const SCENARIOS = { redis: ALL, etcd: ALL, nats: ONE_KEY, postgresql: ALL };
 

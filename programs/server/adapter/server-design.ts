@@ -131,6 +131,7 @@ export function designOfServer(program: Program, adapter: StartOptions, others: 
         lacksLeads: options.leads === undefined && options.clients !== "first",
       },
       gracefulStop: resolveGracefulStop(options.gracefulStop, usesInput),
+      databases: Object.keys(options.databases ?? {}),
       createRun: (settings, config, values) => new ServerCluster(settings, options, found, values, config),
     },
     others,

@@ -101,6 +101,26 @@ test.each([
   expect(read(folder, file).match(/BREAK ME/g)).toHaveLength(1);
 });
 
+test.each([
+  ["redis", "redisProtocol", "redis-server"],
+  ["valkey", 'serverDesign("valkey-server"', "redis-server"],
+  ["etcd", "etcdProtocol", "etcd-server"],
+  ["nats-server", "natsProtocol", "nats-server"],
+  ["postgres", "postgresProtocol", "postgresql"],
+  ["web-app", "./shop/app.ts", "postgresql"],
+])("%s has a template without a scenario, whose workflow installs the server", async (name, words, debianPackage) => {
+  const folder = newFolder();
+  expect((await answer(`init ${folder} --template ${name}`)).code).toBe(0);
+  expect(read(folder, "design.mjs")).toContain(words);
+  expect(read(folder, WORKFLOW)).toContain(`install --yes ${debianPackage}\n`);
+  expect(read(folder, WORKFLOW) + read(folder, "design.test.mjs")).not.toContain("scenario");
+});
+
+test.each(["hunt etcd", "list etcd", "run failover --design etcd"])("'%s' leads to the template", async (line) => {
+  const { out, err } = await answer(line);
+  expect(out + err).toMatch(saying("server-has-template", { name: "etcd", template: "etcd" }));
+});
+
 test("a Rust package gets an adapter for its own server, and no Rust file", async () => {
   const folder = newFolder();
   writeFileSync(join(folder, "Cargo.toml"), "mine");

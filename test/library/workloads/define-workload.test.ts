@@ -173,6 +173,23 @@ test("final reads that do not finish leave a run undecided", async () => {
   expect([report.data.reason, conclusionOf(report).verdict]).toEqual(["no-final-reads", "unknown"]);
 });
 
+test("a read with which finish waits need not be compared", async () => {
+  const design = designOf({
+    operations: { ...OPERATIONS, read: { readOnly: true, weight: 0 } },
+    model: { initial: {}, step: (counts, operation) => (operation.op === "read" ? {} : step(counts, operation)) },
+    async finish({ call }) {
+      await call("read");
+    },
+  });
+  const { report } = await runSeed(design, "register", 1, { faults: [] });
+  expect([report.failure, report.tested.operations.some(({ op }) => op === "read")]).toEqual([undefined, true]);
+});
+
+test("a finish that sleeps until the limit of the run is named as the cause", async () => {
+  const { report } = await runSeed(designOf({ finish: ({ sleep }) => sleep(86_400_000 * MILLISECOND) }), "register", 1);
+  expect(report.undecided).toMatchObject([{ id: "unknown-finish-too-slow", params: { keys: 0 } }]);
+});
+
 describe("a mistake is named with its line, and the store is not blamed:", () => {
   const withStep = (wrong: (...given: Parameters<typeof step>) => unknown) => ({ model: { initial: {}, step: wrong } });
   const withRun = (run: unknown) => ({ operations: { ...OPERATIONS, delete: { ...OPERATIONS.delete, run } } });

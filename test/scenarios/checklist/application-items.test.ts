@@ -21,7 +21,7 @@ import { Course } from "../../../scenarios/checklist/course.ts";
 import type { Item } from "../../../scenarios/checklist/item.ts";
 import { NamedStream } from "../../../sim/random.ts";
 import { defineWorkload } from "../../../library/workloads/index.ts";
-import { listChecklist, type ChecklistItem } from "../../../scenarios/checklist/checklist.ts";
+import { checklistScenarioOf, listChecklist, type ChecklistItem } from "../../../scenarios/checklist/checklist.ts";
 import { completeScenario } from "../../../scenarios/complete-scenario.ts";
 import { defineScenario } from "../../../scenarios/define-scenario.ts";
 import { surveyDesign } from "../../../scenarios/design-survey.ts";
@@ -31,7 +31,7 @@ import { folderWith } from "../../programs/node/support/programs.ts";
 
 /** Has numbers, which `add` changes once for each id, and locks with a lease of two seconds. */
 const DATABASE = `
-  const fs = require("node:fs"), log = fs.openSync("/data/log", "a+"), numbers = new Map(), ids = new Set(), leases = new Map();
+  const fs = require("node:fs"), log = fs.openSync("/data/log", "a+"), numbers = new Map(), ids = new Set(), leases = new Map(), jobs = [];
   fs.fsyncSync(fs.openSync("/data"));
   const apply = ([key, number, id]) => { numbers.set(key, number); ids.add(id); };
   for (const line of fs.readFileSync(log, "utf8").split(/[\\n\\0]/)) try { apply(JSON.parse(line)); } catch {}
@@ -43,6 +43,8 @@ const DATABASE = `
     add: (key, delta, id) => (id && ids.has(id)) || save(key, commands.get(key) + Number(delta), id),
     lock: (key) => !(leases.get(key) > Date.now()) && Boolean(leases.set(key, Date.now() + 2000)),
     unlock: (key) => leases.delete(key),
+    push: (key) => jobs.push(key),
+    pop: () => jobs.pop(),
   };
   require("node:http").createServer((request, response) => {
     const [, name, ...given] = request.url.split("/");
@@ -68,6 +70,11 @@ const INCREMENTS = {
     await ask("set", key, (await ask("get", key)) + delta);
     await ask("unlock", key);`,
   "two steps": `await ask("add", key, 100); await ask("add", key, delta - 100);`,
+  "leaking pool": `
+    if ((globalThis.borrowed = (globalThis.borrowed ?? 0) + 1) > 10) throw new Error("the pool is empty");
+    await ask("add", key, delta, id);
+    borrowed--;`,
+  "with a job": `await ask("add", key, delta, id); await ask("push", key);`,
 };
 type Increment = keyof typeof INCREMENTS;
 
@@ -81,6 +88,11 @@ const createApplication = (increment: Increment) => `
       .then((value) => response.end(String(value)), () => response.writeHead(500).end());
   }).listen(80);`;
 
+const WORKER = `
+  let timeout = 1000; ${ASK}
+  const work = async () => { if (await ask("pop")) for (const step of ["lock", "unlock"]) await ask(step, "job"); };
+  setInterval(() => work().catch(() => {}), 1000);`;
+
 const createClient = (increment: Increment) => `
   let timeout = 1000; ${ASK}
   async function increment(key, delta, id) { ${INCREMENTS[increment]} }
@@ -92,11 +104,12 @@ const createClient = (increment: Increment) => `
   });`;
 
 function createShop(increment: Increment, applications = ["app"], databases = ["db"]): Topology {
-  const folder = folderWith({ "app.cjs": createApplication(increment), "db/db.cjs": DATABASE });
+  const folder = folderWith({ "app.cjs": createApplication(increment), "db/db.cjs": DATABASE, "worker.cjs": WORKER });
+  const database = { program: join(folder, "db/db.cjs"), options: { port: 80 } };
   const options: ServerOptions = {
-    nodes: [...applications, ...databases],
-    clients: applications,
-    programs: Object.fromEntries(databases.map((node) => [node, join(folder, "db/db.cjs")])),
+    nodes: applications,
+    ...(applications.includes("worker") && { clients: ["app"], programs: { worker: join(folder, "worker.cjs") } }),
+    databases: Object.fromEntries(databases.map((node) => [node, database])),
     port: 80,
     increment: async ({ key, delta }, { http, callId }) =>
       (await http("POST", `/${key}/${delta}/${callId}`)).status === 200 ? { ok: true } : undefined,
@@ -125,7 +138,7 @@ async function surveyShop(design: Topology) {
   );
   const items = listChecklist(design, { ...(await surveyCorrectShop()).survey, application }, 1);
   const runFirst = (wanted: string) => runQuickly(design, planOf(items.find(({ kind }) => kind === wanted)));
-  return { application, runFirst };
+  return { application, items, runFirst };
 }
 
 const OF_APPLICATION = [
@@ -140,16 +153,16 @@ test("applications that write a log file are no replicas of their database", asy
   const { design, survey, items } = await surveyCorrectShop();
   expect(survey.application).toMatchObject({ applications: ["app1", "app2"], replicas: 1 });
   const kinds = [...new Set(items.map(({ kind }) => kind))];
-  expect(kinds.slice(0, kinds.indexOf("check-write"))).toEqual(expect.arrayContaining(OF_APPLICATION));
-  expect(kinds).not.toContain("check-lagging-replica");
-  expect(kinds).not.toContain("check-blackout");
-  expect(huntSchedule(design, survey).tried.map(({ name }) => name)).not.toContain("competing-operations");
+  expect(kinds.toSorted()).toEqual([...OF_APPLICATION, "check-contention"].toSorted());
+  const tried = huntSchedule(design, survey).tried.map(({ name }) => name);
+  for (const name of ["competing-operations", "storage-faults"]) expect(tried).not.toContain(name);
 });
 
 test("the items of the storage know only the files of the database, and inject faults only there", async () => {
-  const { design, survey, items } = await surveyCorrectShop();
+  const { design, survey } = await surveyCorrectShop();
   expect(JSON.stringify([survey.storage, survey.phases])).not.toContain(".log");
-  const { verdict, faults } = await runQuickly(design, planOf(items.find(({ kind }) => kind === "check-write")));
+  const scenario = fitToDesign(checklistScenarioOf("check-write", design, survey), design);
+  const { verdict, faults } = await runQuickly(design, drawPlan(scenario, "shop", 0));
   expect(verdict).toBe("holds");
   expect(new Set(faults.flatMap(({ strike }) => strike?.hosts))).toEqual(new Set(["db"]));
 });
@@ -158,7 +171,7 @@ test("a correct application passes its items, which are ordinary plans, and ever
   const { design, items } = await surveyCorrectShop();
   for (const item of items.filter(({ kind }) => OF_APPLICATION.includes(kind))) {
     const { verdict, faults } = await runQuickly(design, parsePlan(JSON.parse(JSON.stringify(planOf(item)))));
-    const fates = faults.map(({ fate }) => fate);
+    const fates = [...new Set(faults.map(({ fate }) => fate))];
     expect({ kind: item.kind, verdict, fates }).toEqual({ kind: item.kind, verdict: "holds", fates: ["fired"] });
   }
 });
@@ -194,6 +207,31 @@ test.each<[Increment, number, string]>([
   const { application, runFirst } = await surveyShop(createShop(increment, ["app1", "app2"]));
   expect(application?.changes[0]).toEqual({ op: "increment", isPrepared: false, requests });
   expect((await runFirst(wanted)).verdict).toBe("violated");
+});
+
+test("a connection that leaks at each failed request empties the pool in the second item for lost replies", async () => {
+  const design = createShop("leaking pool");
+  const items = (await surveyShop(design)).items.filter(({ kind }) => kind === "check-lost-reply");
+  const verdicts = [];
+  for (const item of items.slice(0, 2)) verdicts.push((await runQuickly(design, planOf(item))).verdict);
+  expect(verdicts).toEqual(["holds", "violated"]);
+});
+
+test.each([
+  ["check-killed-application", "kill"],
+  ["check-paused-application", "pause"],
+])("%s strikes a worker with a program of its own at each request for a job", async (wanted, fault) => {
+  const design = createShop("with a job", ["app", "worker"]);
+  const { application, items } = await surveyShop(design);
+  expect(application?.jobs).toMatchObject([{ change: { op: "increment" }, requests: 3, surplus: 2 }]);
+  const plans = items.filter(({ kind, stage }) => kind === wanted && stage === "opening").map(planOf);
+  const { faults } = await runQuickly(
+    design,
+    plans.find((plan) => plan.faults[0].trigger?.there === true),
+  );
+  expect(faults.map(({ planned, strike }) => [planned.fault.kind, planned.trigger?.nth, strike?.hosts])).toEqual(
+    [3, 4, 5].map((nth) => [fault, nth, ["worker"]]),
+  );
 });
 
 test("the first items try every route, the kills only once, and the later items try each other request once", async () => {

@@ -192,8 +192,8 @@ test.each<[string, string, Partial<ServerOptions>]>([
 test("options that contradict each other are refused", () => {
   const refusals = [
     { clientProgram: "client.py" },
-    { port: 80, operations: ["read", "write"] },
-    { ...METHODS, operations: ["read", "write"] },
+    { port: 80, clientProgram: "client.mjs", operations: ["read", "write"] },
+    { ...METHODS, operations: ["read", "write", "scan"] },
     { operations: ["read"] },
     { port: "stdio" },
   ].map((options) => {
