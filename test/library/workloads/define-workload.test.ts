@@ -182,7 +182,7 @@ test("a read with which finish waits need not be compared", async () => {
     },
   });
   const { report } = await runSeed(design, "register", 1, { faults: [] });
-  expect([report.failure, report.tested.operations.some(({ op }) => op === "read")]).toEqual([undefined, true]);
+  expect([report.failure, report.operations.some(({ f }) => f === "read")]).toEqual([undefined, true]);
 });
 
 test("a finish that sleeps until the limit of the run is named as the cause", async () => {
