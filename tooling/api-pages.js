@@ -248,6 +248,8 @@ export const PAGES = {
     sections: {
       "Starting a server": ["serverDesign", "StartOptions", "CompiledOptions", "StartingNode", "StaleFiles"],
       Operations: ["ServerOptions", "WorkloadServerOptions", "AdapterMethod", "AdapterResult"],
+      "Ready protocols": ["redisProtocol", "etcdProtocol", "natsProtocol", "postgresProtocol"],
+      Databases: ["installedPostgres", "PostgresOptions", "Database"],
       Requests: ["ServerClient", "HttpReply", "RedisReply", "RedisValue", "ServerConnection"],
       "PostgreSQL's protocol": ["PostgresClient", "PostgresValue", "PostgresReply", "PostgresLogin"],
       Operators: ["Operator", "StartChanges", "NodeFiles"],

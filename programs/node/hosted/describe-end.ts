@@ -46,5 +46,5 @@ export function describeRefusal({ parts }: NotSimulatedError): string {
   const { deed, reason, places } = parts;
   const [explanation, remedy = ""] = reason.split(/[:;] (.*)/s);
   const where = places.length === 0 ? "" : ` at ${places.join(" ← ")}`;
-  return `${deed}${where}, ${FOR_TESTS.test(remedy) ? explanation : reason}; ${REAL_NODE}`;
+  return `${deed}${where}, ${FOR_TESTS.test(remedy) ? explanation : reason}. ${REAL_NODE}`;
 }

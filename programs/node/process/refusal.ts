@@ -11,7 +11,8 @@ const SIMULATOR_FOLDER = OWN_FOLDER.replace(/programs\/node\/$/, "sim/");
 const USUAL_REASON = "which is not simulated: turn that off in the test, or replace its module with the option modules";
 
 /** Every refusal ends with this, because Node's own executable has all that the simulated Node lacks. */
-export const REAL_NODE = "an adapter can run the program in real Node instead (docs/languages.md#real-node)";
+export const REAL_NODE =
+  "For what the simulated Node lacks, let an adapter run real Node (docs/languages.md#real-node)";
 
 export function isOwnPlace(place: string): boolean {
   return place.startsWith(OWN_FOLDER) || place.startsWith(SIMULATOR_FOLDER);
@@ -47,7 +48,7 @@ export class NotSimulatedError extends Error {
     // The module that did it, and the line of the user's own code that led there.
     const shown = new Set([places[0], places.find((place) => !place.includes("/node_modules/"))]);
     const lines = [...shown].flatMap((place) => (place === undefined ? [] : shownPath(originalPlaces(place))));
-    super([`${node} ${deed}, ${reason}; ${REAL_NODE}`, ...lines].join("\n    at "));
+    super(`${[`${node} ${deed}, ${reason}`, ...lines].join("\n    at ")}\n${REAL_NODE}`);
     this.#parts = { node, deed, reason, places: lines };
   }
 

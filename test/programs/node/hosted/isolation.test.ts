@@ -74,7 +74,7 @@ test("a program gets the clock and the random numbers of its seed", async () => 
 test.each([
   [
     'require("node:dns").lookup("db.test", () => {})',
-    /looked up db.test at \S*store.cjs:6, but real hosts are out of reach \(/,
+    /looked up db.test at \S*store.cjs:6, but real hosts are out of reach\. .*#real-node/,
   ],
   ['try { require("node:child_process").execSync("true") } catch {}', /called child_process.execSync\(\) at/],
   ["fs.readFileSync(0)", /read from process.stdin/],
