@@ -249,7 +249,7 @@ export const PAGES = {
       "Starting a server": ["serverDesign", "StartOptions", "CompiledOptions", "StartingNode", "StaleFiles"],
       Operations: ["ServerOptions", "WorkloadServerOptions", "AdapterMethod", "AdapterResult"],
       "Ready protocols": ["redisProtocol", "etcdProtocol", "natsProtocol", "postgresProtocol"],
-      Databases: ["installedPostgres", "PostgresOptions", "Database"],
+      Databases: ["installedPostgres", "PostgresOptions", "DatabaseServer"],
       Requests: ["ServerClient", "HttpReply", "RedisReply", "RedisValue", "ServerConnection"],
       "PostgreSQL's protocol": ["PostgresClient", "PostgresValue", "PostgresReply", "PostgresLogin"],
       Operators: ["Operator", "StartChanges", "NodeFiles"],

@@ -10,7 +10,7 @@ export type {
   AdapterMethod,
   AdapterResult,
   ClientProgramOptions,
-  Database,
+  DatabaseServer,
   HttpReply,
   NodeFiles,
   Operator,

@@ -204,7 +204,7 @@ export interface ClientProgramOptions extends Pick<FolderOptions, "hostFolders" 
 }
 
 /** A server that an application uses. Its `options` mean the same as those of an adapter. */
-export interface Database {
+export interface DatabaseServer {
   /** It is named like the first argument of {@link serverDesign}. */
   readonly program: string | URL;
   readonly options: Pick<StartOptions, "env" | "files" | "removeAtStart" | "hostFolders" | "setup"> & {
@@ -231,7 +231,7 @@ export interface StartOptions extends CompiledOptions {
    * The servers that an application uses, by their host names, as in `{ db: installedPostgres() }`. Each gets a further node,
    * and is ready before the application first starts. `nodes` is then `["app"]` by default.
    */
-  readonly databases?: Readonly<Record<string, Database>>;
+  readonly databases?: Readonly<Record<string, DatabaseServer>>;
   /** The nodes that run another program, such as a proxy or a database, with the path or URL of each. It needs `nodes`. */
   readonly programs?: Readonly<Record<string, string | URL>>;
   /** The program that clients use instead of the adapter's methods. It reads operations and prints results, as lines of JSON. */

@@ -3,7 +3,7 @@ import * as v from "valibot";
 import { FOLDER_RULES, isPath } from "../folder-options.ts";
 import { PROGRAM_FILE } from "../load-program.ts";
 import { checkByRules, nameNodes, type OptionRules } from "../program-design.ts";
-import type { Database, StartingNode, StartOptions } from "./adapter.ts";
+import type { DatabaseServer, StartingNode, StartOptions } from "./adapter.ts";
 import { START_RULES } from "./start-options.ts";
 
 export const DATABASES_RULE = [
@@ -11,7 +11,7 @@ export const DATABASES_RULE = [
   "an object with a 'program' and its 'options' for each host name, such as { db: installedPostgres() }",
 ] as const;
 
-const RULES: OptionRules<Database["options"]> = {
+const RULES: OptionRules<DatabaseServer["options"]> = {
   ...START_RULES,
   hostFolders: FOLDER_RULES.hostFolders,
   diskImage: FOLDER_RULES.rootFolder,
@@ -25,18 +25,20 @@ export function placeDatabases(adapter: StartOptions): Partial<StartOptions> {
   const applications = nameNodes(nodes);
   const all = Object.entries(databases);
   for (const [id, { options }] of all) {
-    checkByRules<Database["options"]>(`serverDesign: databases.${id}`, options, RULES, {});
+    checkByRules<DatabaseServer["options"]>(`serverDesign: databases.${id}`, options, RULES, {});
     if (applications.includes(id))
       throw new TypeError(`serverDesign: '${id}' is among the 'databases', so remove it from 'nodes'`);
   }
   if (adapter.port === "stdin") throw new TypeError(`serverDesign: 'databases' needs an application with a port`);
-  const findOptions = (id: string): Database["options"] | undefined => all.find(([name]) => name === id)?.[1].options;
+  const findOptions = (id: string): DatabaseServer["options"] | undefined =>
+    all.find(([name]) => name === id)?.[1].options;
 
-  function choose<Name extends keyof typeof START_RULES>(name: Name, fallback: unknown): never {
-    return ((node: StartingNode): unknown => {
-      const option: unknown = (findOptions(node.id) ?? adapter)[name] ?? fallback;
-      return typeof option === "function" ? (option as (node: StartingNode) => unknown)(node) : option;
-    }) as never;
+  /** Makes an option a function of the node, which takes the value from the options of that node's program. */
+  function choose<Value>(select: (options: Partial<StartOptions>) => Value | ((node: StartingNode) => Value)) {
+    return (node: StartingNode): Value => {
+      const option = select(findOptions(node.id) ?? adapter);
+      return typeof option === "function" ? (option as (node: StartingNode) => Value)(node) : option;
+    };
   }
 
   const ownImages = isPath(diskImage) ? Object.fromEntries(applications.map((id) => [id, diskImage])) : diskImage;
@@ -48,11 +50,11 @@ export function placeDatabases(adapter: StartOptions): Partial<StartOptions> {
     nodes: [...applications, ...all.map(([id]) => id)],
     clients: typeof adapter.clients === "object" ? adapter.clients : applications,
     programs: { ...adapter.programs, ...Object.fromEntries(all.map(([id, { program }]) => [id, program])) },
-    port: choose("port", undefined),
-    args: choose("args", []),
-    env: choose("env", {}),
-    files: choose("files", {}),
-    removeAtStart: choose("removeAtStart", []),
+    port: choose(({ port }) => (port === "stdin" ? undefined : port)),
+    args: choose(({ args = [] }) => args),
+    env: choose(({ env = {} }) => env),
+    files: choose(({ files = {} }) => files),
+    removeAtStart: choose(({ removeAtStart = [] }) => removeAtStart),
     hostFolders: [...new Set(folders)],
     diskImage: { ...ownImages, ...Object.fromEntries(images) },
     setup: async (node, client) => {

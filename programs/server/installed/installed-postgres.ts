@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import type { Database } from "../adapter/adapter.ts";
+import type { DatabaseServer } from "../adapter/adapter.ts";
 import { FOLDER_RULES, toRealPath } from "../folder-options.ts";
 import { checkByRules, type OptionRules } from "../program-design.ts";
 import { postgresProtocol } from "../protocols/postgres.ts";
@@ -27,9 +27,9 @@ export interface PostgresOptions {
 }
 
 /** What {@link installedPostgres} returns. */
-export interface InstalledPostgres extends Database {
+export interface InstalledPostgres extends DatabaseServer {
   readonly program: string;
-  readonly options: Database["options"] & { readonly args: readonly string[]; readonly diskImage: string };
+  readonly options: DatabaseServer["options"] & { readonly args: readonly string[]; readonly diskImage: string };
 }
 
 const [PATH] = FOLDER_RULES.rootFolder;
