@@ -51,6 +51,7 @@ async function runSeed(job: SeedJob, watched: Watched): Promise<SeedResult> {
     : { firstRun: undefined };
   if (firstRun !== undefined)
     return { ...firstRun, ...surveyed, seed: job.seed, seconds: (performance.now() - begun) / 1000 };
+  // The trial of an application's rules precedes its survey, which must still be saved with its coverage.
   if (plan.scenario !== SURVEY_SCENARIO) surveys.noteOtherRun();
   const limit = job.maxEvents === undefined ? {} : { maxEvents: job.maxEvents };
   const { answersOnly = false, unmeasured = false, countsMessages = false, isRepetition = false } = job;

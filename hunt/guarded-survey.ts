@@ -4,7 +4,7 @@ import type { Plan } from "../runs/plans/plan.ts";
 import { isSlowProgram } from "../runs/program-run.ts";
 import type { DesignSurvey } from "../scenarios/design-survey.ts";
 import { calmPlan } from "../scenarios/survey-plan.ts";
-import { realProgramOf } from "../topologies/real-program.ts";
+import { planTrialOfRules } from "../scenarios/survey-scenario.ts";
 import type { Topology } from "../topologies/topology.ts";
 import type { Attempt } from "./search.ts";
 
@@ -22,15 +22,10 @@ export async function surveyGuarded(
 ): Promise<DesignSurvey | Attempt | undefined> {
   const plan = calmPlan(design);
   const isSlow = isSlowProgram(design);
-  if (
-    request === "begin" &&
-    isSlow &&
-    realProgramOf(design)?.mayHaveApplications === true &&
-    design.workload !== undefined
-  ) {
-    // Users write the rules and the methods of an application themselves, and must not wait for a survey after each mistake.
-    const trial = await run(plan);
-    if (trial === undefined || trial.verdict === "failed") return trial && { number: 0, plan, run: trial };
+  const trial = request === "begin" && isSlow ? planTrialOfRules(design) : undefined;
+  if (trial !== undefined) {
+    const result = await run(trial);
+    if (result === undefined || result.verdict === "failed") return result && { number: 0, plan: trial, run: result };
   }
   const tried = await run(plan, undefined, { surveys: request, triesOnce: !isSlow });
   if (tried === undefined) return undefined;

@@ -49,6 +49,7 @@ export type DataState = (typeof DATA_STATES)[number];
  * - `undecided`: the run failed, was excused or not judged, or a check ended without an answer.
  * - `no-reads`: no read followed an acknowledged change of its key, or all reads or all changes of the clients failed.
  * - `no-final-reads`: the data could not be read after the healing, so a loss would not have shown.
+ * - `slow-finish`: the workload's `finish` had not come to every key when the run reached its limit.
  * - `silent-node`: a healed node never served again, so nobody knows what it holds.
  * - `no-fault`: faults were planned, and none was injected.
  * - `no-crash`: other faults were injected, but the planned power loss, or loss of a disk, found no running machine.
@@ -60,6 +61,7 @@ export const UNTESTED_REASONS = [
   "silent-node",
   "no-fault",
   "no-crash",
+  "slow-finish",
 ] as const;
 
 /** Why a run without any harm still does not show that the data is safe. */
@@ -67,7 +69,7 @@ export type UntestedReason = (typeof UNTESTED_REASONS)[number];
 
 /** Whether an untested run may have come to harm unnoticed. For the other reasons, the run has put nothing at risk. */
 export function mayHideHarm(reason: UntestedReason): boolean {
-  return reason === "undecided" || reason === "no-final-reads" || reason === "silent-node";
+  return ["undecided", "no-final-reads", "slow-finish", "silent-node"].includes(reason);
 }
 
 /** One instance of a harm. */

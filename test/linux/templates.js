@@ -1,11 +1,11 @@
-/** Writes the template of each installed server, and lets it serve every kind of operation. A guide follows that of `web-app`. */
+/** Writes the template of each installed server, and runs it. The guide docs/databases.md runs the template `web-app`. */
 import { delimiter, dirname } from "node:path";
 import { fromCondaForge } from "../../tooling/programs/conda-forge.js";
 import { check } from "../package/tools.js";
 
-const ONE_KEY = ["hot-key", "counter", "set"];
-const ALL = [...ONE_KEY, "bank", "list-append"];
-const SCENARIOS = { redis: ALL, etcd: ALL, nats: ONE_KEY, postgresql: ALL };
+const ALL = ["hot-key", "counter", "set", "bank", "list-append"];
+/** Debian 12's NATS has a bug that loses concurrent updates of counters and sets. */
+const SCENARIOS = { redis: ALL, etcd: ALL, nats: ["hot-key"], postgresql: ALL };
 
 /** @param {import("./project.js").Project} project */
 export function checkServerTemplates(project) {

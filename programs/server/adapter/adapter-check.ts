@@ -19,6 +19,8 @@ export class AdapterCheck {
   /** The errors with which the server has answered rightly, as some do for a missing key. */
   readonly meaningfulErrors = new Set<string>();
   private readonly remaining: CheckStep[];
+  /** Whether the server's reply in `problem` was a success by the rules of its protocol. */
+  private hasProblemSucceeded = false;
 
   constructor(methods: MethodTable) {
     this.remaining = [...methods.values()].flatMap(({ checkSteps }) => checkSteps);
@@ -38,8 +40,12 @@ export class AdapterCheck {
       if (node === this.writer || call.serverError?.isBusy === false) this.learnError(call);
       this.remaining.shift();
       this.problem = undefined;
+      this.hasProblemSucceeded = false;
     } else if (reply.ok || reply.code !== "unavailable" || this.problem === undefined) {
-      // A follower's refusal says less than what its leader has answered.
+      // A follower's refusal says less than what its leader has answered. A repeated change may fail just because the
+      // first one has succeeded, so its error says less than that success.
+      if (this.hasProblemSucceeded && call.lastReply === "error") return;
+      this.hasProblemSucceeded = call.lastReply === "success";
       const deed = `gave ${describeReply(reply)} instead of ${previewValue(step.expected, 4)} for ${step.subject}, without any fault (${call.describe()})`;
       this.problem = call.blame(step.operation.op, deed);
     }

@@ -128,20 +128,19 @@ function findSilent({ silent, reads, at }: Healing, evidence: Evidence, mustConv
 }
 
 /** Finds a verifier that the limit of the run has stopped, such as one whose client waits for an answer for ever. */
-function findUnfinished(
-  { at, firstFinal, finishedKeys = [] }: Healing,
-  { operations, finished, time }: Evidence,
-): Stall | undefined {
+function findUnfinished({ at, firstFinal, finishedKeys = [] }: Healing, evidence: Evidence): Stall | undefined {
+  const { operations, finished, time } = evidence;
   if (finished) return undefined;
   const open = operations.findLast(({ by, returned }) => by === "verifier" && returned === undefined);
-  const id = firstFinal === undefined ? "unknown-limit-reached" : "unknown-finish-too-slow";
+  const isFinishSlow = firstFinal !== undefined && !hasProgramExited(evidence);
+  const id = isFinishSlow ? "unknown-finish-too-slow" : "unknown-limit-reached";
   return {
-    reason: "no-final-reads",
+    reason: isFinishSlow ? "slow-finish" : "no-final-reads",
     host: "",
     covered: ["progress"],
     outlasts: (allowed) => open !== undefined && time - open.invoked > allowed,
     ids: { broken: "finding-unanswered", cutShort: id, unpromised: id },
-    params: { op: open?.f ?? "", time: time - at, ...(firstFinal !== undefined && { keys: finishedKeys.length }) },
+    params: { op: open?.f ?? "", time: time - at, ...(isFinishSlow && { keys: finishedKeys.length }) },
   };
 }
 

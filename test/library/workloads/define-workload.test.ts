@@ -188,6 +188,7 @@ test("a read with which finish waits need not be compared", async () => {
 test("a finish that sleeps until the limit of the run is named as the cause", async () => {
   const { report } = await runSeed(designOf({ finish: ({ sleep }) => sleep(86_400_000 * MILLISECOND) }), "register", 1);
   expect(report.undecided).toMatchObject([{ id: "unknown-finish-too-slow", params: { keys: 0 } }]);
+  expect(report.data.reason).toBe("slow-finish");
 });
 
 describe("a mistake is named with its line, and the store is not blamed:", () => {

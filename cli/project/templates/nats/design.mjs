@@ -6,6 +6,7 @@ const configure = ({ id, ids }) =>
   `server_name: ${id}\njetstream { store_dir: /data }\n${ids.length > 1 ? cluster(ids) : ""}`;
 
 // A stream with three replicas promises to keep each acknowledged change. A former leader may still answer, so reads can be stale.
+// Old versions break that promise: 2.9.10, which Debian 12 has, loses concurrent updates even without faults.
 export default serverDesign("nats-server", {
   ...natsProtocol,
   nodes: 3,
