@@ -3,7 +3,7 @@ import type { FollowUpPace } from "../runs/copies/follow-up.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { isComplete, type DesignSurvey } from "../scenarios/design-survey.ts";
-import { isRealCluster } from "../scenarios/node-roles.ts";
+import { hasApplicationNodes, isRealCluster } from "../scenarios/node-roles.ts";
 import { paceOfFailover, paceOfWrites } from "../scenarios/pace.ts";
 import type { Topology } from "../topologies/topology.ts";
 import { measureChecklist, type ChecklistProgress } from "./checklist-progress.ts";
@@ -108,7 +108,9 @@ export class HuntPlans {
     const progress = measureChecklist(planned, search, this.repeatedPlans.size);
     const { checklist, checklistSeconds } = progress;
     if (checklist === undefined) return progress;
-    if (!isComplete(design, this.survey)) return { ...progress, checklist: { ...checklist, isPartial: true } };
+    // The checklist of an application has no items for disks, which the rest of the survey would add.
+    const isPartial = !isComplete(design, this.survey) && !hasApplicationNodes(this.survey);
+    if (isPartial) return { ...progress, checklist: { ...checklist, isPartial: true } };
     const failover = this.followUpPace?.failover;
     if (checklistSeconds === undefined || failover === undefined) return progress;
     return { ...progress, waiting: { share: planned.measureWaiting(), failover } };

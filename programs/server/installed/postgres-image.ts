@@ -1,9 +1,8 @@
 /** Makes PostgreSQL's data folder with the real `initdb`, and keeps it in the cache. */
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, lchownSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
+import { chownSync, cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { contentHash } from "../../../files/content-hash.ts";
-import { isFolder } from "../../../files/real-files.ts";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
 import { hashFolder, listHostFolders, type ListedFolder } from "../../files/host-folders.ts";
 import { buildOnce, evictUnused } from "../../linux/build-once.ts";
@@ -69,7 +68,7 @@ export function provideImage(installation: PostgresInstallation, schema: Schema)
     // Another user may be unable to enter root's own TMPDIR, and the path of a socket must be short.
     const work = mkdtempSync("/tmp/faultline-postgresql-");
     try {
-      new ImageBuilder(installation, work).build(listSqlFiles(listed[1]), schema.migrate);
+      new ImageBuilder(installation.program, work).build(listSqlFiles(listed[1]), schema.migrate);
       for (const part of ["data", "modules"]) cpSync(join(work, part), join(fresh, part), { recursive: true });
     } finally {
       rmSync(work, { recursive: true, force: true });
@@ -98,32 +97,32 @@ export function provideStandbyImage({ folder }: PostgresImage, primary: string):
 function listSqlFiles(schema: ListedFolder | undefined): string[] | undefined {
   const padNumbers = (name: string): string => name.replaceAll(/\d+/g, (digits) => digits.padStart(20, "0"));
   return schema?.entries
-    .filter(({ relative: name }) => name === "" || /(?<!\bdown)\.sql$/.test(name))
+    .filter(({ relative }) => relative === "" || /(?<!\bdown)\.sql$/.test(relative))
     .toSorted((one, other) => (padNumbers(one.relative) < padNumbers(other.relative) ? -1 : 1))
     .flatMap(({ file }) => file?.path ?? []);
 }
 
 /** Runs the real programs that fill the folder `data` in a temporary folder. */
 class ImageBuilder {
-  private readonly installation: PostgresInstallation;
   private readonly work: string;
   private readonly data: string;
-  private readonly owner = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined;
+  /** The words before a command that runs as the owner of the data folder. */
+  private readonly asOwner: readonly string[];
   /** The variables of PostgreSQL, such as PGSERVICE, could lead a client to another server. */
   private readonly env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("PG")));
-  private bin: string;
+  private readonly bin: string;
 
-  constructor(installation: PostgresInstallation, work: string) {
-    this.installation = installation;
+  constructor(program: string, work: string) {
     this.work = work;
     this.data = join(work, "data");
-    this.bin = dirname(installation.program);
+    this.bin = dirname(program);
+    this.asOwner = process.getuid?.() === 0 ? chooseOtherUser(program) : [];
   }
 
   /** @param sqlFiles undefined for the tables of the ready protocol */
   build(sqlFiles: readonly string[] | undefined, migrate: readonly string[] | undefined): void {
     const { work, data } = this;
-    if (this.owner !== undefined) this.handOver();
+    if (this.asOwner.length > 0) chownSync(work, NOBODY, NOBODY);
     this.runAsOwner("initdb", "-U postgres -A trust --no-locale -E UTF8 --wal-segsize=1 --no-sync".split(" "));
     const sample = readFileSync(join(data, "postgresql.conf"), "utf8");
     const settings = Object.entries(SETTINGS).filter(([name]) => sample.includes(`${name} = `));
@@ -136,38 +135,17 @@ class ImageBuilder {
     this.runAsOwner("postgres", ["--single", "-c", "exit_on_error=on", "-c", "fsync=off", "postgres"], statements);
   }
 
-  /** Gives the temporary folder to the other user, with a copy of an installation that it cannot reach, as in /root. */
-  private handOver(): void {
-    const { work, installation } = this;
-    const { prefix, program, modules, share } = installation;
-    if (spawnSync(program, ["--version"], { ...this.owner, cwd: "/" }).status !== 0) {
-      const copy = (path: string, filter = (_each: string): boolean => true): void =>
-        cpSync(path, join(work, "installed", relative(prefix, path)), {
-          recursive: true,
-          verbatimSymlinks: true,
-          filter,
-        });
-      for (const name of ["initdb", "pg_ctl", basename(program)]) copy(join(this.bin, name));
-      const libraries = join(prefix, "lib");
-      copy(libraries, (each) => each === libraries || each === modules || (!isFolder(each) && each.includes(".so")));
-      copy(share);
-      this.bin = join(work, "installed/bin");
-    }
-    for (const name of ["", ...readdirSync(work, { recursive: true, encoding: "utf8" })])
-      lchownSync(join(work, name), NOBODY, NOBODY);
-  }
-
   private applySchema(sqlFiles: readonly string[], migrate: readonly string[] | undefined): void {
-    const { work, data, installation } = this;
+    const { work, data } = this;
     if (migrate === undefined && sqlFiles.length === 0) throw new MessageError(text("postgres-no-sql"));
-    const psql = [join(dirname(installation.program), "psql"), "--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1"];
+    const psql = [join(this.bin, "psql"), "--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1"];
     const [command = "", ...args] = migrate ?? [...psql, ...sqlFiles.map((path) => `--file=${path}`)];
     const DATABASE_URL = `postgresql://postgres@localhost/postgres?host=${work}`;
     const env = { ...this.env, PGHOST: work, PGUSER: "postgres", PGDATABASE: "postgres", DATABASE_URL };
     // This server trusts every client, so it listens only on a socket in a folder that no other user can enter.
     this.runAsOwner("pg_ctl", ["start", "-l", "log", "-o", `-c listen_addresses= -c fsync=off -k ${work}`]);
     try {
-      run(command, args, { env });
+      run(basename(command), command, args, { env });
     } finally {
       this.runAsOwner("pg_ctl", ["stop", "-m", "fast"]);
     }
@@ -176,12 +154,30 @@ class ImageBuilder {
 
   private runAsOwner(name: string, args: readonly string[], input = ""): void {
     const env = { ...this.env, PGDATA: this.data, LC_ALL: "C", TZ: "GMT" };
-    run(join(this.bin, name), args, { ...this.owner, cwd: this.work, env, input });
+    const [command, ...words] = [...this.asOwner, join(this.bin, name), ...args];
+    run(name, command as string, words, { cwd: this.work, env, input });
   }
 }
 
+/**
+ * Returns the words with which root runs PostgreSQL as another user. That user cannot reach an installation in /root, and
+ * conda's builds do not work from a copy. It then keeps the least capability that helps; containers often lack the first.
+ */
+function chooseOtherUser(program: string): string[] {
+  const plain = ["setpriv", `--reuid=${NOBODY}`, `--regid=${NOBODY}`, "--clear-groups"];
+  const capable = ["dac_read_search", "dac_override"].map((name) => [
+    ...plain,
+    "--securebits=+no_setuid_fixup",
+    `--inh-caps=+${name}`,
+    `--ambient-caps=+${name}`,
+  ]);
+  const canExecute = ([command = "", ...words]: readonly string[]): boolean =>
+    spawnSync(command, [...words, "test", "-x", program]).status === 0;
+  return [plain, ...capable].find(canExecute) ?? plain;
+}
+
 /** @throws MessageError that quotes the end of the program's output */
-function run(command: string, args: readonly string[], options: Parameters<typeof spawnSync>[2]): void {
+function run(name: string, command: string, args: readonly string[], options: Parameters<typeof spawnSync>[2]): void {
   const { error, status, stdout, stderr } = spawnSync(command, args, {
     ...options,
     encoding: "utf8",
@@ -190,6 +186,6 @@ function run(command: string, args: readonly string[], options: Parameters<typeo
   if (status === 0) return;
   const lines = (error?.message ?? (stderr.trim() || stdout.trim())).split("\n").slice(-QUOTED_LINES);
   throw new MessageError(
-    text("postgres-not-prepared", { command: basename(command), reason: lines.join(" ").replaceAll(/\s+/g, " ") }),
+    text("postgres-not-prepared", { command: name, reason: lines.join(" ").replaceAll(/\s+/g, " ") }),
   );
 }

@@ -8,12 +8,9 @@ import { explainMissing, findInstalled, POSTGRESQL } from "./known-servers.ts";
 
 /** All paths are absolute, and have no links. */
 export interface PostgresInstallation {
-  /** The folder above `bin`. */
-  readonly prefix: string;
   readonly program: string;
   /** The folder of the libraries that the server loads, such as plpgsql.so. */
   readonly modules: string;
-  readonly share: string;
   readonly timeZones: readonly string[];
 }
 
@@ -35,5 +32,5 @@ export function findPostgres(given?: string | URL): PostgresInstallation {
   const share = findFolder("postgres.bki", [...below("share"), join("/usr/share/postgresql", basename(prefix))]);
   const modules = findFolder("plpgsql.so", [...below("lib"), ...below("lib64")]);
   const zones = [join(share, "timezone"), join(prefix, "share/zoneinfo"), "/usr/share/zoneinfo"].find(isFolder);
-  return { prefix, program, modules, share, timeZones: [join(share, "timezonesets"), ...(zones ? [zones] : [])] };
+  return { program, modules, timeZones: [join(share, "timezonesets"), ...(zones ? [zones] : [])] };
 }
