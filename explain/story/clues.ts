@@ -114,6 +114,11 @@ export function stepAt(record: StoryRecord, weight: number, message: Message): C
   return { record, weight, message, observed: record };
 }
 
+/** Ranks the essential steps on which a sentence of "Why" relies ahead of all others, which a terminal leaves out first. */
+export function rankFirst(clues: readonly Clue[]): Clue[] {
+  return clues.map((clue) => (clue.weight === Weight.ESSENTIAL ? { ...clue, weight: Weight.FIRST } : clue));
+}
+
 /** Joins messages into one message that lists them. */
 export function listOf([first = storyMessage("none"), ...rest]: readonly Message[]): Message {
   return rest.length === 0 ? first : storyMessage("list", {}, { first, rest: listOf(rest) });

@@ -15,7 +15,6 @@ import { keysOf } from "./on-the-way/operations.ts";
 import { markOverlaps } from "./on-the-way/overlaps.ts";
 import { scopeOf } from "./on-the-way/occurrence.ts";
 import type { Cluster } from "./replication/cluster.ts";
-import { explainAlone } from "./replication/follow-replication.ts";
 import { listHealingSteps, listRoleSteps } from "./replication/turn-steps.ts";
 import { describeStruckProgram, focusFaults, neededFaults, type StoryFaults } from "./reruns/needed-faults.ts";
 import { listChangeSteps } from "./statements/application-steps.ts";
@@ -127,13 +126,9 @@ function needsExperiments(run: ToldRun, { kind }: Finding, { why }: Trail, isMis
   return isMissed && why === undefined && (run.fileEdits?.length ?? 0) > 0;
 }
 
-/** An experiment's cause goes before any other. Without one, the holdings of a single server may still show a loss. */
-function addFiles({ run, finding }: Subject, trail: Trail, { why, facts }: FilesTrail, isMissed: boolean): Trail {
-  if (why === undefined) {
-    const loss = isMissed ? explainAlone(run, finding, trail) : undefined;
-    const untold = facts.filter(({ id }) => loss?.why === undefined || id !== "file-fact-given-up");
-    return { ...trail, ...loss, facts: [...untold, ...(trail.facts ?? [])] };
-  }
+/** An experiment's cause goes before any other. Without one, the facts about the files tell the first damage. */
+function addFiles({ finding }: Subject, trail: Trail, { why, facts }: FilesTrail, isMissed: boolean): Trail {
+  if (why === undefined) return { ...trail, facts: [...facts, ...(trail.facts ?? [])] };
   // Only a workload's judge can say what its calls lack, so its sentence stays beside the cause.
   const symptom = isMissed && trail.seen === undefined ? [quoteFinding(finding.message)] : [];
   return { ...trail, why, cause: { kind: "experiment" }, facts: [...symptom, ...(trail.facts ?? [])] };

@@ -17,7 +17,7 @@ import { findOwnCall } from "./find-reliance.ts";
 import { listFacts } from "./recorded-facts.ts";
 import { findStoredChange, listWrites, showPath, tellReturnedCopy, type StoredChange } from "./stored-change.ts";
 
-/** How many losses of one node are told. The sentence about the experiment names all. */
+/** How many losses of one node have steps. "Why" tells the first, and its sentence about the experiment names all. */
 const MAX_TOLD = 2;
 
 export interface FilesTrail {
@@ -108,7 +108,7 @@ async function tellCulprits(inquiry: Inquiry, { losses, sparesLater }: ProvenLos
   if (blamesRecovery && (await mayBeLuck(inquiry, loss)))
     return tellFacts(inquiry, storyMessage("experiment-luck", {}, { spared }), clues);
   const proof = storyMessage(sparesLater ? "experiment-cured-with-later" : "experiment-cured", {}, { spared });
-  const cause = joinSentences([...(blamesRecovery ? [first] : told).flatMap(({ sentences }) => sentences), proof]);
+  const cause = joinSentences([...first.sentences, proof]);
   const params = { host: call.host, callRecord: call.index, lossRecord: loss.at.index };
   return {
     clues,
@@ -147,12 +147,12 @@ function nameSpared(run: ToldRun, { loss: { at, unit, effects }, call }: ToldLos
  * @param suspected the steps of a loss that they have neither proved nor ruled out
  */
 function tellFacts(inquiry: Inquiry, result: Message | undefined, suspected: readonly Clue[] = []): FilesTrail {
-  const { run, finding, at, change, end } = inquiry;
+  const { run, finding, at, change, end, witness } = inquiry;
   const hosts = [findNodeOf(run, at), change?.operation.node, finding.host, ...run.machines.nodes];
   const host = hosts.find((each) => run.machines.nodes.some((node) => node === each)) ?? "";
   const facts = change === undefined && result === undefined ? [] : listFacts(run, host, change, end);
   const read = run.operations.find((each) => each.returned?.time === at.time && endOf(run, each) === at);
-  const returned = change && read && tellReturnedCopy(run, read, host, at);
+  const returned = change && read && !witness ? tellReturnedCopy(run, read, host, at) : undefined;
   if (returned !== undefined) facts.push(returned);
   const sentences = [facts.flatMap(({ sentence }) => sentence ?? []), result ?? []].flat();
   return {

@@ -52,7 +52,7 @@ export function listFacts(run: ToldRun, host: string, change: StoredChange | und
   const course = callClue(run, change, writes[0], Weight.ESSENTIAL);
   // Two steps for one call would look like two calls.
   if (harm !== undefined) return harm.clues[0]?.record === writes[0] ? [harm] : [harm, { clues: course }];
-  if (writes.length === 0) return [{ clues: course }, tellUnwritten(node, change)];
+  if (writes.length === 0) return [{ clues: course }, tellUnwritten(node, change), tellEarlierError(node, change)];
   return [{ sentence: describeLateWrite(node, change), clues: course }, tellCopy(node, change)];
 }
 
@@ -115,10 +115,19 @@ function tellIgnoredError(node: NodeRecords): Fact | undefined {
   const ignored = node.own
     .filter((record) => isRefused(record) && record.time >= operation.invoked && record.index < answer.index)
     .findLast(({ index, data }) => !during.some((call) => call.index > index && call.data.path === data.path));
-  if (ignored === undefined) return undefined;
-  const { kind, path, code } = ignored.data;
+  return ignored && tellError(node, "error-acknowledged", ignored);
+}
+
+/** Tells the last call that had failed in the process that did not write a change. It may have given up its file then. */
+function tellEarlierError(node: NodeRecords, { operation }: StoredChange): Fact {
+  const last = node.own.findLast((each) => each.time < operation.invoked && (isRefused(each) || isDown(each)));
+  return last && isRefused(last) ? tellError(node, "error-before", last) : { clues: [] };
+}
+
+function tellError(node: NodeRecords, id: "error-acknowledged" | "error-before", call: StoryRecord): Fact {
+  const { kind, path, code } = call.data;
   const error = { call: kind.replace(/-failed$/, ""), code: String(code) };
-  return { sentence: stateFact(node, "error-acknowledged", path, error), clues: clueAt(ignored, Weight.FIRST) };
+  return { sentence: stateFact(node, id, path, error), clues: clueAt(call, Weight.FIRST) };
 }
 
 /** Whether a call other than a sync has failed because of the disk, and has changed nothing. */
@@ -226,7 +235,9 @@ function describeCopy(
   const life = own.filter(({ index }) => index > written && index < (end?.index ?? Infinity));
   const start = life.findLastIndex((record) => is(record, "host-started"));
   const isInRecovery = end === undefined || (isFileCall(end) && !life.slice(start).some(showsService));
-  const intact = start >= 0 ? stateFact(node, "intact-at-start", path, { bytes: bytes.length }) : undefined;
+  const isGone = own.some((record) => is(record, "host-started") && record.index > (end?.index ?? Infinity));
+  const id = isGone ? "intact-at-earlier-start" : "intact-at-start";
+  const intact = start >= 0 ? stateFact(node, id, path, { bytes: bytes.length }) : undefined;
   if (intact !== undefined && isInRecovery) return intact;
   if (end === undefined) return storyMessage("copies-bytes-kept", { key, hosts: host, path: showPath(run, path) });
   // Only a value shows whether a compaction has kept the change, and a newer change of the key may rightly replace it.

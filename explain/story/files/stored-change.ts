@@ -10,6 +10,7 @@ import { clueAt, endOf, stepAt, storyMessage, Weight, type Clue } from "../clues
 import type { ToldRun } from "../told-run.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import { listOrigins } from "../trails/old-read.ts";
+import type { StoredBytes } from "../../facts/track-bytes.ts";
 
 /** The change that a finding misses, and what the nodes did to their files for it. */
 export interface StoredChange extends LocatedChange {
@@ -69,24 +70,30 @@ export function callClue(
   return clueAt(call, weight, storyMessage("bytes-written", { host: call.host }, { write }));
 }
 
-/** Names the files in which a node still had the outdated value that it has returned; undefined if none is known. */
+/**
+ * Names the files in which a node still had the outdated value that it has returned; undefined if none is known. After a
+ * restart, these are the files that the node has found, and not those that it has made from them.
+ */
 export function tellReturnedCopy(run: ToldRun, read: RecordedOperation, host: string, at: StoryRecord) {
   const origin = listOrigins(run.operations, read).at(-1);
-  const older = origin && typeof writtenBy(origin) === "string" ? findStoredChange(run, origin, at) : undefined;
-  const copies = older?.copies.filter(({ file, destroyed }) => file.host === host && destroyed === undefined) ?? [];
-  if (older?.by !== "value" || copies.length === 0) return undefined;
-  const path = [...new Set(copies.map((copy) => showPath(run, copy.path)))].join(", ");
-  const write = run.trace.records[copies.at(-1)?.written ?? -1] as StoryRecord;
-  const params = { host, key: older.key, value: String(writtenBy(older.operation)) };
+  if (origin === undefined || typeof writtenBy(origin) !== "string") return undefined;
+  const start = recordsIn(run, origin.invoked, at.time).findLast(
+    (each) => each.host === host && is(each, "host-started"),
+  );
+  const [first, last] = [start ?? at, at].map((end) => {
+    const { by, copies } = findStoredChange(run, origin, end);
+    return copies.filter(({ file, destroyed }) => by === "value" && file.host === host && destroyed === undefined);
+  }) as [StoredBytes[], StoredBytes[]];
+  const hasFound = start !== undefined && first.length > 0;
+  const path = [...new Set((hasFound ? first : last).map((copy) => showPath(run, copy.path)))].join(", ");
+  if (path === "") return undefined;
+  const params = { host, key: printable(origin.key ?? ""), value: String(writtenBy(origin)) };
+  const describe = ({ data }: StoryRecord) =>
+    storyMessage("writes-returned", { ...params, path: showPath(run, data.path) });
+  const writes = new Set([first, last].flatMap((copies) => run.trace.records[copies.at(-1)?.written ?? -1] ?? []));
   return {
-    sentence: checkedMessage("file-fact-returned", { ...params, path }),
-    clues: [
-      stepAt(
-        write,
-        Weight.IMPORTANT,
-        storyMessage("writes-returned", { ...params, path: showPath(run, write.data.path) }),
-      ),
-    ],
+    sentence: checkedMessage(hasFound ? "file-fact-returned-at-start" : "file-fact-returned", { ...params, path }),
+    clues: [...writes].map((write) => stepAt(write, Weight.IMPORTANT, describe(write))),
   };
 }
 

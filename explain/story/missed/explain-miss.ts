@@ -7,12 +7,17 @@ import type { StoryCause } from "../story.ts";
 import type { MissCause } from "./find-cause.ts";
 import { isHeld, isLacked, listHoldings, type Answer, type CopyLoss, type Miss } from "./holdings.ts";
 import { describeHoldings, nameLeader, phrase } from "./words.ts";
+import { shownValues } from "../../../messages/shown-values.ts";
+import type { IdAfter } from "../../../messages/english.ts";
 
-/** Together they have about fifty words. The steps show the rest. */
-const MAX_SENTENCES = 4;
+/**
+ * The size of a sentence is the number of the values that it states, which is the same in every language, and a constant
+ * for the words around them. Sentences of the largest total size have about fifty words. The steps show the rest.
+ */
+const SIZE = { ofSentence: 4, ofWhy: 32 };
 
 /** The order in which sentences get the room. A "reason" names a cause even if the holdings alone show none. */
-const NEEDS = ["frame", "reason", "detail", "aside"] as const;
+const NEEDS = ["frame", "reason", "detail"] as const;
 
 /** A sentence that may become a part of "Why". */
 export interface Remark {
@@ -39,28 +44,35 @@ export function remark(need: Remark["need"], ...messages: readonly (Message | un
   return messages.flatMap((message) => (message === undefined ? [] : { message, need }));
 }
 
+/** Returns the sentences that fit into a "Why", in their order. The frame and the first reason are never left out. */
+export function selectSentences(remarks: readonly Remark[]): Message[] {
+  const decisive = remarks.find(({ need }) => need === "reason");
+  const kept = new Set<Remark>();
+  let room = SIZE.ofWhy;
+  for (const each of remarks.toSorted((a, b) => NEEDS.indexOf(a.need) - NEEDS.indexOf(b.need))) {
+    room -= SIZE.ofSentence + shownValues(each.message).length;
+    if (room >= 0 || each.need === "frame" || each === decisive) kept.add(each);
+  }
+  return remarks.filter((each) => kept.has(each)).map(({ message }) => message);
+}
+
 export function explainMiss(miss: Miss, cause: MissCause, { ofPromise = [], ofTurn = [] }: Remarks): Conclusion {
   const { holdings, promise, promisedBy, answer } = miss;
   const { kind, isShownEarly, holding, turn, leader } = cause;
   const ofReader = [...(leader || miss.isCompared ? [] : describeRole(miss, answer, "answered")), ...ofTurn];
-  const isCause = kind !== "read-unexplained" || ofReader.some(({ need }) => need === "reason");
-  const all = [
+  const hasReason = ofReader.some(({ need }) => need === "reason");
+  const isCause = kind !== "read-unexplained" || hasReason;
+  const sentences = selectSentences([
     ...remark("frame", describePromise(miss, cause)),
     ...(promisedBy === "applied" ? [] : describeRole(miss, promise, promisedBy)),
     ...ofPromise,
     ...describeLosses(miss, cause),
-    ...describeTurn(miss, cause),
+    ...describeTurn(miss, cause, hasReason),
     ...ofReader,
-  ];
-  const kept = all
-    .toSorted((a, b) => NEEDS.indexOf(a.need) - NEEDS.indexOf(b.need))
-    .filter(({ need }, place) => place < MAX_SENTENCES - (need === "aside" ? 1 : 0));
-  const ruledOut =
-    !isCause && (holding.state === "synced" || holding.state === "unsynced")
-      ? [phrase("ruled-out", { host: holding.host })]
-      : [];
+  ]);
+  const isRuledOut = !isCause && (holding.state === "synced" || holding.state === "unsynced");
   return {
-    sentences: [...all.filter((each) => kept.includes(each)).map(({ message }) => message), ...ruledOut],
+    sentences: isRuledOut ? [...sentences, phrase("ruled-out", { host: holding.host })] : sentences,
     isCause,
     cause: { kind, ...(isShownEarly && { isShownEarly }) },
     params: { ...holdings.name.params, operation: holdings.change.index, host: holding.host, turnRecord: turn.index },
@@ -107,17 +119,25 @@ function describeRole({ holdings: { reigns } }: Miss, given: Answer, verb: "ackn
 }
 
 /** Tells the losses that the result needs: before a takeover those of any store, and otherwise that of the decisive one. */
-function describeLosses({ run, promise }: Miss, { losers, holding, leader }: MissCause): Remark[] {
+function describeLosses({ run, holdings, promise }: Miss, { losers, holding, leader }: MissCause): Remark[] {
+  // The first sentence has said what a store had at the promise, so a loss must say what the store has done since.
+  const chooseWords = (host: string, { stage }: CopyLoss): IdAfter<"story-cluster-"> => {
+    const before = holdings.at(host, promise.reply);
+    if (isLacked(before)) return "got-and-lost";
+    return before.state === "unwritten" && (stage === "unsynced" || stage === "synced")
+      ? "wrote-and-lost"
+      : "lost-later";
+  };
   const losses = losers.flatMap(({ host, loss }) =>
-    loss && (leader || host === holding.host) ? { host, ...loss } : [],
+    loss && (leader || host === holding.host) ? { host, later: chooseWords(host, loss), ...loss } : [],
   );
-  const isAlike = (one: CopyLoss, other: CopyLoss): boolean =>
-    one.time === other.time && one.how === other.how && one.stage === other.stage;
+  const isAlike = (one: (typeof losses)[number], other: typeof one): boolean =>
+    one.time === other.time && one.how === other.how && one.stage === other.stage && one.later === other.later;
   return losses
     .filter((loss) => losses.find((other) => isAlike(loss, other)) === loss)
     .sort((one, other) => one.time - other.time)
     .flatMap((loss, place) => {
-      const { record, time, how, stage } = loss;
+      const { record, time, how, stage, later } = loss;
       const hosts = losses.filter((other) => isAlike(loss, other)).map(({ host }) => host);
       const isCrash = how === "power" || how === "exit" || how === "restart";
       const isStaged = isCrash && (stage === "synced" || stage === "unsynced" || stage === "unwritten");
@@ -126,12 +146,15 @@ function describeLosses({ run, promise }: Miss, { losers, holding, leader }: Mis
         stage: phrase(isStaged ? `stage-${stage}` : "stage-unknown"),
       };
       const age = time - promise.reply.time;
-      const message = phrase(age > 0 ? "lost-later" : "lost-earlier", { hosts: hosts.join(", "), age }, parts);
-      return remark(place === 0 || hosts.includes(holding.host) ? "frame" : "detail", message);
+      const message = phrase(age > 0 ? later : "lost-earlier", { hosts: hosts.join(", "), age }, parts);
+      if (leader === undefined) return remark("frame", message);
+      return remark(place === 0 || hosts.includes(holding.host) ? "reason" : "detail", message);
     });
 }
 
-function describeTurn({ run, holdings, promise, isCompared }: Miss, { kind, holding, leader }: MissCause): Remark[] {
+/** @param hasReason whether another sentence says why the node has answered as it did */
+function describeTurn({ run, holdings, promise, isCompared }: Miss, cause: MissCause, hasReason: boolean): Remark[] {
+  const { kind, holding, leader } = cause;
   const { host, state, instead } = holding;
   if (leader !== undefined) {
     const { begin } = leader;
@@ -141,7 +164,7 @@ function describeTurn({ run, holdings, promise, isCompared }: Miss, { kind, hold
     return [
       // The sentence about the replaced leader's role has already told a takeover that came before the change.
       ...remark(
-        begin.time < holdings.change.invoked ? "aside" : "frame",
+        begin.time < holdings.change.invoked ? "detail" : "frame",
         phrase(id, { host }, { leader: nameLeader(leader) }),
       ),
       ...remark("detail", holders && phrase("at-that-time", {}, { holders })),
@@ -151,7 +174,9 @@ function describeTurn({ run, holdings, promise, isCompared }: Miss, { kind, hold
   if (state === "unknown" || state === "overtaken" || kind === "lost-before-reply") return [];
   const parts = { state: phrase(kind === "read-unapplied" ? "had-only-logged" : `had-${state}`) };
   if (isCompared === true) return remark("frame", phrase("compared", { host }, parts));
-  if (state === "lost") return remark("frame", phrase("answered-without", { host }));
-  const isReason = isLacked(holding) || kind === "read-unapplied";
-  return remark("frame", phrase(isReason ? "answered" : "answered-despite", { host }, parts));
+  if (state === "lost") return [];
+  // Bytes in a file do not show that a node still uses them, so they must not contradict a known reason.
+  if (kind === "read-unexplained") return hasReason ? [] : remark("frame", phrase("answered-despite", { host }, parts));
+  const isKnown = hasReason && kind === "read-without" && holdings.at(host, promise.reply).state === state;
+  return isKnown ? [] : remark("frame", phrase("answered", { host }, parts));
 }

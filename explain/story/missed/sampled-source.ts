@@ -6,7 +6,7 @@ import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import type { Exchange } from "../../facts/exchanges.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import { listModelReigns } from "../../facts/reigns.ts";
-import { storyMessage, type Trail } from "../clues.ts";
+import type { Trail } from "../clues.ts";
 import {
   exchangeOf,
   listSenders,
@@ -58,11 +58,7 @@ export async function followSamples(run: ToldRun, missed: MissedWrite): Promise<
   const exchanges = { promise: toAnswer(promise), answer: toAnswer(answer), shownAt: answer.arrival };
   const miss: Miss = { run, holdings, promisedBy, ...exchanges };
   const cause = findCause(miss);
-  const isLate = read.laterValues?.includes(record.value) === true;
-  const ofTurn = [
-    ...remark("detail", ...(cause.leader === undefined && cause.losers.length === 0 ? senders : [])),
-    ...remark("aside", isLate ? storyMessage("copies-read-again-found", nameWrite(record)) : undefined),
-  ];
+  const ofTurn = cause.leader === undefined && cause.losers.length === 0 ? remark("detail", ...senders) : [];
   const followed = { record, group, read, holdings, promise, answer, takeover: cause.leader?.begin };
   return {
     ...toWhy(explainMiss(miss, cause, { ofTurn })),

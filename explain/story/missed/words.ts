@@ -25,9 +25,8 @@ export function describeHoldings(run: ToldRun, holdings: readonly Holding[], at:
     [false, true].flatMap((isOff) => {
       const hosts = holdings.filter((each) => each.state === state && off.includes(each) === isOff);
       const params = { hosts: hosts.map(({ host }) => host).join(", ") };
-      return hosts.length === 0
-        ? []
-        : phrase(isOff ? "holders-down" : "holders", params, { state: phrase(`had-${state}`) });
+      const down = hosts.length > 1 ? "holders-all-down" : "holders-down";
+      return hosts.length === 0 ? [] : phrase(isOff ? down : "holders", params, { state: phrase(`had-${state}`) });
     }),
   );
   return clauses.length === 0

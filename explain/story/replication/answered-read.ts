@@ -4,23 +4,22 @@ import { hasPayload, is, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
 import { reignAt, type Reign } from "../../facts/reigns.ts";
 import { Weight } from "../clues.ts";
-import { NO_PART, listUnreachable, type Part, type RecordedMiss, type Cluster } from "./cluster.ts";
+import { NO_PART, type Part, type RecordedMiss } from "./cluster.ts";
 import { type RecordedHoldings } from "./recorded-holdings.ts";
-import { isHeld, isLacked, type Holding, type Answer } from "../missed/holdings.ts";
+import { isLacked, type Holding } from "../missed/holdings.ts";
 import { tellLaterChange } from "./later-changes.ts";
 import { listAwaitedSteps, listPeerReceipts, receiptStep, recordStep } from "./spread-steps.ts";
-import { describeHoldings, phrase } from "../missed/words.ts";
+import { phrase } from "../missed/words.ts";
 import { tellReturnedCopy } from "../files/stored-change.ts";
 import { remark } from "../missed/explain-miss.ts";
 
-export function tellRead(miss: RecordedMiss, atRead: Holding, older: RecordedHoldings | undefined): Part {
-  const { cluster, holdings, read, answer } = miss;
+export function tellRead(miss: RecordedMiss, atRead: Holding, older: RecordedHoldings | undefined): Part[] {
+  const { cluster, holdings, promisedBy, read, answer } = miss;
   const { host } = answer;
   const reign = reignAt(cluster.reigns, host, answer.answer);
   const other = isLacked(atRead)
     ? tellLaterChange(cluster, holdings, host, answer.answer)
     : tellOlderValue(miss, older);
-  const restart = isHeld(atRead) ? findRestart(miss, host, answer.answer) : undefined;
   // A leader that has completed a change of its own is no longer new.
   const isNewLeader =
     reign !== undefined &&
@@ -31,46 +30,19 @@ export function tellRead(miss: RecordedMiss, atRead: Holding, older: RecordedHol
     );
   // What is still missing at the end of a run was not missed by being early or by asking nobody.
   const isLasting = read.by === "verifier" && !read.laterValues?.length;
-  const lead = isNewLeader && !isLasting ? tellNewLead(miss, reign) : NO_PART;
-  const isFollower =
-    cluster.hasLeader &&
-    cluster.reigns.length > 0 &&
-    reignAt(cluster.reigns, host, answer.request) === undefined &&
-    reign === undefined;
-  const receipt =
-    isLacked(atRead) && !isLasting
-      ? holdings.listReceipts(host).find(({ index }) => index > answer.answer.index)
-      : undefined;
-  const returned = isLacked(atRead) ? undefined : tellReturnedCopy(cluster.run, read, host, answer.answer);
-  const remarks = [
-    ...other.remarks,
-    ...lead.remarks,
-    ...remark("detail", returned?.sentence),
-    ...remark("detail", restart && isHeld(holdings.at(host, restart)) ? phrase("restarted", { host }) : undefined),
-    ...remark("detail", ...(isLasting ? [] : describeWait(miss, reign))),
-    ...remark("detail", receipt && phrase("lagged", { host, age: receipt.time - answer.answer.time })),
-    ...remark("detail", isFollower ? phrase("not-leading", { host }) : undefined),
-    ...remark("aside", isLacked(atRead) ? describeCut(cluster, answer) : undefined),
+  // If only a read has shown the change, the older value may be the right one.
+  const mayBeRight = promisedBy !== "acknowledged" && !isLacked(atRead);
+  const returned =
+    mayBeRight || isLacked(atRead) ? undefined : tellReturnedCopy(cluster.run, read, host, answer.answer);
+  return [
+    other,
+    isNewLeader && !isLasting ? tellNewLead(miss, reign) : NO_PART,
+    { remarks: remark("detail", returned?.sentence), clues: returned?.clues ?? [] },
+    {
+      remarks: isLasting || mayBeRight ? [] : remark("detail", ...describeWait(miss, reign)),
+      clues: listAwaitedSteps(cluster, answer, []),
+    },
   ];
-  return {
-    remarks,
-    clues: [...other.clues, ...lead.clues, ...(returned?.clues ?? []), ...listAwaitedSteps(cluster, answer, [])],
-  };
-}
-
-export function findRestart(
-  { run, holdings }: RecordedMiss,
-  host: string,
-  until: StoryRecord,
-): StoryRecord | undefined {
-  return run.trace.records
-    .slice(0, until.index)
-    .findLast((each) => each.host === host && is(each, "host-started") && each.time > holdings.change.invoked);
-}
-
-export function describeCut(cluster: Cluster, { host, answer }: Answer): Message | undefined {
-  const others = listUnreachable(cluster, host, answer);
-  return others.length === 0 ? undefined : phrase("cut-off", { host, others: others.join(", ") });
 }
 
 /** Tells how early in its reign a leader got a read. Its next message to another store shows its state at that time. */
@@ -93,29 +65,19 @@ function tellNewLead({ cluster, answer: { host, request, answer } }: RecordedMis
 }
 
 /** Says which other nodes had a part in a read. A leader asks them only whether it still leads, and not for their data. */
-function describeWait({ cluster, holdings, answer }: RecordedMiss, reign: Reign | undefined): Message[] {
+function describeWait({ cluster, answer }: RecordedMiss, reign: Reign | undefined): Message[] {
   const { host, awaited, heardFrom, isAlone, request } = answer;
-  if (isAlone) return [phrase("waited-for-nobody", { host })];
+  // Many protocols let a follower answer alone, so saying that it did would suggest a check that is not missing.
+  if (isAlone) return cluster.hasLeader && reign === undefined ? [] : [phrase("waited-for-nobody", { host })];
   const senders = [...new Set(awaited.map(({ data }) => String(data.from)))];
   if (senders.length === 0) return [];
-  // What a node has got or lost since it sent its message had no part in the answer.
-  const isAsSent = ({ host: sender, state }: Holding): boolean =>
-    awaited.every(
-      (each) => each.data.from !== sender || holdings.at(sender, sendingOf(cluster.run, each)).state === state,
-    );
-  const ofSenders = cluster.stores
-    .filter((each) => senders.includes(each))
-    .map((each) => holdings.at(each, answer.answer))
-    .filter(isAsSent);
   const age = request.time - Math.max(...awaited.map((each) => sendingOf(cluster.run, each).time));
-  const holders = reign === undefined ? describeHoldings(cluster.run, ofSenders, request) : undefined;
   return [
     phrase(heardFrom.length === senders.length ? "waited-for" : "answered-after", {
       host,
       senders: senders.join(", "),
     }),
     ...(age > 0 ? [phrase("sent-before-read", { host, age })] : []),
-    ...(holders ? [phrase("at-that-time", {}, { holders })] : []),
   ];
 }
 

@@ -1,4 +1,3 @@
-import { cutsLink, partitionRules } from "../../../runs/faults/network-faults.ts";
 import { isHeard, type StoryRecord } from "../../facts/events.ts";
 import { isLeading } from "../../facts/leaders.ts";
 import { listReigns, type Reign } from "../../facts/reigns.ts";
@@ -6,7 +5,7 @@ import type { ToldRun } from "../told-run.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { Clue } from "../clues.ts";
 import type { Conclusion, Remark } from "../missed/explain-miss.ts";
-import type { CopyLoss, Miss } from "../missed/holdings.ts";
+import type { Miss } from "../missed/holdings.ts";
 import type { Decision } from "./decision.ts";
 import type { RecordedHoldings } from "./recorded-holdings.ts";
 
@@ -40,17 +39,6 @@ export async function findCluster(run: ToldRun): Promise<Cluster | undefined> {
     : { run, stores, reigns, hasLeader: roles.some(({ after }) => isLeading(after)) };
 }
 
-/** Returns the stores with which a node cannot exchange messages at a record, in at least one direction. */
-export function listUnreachable({ run, stores }: Cluster, host: string, { time }: StoryRecord): string[] {
-  const hosts = { servers: run.machines.nodes, clients: run.machines.clients };
-  const rules = run.faults.flatMap(({ planned: { fault }, strike }) =>
-    fault.kind === "partition" && strike !== undefined && strike.from <= time && time < strike.to
-      ? partitionRules(fault.shape, strike.hosts, hosts)
-      : [],
-  );
-  return stores.filter((other) => other !== host && (cutsLink(rules, host, other) || cutsLink(rules, other, host)));
-}
-
 /** What the recording says about the replication behind a finding. */
 export interface Account extends Conclusion {
   /** Without the steps of faults and of logs. */
@@ -59,7 +47,6 @@ export interface Account extends Conclusion {
   readonly spans: readonly (readonly [from: number, to: number])[];
   /** The records at which the log of their node matters, besides the changes of roles. The decisive one comes first. */
   readonly turns: readonly StoryRecord[];
-  readonly decisiveLoss?: CopyLoss | undefined;
   /** Present if the copies do not show why a node lacks this change after a restart, so that its files must be examined. */
   readonly unexplainedLoss?: RecordedOperation | undefined;
 }

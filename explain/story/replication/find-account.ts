@@ -18,7 +18,7 @@ import { addTwoLeaders, explainTwoLeaders, listRoleSteps } from "./turn-steps.ts
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
 import { hearingStep, recordStep } from "./spread-steps.ts";
-import { phrase } from "../missed/words.ts";
+import { isDown } from "../../facts/outages.ts";
 
 /** Following a change reads the whole trace, so of a counter only the latest increments before the read are followed. */
 const MAX_SUSPECTS = 60;
@@ -177,7 +177,7 @@ function showWrongSum(cluster: Cluster, carriers: Carriers, read: RecordedOperat
   const exchanged = during.filter((each) => isHeard(each) && stores.includes(each.data.from) && isAboutKey(each));
   const shown = exchanged.length <= MAX_EXCHANGED ? exchanged : [];
   const restarts = during.filter((each) => is(each, "host-started"));
-  const restarted = [...new Set(restarts.map(({ host }) => host))];
+  const restarted = restarts.map(({ host }) => host);
   // What a node wrote before its restart tells whether it has forgotten something, or never saved it.
   const writes = during.filter(
     (each) => is(each, "file-written") && carriers.namesKey(each) && restarted.includes(each.host) && shown.length > 0,
@@ -190,15 +190,12 @@ function showWrongSum(cluster: Cluster, carriers: Carriers, read: RecordedOperat
   );
   const isMissing = explainSum(first, key, own) === "missing";
   const account: Account = {
-    sentences: [
-      phrase("sum-unexplained", { key }),
-      ...(shown.length > 0 ? [phrase("sum-exchanged", { key })] : []),
-      ...(shown.length > 0 && restarted.length > 0 ? [phrase("sum-restarted", { hosts: restarted.join(", ") })] : []),
-    ],
+    sentences: [],
     isCause: false,
     clues: [
       ...(first === read ? states : []).map((write) => recordStep(cluster, write, carriers.findState(write))),
-      ...shown.map((arrival) => hearingStep(cluster, arrival)),
+      // The last round has made the wrong sum, and no round can be understood without the faults.
+      ...shown.toReversed().map((arrival) => ({ ...hearingStep(cluster, arrival), weight: Weight.IMPORTANT })),
       ...writes
         .filter((write) => first !== read || !states.includes(write))
         .slice(0, MAX_EXCHANGED / 2)
@@ -206,7 +203,7 @@ function showWrongSum(cluster: Cluster, carriers: Carriers, read: RecordedOperat
       ...listRoleSteps(cluster, since, end),
     ],
     spans: [[since, end.time]],
-    turns: restarts,
+    turns: [...restarts, ...during.filter(isDown)],
     unexplainedLoss: isMissing ? increments.findLast(({ outcome }) => outcome === "ok") : undefined,
   };
   return { account, operations: operations.filter((each) => each !== read).reverse() };

@@ -2,7 +2,7 @@
 import type { Message } from "../../../host/text/message.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
-import { Weight, type Clue, type Trail } from "../clues.ts";
+import { rankFirst, Weight, type Clue, type Trail } from "../clues.ts";
 import { explainFiles } from "../files/explain-files.ts";
 import { describeStruckProgram, neededFaults, showOnly, type StoryFaults } from "../reruns/needed-faults.ts";
 import { operatorClues } from "../steps/follow-roles.ts";
@@ -18,7 +18,7 @@ import { toWhy } from "../missed/explain-miss.ts";
 import { listFurther } from "../on-the-way/list-further.ts";
 import { markOverlaps } from "../on-the-way/overlaps.ts";
 import { MAX_CLUSTER_STEPS } from "../story.ts";
-import type { ToldRun } from "../told-run.ts";
+import { isDown } from "../../facts/outages.ts";
 
 /** A plan with more faults than this has probably not been shrunk. */
 const MAX_FAULTS = 5;
@@ -53,6 +53,7 @@ export async function tellReplication(cluster: Cluster, finding: Finding, found:
   // What a former leader logs when it steps down says what became of its data.
   const until = recordsIn(run, 0, last.time + (is(last, "state-reported") ? SECOND : 0)).at(-1)?.index ?? 0;
   const logged = listLogSteps(run, turns, account.spans[0]?.[0] ?? 0, until);
+  const isLoss = ({ record }: Clue): boolean => account.turns.some((each) => isDown(each) && each.time === record.time);
   // Steps of equal weight keep their order, so a terminal that lacks room keeps the earlier ones of this list.
   const steps = [
     ...(propertiesOf(finding.kind).severity === "progress" ? listLoopSteps(run, at) : []),
@@ -62,14 +63,18 @@ export async function tellReplication(cluster: Cluster, finding: Finding, found:
     ...logged.slice(1),
     ...own.filter((clue) => !takeovers.includes(clue)),
     ...faults.allClues.slice(1),
+    ...rankFirst(faults.allClues.filter(isLoss)),
     ...healings,
     ...listOperatorSteps(cluster, account, at),
   ];
-  const { facts = describeSum(finding), ...recorded } = toWhy({ ...account, isCause: account.isCause && !files });
+  const recorded = toWhy({ ...account, isCause: account.isCause && !files });
+  const { facts = (files ?? recorded).why ? describeSum(finding) : [] } = recorded;
+  // If a change was read and then undone, the read that has returned it is the wrong one, and not the one that lacks it.
+  const marked = (finding.name ?? finding.kind) === "dirty-read" ? (witness ?? at) : at;
   const trail: Trail = {
     ...(files ? { why: files.why, cause: { kind: "experiment" } } : recorded),
     facts: [...facts, ...describeStruckProgram(faults)],
-    clues: addAnnouncements(run, steps),
+    clues: addAnnouncements(run, steps).map((clue) => ({ ...clue, wrong: clue.record === marked })),
     isRecorded: true,
     seen: found.seen ?? found.why,
     keys: found.keys ?? [],
@@ -81,19 +86,6 @@ export async function tellReplication(cluster: Cluster, finding: Finding, found:
   );
 
   return { ...story, steps: markOverlaps(sources, story.steps), faults: faults.summary, isOfCluster: true };
-}
-
-/**
- * Names how a single node has lost a change, if it did that itself. Only an experiment can tell whether a power loss
- * is to blame.
- */
-export function explainAlone(run: ToldRun, finding: Finding, found: Trail): Omit<Trail, "clues"> | undefined {
-  const { nodes } = run.machines;
-  if (nodes.length > 1) return undefined;
-  const account = findAccount({ run, stores: nodes, reigns: [], hasLeader: false }, finding, found);
-  const { how, stage } = account?.decisiveLoss ?? {};
-  const isOwnLoss = how === "file-call" || (how === "exit" && stage === "unwritten");
-  return account && isOwnLoss && account.cause?.kind !== "lost-before-reply" ? toWhy(account) : undefined;
 }
 
 /** The step of a read shows its sum, but not which sums were allowed. */

@@ -40,8 +40,7 @@ export class RecordedHoldings implements Holdings {
     this.stores = cluster.stores;
     this.reigns = cluster.reigns;
     this.since = recordsIn(run, change.invoked, end.time);
-    // No other node can send a single one the change in a form that is not recognised.
-    this.isVisibleInMessages = cluster.stores.length === 1 || carriers.areVisibleIn("message-sent", change);
+    this.isVisibleInMessages = carriers.areVisibleIn("message-sent", change);
     this.isVisibleInFiles = run.fileEdits !== undefined && carriers.areVisibleIn("file-written", change);
     const located = locateChange(run, change, end);
     this.knowsAllCopies = located.by === "value" && (located.copies.length > 0 || this.isVisibleInFiles);
@@ -68,15 +67,6 @@ export class RecordedHoldings implements Holdings {
     return receipts;
   }
 
-  /** Returns the messages with the change that stores have sent, and those that the network has lost. */
-  listMessages(kind: "message-sent" | "message-dropped"): StoryRecord[] {
-    const isOfStore = ({ data }: StoryRecord): boolean => this.cluster.stores.includes(String(data.from));
-    const isToStore = ({ data }: StoryRecord): boolean => this.cluster.stores.includes(String(data.to));
-    return this.since.filter(
-      (each) => is(each, kind) && isOfStore(each) && isToStore(each) && this.carriers.carries(each, this.change),
-    );
-  }
-
   /** Returns the part of a message or of a write that has the change, if that can be read. */
   findText(record: StoryRecord): string | undefined {
     return this.carriers.findText(record, this.change);
@@ -93,6 +83,7 @@ export class RecordedHoldings implements Holdings {
     const covers = (record: StoryRecord): boolean => {
       if (is(record, "range-synced")) return extentOf(record).from <= position && end <= extentOf(record).to;
       if (!is(record, "file-synced") || record.data.size < end) return false;
+      if (this.isCutShort(written)) return true;
       // The content of a sync is that of the writes which it covers.
       const mayCover = this.carriers.namesKey(record) || run.contentOf(record)?.gaps !== undefined;
       return this.knowsAllCopies && this.isVisibleInFiles ? this.carriers.carries(record, this.change) : mayCover;
@@ -127,8 +118,9 @@ export class RecordedHoldings implements Holdings {
     const own = this.since.filter((each) => each.host === host && each.index < index);
     const copies = this.listCopies(host).filter(({ written }) => written < index);
     const intact = copies.filter(({ destroyed = Infinity }) => destroyed >= index);
-    if (intact.some((copy) => (this.findSync(copy)?.index ?? Infinity) < index)) return { host, state: "synced" };
-    if (intact.length > 0) return { host, state: "unsynced" };
+    const whole = intact.filter(({ written }) => !this.isCutShort(written));
+    if (whole.some((copy) => (this.findSync(copy)?.index ?? Infinity) < index)) return { host, state: "synced" };
+    if (intact.length > 0) return { host, state: whole.length > 0 ? "unsynced" : "received" };
     const received = this.listReceipts(host).findLast((each) => each.index < index)?.index ?? -1;
     const destroyed = Math.max(-1, ...copies.map((copy) => copy.destroyed ?? -1));
     const last = Math.max(received, destroyed);
@@ -158,6 +150,11 @@ export class RecordedHoldings implements Holdings {
       (each) => is(each, "state-reported") && this.cluster.reigns.some((reign) => reign.end === each),
     );
     return { host, state: mayHaveDropped ? "unknown" : "received" };
+  }
+
+  /** A short write may have only a part of the change, which no sync makes complete. */
+  private isCutShort(written: number): boolean {
+    return this.cluster.run.trace.records[written]?.data.asked !== undefined;
   }
 
   private lose(host: string, record: StoryRecord, how: CopyLoss["how"]): Holding {

@@ -1,9 +1,9 @@
 /** Gives a change that real servers have missed the steps and the remarks that only their messages and files show. */
 import { arrivalBehind } from "../../facts/cause-chain.ts";
-import { is, isHeard, type StoryRecord } from "../../facts/events.ts";
+import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
 import { findSuccessor, reignAt, type Reign } from "../../facts/reigns.ts";
-import { Weight, type Clue } from "../clues.ts";
+import { rankFirst, Weight, type Clue } from "../clues.ts";
 import { showPath } from "../files/stored-change.ts";
 import { explainMiss, remark } from "../missed/explain-miss.ts";
 import { findCause, isReplicated, listNewReigns, type MissCause } from "../missed/find-cause.ts";
@@ -11,7 +11,7 @@ import { isHeld, isLacked, listHoldings } from "../missed/holdings.ts";
 import { nameLeader, phrase } from "../missed/words.ts";
 import { listOrigins } from "../trails/old-read.ts";
 import { NO_PART, type Account, type Part, type RecordedMiss, type Cluster } from "./cluster.ts";
-import { describeCut, findRestart, tellRead } from "./answered-read.ts";
+import { tellRead } from "./answered-read.ts";
 import { tellLaterChange } from "./later-changes.ts";
 import { RecordedHoldings } from "./recorded-holdings.ts";
 import {
@@ -43,24 +43,32 @@ export function followRecording(miss: RecordedMiss): Account {
   // What the nodes had of the change says nothing once they have replaced it.
   const returned = mayHaveReturned ? tellReturn(cluster, holdings, older, answer.answer) : undefined;
   const ofPromise = tellPromise(miss, cause, returned?.receipt);
-  const parts = leader
-    ? [tellLastWrite(miss, cause), tellLaterChange(cluster, holdings, leader.host, turn), tellSupport(miss, leader)]
-    : [returned ?? tellRead(miss, holding, older)];
+  const lastWrite = leader ? tellLastWrite(miss, cause) : NO_PART;
+  const ofRead = (): Part[] => (returned ? [returned] : tellRead(miss, holding, older));
+  const parts = leader ? [tellLaterChange(cluster, holdings, leader.host, turn), tellSupport(miss, leader)] : ofRead();
+  const conclusion = explainMiss(miss, cause, {
+    ofPromise: [...ofPromise.remarks, ...lastWrite.remarks],
+    ofTurn: parts.flatMap(({ remarks }) => remarks),
+  });
+  const isTold = (part: Part): boolean =>
+    part === ofPromise || part.remarks.some(({ message }) => conclusion.sentences.includes(message));
   // After a takeover without the change, its last copy may be removed even later than the read.
   const last = leader ? listHoldings(holdings, cluster.run.trace.records.at(-1) ?? turn) : [holding];
   const removals = last.flatMap(({ loss }) => (loss?.how === "file-call" ? loss.record : []));
-  const restart = findRestart(miss, holding.host, turn);
+  const restart = recordsIn(cluster.run, change.invoked, turn.time).findLast(
+    (each) => each.host === holding.host && is(each, "host-started") && each.index < turn.index,
+  );
   const isKept = restart !== undefined && !isLacked(holdings.at(holding.host, restart));
   const decided = Math.max(promise.reply.time, turn.time);
   return {
-    ...explainMiss(miss, cause, { ofPromise: ofPromise.remarks, ofTurn: parts.flatMap(({ remarks }) => remarks) }),
+    ...conclusion,
     clues: [
       ...listTakeoverSteps(miss, leader),
       ...removals.map((record) => ({
         ...endStep(holdings, record),
-        ...(record.index > turn.index && { weight: Weight.IMPORTANT }),
+        weight: record.index > turn.index ? Weight.IMPORTANT : Weight.FIRST,
       })),
-      ...[...parts, ofPromise].flatMap((part) => part.clues),
+      ...[lastWrite, ...parts, ofPromise].flatMap((part) => (isTold(part) ? rankFirst(part.clues) : part.clues)),
       ...listDropSteps(cluster, holdings, holding.host, turn),
     ],
     spans: [
@@ -74,7 +82,6 @@ export function followRecording(miss: RecordedMiss): Account {
       ...losers.flatMap(({ loss }) => loss?.record ?? []),
       ...removals,
     ],
-    decisiveLoss: holding.loss,
     unexplainedLoss: isKept || losers.some(({ loss }) => loss?.stage === "synced") ? change : undefined,
   };
 }
@@ -91,17 +98,11 @@ function tellPromise(miss: RecordedMiss, { losers, holding }: MissCause, returne
   const { host, request, reply } = promise;
   const all = listHoldings(holdings, reply);
   const unknown = all.filter(({ state }) => state === "unknown").map((each) => each.host);
-  const isUnsent =
-    all.length > 1 &&
-    all.every((each) => each.host === host || each.state === "none") &&
-    !holdings.listMessages("message-sent").some(({ index }) => index < reply.index);
   const isWidespread = isReplicated(holdings, reply) && returned === undefined;
-  const cut = isWidespread ? undefined : describeCut(cluster, promise);
   const reign = findFirstReign(miss);
   const ended = reign?.end !== undefined && reign.end.index < promise.answer.index ? reign.end : undefined;
   const isLeftover = promisedBy === "returned" && reign && ended && ended.index <= request.index;
   const remarks = [
-    ...remark("detail", cut ?? (isUnsent ? phrase("unsent", { host }) : undefined)),
     ...remark(
       "reason",
       isLeftover
@@ -117,9 +118,11 @@ function tellPromise(miss: RecordedMiss, { losers, holding }: MissCause, returne
   ];
   // How a change has reached a majority that kept it is beside the point.
   const isRoutine = isWidespread && losers.length === 0;
+  const replies = promise.awaited.map((arrival) => sendingOf(cluster.run, arrival));
   const spread = cluster.stores
     .filter((store) => !isRoutine || (store === answer.host && isHeld(holding)))
-    .flatMap((store) => listSpreadSteps(cluster, holdings, store, returned ?? answer.answer));
+    .flatMap((store) => listSpreadSteps(cluster, holdings, store, returned ?? answer.answer))
+    .map((step) => (!isWidespread && replies.includes(step.record) ? { ...step, weight: Weight.ESSENTIAL } : step));
   const awaited =
     (isRoutine || isHeld(holding)) && ended === undefined ? [] : listAwaitedSteps(cluster, promise, spread);
   // A node that no longer leads may answer because of the changes of its successor.
@@ -181,7 +184,8 @@ function listTakeoverSteps(miss: RecordedMiss, leader: Reign | undefined): Clue[
     // Bytes in a file do not show that a new leader still uses them, so a step says only that it lacks the change.
     const lacks = reign.begin.time >= change.invoked && isLacked(holdings.at(reign.host, reign.begin));
     const isTold = lacks && (reign === successor || reign.begin.index > promise.reply.index);
-    const weight = reign === successor || replacing.includes(reign) ? Weight.ESSENTIAL : Weight.IMPORTANT;
+    const ofOther = reign === successor ? Weight.ESSENTIAL : Weight.IMPORTANT;
+    const weight = reign === leader || replacing.includes(reign) ? Weight.FIRST : ofOther;
     const step = takeoverStep(cluster, reign, weight, isTold ? phrase("without", {}, { change: name }) : undefined);
     return reign === leader ? { ...step, act: reign.begin } : step;
   });
@@ -241,13 +245,14 @@ function tellReturn(
   const cameBack = phrase("older-came-back", { host, from }, { older: older.name, change: holdings.name });
   return {
     receipt,
-    remarks: remark("reason", unasked, cameBack),
+    remarks: [...remark("detail", unasked), ...remark("reason", cameBack)],
     clues: [
       receiptStep(cluster, older, receipt, Weight.ESSENTIAL),
       writeStep(cluster, older, copy, Weight.ESSENTIAL),
       ...upkeep
         .slice(-MAX_UPKEEP_STEPS)
-        .map((record) => recordStep(cluster, record, holdings.carriers.findLastText(record))),
+        .map((record) => recordStep(cluster, record, holdings.carriers.findLastText(record)))
+        .map((step) => (step.record === write ? step : { ...step, weight: Weight.IMPORTANT })),
     ],
   };
 }

@@ -1,6 +1,6 @@
 /** The steps in which a change spreads to a store, and in which it ends there. */
 import { arrivalBehind } from "../../facts/cause-chain.ts";
-import { hasPayload, is, type StoryRecord } from "../../facts/events.ts";
+import { hasPayload, is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
 import { extentOf } from "../../facts/file-calls.ts";
 import { isDown } from "../../facts/outages.ts";
@@ -116,9 +116,9 @@ function wasPending({ run }: Cluster, holdings: RecordedHoldings, { host, index 
 
 /** Returns the first message with the change that the network has lost on its way to a store. */
 export function listDropSteps(cluster: Cluster, holdings: RecordedHoldings, host: string, until: StoryRecord): Clue[] {
-  const dropped = holdings
-    .listMessages("message-dropped")
-    .filter(({ index, data }) => data.to === host && index < until.index);
+  const dropped = recordsIn(cluster.run, holdings.change.invoked, until.time)
+    .filter((each) => is(each, "message-dropped") && each.data.to === host && cluster.stores.includes(each.data.from))
+    .filter((each) => each.index < until.index && holdings.carriers.carries(each, holdings.change));
   return dropped.slice(0, 1).map((record) => {
     const parts = {
       change: holdings.name,

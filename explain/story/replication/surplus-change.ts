@@ -7,7 +7,7 @@ import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts"
 import { sendingOf } from "../../facts/exchanges.ts";
 import { reignAt } from "../../facts/reigns.ts";
 import type { StoredBytes } from "../../facts/track-bytes.ts";
-import { Weight, type Clue } from "../clues.ts";
+import { rankFirst, Weight, type Clue } from "../clues.ts";
 import { showPath } from "../files/stored-change.ts";
 import type { Account, Cluster } from "./cluster.ts";
 import type { Decision } from "./decision.ts";
@@ -26,6 +26,7 @@ import {
 } from "./spread-steps.ts";
 import { listRoleSteps, takeoverStep } from "./turn-steps.ts";
 import { describeHoldings, nameLeader, phrase } from "../missed/words.ts";
+import { remark, selectSentences } from "../missed/explain-miss.ts";
 
 const MAX_HEARD = 3;
 
@@ -93,8 +94,8 @@ export function explainRepetition(
     .findLast((each) => each.host === host && is(each, "host-started"));
   const nameSender = (receipt: StoryRecord): Message => {
     const from = String(receipt.data.from);
-    const reign = reignAt(reigns, from, receipt);
-    return reign ? phrase("sender-leading", { from }, { leader: nameLeader(reign) }) : phrase("sender", { from });
+    const lead = reignAt(reigns, from, receipt);
+    return lead ? phrase("sender-leading", { from }, { leader: nameLeader(lead) }) : phrase("sender", { from });
   };
   const describeArrivals = (): Message => {
     const parts = { change, first: nameSender(begin), second: nameSender(end) };
@@ -102,20 +103,18 @@ export function explainRepetition(
     return phrase("sent-twice", { host, age: sendingOf(run, end).time - sendingOf(run, begin).time }, parts);
   };
   const [summary] = [reader, host].flatMap((store) => tellSummary(cluster, holdings, store, end) ?? []);
-  const sentences = [
-    ...(second === undefined ? [] : [describeArrivals()]),
-    ...between
-      .slice(-1)
-      .map((reign) => phrase("took-over-between", { host: reign.host }, { leader: nameLeader(reign) })),
-    ...(restart === undefined ? [] : [phrase("restarted-between", { host })]),
-    ...(summary?.sentences ?? []),
-    ...writes
-      .slice(1)
-      .map((write) => phrase("wrote-twice", { host, path: showPath(run, write.data.path) }, { change })),
-    ...(second === undefined && one !== undefined && other !== undefined && one !== other
-      ? [phrase("wrote-anew", { host, age: end.time - begin.time })]
-      : []),
-  ];
+  const isAnew = second === undefined && one !== undefined && other !== undefined && one !== other;
+  const [reign, rewrite] = [between.at(-1), writes[1]];
+  const sentences = selectSentences([
+    ...remark("frame", second && describeArrivals()),
+    ...remark("reason", reign && phrase("took-over-between", { host: reign.host }, { leader: nameLeader(reign) })),
+    ...remark("reason", restart && phrase("restarted-between", { host }), ...(summary?.sentences ?? [])),
+    ...remark(
+      second ? "detail" : "frame",
+      rewrite && phrase("wrote-twice", { host, path: showPath(run, rewrite.data.path) }, { change }),
+      isAnew ? phrase("wrote-anew", { host, age: end.time - begin.time }) : undefined,
+    ),
+  ]);
   const elsewhere = cluster.stores
     .filter((store) => store !== host)
     .flatMap((store) => listDeliveries(cluster, holdings, store).slice(0, 1))
@@ -134,13 +133,13 @@ export function explainRepetition(
     ...copies.slice(0, 2).map((copy) => withContent(writeStep(cluster, holdings, copy, Weight.ESSENTIAL))),
     ...listHeardBetween(cluster, holdings, begin, second === undefined ? end : sendingOf(run, end)),
     ...(summary?.clues ?? []),
-    ...between.slice(-2).map((reign) => takeoverStep(cluster, reign, Weight.ESSENTIAL)),
+    ...between.slice(-2).map((each) => takeoverStep(cluster, each, Weight.ESSENTIAL)),
     ...elsewhere.map((receipt) => receiptStep(cluster, holdings, receipt, Weight.IMPORTANT)),
   ];
   return {
     sentences,
     isCause: true,
-    clues,
+    clues: rankFirst(clues),
     spans: [[holdings.change.invoked, (writes[1] ?? end).time]],
     turns: [end, ...(restart === undefined ? [] : [restart])],
   };

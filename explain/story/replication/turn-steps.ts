@@ -2,7 +2,7 @@
 import type { Message } from "../../../host/text/message.ts";
 import { is, recordsIn, isHeard, type StoryRecord } from "../../facts/events.ts";
 import { findStepDown, reignAt, type Reign } from "../../facts/reigns.ts";
-import { eventAt, Weight, stepAt, type Clue } from "../clues.ts";
+import { eventAt, rankFirst, Weight, stepAt, type Clue } from "../clues.ts";
 import type { StoryFaults } from "../reruns/needed-faults.ts";
 import type { Cluster, Account } from "./cluster.ts";
 import { nameLeader, phrase } from "../missed/words.ts";
@@ -19,7 +19,8 @@ const MAX_TAKEOVERS = 3;
 export function takeoverStep({ reigns, stores }: Cluster, reign: Reign, weight: number, holding?: Message): Clue {
   const { host, begin } = reign;
   const rivals = stores.filter((other) => other !== host && reignAt(reigns, other, begin) !== undefined);
-  let message = phrase("takes-over", { host }, { leader: nameLeader(reign) });
+  const hasLed = reigns.some(({ end }) => end === begin);
+  let message = phrase(hasLed ? "goes-on" : "takes-over", { host }, { leader: nameLeader(reign) });
   if (holding !== undefined) message = phrase("with-holding", {}, { event: message, holding });
   if (rivals.length > 0) message = phrase("with-rivals", { rivals: rivals.join(", ") }, { event: message });
   return stepAt(begin, weight, message);
@@ -91,8 +92,7 @@ export function explainTwoLeaders(cluster: Cluster, hosts: readonly unknown[], e
     clues: [
       { ...takeoverStep(cluster, second, Weight.FIRST), wrong: true },
       takeoverStep(cluster, first, Weight.FIRST),
-      ...steps,
-      ...twice.slice(0, 1).flatMap(({ clues }) => clues),
+      ...rankFirst([...steps, ...twice.slice(0, 1).flatMap(({ clues }) => clues)]),
     ],
     spans: [[since, second.begin.time]],
     turns: [...restarts.toReversed(), ...sendings(support)],

@@ -90,7 +90,7 @@ test.each<[string, Save, PlannedFault[], string[]]>([
     "a new file of which nothing is synced",
     (files, record) => files.append("/table", record),
     [atEnd(POWER_LOSS)],
-    ["relied-acknowledged", "sync-not-again", "relied-acknowledged", "sync-never"],
+    ["relied-acknowledged", "sync-not-again"],
   ],
   [
     "a rename without a sync",
@@ -221,6 +221,19 @@ test.each<[string, Store, PlannedFault[], string[]]>([
     { save: ignoresErrors },
     [duringFirstWrite({ kind: "disk-full" }), atEnd(KILL)],
     ["error-acknowledged", NEEDLESS],
+  ],
+  [
+    "a log that is given up after an error",
+    {
+      async save(files, record, all) {
+        if (record !== all) return;
+        await ignoresErrors(files, record, all);
+        await files.host.clock.sleep(20 * MILLISECOND);
+        await correct(files, record, all);
+      },
+    },
+    [duringFirstWrite({ kind: "disk-full" }), atEnd(KILL)],
+    ["acknowledged-no-write", "error-before", NEEDLESS],
   ],
   [
     "an ignored short write",

@@ -67,7 +67,10 @@ test("backups that confirmed a write before their syncs are named, and no single
       .map(({ hosts }) => hosts[0])
       .sort((one, other) => one.localeCompare(other)),
   ).toEqual(["n1", "n2"]);
-  expect(holdersIn(story, "at-that-time")).toEqual({ n0: "synced" });
+  expect(sentence(story, "took-over-without")).toMatchObject({ host: "n1" });
+  const ranks = (steps: Story["steps"]) => steps.map(({ rank }) => rank);
+  const logged = story.steps.filter(({ message }) => message.params["event"] === "event-program-logged");
+  expect(Math.max(...ranks(stepsOf(story, "replies-unsynced")))).toBeLessThan(Math.min(...ranks(logged)));
 });
 
 test("a replaced primary that answers a read is named with both epochs", async () => {
@@ -211,8 +214,7 @@ test("a message that was sent again is not blamed for a double increment if the 
   expect(sentence(story, "sent-twice")).toBeUndefined();
   // The story still shows the increment, and says nothing about the files of one node.
   expect(story.machines).toContain("c0");
-  const told = story.facts.flatMap((fact) => split(fact, "story-sentences")).map(({ id }) => id);
-  expect(told).toEqual(["story-cluster-sum-unexplained", "story-cluster-sum-exchanged"]);
+  expect(story.facts).toEqual([]);
   expect(story.explained).toBe(false);
 });
 
