@@ -147,8 +147,8 @@ test("a crash on prepared disks that only some runs have is a finding, whose cas
   expect(saved.plan.preparedDisks).toBe("always");
 });
 
-test("a short hunt of a costly cluster makes no second first start, and says that its checklist is partial", async () => {
-  const { design, starts } = createServer(costlyFirstStart, { nodes: 2 });
+test("a short hunt of a costly cluster counts its whole checklist", async () => {
+  const { design } = createServer(costlyFirstStart, { nodes: 2 });
   const limits = { search: { runs: 1, seconds: Infinity }, shrinking: { runs: 0, seconds: Infinity } };
   const run = runOnThisThread(design);
   const outcome = await huntDesign({
@@ -160,8 +160,8 @@ test("a short hunt of a costly cluster makes no second first start, and says tha
     workers: 1,
     run,
   });
-  expect([outcome.findings, outcome.checklist?.isPartial]).toEqual([[], true]);
-  expect(starts.filter((start) => start === "empty")).toHaveLength(2);
+  expect([outcome.findings, outcome.checklist?.isPartial]).toEqual([[], undefined]);
+  expect(outcome.checklist?.kinds.map(({ kind }) => kind)).toContain("check-first-start");
 });
 
 test("most plans may begin from prepared disks, but none that strikes the first start", () => {
