@@ -3,6 +3,7 @@ import { printable } from "../../../messages/printable.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { isHeard, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
+import { isCrash } from "../../facts/outages.ts";
 import { because, stepAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
 import { groupRecords } from "../on-the-way/occurrence.ts";
 import type { ToldRun } from "../told-run.ts";
@@ -44,15 +45,27 @@ function describeStatement({ connection }: Transaction, { text, result, undelive
   };
 }
 
+/** A worker may know its job only by a serial number, so its last change before a crash need not mention any key. */
+function listLastChanges(run: ToldRun, all: readonly Transaction[]): Statement[] {
+  return run.trace.records.filter(isCrash).flatMap(({ host, index }) => {
+    const own = all.filter(({ connection }) => connection?.client === host).flatMap(({ statements }) => statements);
+    const sent = own.filter((each) => isWrite(each) && hasEffect(each) && sendingOf(run, each.start).index < index);
+    return sent.sort((one, other) => one.start.index - other.start.index).slice(-1);
+  });
+}
+
 /** Returns the changes of a key that came nearest to the faults, or else last, each with the end of its transaction. */
 export function listChangeSteps(run: ToldRun, key: string, at: StoryRecord, faultTimes: readonly number[]): Clue[] {
   const times = faultTimes.length > 0 ? faultTimes : [at.time];
   const distanceOf = ({ record }: Clue): number => Math.min(...times.map((time) => Math.abs(time - record.time)));
-  const steps = listOfApplication(run, at).flatMap((transaction) => {
+  const all = listOfApplication(run, at);
+  const lasts = listLastChanges(run, all);
+  const steps = all.flatMap((transaction) => {
     const { statements } = transaction;
     const fate = !statements.some(isBeginning) ? "alone" : hasWritten(transaction) ? "committed" : "uncommitted";
     return statements
-      .filter((each) => isWrite(each) && hasEffect(each) && each.end !== undefined && isAbout(each, key))
+      .filter((each) => isWrite(each) && hasEffect(each) && each.end !== undefined)
+      .filter((each) => isAbout(each, key) || lasts.includes(each))
       .map((each) =>
         stepAt(each.start, Weight.ESSENTIAL, storyMessage(`sends-${fate}`, describeStatement(transaction, each))),
       );
