@@ -176,8 +176,14 @@ function adviseRestOfChecklist(outcome: HuntOutcome): HuntAdvice[] | undefined {
   return [{ message: checkedMessage("hunt-next-checklist", { time }), lines: [formatHunt(past, limit)] }];
 }
 
-function adviseTimeouts({ waiting, findings }: HuntOutcome): HuntAdvice[] {
-  if (waiting === undefined || waiting.share <= 1 / 2 || waiting.failover < LONG_FAILOVER || findings.length > 0)
+function adviseTimeouts({ waiting, verdict }: HuntOutcome): HuntAdvice[] {
+  if (
+    waiting === undefined ||
+    waiting.share <= 1 / 2 ||
+    waiting.failover < LONG_FAILOVER ||
+    verdict === "found" ||
+    verdict === "failed"
+  )
     return [];
   const params = { percent: Math.round(100 * waiting.share), time: waiting.failover };
   return [{ message: checkedMessage("hunt-next-timeouts", params), lines: [TIMEOUT_SETTINGS] }];

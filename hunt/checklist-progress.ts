@@ -25,7 +25,8 @@ function isClearPass({ plan, run }: TriedPlan): boolean {
 }
 
 export function judgeItem(tried: TriedPlan): ItemResult {
-  if (tried.run.verdict === "violated" || tried.run.verdict === "failed") return "failed";
+  if (tried.run.verdict === "violated") return "failed";
+  if (tried.run.verdict === "failed") return "unjudged";
   if (!isClearPass(tried)) return "undecided";
   return tried.plan.cluster.isLone === true ? "passed-alone" : "passed";
 }
@@ -41,7 +42,8 @@ export function measureChecklist(
     const results = items.filter((item) => item.kind === kind).map(({ id }) => search.items.get(id)?.result);
     const count = (wanted?: ItemResult): number => results.filter((result) => result === wanted).length;
     const [notReached, passedAlone] = [count(undefined), count("passed-alone")];
-    const [tried, passed, failed] = [results.length - notReached, count("passed") + passedAlone, count("failed")];
+    const [tried, passed] = [results.length - notReached, count("passed") + passedAlone];
+    const failed = count("failed") + count("unjudged");
     return { kind, tried, passed, ...(passedAlone > 0 && { passedAlone }), failed, notReached };
   });
   const checklist = { kinds, runsNeeded: works.length + repeatedRuns };

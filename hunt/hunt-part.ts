@@ -19,8 +19,9 @@ export function selectItems({ shard }: HuntPart, items: readonly ChecklistItem[]
   return shard === undefined ? items : items.filter(({ number }) => number % shard.of === shard.index - 1);
 }
 
-/** Lists the items that have no result for the present server: first those never tried, then those tried longest ago. */
+/** Lists the items that have no verdict for the present server: first those never tried, then those tried longest ago. */
 export function listDueItems({ earlier }: HuntPart, items: readonly ChecklistItem[]): ChecklistItem[] {
   const findRun = ({ id }: ChecklistItem): number => earlier?.items[id]?.run ?? 0;
-  return items.filter(({ id }) => earlier?.items[id]?.result === undefined).sort((a, b) => findRun(a) - findRun(b));
+  const isDue = ({ id }: ChecklistItem): boolean => (earlier?.items[id]?.result ?? "unjudged") === "unjudged";
+  return items.filter(isDue).sort((a, b) => findRun(a) - findRun(b));
 }

@@ -9,7 +9,7 @@ const triedItem = v.strictObject({
   /** The number of the run that last tried it, counted over all hunts. */
   run: count,
   /** Missing if the server has changed since. */
-  result: v.exactOptional(v.picklist(["passed", "passed-alone", "failed", "undecided"])),
+  result: v.exactOptional(v.picklist(["passed", "passed-alone", "failed", "undecided", "unjudged"])),
 });
 
 export const huntStateSchema = v.strictObject({

@@ -232,9 +232,6 @@ export class Search {
     // A run that does not repeat has not answered the question of its item.
     if (item !== undefined && attempt.otherFingerprint === undefined)
       this.items.set(item, { run: this.earlier.runs + number, result: judgeItem(attempt) });
-    const failures = run.verdict === "violated" ? findingsOf(run).map(keyOfIdentity) : [];
-    for (const key of run.verdict === "failed" && number > 0 ? [run.verdict] : failures)
-      if (!this.failingPlans.has(key)) this.failingPlans.set(key, plan);
     if (run.data?.state === "untested") this.noteUntested(run.data.reason ?? "undecided", attempt);
     this.runs = number;
     this.hasAvoided ||= attempt.avoided !== undefined;
@@ -262,6 +259,8 @@ export class Search {
 
   private countViolation(attempt: Attempt): void {
     const { number, plan, run } = attempt;
+    for (const found of findingsOf(run).map(keyOfIdentity))
+      if (!this.failingPlans.has(found)) this.failingPlans.set(found, plan);
     // Experiments may yet show that the finding of a decisive run needs less than that run has met.
     const key = JSON.stringify([findingsOf(run).map(keyOfIdentity), run.needs, this.endsWith(attempt) && number]);
     const alike = this.violations.get(key) ?? { first: run, record: beginEntry(plan, null) };

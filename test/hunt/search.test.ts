@@ -30,6 +30,12 @@ async function searchThrough(
   return search;
 }
 
+test("the next hunt repeats a run with a finding, but not one that could not be judged", async () => {
+  const [found, unjudged] = [await searchThrough([{}, LOSS], 1), await searchThrough([{}, { verdict: "failed" }], 1)];
+  expect(found.state.failingPlans.map(({ seed }) => seed)).toEqual([1]);
+  expect(unjudged.state).toMatchObject({ runs: 2, failingPlans: [] });
+});
+
 test.each([1, 5])(
   "%i workers search on after a stall, and stop at the first loss in the order of plans",
   async (workers) => {
