@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { Worker } from "node:worker_threads";
 
 const code = `require("node:worker_threads").parentPort.postMessage(require(${JSON.stringify(`${import.meta.dirname}/addon.node`)}).answer)`;
-const [answer] = await once(new Worker(code, { eval: true }), "message");
+const [answer] = /** @type {[number]} */ (await once(new Worker(code, { eval: true }), "message"));
 if (answer !== 42) throw new Error(`the addon has answered ${answer}`);
 
 const data = new Map();
