@@ -33,7 +33,11 @@ export const cluster = (persistence) => ({
   // Clients and faults begin once the replicas have their copies, and the sentinels know each other.
   async setup({ id }, { redis, connect }) {
     if (!STORES.includes(id)) return true;
-    if (id !== STORES[0]) return (await redis("ROLE")).value?.[3] === "connected";
+    if (id !== STORES[0]) {
+      // After a fault in the first start, the sentinels may have promoted this replica already.
+      const [role, , , link] = (await redis("ROLE")).value ?? [];
+      return role === "master" || link === "connected";
+    }
     for (const sentinel of SENTINELS) {
       const { value } = await (await connect(`${sentinel}:26379`)).redis("SENTINEL", "SENTINELS", "store");
       if (value?.length !== SENTINELS.length - 1) return false;
