@@ -9,7 +9,7 @@ import { drawPlan } from "../runs/plans/draw-plan.ts";
 import { total } from "../runs/results/tested.ts";
 import type { RunReport } from "../runs/run.ts";
 import { listChecklist, type ChecklistItem } from "../scenarios/checklist/checklist.ts";
-import { surveyDesign } from "../scenarios/design-survey.ts";
+import { surveyDesign } from "../scenarios/survey/design-survey.ts";
 import { NamedStream } from "../sim/random.ts";
 import { readOptions, refuse } from "./options.ts";
 

@@ -13,7 +13,7 @@ import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
 import { type Load, LOAD_CLIENTS } from "../runs/load/load.ts";
 import { NODE_ARGUMENT, runNodeProcess } from "../tooling/process-cluster/node-process.ts";
 import { ProcessCluster } from "../tooling/process-cluster/process-cluster.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { raftReadIndex } from "../topologies/raft/raft.ts";
 import { single } from "../topologies/single/single.ts";
 import { print, quantile } from "./measure.ts";

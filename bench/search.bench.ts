@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isChosen, readOptions, refuse } from "./options.ts";
 import { listCoveragePoints } from "../hunt/coverage-points.ts";
-import { isOwnDesign } from "../topologies/family.ts";
+import { isOwnDesign } from "../topologies/definition/family.ts";
 import type { SearchResult } from "./search/searcher.ts";
 import { startSearcher, type Searcher } from "./search/start-searcher.ts";
 import { CORRECT, FLAWED, type Target } from "./search/targets.ts";

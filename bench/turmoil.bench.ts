@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { runQuickly } from "../hunt/plan-runner.ts";
 import { checkedTopology } from "../loading/load-topology.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
-import { completeScenario } from "../scenarios/complete-scenario.ts";
+import { completeScenario } from "../scenarios/definition/complete-scenario.ts";
 import { medians, print, processorSeconds, rate } from "./measure.ts";
 import { readOptions, refuse } from "./options.ts";
 import { createDesign, ROUNDS, startWithBlocks, startWithBytes, WRITE_AND_READ } from "./turmoil/rounds.ts";

@@ -3,7 +3,7 @@ import { languages, type Language } from "../messages/render.ts";
 import { suiteSummary } from "../messages/suites.ts";
 import { FINDING_KINDS } from "../runs/scenario.ts";
 import { scenarios, topologies } from "../scenarios/catalogue.ts";
-import { suites } from "../scenarios/suites.ts";
+import { suites } from "../scenarios/suites/suites.ts";
 import type { Command, CommandTable } from "./shell/command.ts";
 import { descriptionOf, summaryOf } from "./print-help.ts";
 import { REPORTER_NAMES } from "./reporters/reporter-set.ts";

@@ -8,7 +8,7 @@ import { memoryAt } from "../explain/twin/memory.ts";
 import { recordRun } from "../explain/twin/twin-run.ts";
 import { PlanError } from "../runs/plans/plan-error.ts";
 import { checkMachineNames } from "../runs/plans/machine-names.ts";
-import { topologyOf } from "../scenarios/run-plan.ts";
+import { topologyOf } from "../scenarios/definition/run-plan.ts";
 import { loadTopology } from "../loading/load-topology.ts";
 import type { FromRecorder, ToRecorder } from "./replay/twin/record.ts";
 import { UsageError, wordsOf } from "../terminal/usage-error.ts";

@@ -1,7 +1,7 @@
 import { relative } from "node:path";
 import { parentPort, setEnvironmentData } from "node:worker_threads";
 import { checkedMessage } from "../messages/english.ts";
-import { runPlan } from "../scenarios/run-plan.ts";
+import { runPlan } from "../scenarios/definition/run-plan.ts";
 import { warnings } from "../host/warnings.ts";
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import { summarizeRun } from "../hunt/plan-runner.ts";
@@ -17,7 +17,7 @@ import { formatMessage } from "../host/text/translatable.ts";
 import { fitScenario } from "../scenarios/fitted.ts";
 import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
 import type { NodeCrash } from "../sim/machine.ts";
-import { SURVEY_SCENARIO } from "../scenarios/survey-plan.ts";
+import { SURVEY_SCENARIO } from "../scenarios/survey/survey-plan.ts";
 import { findTopology } from "../loading/find-topology.ts";
 import { describeDivergence } from "./replay/describe-divergence.ts";
 import { loadScenario } from "../loading/load-scenario.ts";

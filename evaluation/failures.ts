@@ -15,8 +15,8 @@ import { MILLISECOND, MINUTE, SECOND, type Duration } from "../host/time.ts";
 import type { Fault, FaultSubject, PlannedFault } from "../runs/faults/fault.ts";
 import type { RunMetrics } from "../runs/metrics/measure-run.ts";
 import type { Plan } from "../runs/plans/plan.ts";
-import { ownTopologies } from "../scenarios/own-topologies.ts";
-import type { NodePlacement, Topology } from "../topologies/topology.ts";
+import { ownTopologies } from "../scenarios/definition/own-topologies.ts";
+import type { NodePlacement, Topology } from "../topologies/definition/topology.ts";
 import {
   canStrike,
   hasOwnDisk,

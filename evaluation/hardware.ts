@@ -2,7 +2,7 @@ import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
 import type { ClusterMachines } from "../runs/cluster.ts";
 import { linkProfile, type DiskNumbers, type NetworkNumbers } from "../runs/plans/hardware.ts";
 import { NETWORK, NVME, type DiskProfile } from "../sim/fs/disk-profile.ts";
-import type { ObjectStoreNumbers } from "../topologies/topology.ts";
+import type { ObjectStoreNumbers } from "../topologies/definition/topology.ts";
 import type { CostConstant } from "./costs.ts";
 import { DEFAULT_SYSTEM, type Latency, type System } from "./system.ts";
 
@@ -32,7 +32,7 @@ export function hardwareOf(
 ): ClusterMachines & { readonly network: NetworkNumbers } {
   const factor = cores * speed;
   const link = linkOf(roundTrip["node-node"]);
-  // The default system has the nominal costs of topologies/serve.ts, sim/network/host-stack.ts and the engine's
+  // The default system has the nominal costs of topologies/serving/serve.ts, sim/network/host-stack.ts and the engine's
   // options.
   const perMille = (constant: CostConstant): number =>
     Math.min(

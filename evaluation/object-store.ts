@@ -5,11 +5,11 @@ import { SECOND, type Duration } from "../host/time.ts";
 import { keyNamed } from "../runs/load/load.ts";
 import { linkProfile } from "../runs/plans/hardware.ts";
 import { NVME } from "../sim/fs/disk-profile.ts";
-import { familyOf } from "../topologies/family.ts";
+import { familyOf } from "../topologies/definition/family.ts";
 import { ENTRY_BYTES } from "../topologies/object-store/checkpoints.ts";
 import { COMMON_SETTINGS } from "../topologies/object-store/settings.ts";
-import type { Topology } from "../topologies/topology.ts";
-import { usesObjectStore } from "../topologies/uses-object-store.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
+import { usesObjectStore } from "../topologies/definition/uses-object-store.ts";
 import { linkOf } from "./hardware.ts";
 import type { Latency, System } from "./system.ts";
 

@@ -5,7 +5,7 @@
 
 import { DEFAULT_OPTIONS, type EngineOptions } from "../engine/base/options.ts";
 import { ENTRY_OVERHEAD } from "../runs/load/load.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { shardsOf } from "./deployment.ts";
 import type { System } from "./system.ts";
 

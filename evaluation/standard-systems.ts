@@ -1,6 +1,6 @@
 import { MICROSECOND, MILLISECOND, type Duration } from "../host/time.ts";
 import { topologies } from "../scenarios/catalogue.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { DEFAULT_SYSTEM, type System } from "./system.ts";
 import { usualTimeoutOf } from "./timeouts.ts";
 

@@ -1,8 +1,8 @@
 /** How the timeouts of a system become the settings of a design. */
 
 import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
-import type { ClusterSettings, Topology } from "../topologies/topology.ts";
-import { usesObjectStore } from "../topologies/uses-object-store.ts";
+import type { ClusterSettings, Topology } from "../topologies/definition/topology.ts";
+import { usesObjectStore } from "../topologies/definition/uses-object-store.ts";
 import { DEFAULT_SYSTEM, type System } from "./system.ts";
 
 /** etcd's guide to tuning asks for an election timeout of at least ten round trips. */

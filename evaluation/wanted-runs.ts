@@ -1,7 +1,7 @@
 /** Which runs a measurement consists of. */
 
-import { isOwnDesign } from "../topologies/family.ts";
-import type { Topology } from "../topologies/topology.ts";
+import { isOwnDesign } from "../topologies/definition/family.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import type { Variation } from "./costs.ts";
 import { machinesOf } from "./deployment.ts";
 import { EXPERIMENT_IDS, EXPERIMENTS, SPEED_EXPERIMENTS, type ExperimentId } from "./experiments.ts";

@@ -7,7 +7,7 @@ import { SECOND, type Duration } from "../host/time.ts";
 import { linkProfile } from "../runs/plans/hardware.ts";
 import { WINDOW_ROUND_TRIPS } from "../runs/load/load.ts";
 import { MAX_APPEND_BYTES, RAFT_WINDOWS } from "../topologies/raft/core/core-settings.ts";
-import type { ClusterSettings } from "../topologies/topology.ts";
+import type { ClusterSettings } from "../topologies/definition/topology.ts";
 import { STREAM_WINDOWS } from "../topologies/wal-stream/settings.ts";
 import { requestCostOf } from "./costs.ts";
 import { linkOf, type Reduction } from "./hardware.ts";

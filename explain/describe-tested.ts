@@ -4,7 +4,7 @@ import type { Message } from "../host/text/message.ts";
 import { missesByClass } from "../runs/results/gaps.ts";
 import type { Counts } from "../runs/results/tally.ts";
 import { countConflicts, findEmptyNodes, findIdleInvariants, total, type Tested } from "../runs/results/tested.ts";
-import { isConflict } from "../topologies/conflict.ts";
+import { isConflict } from "../topologies/operations/conflict.ts";
 import type { MessageId } from "../messages/english.ts";
 import { faultName, render, type Language } from "../messages/render.ts";
 import { describeUpgrades } from "./describe-upgrades.ts";

@@ -9,8 +9,8 @@ import {
   total,
   type Tested,
 } from "../runs/results/tested.ts";
-import type { FaultKind } from "../topologies/fault-model.ts";
-import type { ModePromise } from "../topologies/promises.ts";
+import type { FaultKind } from "../topologies/definition/fault-model.ts";
+import type { ModePromise } from "../topologies/definition/promises.ts";
 import { counted } from "./describe-problem.ts";
 import type { TestedCounts } from "./describe-tested.ts";
 

@@ -3,7 +3,7 @@ import { compareNeeds, NEEDS, type Need } from "../runs/faults/needs.ts";
 import { removeNeed } from "../runs/plans/plan-needs.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { NamedStream } from "../sim/random.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 
 /** A plan of a hunt. */
 interface AvoidingPlan {

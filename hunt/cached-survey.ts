@@ -2,7 +2,7 @@
 import { CachedRuns } from "../loading/cached-runs.ts";
 import type { CoveredFunction, FunctionCoverage } from "../loading/function-coverage.ts";
 import { isSlowProgram } from "../runs/program-run.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import type { SurveyWithRun } from "./plan-runner.ts";
 
 interface SavedSurvey {

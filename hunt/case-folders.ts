@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute, join, relative } from "node:path";
 import { foldersUp } from "../files/folders-up.ts";
 import { isWithin } from "../programs/files/resolve-path.ts";
-import { isOwnDesign } from "../topologies/family.ts";
+import { isOwnDesign } from "../topologies/definition/family.ts";
 
 type Hashes = Readonly<Record<string, string>>;
 

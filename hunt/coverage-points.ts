@@ -1,7 +1,7 @@
 import { ENGINE_MARKS } from "../engine/marks.ts";
 import type { Mark } from "../host/mark.ts";
-import { suites } from "../scenarios/suites.ts";
-import { designOf, modeOf } from "../topologies/family.ts";
+import { suites } from "../scenarios/suites/suites.ts";
+import { designOf, modeOf } from "../topologies/definition/family.ts";
 import { BACKUP_MARKS, WRITER_MARKS } from "../topologies/object-store/marks.ts";
 import { RAFT_MARKS } from "../topologies/raft/core/marks.ts";
 import { SHARDED_MARKS } from "../topologies/sharded/marks.ts";

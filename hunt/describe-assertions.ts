@@ -1,7 +1,7 @@
 /** Says what became of the assertions inside a server in all runs of a hunt. */
 import type { AssertionCount } from "../runs/results/tested.ts";
 import { printWrapped, type Terminal } from "../terminal/terminal.ts";
-import { describePlace } from "../topologies/assertion.ts";
+import { describePlace } from "../topologies/definition/assertion.ts";
 import { listUnmetAssertions } from "../report/hunt/unmet-assertions.ts";
 
 /** Without `verbose`, no more are listed. */

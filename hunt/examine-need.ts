@@ -5,7 +5,7 @@ import { isSameFinding, type FindingIdentity } from "../runs/judge/naming/findin
 import { removeNeed } from "../runs/plans/plan-needs.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { isSlowProgram } from "../runs/program-run.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { findingsOf } from "./known-findings.ts";
 import type { PlanRunner, SearchedRun } from "./plan-runner.ts";
 

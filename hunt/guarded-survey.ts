@@ -2,10 +2,10 @@ import { makeSurvey, type PlanRunner, type SurveyRequest } from "./plan-runner.t
 import { NodeDrain } from "../host/nodejs/drain.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { isSlowProgram } from "../runs/program-run.ts";
-import type { DesignSurvey } from "../scenarios/design-survey.ts";
-import { calmPlan } from "../scenarios/survey-plan.ts";
-import { planTrialOfRules } from "../scenarios/survey-scenario.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { DesignSurvey } from "../scenarios/survey/design-survey.ts";
+import { calmPlan } from "../scenarios/survey/survey-plan.ts";
+import { planTrialOfRules } from "../scenarios/survey/survey-scenario.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import type { Attempt } from "./search.ts";
 
 class SurveyStopped extends Error {}

@@ -2,10 +2,10 @@
 import type { FollowUpPace } from "../runs/copies/follow-up.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { Plan } from "../runs/plans/plan.ts";
-import { isComplete, type DesignSurvey } from "../scenarios/design-survey.ts";
-import { hasApplicationNodes, isRealCluster } from "../scenarios/node-roles.ts";
-import { paceOfFailover, paceOfWrites } from "../scenarios/pace.ts";
-import type { Topology } from "../topologies/topology.ts";
+import { isComplete, type DesignSurvey } from "../scenarios/survey/design-survey.ts";
+import { hasApplicationNodes, isRealCluster } from "../scenarios/survey/node-roles.ts";
+import { paceOfFailover, paceOfWrites } from "../scenarios/survey/pace.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { measureChecklist, type ChecklistProgress } from "./checklist-progress.ts";
 import { surveyGuarded } from "./guarded-survey.ts";
 import type { HuntPart } from "./hunt-part.ts";

@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { build } from "../files/build.ts";
-import { FAULT_KINDS, toleratesKind } from "../topologies/fault-model.ts";
-import { realProgramOf } from "../topologies/real-program.ts";
+import { FAULT_KINDS, toleratesKind } from "../topologies/definition/fault-model.ts";
+import { realProgramOf } from "../topologies/definition/real-program.ts";
 import { listAdvice, repeatCommand } from "./advice.ts";
 import { describeFailure, listFindings, resultOfHunt } from "./describe-hunt.ts";
 import type { HuntOutcome, NewFinding } from "./hunt-design.ts";
@@ -17,7 +17,7 @@ import { withoutSeedAdvice } from "../report/hunt/merge-hunts.ts";
 import { REPORT_SCHEMA, type SuiteReport, type SuiteReportEntry } from "../report/suite-report.ts";
 import { storyJson } from "../explain/story/story-json.ts";
 import type { Sources } from "../report/changed-source.ts";
-import { ownTopologies } from "../scenarios/own-topologies.ts";
+import { ownTopologies } from "../scenarios/definition/own-topologies.ts";
 import { sourcesOf } from "../loading/sources.ts";
 import type { Finding } from "../runs/scenario.ts";
 import { identityOf } from "../runs/judge/naming/finding-identity.ts";

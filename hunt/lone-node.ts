@@ -5,9 +5,9 @@
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import type { Scenario } from "../runs/scenario.ts";
-import { calmPlan } from "../scenarios/survey-plan.ts";
-import { realProgramOf } from "../topologies/real-program.ts";
-import type { Topology } from "../topologies/topology.ts";
+import { calmPlan } from "../scenarios/survey/survey-plan.ts";
+import { realProgramOf } from "../topologies/definition/real-program.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import type { PlanRunner, SearchedRun } from "./plan-runner.ts";
 import type { TriedPlan } from "./search.ts";
 

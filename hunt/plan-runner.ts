@@ -12,11 +12,11 @@ import { listNeeds } from "../runs/plans/plan-needs.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../runs/run.ts";
 import { itemizeFaults } from "../runs/shrink/single-messages.ts";
-import { beginSurvey, completeSurvey, surveyDesign } from "../scenarios/design-survey.ts";
-import type { DesignSurvey, DesignSurveyOptions } from "../scenarios/design-survey.ts";
+import { beginSurvey, completeSurvey, surveyDesign } from "../scenarios/survey/design-survey.ts";
+import type { DesignSurvey, DesignSurveyOptions } from "../scenarios/survey/design-survey.ts";
 import type { SurveyOptions } from "../scenarios/sweep/survey.ts";
 import type { NodeCrash } from "../sim/machine.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import type { Finding } from "../runs/scenario.ts";
 
 /** The part of a run's report that searches need. It can be sent between threads. */

@@ -4,7 +4,7 @@ import type { PlannedFault } from "../runs/faults/fault.ts";
 import type { ClientPlan, Plan } from "../runs/plans/plan.ts";
 import { total } from "../runs/results/tested.ts";
 import { SECOND } from "../host/time.ts";
-import type { TrafficSurvey } from "../scenarios/traffic-survey.ts";
+import type { TrafficSurvey } from "../scenarios/survey/traffic-survey.ts";
 
 /**
  * Loading a program takes no simulated time, so it causes hardly any event. It costs about as much as this many: 100

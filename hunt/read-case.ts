@@ -12,11 +12,11 @@ import { checkMachineNames } from "../runs/plans/machine-names.ts";
 import { parsePlan, PlanShapeError } from "../runs/plans/plan-schema.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { topologies } from "../scenarios/catalogue.ts";
-import { keptCases } from "../scenarios/kept-cases.ts";
+import { keptCases } from "../scenarios/suites/kept-cases.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
-import { isOwnDesign } from "../topologies/family.ts";
-import type { Topology } from "../topologies/topology.ts";
-import { expandDesignName } from "../scenarios/short-names.ts";
+import { isOwnDesign } from "../topologies/definition/family.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
+import { expandDesignName } from "../scenarios/definition/short-names.ts";
 
 export const JSON_FILE = /\.json$/i;
 

@@ -7,7 +7,7 @@ import { packForPage } from "../files/pack-for-page.js";
 import { callLocatorOf } from "../loading/user-frames.ts";
 import { overviewOf, type ShownRun } from "../report/hunt/shown-run.ts";
 import type { Plan } from "../runs/plans/plan.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { thisThread } from "./plan-runner.ts";
 
 /** A longer trace would not fit into a page, so no time is spent on packing it. */

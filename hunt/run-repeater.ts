@@ -1,6 +1,6 @@
 import type { Plan } from "../runs/plans/plan.ts";
 import type { RunReport } from "../runs/run.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { runQuickly, type PlanRunner, type SearchedRun } from "./plan-runner.ts";
 
 type WholeRun = NonNullable<SearchedRun["whole"]>;

@@ -12,7 +12,7 @@ import { Tally, type Counts } from "../runs/results/tally.ts";
 import { EntryRecord } from "../report/entry-record.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
 import type { Expectation } from "../runs/scenario.ts";
-import { SURVEY_SCENARIO } from "../scenarios/survey-plan.ts";
+import { SURVEY_SCENARIO } from "../scenarios/survey/survey-plan.ts";
 import { judgeItem } from "./checklist-progress.ts";
 import { NEW_HUNT, type HuntState, type TriedItem } from "./hunt-state.ts";
 import { findingsOf, KnownFindings, type JudgedRun } from "./known-findings.ts";

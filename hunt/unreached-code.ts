@@ -4,8 +4,8 @@ import type { CoveredFunction } from "../loading/function-coverage.ts";
 import type { UnreachedCode } from "../report/hunt/unreached.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
 import { guardOf } from "../runs/design-guard.ts";
-import { realProgramOf } from "../topologies/real-program.ts";
-import type { Topology } from "../topologies/topology.ts";
+import { realProgramOf } from "../topologies/definition/real-program.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { listCoveragePoints } from "./coverage-points.ts";
 
 /** Returns undefined if nothing was measured. @param functions what all threads have reported */

@@ -5,9 +5,9 @@ import { findCacheEntry, isCacheOn, type CacheEntry, type CacheFolder } from "..
 import { warnings, type Warning } from "../host/warnings.ts";
 import { hashFile } from "../programs/files/hash-once.ts";
 import { RealFile } from "../programs/files/real-file.ts";
-import { isOwnDesign } from "../topologies/family.ts";
-import { realProgramOf } from "../topologies/real-program.ts";
-import type { Topology } from "../topologies/topology.ts";
+import { isOwnDesign } from "../topologies/definition/family.ts";
+import { realProgramOf } from "../topologies/definition/real-program.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { findAdapterInputs } from "./adapter-inputs.ts";
 
 /** The times of files may lag behind the clock by some milliseconds. */

@@ -7,7 +7,7 @@ import type { Scenario } from "../runs/scenario.ts";
 import { firstPlans } from "../runs/plans/scenario-fit.ts";
 import { missingOperations } from "../runs/plans/supported-operations.ts";
 import { topologies } from "../scenarios/catalogue.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { didYouMean } from "../terminal/arguments.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 import { misspeltFields } from "./misspelt-fields.ts";

@@ -1,8 +1,8 @@
 /** Names the mistakes in the `settings` of a user's design. */
 
 import { text, type Sentence } from "../terminal/usage-error.ts";
-import { previewValue } from "../topologies/preview-value.ts";
-import { hasExtremes, isSettingValue, type DeclaredSettings } from "../topologies/settings.ts";
+import { previewValue } from "../topologies/operations/preview-value.ts";
+import { hasExtremes, isSettingValue, type DeclaredSettings } from "../topologies/definition/settings.ts";
 
 const FIELDS = ["usual", "extremes", "group"];
 

@@ -1,11 +1,11 @@
 import { existsSync, realpathSync } from "node:fs";
 import { suggestTemplate } from "../programs/server/installed/known-servers.ts";
 import { topologies, topologyNamed } from "../scenarios/catalogue.ts";
-import type { Topology } from "../topologies/topology.ts";
-import { UnknownModeError } from "../topologies/unknown-mode.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
+import { UnknownModeError } from "../topologies/definition/unknown-mode.ts";
 import { didYouMean, oneOf } from "../terminal/arguments.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
-import { isOwnDesign } from "../topologies/family.ts";
+import { isOwnDesign } from "../topologies/definition/family.ts";
 
 /** Returns the topology or mode with this id. @throws UsageError if there is none */
 export function findTopology(id: string): Topology {

@@ -3,7 +3,7 @@ import { dirname, isAbsolute, relative, resolve } from "node:path";
 import type { SuiteReport } from "../report/suite-report.ts";
 import { contentHash } from "../files/content-hash.ts";
 import { isScenarioFile } from "./scenario-word.ts";
-import { isOwnDesign } from "../topologies/family.ts";
+import { isOwnDesign } from "../topologies/definition/family.ts";
 import { splitTraceOptions } from "./trace-options.ts";
 import { foldersUp } from "../files/folders-up.ts";
 

@@ -1,5 +1,5 @@
-import type { SetUpOutcome } from "../topologies/compiled-program.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { SetUpOutcome } from "../topologies/definition/compiled-program.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { CachedRuns } from "./cached-runs.ts";
 
 /** The disks of one set-up may take hundreds of megabytes. */

@@ -5,7 +5,7 @@ import { FINDING_KINDS } from "../runs/scenario.ts";
 import { topologies, topologyNamed } from "../scenarios/catalogue.ts";
 import { didYouMean } from "../terminal/arguments.ts";
 import { text, type Sentence } from "../terminal/usage-error.ts";
-import { isOwnDesign } from "../topologies/family.ts";
+import { isOwnDesign } from "../topologies/definition/family.ts";
 import { misspeltFields } from "./misspelt-fields.ts";
 
 /** Makes a schema's issue carry the id of a message, which {@link problemsOf} renders with the place and the input. */

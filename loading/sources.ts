@@ -6,8 +6,8 @@ import { findAgain } from "./found-again.ts";
 import { findTopology } from "./find-topology.ts";
 import { filesOfModule } from "./import-module.ts";
 import { contentHash } from "../files/content-hash.ts";
-import { isOwnDesign } from "../topologies/family.ts";
-import { realProgramOf } from "../topologies/real-program.ts";
+import { isOwnDesign } from "../topologies/definition/family.ts";
+import { realProgramOf } from "../topologies/definition/real-program.ts";
 import { isScenarioModule } from "./scenario-word.ts";
 import { splitTraceOptions } from "./trace-options.ts";
 

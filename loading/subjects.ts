@@ -2,17 +2,17 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, relative, resolve, sep } from "node:path";
 import type { Scenario } from "../runs/scenario.ts";
 import { scenarios } from "../scenarios/catalogue.ts";
-import { completeScenario, type ScenarioFile } from "../scenarios/complete-scenario.ts";
-import type { Design } from "../topologies/design.ts";
-import type { Topology } from "../topologies/topology.ts";
+import { completeScenario, type ScenarioFile } from "../scenarios/definition/complete-scenario.ts";
+import type { Design } from "../topologies/definition/design.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { ownerOfCode } from "./code-owner.ts";
 import { framesOf } from "./thrown-at.ts";
 import { findTopology } from "./find-topology.ts";
 import { checkedScenario, loadScenario } from "./load-scenario.ts";
 import { checkedTopology, loadTopology } from "./load-topology.ts";
 import { oneOf } from "../terminal/arguments.ts";
-import { expandDesignName } from "../scenarios/short-names.ts";
-import { ownTopologies } from "../scenarios/own-topologies.ts";
+import { expandDesignName } from "../scenarios/definition/short-names.ts";
+import { ownTopologies } from "../scenarios/definition/own-topologies.ts";
 
 /** The designs that tests have given as objects. A plan is plain data, so it names its design by an id. */
 const designs = new Map<string, Topology>();

@@ -1,4 +1,4 @@
-import type { TraceScenarioOptions } from "../scenarios/trace-scenario.ts";
+import type { TraceScenarioOptions } from "../scenarios/traces/trace-scenario.ts";
 import { oneOf, wholeNumber } from "../terminal/arguments.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 

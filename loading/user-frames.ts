@@ -1,6 +1,6 @@
 import type { CallLocator } from "../explain/contents/call-places.ts";
 import type { CallPlace } from "../explain/contents/contents.ts";
-import { isOwnDesign } from "../topologies/family.ts";
+import { isOwnDesign } from "../topologies/definition/family.ts";
 import { ownerOfCode, pathOfScript } from "./code-owner.ts";
 import { framesBelow } from "./call-sites.ts";
 import { shortenPath } from "./thrown-at.ts";

@@ -1,4 +1,4 @@
-import { PRESETS } from "../scenarios/presets.ts";
+import { PRESETS } from "../scenarios/suites/presets.ts";
 import type { Language } from "./render.ts";
 import summaries from "./zh-CN/summaries.json" with { type: "json" };
 

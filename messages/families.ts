@@ -1,7 +1,7 @@
 import type { CostConstant } from "../evaluation/costs.ts";
 import type { System } from "../evaluation/system.ts";
 import type { FindingName, PromiseName } from "../runs/scenario.ts";
-import type { FaultKind } from "../topologies/fault-model.ts";
+import type { FaultKind } from "../topologies/definition/fault-model.ts";
 import type { MessageId } from "./english.ts";
 
 /** Fails the type check unless each of the ids has a text. */

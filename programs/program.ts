@@ -5,8 +5,8 @@
 
 import type { Drain } from "../host/drain.ts";
 import type { Host } from "../host/host.ts";
-import type { ProgramControl } from "../topologies/compiled-program.ts";
-import type { FaultKind } from "../topologies/fault-model.ts";
+import type { ProgramControl } from "../topologies/definition/compiled-program.ts";
+import type { FaultKind } from "../topologies/definition/fault-model.ts";
 import type { MessageNamer } from "../host/message-name.ts";
 import type { FileInode } from "../sim/fs/inode.ts";
 import type { Volume } from "../sim/fs/volume.ts";

@@ -1,6 +1,6 @@
 import type { Scenario } from "../runs/scenario.ts";
 import { scenarios, scenariosOfDesigns } from "../scenarios/catalogue.ts";
-import { familyOf } from "../topologies/family.ts";
+import { familyOf } from "../topologies/definition/family.ts";
 import { scenarioSummary } from "../messages/catalogue.ts";
 import type { Language } from "../messages/render.ts";
 

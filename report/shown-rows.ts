@@ -1,6 +1,6 @@
 /** Which rows of the table of hazards the page and the terminal show, and in which order. */
 
-import type { Version } from "../scenarios/comparison-suite.ts";
+import type { Version } from "../scenarios/suites/comparison-suite.ts";
 import type { HazardRow, HazardTable } from "./hazard-table.ts";
 
 /** "main" is the designs of the evaluated document, each as sketched and repaired. */

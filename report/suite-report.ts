@@ -26,7 +26,7 @@ import { checkedBuckets, DistributionError } from "../runs/metrics/distribution.
 import type { MetricSummary, RatioSummary } from "../runs/metrics/metrics-tally.ts";
 import type { SeedSample } from "../runs/metrics/resampling.ts";
 import { GOAL_KINDS, PROMISE_STATUSES, type Tested } from "../runs/results/tested.ts";
-import { ASSERTION_TYPES } from "../topologies/assertion.ts";
+import { ASSERTION_TYPES } from "../topologies/definition/assertion.ts";
 
 /** The version of the format of `report.json`. Increase it whenever this build would misread an older report. */
 export const REPORT_SCHEMA = 2;

@@ -1,7 +1,7 @@
 import { Codec, CodecError } from "../host/codec.ts";
 import { decodeUtf8 } from "../host/utf8.ts";
 import type { DescribeStored } from "../sim/kernel.ts";
-import { nameOfStored } from "../topologies/stored-values.ts";
+import { nameOfStored } from "../topologies/operations/stored-values.ts";
 import { parsePaddedValue, type Plan } from "./plans/plan.ts";
 import { labelsWrittenBy } from "./plans/operation-table.ts";
 

@@ -1,6 +1,6 @@
 import type { Host } from "../host/host.ts";
 import type { Kernel } from "../sim/kernel.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 
 /**
  * Keeps the code of a user's design inside the simulation. That needs Node, so `loading/guard/` implements it. A guard

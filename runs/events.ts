@@ -3,14 +3,14 @@ import type { TraceEvent, TraceValue, Events, NoFields } from "../host/trace.ts"
 import type { DiskEvent } from "../sim/fs/disk-events.ts";
 import type { MachineEvent } from "../sim/machine.ts";
 import type { NetworkTraceEvent } from "../sim/network/network-events.ts";
-import type { BlockEvent, CommonEvent } from "../topologies/events.ts";
+import type { BlockEvent, CommonEvent } from "../topologies/definition/events.ts";
 import type { ObjectStoreEvent } from "../topologies/object-store/events.ts";
 import type { RaftEvent } from "../topologies/raft/events.ts";
 import type { ReplicationEvent } from "../topologies/replication/events.ts";
-import type { ScopeLabel } from "../topologies/scoped-host.ts";
+import type { ScopeLabel } from "../topologies/serving/scoped-host.ts";
 import type { CommandEvent, ShardedEvent } from "../topologies/sharded/events.ts";
 import type { SharedDiskEvent } from "../topologies/shared-disk/events.ts";
-import type { StoredKind } from "../topologies/stored-values.ts";
+import type { StoredKind } from "../topologies/operations/stored-values.ts";
 import type { UpgradeEvent } from "../topologies/upgrade/events.ts";
 import type { WalStreamEvent } from "../topologies/wal-stream/events.ts";
 

@@ -1,6 +1,6 @@
-import { realProgramOf } from "../topologies/real-program.ts";
-import { hasExtremes } from "../topologies/settings.ts";
-import type { ClusterConfig, Topology } from "../topologies/topology.ts";
+import { realProgramOf } from "../topologies/definition/real-program.ts";
+import { hasExtremes } from "../topologies/definition/settings.ts";
+import type { ClusterConfig, Topology } from "../topologies/definition/topology.ts";
 import { guardOf } from "./design-guard.ts";
 import { withAnotherMachine } from "./plans/another-machine.ts";
 import { withDrawnSettings } from "./plans/drawn-settings.ts";

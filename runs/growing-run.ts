@@ -3,7 +3,7 @@ import { SECOND, type Duration } from "../host/time.ts";
 import { describeError } from "../sim/failure.ts";
 import type { DescribeStored } from "../sim/kernel.ts";
 import type { TraceSink } from "../sim/trace.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { storedDescriber } from "./describe-stored.ts";
 import type { Plan } from "./plans/plan.ts";
 import type { RunPlanOptions } from "./run.ts";

@@ -2,7 +2,7 @@ import type { Clock } from "../host/clock.ts";
 import { SECOND, type Duration } from "../host/time.ts";
 import type { Machine } from "../sim/machine.ts";
 import type { Simulation } from "../sim/simulation.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import type { Cluster } from "./cluster.ts";
 import { hasFailedDiskCalls, toleratesRestarts } from "./faults/excuse.ts";
 import { FOR_GOOD, type PlannedFault } from "./faults/fault.ts";

@@ -1,6 +1,12 @@
-import type { ProgramRun } from "../topologies/compiled-program.ts";
-import { realProgramOf, type WithRealProgram } from "../topologies/real-program.ts";
-import type { ClusterConfig, NodeState, OperatorAction, RoleRule, Topology } from "../topologies/topology.ts";
+import type { ProgramRun } from "../topologies/definition/compiled-program.ts";
+import { realProgramOf, type WithRealProgram } from "../topologies/definition/real-program.ts";
+import type {
+  ClusterConfig,
+  NodeState,
+  OperatorAction,
+  RoleRule,
+  Topology,
+} from "../topologies/definition/topology.ts";
 import type { World } from "./world.ts";
 
 /**

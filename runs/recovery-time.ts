@@ -1,6 +1,6 @@
 /** How long a design may take to recover after the healing. */
 import { SECOND, type Duration } from "../host/time.ts";
-import type { Topology } from "../topologies/topology.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import type { Plan } from "./plans/plan.ts";
 
 /** How long the verifier tries to make a change when the mode promises no bound. */

@@ -1,24 +1,24 @@
 /** The scenarios that adapt to a design. Each is a function of what the design declares, and of its survey. */
 
-import { tolerates } from "../topologies/fault-model.ts";
-import type { Topology } from "../topologies/topology.ts";
+import { tolerates } from "../topologies/definition/fault-model.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { CHECKLIST_KINDS, checklistScenarioOf } from "./checklist/checklist.ts";
 import { competingOperationsOf } from "./competing-operations/scenario.ts";
 import { contentionOf } from "./contention/scenario.ts";
 import { denseFaultsOf } from "./dense-faults/scenario.ts";
-import type { DesignSurvey, SurveyedDesign } from "./design-survey.ts";
+import type { DesignSurvey, SurveyedDesign } from "./survey/design-survey.ts";
 import { faultChainsOf } from "./fault-chains/scenario.ts";
-import { interruptedReactionsOf } from "./interrupted-reactions.ts";
+import { interruptedReactionsOf } from "./failures/interrupted-reactions.ts";
 import { COMMON_FAULTS, MILLISECOND, SECOND, type Scenario } from "./kit.ts";
 import { operatorActionsOf } from "./operator-actions/scenario.ts";
 import { busyClientsOf } from "./races/busy-clients.ts";
 import { pausedReadsOf } from "./races/paused-reads.ts";
 import { stalledDiskOf } from "./races/stalled-disk.ts";
 import { repeatedFailoversOf } from "./repeated-failovers/scenario.ts";
-import { rollingUpgradeOf } from "./rolling-upgrade.ts";
-import { withSyncedFirstStart } from "./synced-first-start.ts";
+import { rollingUpgradeOf } from "./operator-actions/rolling-upgrade.ts";
+import { withSyncedFirstStart } from "./definition/synced-first-start.ts";
 import { storageFaultsOf } from "./storage-faults/scenario.ts";
-import { toleratedFaultsOf } from "./tolerated-faults.ts";
+import { toleratedFaultsOf } from "./failures/tolerated-faults.ts";
 import { fitToDesign } from "../runs/fit-to-design.ts";
 
 type FitScenario = (design: SurveyedDesign, survey: DesignSurvey) => Scenario;

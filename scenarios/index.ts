@@ -5,7 +5,7 @@ import { fitToDesign } from "../runs/fit-to-design.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { planArbitrary as planArbitraryOf } from "../runs/shrink/plan-arbitrary.ts";
 import { topologyNamed } from "./catalogue.ts";
-import { completeScenario, type ScenarioFile } from "./complete-scenario.ts";
+import { completeScenario, type ScenarioFile } from "./definition/complete-scenario.ts";
 
 export type { RandomStream } from "../host/random.ts";
 export { MICROSECOND, MILLISECOND, MINUTE, SECOND, type Duration } from "../host/time.ts";
@@ -15,9 +15,9 @@ export { DISK_CALLS, type DiskCall } from "../sim/fs/disk-fault.ts";
 export type { NetworkProfileName } from "../sim/network/profile.ts";
 export type { ProcessorOptions } from "../sim/processor.ts";
 export type { RetainedTrace } from "../sim/trace.ts";
-export type { ClientOperation, TransactionStep } from "../topologies/operation.ts";
-export type { ReadTarget, SyncMode } from "../topologies/client-interface.ts";
-export type { ClusterConfig, ClusterSettings, OnCall, Role } from "../topologies/topology.ts";
+export type { ClientOperation, TransactionStep } from "../topologies/operations/operation.ts";
+export type { ReadTarget, SyncMode } from "../topologies/clients/client-interface.ts";
+export type { ClusterConfig, ClusterSettings, OnCall, Role } from "../topologies/definition/topology.ts";
 export type { ClusterMachines, MountPlan } from "../runs/cluster.ts";
 export type { Spared } from "../sim/fs/power-loss/sparing.ts";
 export { drawFaults, type SwarmOptions } from "../runs/faults/draw-faults.ts";
@@ -27,12 +27,12 @@ export {
   SHARED_DISK_FAULTS,
   type DrawnKind,
   type FaultKind,
-} from "../topologies/fault-model.ts";
+} from "../topologies/definition/fault-model.ts";
 export type { Fault, FaultSubject, PlannedFault } from "../runs/faults/fault.ts";
 export type { Moment, MomentKind } from "../runs/faults/moment.ts";
 export { KEPT_PARTS, type KeptPart } from "../sim/fs/power-loss/kept-part.ts";
 export type { CallStep, EventStep, MessageStep, Step, Trigger, UnusualSteps } from "../runs/faults/trigger.ts";
-export type { ObjectStoreNumbers } from "../topologies/topology.ts";
+export type { ObjectStoreNumbers } from "../topologies/definition/topology.ts";
 export type { DiskNumbers, DiskProfileName, NetworkNumbers } from "../runs/plans/hardware.ts";
 export type { Load, RateChange, Recovery } from "../runs/load/load.ts";
 export type {
@@ -59,8 +59,8 @@ export {
   type Shown,
 } from "../runs/scenario.ts";
 export { SHARD_CHANGES, type ShardChange } from "../runs/shard-changes.ts";
-export type { ExpectationDraft, FaultDraft, PlanDraft, ScenarioFile } from "./complete-scenario.ts";
-export { traceScenario, type TraceScenario, type TraceScenarioOptions } from "./trace-scenario.ts";
+export type { ExpectationDraft, FaultDraft, PlanDraft, ScenarioFile } from "./definition/complete-scenario.ts";
+export { traceScenario, type TraceScenario, type TraceScenarioOptions } from "./traces/trace-scenario.ts";
 export {
   OperationTraceError,
   parseOperationTrace,
@@ -85,7 +85,7 @@ export {
   type RegisterWeights,
   type WriterOptions,
 } from "./workloads/register.ts";
-import { expandDesignName } from "./short-names.ts";
+import { expandDesignName } from "./definition/short-names.ts";
 export { scanClients, type ScanOptions } from "./workloads/scan.ts";
 export { setClients, type SetOptions } from "./workloads/set.ts";
 export { ycsbClients, type YcsbOptions, type YcsbWorkload } from "./workloads/ycsb.ts";

@@ -7,14 +7,14 @@ export { drawChaos, drawFaultOf, drawFaults, withOperatorSteps } from "../runs/f
 export { ALL_NODES, FOR_GOOD, type Fault, type FaultSubject, type PlannedFault } from "../runs/faults/fault.ts";
 export type { ClientPlan, ClientStep, Plan, PlannedOperation, WorkloadKind } from "../runs/plans/plan.ts";
 export type { DrawnPlan, Expectation, FindingKind, Needs, Scenario, Shown } from "../runs/scenario.ts";
-export { COMMON_FAULTS, DISK_FAULTS, type DrawnKind } from "../topologies/fault-model.ts";
-export type { ReadTarget, SyncMode } from "../topologies/client-interface.ts";
-export type { ClusterConfig, ClusterSettings } from "../topologies/topology.ts";
-export { defineScenario, type TimedFault } from "./define-scenario.ts";
-export { drawCluster } from "./drawn-cluster.ts";
-export { hold, violates } from "./expectations.ts";
-export { LINUX_MOUNT, machines } from "./machines.ts";
-export { stepOf } from "./operator-step.ts";
+export { COMMON_FAULTS, DISK_FAULTS, type DrawnKind } from "../topologies/definition/fault-model.ts";
+export type { ReadTarget, SyncMode } from "../topologies/clients/client-interface.ts";
+export type { ClusterConfig, ClusterSettings } from "../topologies/definition/topology.ts";
+export { defineScenario, type TimedFault } from "./definition/define-scenario.ts";
+export { drawCluster } from "./definition/drawn-cluster.ts";
+export { hold, violates } from "./suites/expectations.ts";
+export { LINUX_MOUNT, machines } from "./definition/machines.ts";
+export { stepOf } from "./operator-actions/operator-step.ts";
 export { bankClients } from "./workloads/bank.ts";
 export { CROWD_KEYS, writingCrowd } from "./workloads/crowd.ts";
 export {

@@ -7,10 +7,10 @@ import { assertHolds } from "../library/test/index.ts";
 import { render } from "../messages/render.ts";
 import { Film } from "../explain/picture/film.ts";
 import type { Story } from "../explain/story/story.ts";
-import { ownTopologies } from "../scenarios/own-topologies.ts";
+import { ownTopologies } from "../scenarios/definition/own-topologies.ts";
 import failover from "../cli/project/templates/designs/failover.ts";
 import raft from "../cli/project/templates/designs/raft.ts";
-import { completeTopology, type Design } from "../topologies/design.ts";
+import { completeTopology, type Design } from "../topologies/definition/design.ts";
 import { liesOfStory } from "./report-ui/story/story-lies.ts";
 import { outcomeOf, recorded } from "./explain/support/recorded.ts";
 

@@ -86,9 +86,22 @@ export { connectCoordinator, connectObjectStore } from "./blocks/services.ts";
 export type { Coordinator, ServiceClient, Versioned } from "./blocks/services.ts";
 export { every, waitUntil } from "./blocks/tasks.ts";
 export { openValues, type DurableValues } from "./blocks/values.ts";
-export { NodeCaller } from "./cluster-client.ts";
-export { completeTopology, defineDesign, type Design, type OperationHandler, type ReportState } from "./design.ts";
-export { addChanges, effectOf, type Change, type Effect, type Found, type KeyedOperation } from "./effect.ts";
+export { NodeCaller } from "./clients/cluster-client.ts";
+export {
+  completeTopology,
+  defineDesign,
+  type Design,
+  type OperationHandler,
+  type ReportState,
+} from "./definition/design.ts";
+export {
+  addChanges,
+  effectOf,
+  type Change,
+  type Effect,
+  type Found,
+  type KeyedOperation,
+} from "./operations/effect.ts";
 export {
   tolerates,
   COMMON_FAULTS,
@@ -96,31 +109,37 @@ export {
   type FaultKind,
   type FaultLimit,
   type FaultModel,
-} from "./fault-model.ts";
-export { KeyLocks, type LockMode } from "./key-locks.ts";
-export { isReadOnly, keysOf, type ClientOperation, type DataValue, type TransactionStep } from "./operation.ts";
-export { OperationExecutor } from "./operation-executor.ts";
+} from "./definition/fault-model.ts";
+export { KeyLocks, type LockMode } from "./operations/key-locks.ts";
+export {
+  isReadOnly,
+  keysOf,
+  type ClientOperation,
+  type DataValue,
+  type TransactionStep,
+} from "./operations/operation.ts";
+export { OperationExecutor } from "./operations/operation-executor.ts";
 export { limitedRight, type Held, type Holding, type Right } from "./checks/limited-right.ts";
 export { oneEntryPerIndex } from "./checks/one-entry-per-index.ts";
 export { oneLeaderPerEpoch } from "./checks/one-leader-per-epoch.ts";
 export { reportInvariant, type NodeReport } from "./checks/report-invariant.ts";
 export { positionsNeverRegress } from "./checks/position-invariant.ts";
-export { LOSS_FAULTS, type IsolationLevel, type ModePromise } from "./promises.ts";
-export type { ClientReply, RequestTerms } from "./protocol.ts";
-export { findKeys, readOperation, type Readable } from "./read-operation.ts";
-export { ReadWriteNode } from "./read-write-node.ts";
-export { failed, refusalOf, uncertain, type Refusal } from "./refusal.ts";
+export { LOSS_FAULTS, type IsolationLevel, type ModePromise } from "./definition/promises.ts";
+export type { ClientReply, RequestTerms } from "./serving/protocol.ts";
+export { findKeys, readOperation, type Readable } from "./operations/read-operation.ts";
+export { ReadWriteNode } from "./serving/read-write-node.ts";
+export { failed, refusalOf, uncertain, type Refusal } from "./operations/refusal.ts";
 export { toleratesLostDisks, nodeNames, onLocalDisks } from "./replication/local-disks.ts";
-export { holding } from "./roles.ts";
-export { NOT_PRIMARY, notPrimary, RoutedClient } from "./routed-client.ts";
-export { serveClients } from "./serve.ts";
-export { resolveSettings, SettingError } from "./settings.ts";
-export type { DeclaredSettings, Setting, SettingValue, SettingValues } from "./settings.ts";
-export { StoredValueError, type StoredKind } from "./stored-values.ts";
-export * from "./client-interface.ts";
-export * from "./step-invariant.ts";
-export * from "./topology.ts";
-export type * from "./compiled-program.ts";
-export type { CommonFields, Reported } from "./fields.ts";
-export type { Arguments, CustomOperation } from "./custom-operation.ts";
-export type { Workload, WorkloadOf } from "./workload.ts";
+export { holding } from "./definition/roles.ts";
+export { NOT_PRIMARY, notPrimary, RoutedClient } from "./clients/routed-client.ts";
+export { serveClients } from "./serving/serve.ts";
+export { resolveSettings, SettingError } from "./definition/settings.ts";
+export type { DeclaredSettings, Setting, SettingValue, SettingValues } from "./definition/settings.ts";
+export { StoredValueError, type StoredKind } from "./operations/stored-values.ts";
+export * from "./clients/client-interface.ts";
+export * from "./definition/step-invariant.ts";
+export * from "./definition/topology.ts";
+export type * from "./definition/compiled-program.ts";
+export type { CommonFields, Reported } from "./definition/fields.ts";
+export type { Arguments, CustomOperation } from "./operations/custom-operation.ts";
+export type { Workload, WorkloadOf } from "./definition/workload.ts";

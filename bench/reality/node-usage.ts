@@ -1,7 +1,7 @@
 import type { FileSystem } from "../../host/file-system.ts";
 import type { Host } from "../../host/host.ts";
 import type { Duration } from "../../host/time.ts";
-import type { NodeState, TopologyNode } from "../../topologies/topology.ts";
+import type { NodeState, TopologyNode } from "../../topologies/definition/topology.ts";
 import { machineTime, processorTime, type Span } from "./machine-time.ts";
 import { PauseWatch } from "./pauses.ts";
 

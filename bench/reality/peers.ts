@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { raftReadIndex } from "../../topologies/raft/raft.ts";
 import { single } from "../../topologies/single/single.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { walStreamAsync, walStreamSemi } from "../../topologies/wal-stream/wal-stream.ts";
 import { startEtcd } from "./etcd.ts";
 import { startPostgreSql } from "./postgresql.ts";

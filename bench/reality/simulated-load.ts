@@ -7,7 +7,7 @@ import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
 import { PLAN_SCHEMA, type Plan } from "../../runs/plans/plan.ts";
 import { buildWorld } from "../../runs/world.ts";
 import { ObservedTrace } from "../../sim/trace.ts";
-import type { ClusterConfig, Topology } from "../../topologies/topology.ts";
+import type { ClusterConfig, Topology } from "../../topologies/definition/topology.ts";
 import { overlap, type Span } from "./machine-time.ts";
 import { latenciesOf, type Conditions } from "./real-load.ts";
 

@@ -9,7 +9,7 @@ import { SimulatedNetwork } from "../../sim/network/network.ts";
 import { networkProfiles } from "../../sim/network/profile.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import { raftReadIndex } from "../../topologies/raft/raft.ts";
-import type { ClusterConfig, TopologyNode } from "../../topologies/topology.ts";
+import type { ClusterConfig, TopologyNode } from "../../topologies/definition/topology.ts";
 import { quantile } from "../measure.ts";
 import type { Variant } from "./peers.ts";
 import {

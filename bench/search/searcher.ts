@@ -10,8 +10,8 @@ import { loadTopology } from "../../loading/load-topology.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { plantedDesignBugs } from "../../scenarios/bugs/catalogue.ts";
-import { surveyDesign } from "../../scenarios/design-survey.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { processorSeconds } from "../measure.ts";
 
 export interface SearchJob {

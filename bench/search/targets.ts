@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { plantedDesignBugs } from "../../scenarios/bugs/catalogue.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { modeOf } from "../../topologies/family.ts";
+import { modeOf } from "../../topologies/definition/family.ts";
 import { DESIGN_FLAWS } from "../design-flaws/flaws.ts";
 import { changeSource, DESIGNS, type DesignName, type Replacement } from "../flaws/designs.ts";
 import { FLAWS } from "../flaws/flaws.ts";

@@ -1,5 +1,5 @@
 /** The rounds of `src/main.rs` as a design for Faultline. */
-import type { ScenarioFile } from "../../scenarios/complete-scenario.ts";
+import type { ScenarioFile } from "../../scenarios/definition/complete-scenario.ts";
 import { defineDesign, MILLISECOND, nodeNames, OpenFlag, openLog, SECOND, serveCalls } from "../../topologies/index.ts";
 import type { Design, Host } from "../../topologies/index.ts";
 

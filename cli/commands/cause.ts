@@ -21,7 +21,7 @@ import type { Finding } from "../../runs/scenario.ts";
 import { decisiveStep, type Story } from "../../explain/story/story.ts";
 import { storyOfRun } from "../../explain/story/story-of-run.ts";
 import { printStory } from "../../terminal/print-story.ts";
-import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
+import { runPlan, topologyOf } from "../../scenarios/definition/run-plan.ts";
 import { RetainedTrace, type TraceRecord } from "../../sim/trace.ts";
 import { numberOfWorkers, wholeNumber } from "../../terminal/arguments.ts";
 import { ExitCode } from "../shell/exit-code.ts";

@@ -8,7 +8,7 @@ import { MAIN_DESIGNS, STANDARD_NAMES } from "../../evaluation/standard-systems.
 import { DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
 import { SEEDS, listTooLarge, seriesOf } from "../../evaluation/wanted-runs.ts";
 import { designRows, type DesignRow } from "../../report/designs/design-rows.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import { BUDGET_OPTION, readBudget } from "../compare/budget-option.ts";
 import { compareSystem } from "../compare/compare-system.ts";
@@ -29,7 +29,7 @@ import { ExitCode } from "../shell/exit-code.ts";
 import { DESIGN_ARGUMENT, WORKERS_OPTION } from "../../terminal/syntax.ts";
 import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { text, UsageError, wordsOf } from "../../terminal/usage-error.ts";
-import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 
 const DEFAULT_PATH = join(REPORT_FOLDER, MEASUREMENTS_JSON);
 

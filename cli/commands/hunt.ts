@@ -7,8 +7,8 @@ import { huntDesign, type HuntOutcome, type HuntRequest } from "../../hunt/hunt-
 import { readKnownCases } from "../../hunt/known-cases.ts";
 import { PageRecorder } from "../../hunt/page-recorder.ts";
 import { FunctionCoverage } from "../../loading/function-coverage.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import { isSlowProgram, runsJavaScript } from "../../runs/program-run.ts";
 import { numberOfWorkers, wholeNumber } from "../../terminal/arguments.ts";
 import { DESIGN_ARGUMENT, REPORTER_OPTIONS, WORKERS_OPTION, type Arguments } from "../../terminal/syntax.ts";

@@ -8,7 +8,7 @@ import { suggestTemplate } from "../../programs/server/installed/known-servers.t
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { fittedScenarios } from "../../scenarios/fitted.ts";
 import { HAZARD_HUNTS, HAZARDS } from "../../scenarios/hazards/all.ts";
-import { suites } from "../../scenarios/suites.ts";
+import { suites } from "../../scenarios/suites/suites.ts";
 import { didYouMean } from "../../terminal/arguments.ts";
 import { ExitCode } from "../shell/exit-code.ts";
 import { counted } from "../../explain/describe-problem.ts";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { topologyOf } from "../../scenarios/run-plan.ts";
+import { topologyOf } from "../../scenarios/definition/run-plan.ts";
 import { fileReplay, shellWord } from "../../explain/replay-command.ts";
 import { nameHarm } from "../../explain/describe-data.ts";
 import type { JudgedHarm } from "../../runs/judge/data-outcome.ts";

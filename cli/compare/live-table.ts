@@ -15,7 +15,7 @@ import { UNJUDGED } from "../../runs/judge/data-outcome.ts";
 import { MetricsTally } from "../../runs/metrics/metrics-tally.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";
 import { displayWidth, wrap, type Terminal } from "../../terminal/terminal.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { drawGrid } from "./hazard-grid.ts";
 import { drawLegend } from "./print-hazards.ts";
 

@@ -4,17 +4,17 @@ import { EXPERIMENTS } from "../../evaluation/experiments.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { withShipped } from "../../evaluation/saved/shipped.ts";
 import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { missingOperations } from "../../runs/plans/supported-operations.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { findTopology } from "../../loading/find-topology.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
 import type { CommandContext } from "../shell/command.ts";
 import { measureInto, type MeasuringRequest } from "./measure-designs.ts";
 import { measureForChoice } from "./measure-for-choice.ts";
 import { findMeasurements, openMeasurements } from "./saved-measurements.ts";
-import { expandDesignName } from "../../scenarios/short-names.ts";
+import { expandDesignName } from "../../scenarios/definition/short-names.ts";
 
 /**
  * Loads the designs that a command names, each once. A file gets one name however its path is spelt, because its

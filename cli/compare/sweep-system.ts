@@ -10,9 +10,9 @@ import {
 import { noMeasurements, type Measurements } from "../../evaluation/saved/measurements.ts";
 import type { System } from "../../evaluation/system.ts";
 import { reasonText } from "../../report/choice/reason.ts";
-import { designOf } from "../../topologies/family.ts";
+import { designOf } from "../../topologies/definition/family.ts";
 import { knownSettings } from "../../evaluation/choice/design-settings.ts";
-import type { ClusterSettings, Topology } from "../../topologies/topology.ts";
+import type { ClusterSettings, Topology } from "../../topologies/definition/topology.ts";
 import { didYouMean } from "../../terminal/arguments.ts";
 import { fit, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";

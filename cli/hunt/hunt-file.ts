@@ -5,8 +5,8 @@ import { listSources } from "../../hunt/hunt-report.ts";
 import { forgetResults, huntStateSchema, NEW_HUNT, type HuntState } from "../../hunt/hunt-state.ts";
 import type { Shard } from "../../runs/suite.ts";
 import { text } from "../../terminal/usage-error.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { ProgressFile } from "../run/progress-file.ts";
 
 const FORMAT = "faultline-hunt-progress-1";

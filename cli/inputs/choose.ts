@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { CAREFUL_MODES } from "../../scenarios/sweep/suite.ts";
-import { SURVEY_SCENARIO } from "../../scenarios/survey-plan.ts";
-import { surveyScenarioOf } from "../../scenarios/survey-scenario.ts";
+import { SURVEY_SCENARIO } from "../../scenarios/survey/survey-plan.ts";
+import { surveyScenarioOf } from "../../scenarios/survey/survey-scenario.ts";
 import { Sweep, SWEEP } from "../../scenarios/sweep/sweep.ts";
 import { scenarios, scenariosOfDesigns } from "../../scenarios/catalogue.ts";
 import { CHECKLIST_KINDS } from "../../scenarios/checklist/checklist.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import type { Expectation, Scenario } from "../../runs/scenario.ts";
 import { someScenarios } from "../../terminal/arguments.ts";
 import { seedReplay } from "../../explain/replay-command.ts";
@@ -15,13 +15,13 @@ import { checkDeterminism } from "../run/check-determinism.ts";
 import { fitWatched } from "../workers/watched-survey.ts";
 import { checkOperations, checkPlans } from "../../loading/check-fit.ts";
 import { findTopology, isSameTopology } from "../../loading/find-topology.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
 import { loadScenario } from "../../loading/load-scenario.ts";
 import { isDataFile, isScenarioModule } from "../../loading/scenario-word.ts";
 import { TRACE_OPTIONS, withTraceOptions } from "../../loading/trace-options.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
-import { expandDesignName } from "../../scenarios/short-names.ts";
+import { expandDesignName } from "../../scenarios/definition/short-names.ts";
 import { refuseMistakenWord } from "./mistaken-word.ts";
 
 /** The largest seed: short enough to read out, and exactly representable as a number. */

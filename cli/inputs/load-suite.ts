@@ -6,12 +6,12 @@ import { didYouMean } from "../../terminal/arguments.ts";
 import { text } from "../../terminal/usage-error.ts";
 import { importSettings } from "../../loading/import-module.ts";
 import { loadProblem } from "../../loading/load-problem.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { parseJsonFile } from "../../files/parse-json-file.ts";
 import { fileError, readTextFile } from "../../files/read-text-file.ts";
 import { isScenarioFile } from "../../loading/scenario-word.ts";
 import { pathBeside } from "../../files/user-file.ts";
-import { expandDesignName } from "../../scenarios/short-names.ts";
+import { expandDesignName } from "../../scenarios/definition/short-names.ts";
 
 /** A scenario of a user's suite, and how to run it. Paths are relative to the working directory. */
 export interface OwnEntry {

@@ -3,7 +3,7 @@ import { statSync } from "node:fs";
 import { readTextFile } from "../../files/read-text-file.ts";
 import { isScenarioFile } from "../../loading/scenario-word.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
-import { SHORT_NAMES } from "../../scenarios/short-names.ts";
+import { SHORT_NAMES } from "../../scenarios/definition/short-names.ts";
 import { didYouMean, guess, someScenarios, suggest } from "../../terminal/arguments.ts";
 import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
 import { loadSuite } from "./load-suite.ts";
@@ -27,7 +27,7 @@ export async function refuseMistakenWord(command: string, word: string): Promise
 
 async function suggestFor(command: string, word: string): Promise<Sentence[]> {
   // Only an error needs the suites, so a replay does not wait for them to load.
-  const { suites } = await import("../../scenarios/suites.ts");
+  const { suites } = await import("../../scenarios/suites/suites.ts");
   if (suites.has(word)) return suggest([runSuite(word)]);
   if (topologies.has(word) || SHORT_NAMES.has(word)) return suggest([`faultline ${command} SCENARIO --design ${word}`]);
   // The address of a cell, also with the row first.

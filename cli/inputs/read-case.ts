@@ -7,7 +7,7 @@ import { expectationOf, type Case } from "../../runs/plans/case.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { drawVariant } from "../../runs/plans/variants.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { keptCases } from "../../scenarios/kept-cases.ts";
+import { keptCases } from "../../scenarios/suites/kept-cases.ts";
 import { text, type Text } from "../../terminal/usage-error.ts";
 import type { Subject } from "../replay/replay-plan.ts";
 

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { isAbsolute, join, relative, resolve } from "node:path";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { REPORT_PATH } from "../inputs/saved-report.ts";
 import { isScenarioFile } from "../../loading/scenario-word.ts";
 import { environmentWithoutRepository } from "../project/git.ts";
@@ -14,7 +14,7 @@ import { wordsOf, type Sentence } from "../../terminal/usage-error.ts";
 import { isCellAddress } from "./cell-run.ts";
 import { checkOut } from "./check-out.ts";
 import { MERGED_PREFIX, mergeFolders } from "./merge-folders.ts";
-import { expandDesignName } from "../../scenarios/short-names.ts";
+import { expandDesignName } from "../../scenarios/definition/short-names.ts";
 
 /**
  * Runs `faultline replay` with the sources and packages of an earlier commit. Files that the commit does not have are

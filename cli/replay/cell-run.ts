@@ -5,12 +5,12 @@ import { buildHazardTable, type CellRun, type HazardCell } from "../../report/ha
 import { describeOnlyLag } from "../../report/hazard-text.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { topologyFound } from "../../loading/found-again.ts";
-import { COMPARED_MODES } from "../../scenarios/comparison-suite.ts";
+import { COMPARED_MODES } from "../../scenarios/suites/comparison-suite.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";
 import { labelled, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { readSavedReport, REPORT_FOLDER, REPORT_JSON } from "../inputs/saved-report.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
-import { ownDesignsOf } from "../../topologies/family.ts";
+import { ownDesignsOf } from "../../topologies/definition/family.ts";
 
 /** The last versions with fewer built-in rows, the latest first. The rows of users' designs followed those rows. */
 const SHORTER_TABLES = [

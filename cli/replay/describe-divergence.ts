@@ -1,5 +1,5 @@
 import { msg, type Translatable } from "../../host/text/translatable.ts";
-import { runPlan } from "../../scenarios/run-plan.ts";
+import { runPlan } from "../../scenarios/definition/run-plan.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { formatMoment } from "../../messages/format.ts";
 import type { Plan } from "../../runs/plans/plan.ts";

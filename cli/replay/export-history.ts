@@ -3,7 +3,7 @@ import { isChange, leftBy } from "../../checkers/registers.ts";
 import { shellWord } from "../../explain/replay-command.ts";
 import { historyOf, type RecordedOperation } from "../../runs/clients/operation-log.ts";
 import { isJudgedByLevel } from "../../runs/judge/consistency/isolation.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { writeOutput } from "../../files/output-file.ts";
 import type { Terminal } from "../../terminal/terminal.ts";
 import { PROBE_KEY } from "../../runs/plans/workload-table.ts";

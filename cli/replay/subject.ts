@@ -3,7 +3,7 @@ import { MomentCodeError, parseMomentCode, type MomentCode } from "../../explain
 import { unpackPlan } from "../../explain/timeline/plan-code.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
-import { topologyOf } from "../../scenarios/run-plan.ts";
+import { topologyOf } from "../../scenarios/definition/run-plan.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
@@ -11,7 +11,7 @@ import { scenarios } from "../../scenarios/catalogue.ts";
 import { SWEEP } from "../../scenarios/sweep/sweep.ts";
 import { wholeNumber } from "../../terminal/arguments.ts";
 import { build } from "../../files/build.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import { cellRun, isCellAddress } from "./cell-run.ts";
 import { mainFinding } from "./main-finding.ts";
 import { isCaseFile, planSubject, readSubject, variantSubject, type FileSubject } from "../inputs/read-case.ts";
@@ -19,7 +19,7 @@ import { labelled } from "../../terminal/terminal.ts";
 import { chooseAny, MAX_SEED } from "../inputs/choose.ts";
 import type { CommandContext } from "../shell/command.ts";
 import type { Subject } from "./replay-plan.ts";
-import { expandDesignName } from "../../scenarios/short-names.ts";
+import { expandDesignName } from "../../scenarios/definition/short-names.ts";
 
 /**
  * Finds the run that the arguments of a command name: a seed, a saved case or plan, a cell of the table of hazards, or

@@ -2,7 +2,7 @@ import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { formatMoment } from "../../messages/format.ts";
 import { filesAt, type RunPoint, type OpenedFiles } from "../../runs/files-at.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { writeFolders } from "../../files/output-folder.ts";
 import type { Terminal } from "../../terminal/terminal.ts";
 import { databases } from "../workers/prepared-databases.ts";

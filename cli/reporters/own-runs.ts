@@ -1,13 +1,13 @@
 import { relative } from "node:path";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { resultOf } from "../../report/entry-result.ts";
 import { recordRun, type Surroundings } from "../../explain/recording/record-run.ts";
 import { savedRunText, type PackedRun, type SavedRun } from "../../explain/recording/saved-run.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";
-import { ownTopologies } from "../../scenarios/own-topologies.ts";
+import { ownTopologies } from "../../scenarios/definition/own-topologies.ts";
 import { build } from "../../files/build.ts";
 import { changedSince } from "../../loading/sources.ts";
 import type { CommandContext } from "../shell/command.ts";

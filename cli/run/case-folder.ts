@@ -4,7 +4,7 @@ import { scenarioWord } from "../../report/suite-report.ts";
 import type { Case } from "../../runs/plans/case.ts";
 import type { SuiteCase } from "../../runs/suite.ts";
 import { isForeseen, type Expectation } from "../../runs/scenario.ts";
-import { keptCases } from "../../scenarios/kept-cases.ts";
+import { keptCases } from "../../scenarios/suites/kept-cases.ts";
 import { JSON_FILE, loadCase, readDesignOfCase } from "../../hunt/read-case.ts";
 import { isSameTopology } from "../../loading/find-topology.ts";
 import { readTextFile } from "../../files/read-text-file.ts";

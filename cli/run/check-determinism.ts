@@ -1,6 +1,6 @@
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
-import { completeScenario, type ScenarioFile } from "../../scenarios/complete-scenario.ts";
+import { completeScenario, type ScenarioFile } from "../../scenarios/definition/complete-scenario.ts";
 import { importModule } from "../../loading/import-module.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
 

@@ -1,7 +1,7 @@
 import { awaitsOtherShards } from "../../report/judge-suite.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Scenario } from "../../runs/scenario.ts";
-import { isTraceScenario } from "../../scenarios/trace-scenario.ts";
+import { isTraceScenario } from "../../scenarios/traces/trace-scenario.ts";
 import { writeBlob } from "./blob.ts";
 import { build } from "../../files/build.ts";
 import { saveFailures, type SavedFailure } from "./save-failures.ts";

@@ -4,9 +4,9 @@ import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { coveredBy } from "../../scenarios/claims/entries-for.ts";
 import { ledger } from "../../scenarios/claims/ledger.ts";
 import { modesOf, type Shard, type Suite } from "../../runs/suite.ts";
-import { suites } from "../../scenarios/suites.ts";
+import { suites } from "../../scenarios/suites/suites.ts";
 import { loadSuite, type OwnEntry } from "../inputs/load-suite.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { isScenarioFile } from "../../loading/scenario-word.ts";
 import { numberOfWorkers, oneOf, someScenarios, suggest, wholeNumber } from "../../terminal/arguments.ts";
 import type { RunArguments } from "../commands/run.ts";
@@ -25,7 +25,7 @@ import { TRACE_OPTIONS } from "../../loading/trace-options.ts";
 import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
 import { listCases } from "../../hunt/read-case.ts";
 import { DEFAULT_VARIANTS } from "../../runs/plans/variants.ts";
-import { expandDesignName } from "../../scenarios/short-names.ts";
+import { expandDesignName } from "../../scenarios/definition/short-names.ts";
 
 /** The maximum number of seeds per mode in one run. */
 export const MAX_SEEDS = 1_000_000_000;

@@ -9,7 +9,7 @@ import { identityOf, isSameFinding, type FindingIdentity } from "../../runs/judg
 import { compareSeverity, propertiesOf } from "../../runs/judge/finding-table.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { isForeseen } from "../../runs/scenario.ts";
-import { topologyOf } from "../../scenarios/run-plan.ts";
+import { topologyOf } from "../../scenarios/definition/run-plan.ts";
 import { subjectOfEntry } from "../replay/entry-subject.ts";
 import type { SuiteRequest } from "./suite-request.ts";
 import { surveyFailedModes } from "./sweep-modes.ts";

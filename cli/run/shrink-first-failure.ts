@@ -6,8 +6,8 @@ import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts
 import type { Plan } from "../../runs/plans/plan.ts";
 import { selectFinding } from "../../runs/scenario.ts";
 import { planSize } from "../../runs/shrink/items.ts";
-import { topologyOf } from "../../scenarios/run-plan.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
+import { topologyOf } from "../../scenarios/definition/run-plan.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import { subjectOfEntry } from "../replay/entry-subject.ts";
 import type { CommandContext } from "../shell/command.ts";
 import { withWatchedRunner } from "../workers/watched-runner.ts";

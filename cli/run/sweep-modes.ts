@@ -3,7 +3,7 @@ import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Suite } from "../../runs/suite.ts";
 import { Sweep, SWEEP } from "../../scenarios/sweep/sweep.ts";
 import { findTopology } from "../../loading/find-topology.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
 import { fitWatched } from "../workers/watched-survey.ts";
 import { requestMode } from "./own-suite.ts";

@@ -18,7 +18,7 @@ import { planOfRun, runsBehind, type ExperimentRuns } from "../../report/designs
 import { cellText, settingText } from "../../report/designs/figure-text.ts";
 import { systemText } from "../../report/designs/notes.ts";
 import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { REPORT_FOLDER } from "../inputs/saved-report.ts";
 import { nameWidth, printRow, printRows } from "../shell/rows.ts";
 

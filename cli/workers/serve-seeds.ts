@@ -3,7 +3,7 @@ import { nameThisThread } from "../../host/nodejs/processor-time.ts";
 import type { PageRun } from "../../hunt/record-example.ts";
 import { findTopology } from "../../loading/find-topology.ts";
 import { FunctionCoverage } from "../../loading/function-coverage.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import {
   Heartbeat,
   type ExampleJob,

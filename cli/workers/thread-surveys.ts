@@ -2,7 +2,7 @@ import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { CachedSurvey } from "../../hunt/cached-survey.ts";
 import { surveyWithFirstRun, type SurveyRequest, type SurveyWithRun } from "../../hunt/plan-runner.ts";
 import { findTopology } from "../../loading/find-topology.ts";
-import { servesEveryScenario, type DesignSurvey } from "../../scenarios/design-survey.ts";
+import { servesEveryScenario, type DesignSurvey } from "../../scenarios/survey/design-survey.ts";
 import type { Watched } from "./serve-seeds.ts";
 
 /** The surveys that one worker thread has made. Each takes several runs, so all scenarios of a design share it. */

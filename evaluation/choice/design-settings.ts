@@ -1,6 +1,6 @@
 import { objectStoreSettingsOf } from "../../topologies/object-store/settings.ts";
 import { raftSettingsOf } from "../../topologies/raft/group/settings.ts";
-import { resolveSettings } from "../../topologies/settings.ts";
+import { resolveSettings } from "../../topologies/definition/settings.ts";
 import { shardedSettingsOf } from "../../topologies/sharded/settings.ts";
 import { DEFAULT_SETTINGS } from "../../topologies/shared-disk/settings.ts";
 import { supervisorSettingsOf } from "../../topologies/wal-stream/supervised/settings.ts";

@@ -1,9 +1,9 @@
 /** What a mode guarantees and assumes. All of it follows from the promises and the fault model that hunts test. */
 
 import type { Duration } from "../../host/time.ts";
-import { familyOf } from "../../topologies/family.ts";
-import type { Topology } from "../../topologies/topology.ts";
-import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import { familyOf } from "../../topologies/definition/family.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { copiesOf, isSharded, placementOf } from "../deployment.ts";
 import type { Figure } from "../figures/figures.ts";
 import { MAIN_DESIGNS } from "../standard-systems.ts";

@@ -1,4 +1,4 @@
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { Figure } from "../figures/figures.ts";
 import { robustnessOf } from "../figures/robustness.ts";
 import type { Measurements } from "../saved/measurements.ts";

@@ -1,5 +1,5 @@
 import { MINUTE, SECOND, type Duration } from "../../host/time.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { frequencyOf, isSurvivable, lossBoundOf, replicasOf } from "../deployment.ts";
 import type { ExperimentId } from "../experiments.ts";
 import { costDependsOnLoad } from "../figures/cost.ts";

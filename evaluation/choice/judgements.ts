@@ -1,7 +1,7 @@
 /** The needs of a system, and what is known about how a design meets them. */
 
 import type { Duration } from "../../host/time.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { ExperimentId } from "../experiments.ts";
 import type { Figure } from "../figures/figures.ts";
 import type { Robustness } from "../figures/robustness.ts";

@@ -1,4 +1,4 @@
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { FigureId } from "../figures/definitions.ts";
 import { figureOf, type Figure } from "../figures/figures.ts";
 import type { Measurements } from "../saved/measurements.ts";

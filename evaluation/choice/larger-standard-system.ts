@@ -1,6 +1,6 @@
 /** Finds a larger system on which a design fits, among those whose measurements the product contains. */
 
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { SHIPPED } from "../saved/shipped.ts";
 import { STANDARD_NAMES, STANDARD_SYSTEMS, type StandardSystem } from "../standard-systems.ts";
 import { isMeasuredAlike, type System } from "../system.ts";

@@ -1,8 +1,8 @@
 /** Finds the needs that a design misses according to its promises and its number of machines, without running it. */
 
 import { SECOND } from "../../host/time.ts";
-import type { Topology } from "../../topologies/topology.ts";
-import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { requestCostOf } from "../costs.ts";
 import { copiesOf, exposureOf, isSharded, machinesOf, readsAtAnyNode, replicasOf } from "../deployment.ts";
 import { consistencyOf, type System } from "../system.ts";

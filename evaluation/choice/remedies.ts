@@ -4,8 +4,8 @@
  */
 
 import { MINUTE } from "../../host/time.ts";
-import type { Topology } from "../../topologies/topology.ts";
-import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { exposureOf, isSharded, lossBoundOf } from "../deployment.ts";
 import { FACTOR_THAT_MATTERS } from "../figures/figures.ts";
 import { noMeasurements, type Measurements } from "../saved/measurements.ts";

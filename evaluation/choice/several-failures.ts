@@ -1,7 +1,7 @@
 /** Counts copies and machines to tell what several failures at the same time do to a design. No run simulates them. */
 
-import type { Topology } from "../../topologies/topology.ts";
-import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { copiesOf, replicasOf } from "../deployment.ts";
 import type { System } from "../system.ts";
 import { durabilityOf, effortStepOf } from "./guarantees.ts";

@@ -1,6 +1,6 @@
 import { SECOND } from "../../host/time.ts";
 import { WINDOW_ROUND_TRIPS } from "../../runs/load/load.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { primariesOf } from "../deployment.ts";
 import type { Measurements } from "../saved/measurements.ts";
 import { figureOf } from "./figures.ts";

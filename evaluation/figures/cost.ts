@@ -1,6 +1,6 @@
 import { CHECKPOINT_REQUESTS } from "../../topologies/object-store/checkpoints.ts";
-import type { Topology } from "../../topologies/topology.ts";
-import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { copiesOf, machinesOf } from "../deployment.ts";
 import { unmeasuredCheckpointsOf } from "../object-store.ts";
 import type { System } from "../system.ts";

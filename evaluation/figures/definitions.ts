@@ -1,5 +1,5 @@
 import { MINUTE } from "../../host/time.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { exposureOf, frequencyOf } from "../deployment.ts";
 import type { ExperimentId } from "../experiments.ts";
 import { seedsOf, type Measurements } from "../saved/measurements.ts";

@@ -6,7 +6,7 @@
 import type { Duration } from "../../host/time.ts";
 import { maxUnseen, shareInterval, type Interval } from "../../runs/metrics/interval.ts";
 import { intervalOf } from "../../runs/metrics/resampling.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { variedSystem, type Variation } from "../costs.ts";
 import { lossBoundOf } from "../deployment.ts";
 import { SPEED_EXPERIMENTS } from "../experiments.ts";

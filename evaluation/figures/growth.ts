@@ -1,4 +1,4 @@
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { Measurements } from "../saved/measurements.ts";
 import { LARGER_CLUSTERS, SHIPPED } from "../saved/shipped.ts";
 import { figureOf, type Figure } from "./figures.ts";

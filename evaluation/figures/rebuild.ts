@@ -1,8 +1,8 @@
 /** What it takes to replace a lost disk. This is arithmetic on the fields of a system: no run measures it. */
 
 import { MINUTE, SECOND, type Duration } from "../../host/time.ts";
-import type { Topology } from "../../topologies/topology.ts";
-import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { copiesOf, isSharded, machinesOf } from "../deployment.ts";
 import { restoreBandwidthOf } from "../object-store.ts";
 import type { System } from "../system.ts";

@@ -3,7 +3,7 @@
  * and doubled.
  */
 
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { BOUNDS, hasDefaultCost, parseVariation, SINGLE_VARIATIONS, type Variation } from "../costs.ts";
 import { SPEED_EXPERIMENTS } from "../experiments.ts";
 import { seedsOf, type Measurements, type Series } from "../saved/measurements.ts";

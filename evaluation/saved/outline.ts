@@ -4,10 +4,10 @@
 
 import * as v from "valibot";
 import { natural } from "../../runs/plans/basic-schemas.ts";
-import { completeTopology } from "../../topologies/design.ts";
-import { FAULT_KINDS } from "../../topologies/fault-model.ts";
-import type { ModePromise } from "../../topologies/promises.ts";
-import { SERVICES, type Topology } from "../../topologies/topology.ts";
+import { completeTopology } from "../../topologies/definition/design.ts";
+import { FAULT_KINDS } from "../../topologies/definition/fault-model.ts";
+import type { ModePromise } from "../../topologies/definition/promises.ts";
+import { SERVICES, type Topology } from "../../topologies/definition/topology.ts";
 import { clusterOf, placementOf } from "../deployment.ts";
 import type { System } from "../system.ts";
 

@@ -1,7 +1,7 @@
 import { fieldsOf } from "../../host/message-name.ts";
 import type { EventOf } from "../../runs/events.ts";
 import { valueLabel } from "../../runs/plans/plan.ts";
-import type { NumberingExhibit } from "../../topologies/events.ts";
+import type { NumberingExhibit } from "../../topologies/definition/events.ts";
 import type { Pair } from "./stored-pairs.ts";
 import { shownOperation } from "./shown-operations.ts";
 

@@ -1,12 +1,12 @@
 import { parseFileName } from "../../engine/base/file-names.ts";
 import { decodeUtf8 } from "../../host/utf8.ts";
 import { parsePaddedValue } from "../../runs/plans/plan.ts";
-import { decodeOperation, isReadOnly } from "../../topologies/operation.ts";
+import { decodeOperation, isReadOnly } from "../../topologies/operations/operation.ts";
 import { pairsOfOperation, shownValue, type Pair } from "./stored-pairs.ts";
 import type { ClientDataFinder } from "./client-data.ts";
 import type { ContentValue } from "./contents.ts";
 import { readBytes, readText } from "./formats/embedded.ts";
-import { decodeCustomOperation, flattenOperation } from "../../topologies/custom-operation.ts";
+import { decodeCustomOperation, flattenOperation } from "../../topologies/operations/custom-operation.ts";
 
 const MAX_DEPTH = 32;
 const HEX_BYTES = 32;

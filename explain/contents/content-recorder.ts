@@ -7,7 +7,7 @@ import { eventField, isEvent } from "../../runs/events.ts";
 import type { DataObserver, ObservedFile, ObservedMessage, ObservedWrite } from "../../sim/data-observer.ts";
 import type { FileServerRequest, Reply } from "../../sim/fs/shared/shared-protocol.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { NumberingExhibit } from "../../topologies/events.ts";
+import type { NumberingExhibit } from "../../topologies/definition/events.ts";
 import { shownValue } from "./stored-pairs.ts";
 import { CallPlaces, type CallLocator } from "./call-places.ts";
 import { ClientDataFinder, keysOfCall, writesOfCall } from "./client-data.ts";

@@ -6,7 +6,7 @@ import { isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { LogEntry } from "../../topologies/replication/position.ts";
 import type { LogExhibit } from "../../topologies/replication/replicated-log.ts";
-import type { ScopeLabel } from "../../topologies/scoped-host.ts";
+import type { ScopeLabel } from "../../topologies/serving/scoped-host.ts";
 import { readChange, readLogEntry } from "./formats/entries.ts";
 
 /** The entries of larger tables are not kept, or every compaction of a long run would add a copy of its data. */

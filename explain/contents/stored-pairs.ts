@@ -5,9 +5,14 @@ import { decodeLeniently } from "../../host/utf8.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
 import { type PlannedOperation, valueLabel } from "../../runs/plans/plan.ts";
 import type { DescribeStored } from "../../sim/kernel.ts";
-import { registersWrittenBy, decodeOperation, keysOf, type ClientOperation } from "../../topologies/operation.ts";
+import {
+  registersWrittenBy,
+  decodeOperation,
+  keysOf,
+  type ClientOperation,
+} from "../../topologies/operations/operation.ts";
 import { decodeChanges } from "../../topologies/replication/stored-changes.ts";
-import { nameOfStored } from "../../topologies/stored-values.ts";
+import { nameOfStored } from "../../topologies/operations/stored-values.ts";
 import { shownOperation } from "./shown-operations.ts";
 import { definitionOfOperation } from "../../runs/plans/operation-table.ts";
 

@@ -3,7 +3,7 @@ import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { Fingerprint } from "../../sim/fingerprint.ts";
-import type { CompiledProgram } from "../../topologies/compiled-program.ts";
+import type { CompiledProgram } from "../../topologies/definition/compiled-program.ts";
 
 /** The results of one story's reruns, by their names. They are saved as JSON, so null stands for undefined. */
 export type RerunResults = Record<string, unknown>;

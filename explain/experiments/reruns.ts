@@ -2,8 +2,8 @@
 import type { Plan } from "../../runs/plans/plan.ts";
 import { isSlowProgram } from "../../runs/program-run.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../../runs/run.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { KnownReruns } from "./rerun-results.ts";
 
 type Rerun = (changed: Plan) => Promise<RunReport | undefined>;

@@ -1,7 +1,7 @@
 import type { TraceValue } from "../../host/trace.ts";
 import type { CoreInspection } from "../../topologies/raft/core/inspection.ts";
 import type { RaftFields } from "../../topologies/raft/events.ts";
-import type { NodeState } from "../../topologies/topology.ts";
+import type { NodeState } from "../../topologies/definition/topology.ts";
 import type { WalStreamFields } from "../../topologies/wal-stream/events.ts";
 
 /** A path that code names. Most paths are only shown, and may lead to anything that a user's design reports. */

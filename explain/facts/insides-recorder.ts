@@ -6,7 +6,7 @@ import { isEvent } from "../../runs/events.ts";
 import type { CutExhibit } from "../../runs/faults/effect.ts";
 import type { DescribeStored } from "../../sim/kernel.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
-import type { NumberingExhibit } from "../../topologies/events.ts";
+import type { NumberingExhibit } from "../../topologies/definition/events.ts";
 import type { RaftDriver } from "../../topologies/raft/group/driver.ts";
 import type { RaftNodeState } from "../../topologies/raft/node.ts";
 import type { LogEntry } from "../../topologies/replication/position.ts";
@@ -16,7 +16,7 @@ import { COORDINATOR } from "../../topologies/sharded/layout.ts";
 import { newerMap, type GroupedNodeState, type ShardedNodeState } from "../../topologies/sharded/inspection.ts";
 import { machineOf } from "../../topologies/sharded/shard-service.ts";
 import type { ShardSeat } from "../../topologies/sharded/shard/group-state.ts";
-import type { NodeState } from "../../topologies/topology.ts";
+import type { NodeState } from "../../topologies/definition/topology.ts";
 import { DurableEntries } from "./durable-entries.ts";
 import {
   countTo,

@@ -1,6 +1,6 @@
 import { clientsOf, disksOf, lanesOf } from "../../runs/plans/machine-names.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 
 /** The machines of a run, in display order. */
 export interface Machines {

@@ -2,7 +2,7 @@ import type { RaftFields } from "../../topologies/raft/events.ts";
 import type { RaftDriver } from "../../topologies/raft/group/driver.ts";
 import { hostOf } from "../../topologies/raft/group/members.ts";
 import type { RaftNodeState } from "../../topologies/raft/node.ts";
-import type { NodeState } from "../../topologies/topology.ts";
+import type { NodeState } from "../../topologies/definition/topology.ts";
 import type { WalStreamFields } from "../../topologies/wal-stream/events.ts";
 import type { SupervisedNodeState } from "../../topologies/wal-stream/supervised/node.ts";
 import type { MemberState, Timer } from "./insides.ts";

@@ -1,7 +1,7 @@
 import type { HistoryValue } from "../../checkers/history.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
-import type { StoredKind } from "../../topologies/stored-values.ts";
+import type { StoredKind } from "../../topologies/operations/stored-values.ts";
 import { accessesOf, type KeyAccess } from "../../runs/plans/operation-table.ts";
 
 /** Translates operations into what they mean for single keys, with values as "key-stored" events show them. */

@@ -1,5 +1,5 @@
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { NodeState } from "../../topologies/topology.ts";
+import type { NodeState } from "../../topologies/definition/topology.ts";
 
 /** The state of a node after a record of the trace; undefined while the node is down. */
 export interface StateChange {

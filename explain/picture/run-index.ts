@@ -1,6 +1,6 @@
 import { isEvent, asDeclared, eventField, type EventField, type EventOf } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { NodeState } from "../../topologies/topology.ts";
+import type { NodeState } from "../../topologies/definition/topology.ts";
 import { FileHistory } from "./file-history.ts";
 import { Histories, History, Unread } from "../facts/history.ts";
 import { linkName } from "../facts/insides.ts";

@@ -3,7 +3,7 @@
 import type { Message } from "../../host/text/message.ts";
 import { valuesOfDrawn } from "../../runs/plans/drawn-settings.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { listOf, storyMessage } from "./clues.ts";
 import type { StorySetting } from "./story.ts";
 

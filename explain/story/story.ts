@@ -5,7 +5,7 @@ import type { FindingKind, FindingName } from "../../runs/scenario.ts";
 import type { CopyRecord } from "../facts/copy-record.ts";
 import type { SharedEpoch } from "../facts/leaders.ts";
 import { formatTime } from "../../messages/format.ts";
-import type { SettingValue } from "../../topologies/settings.ts";
+import type { SettingValue } from "../../topologies/definition/settings.ts";
 import type { Interleaving } from "./statements/interleave.ts";
 import type { CauseKind } from "../../scenarios/remedies.ts";
 

@@ -1,6 +1,6 @@
 import type { Plan } from "../../runs/plans/plan.ts";
 import { runPlanOn, type RunPlanOptions } from "../../runs/run.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { shortened } from "../../messages/format.ts";
 import { printable } from "../../messages/printable.ts";
 

@@ -6,7 +6,7 @@ import type { Verdict } from "../../runs/judge/verdict.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { FieldHistory } from "../facts/field-history.ts";
 import { AS_TRACED } from "../wording/record-message.ts";
 import { actsOf, type Act } from "./acts.ts";

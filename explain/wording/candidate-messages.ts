@@ -5,7 +5,7 @@ import { formatTime, shortened } from "../../messages/format.ts";
 import { printable } from "../../messages/printable.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
 import type { EventOf } from "../../runs/events.ts";
-import { describePlace } from "../../topologies/assertion.ts";
+import { describePlace } from "../../topologies/definition/assertion.ts";
 import { isRead, shownOperation } from "../contents/shown-operations.ts";
 import { nameMessageOf } from "./message-name.ts";
 

@@ -17,9 +17,9 @@ import { isUnexpected } from "../../runs/results/tally.ts";
 import { printDataOfRun } from "../../terminal/print-data.ts";
 import { printStory } from "../../terminal/print-story.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { UNKNOWN_FILE } from "./failure.ts";
-import { surveyDesign } from "../../scenarios/design-survey.ts";
+import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
 
 /** How much was tried for a saved case that has passed. */
 export interface CaseResult {

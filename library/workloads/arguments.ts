@@ -2,8 +2,8 @@
 import type { RandomStream } from "../../host/random.ts";
 import { copyArguments } from "../../runs/workloads/plain-data.ts";
 import { NamedStream } from "../../sim/random.ts";
-import type { Arguments } from "../../topologies/custom-operation.ts";
-import type { ArgumentSources, WorkloadOperation } from "../../topologies/workload.ts";
+import type { Arguments } from "../../topologies/operations/custom-operation.ts";
+import type { ArgumentSources, WorkloadOperation } from "../../topologies/definition/workload.ts";
 import type { OperationDefinition } from "./definition.ts";
 import { withoutStrictMode } from "../../sim/strict-mode.ts";
 import { blame } from "../../runs/workloads/mistakes.ts";

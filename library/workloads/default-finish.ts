@@ -1,6 +1,6 @@
 /** The final calls of a workload without a `finish` of its own, and how its `check` gets to see them. */
 import { sourcesOf } from "../../runs/workloads/fit-plan.ts";
-import type { Workload, WorkloadClient, WorkloadOperation } from "../../topologies/workload.ts";
+import type { Workload, WorkloadClient, WorkloadOperation } from "../../topologies/definition/workload.ts";
 import { callUntilOk, isDrawn, isFirstUsed } from "./healed-cluster.ts";
 
 /** How often each change is tried. The data may make one attempt do nothing, and a store may carry out only the first. */

@@ -1,8 +1,13 @@
 /** The short form in which users write a workload. */
 import type { CheckOptions } from "../../checkers/catalogue.ts";
 import type { Message } from "../../host/text/message.ts";
-import type { Arguments } from "../../topologies/custom-operation.ts";
-import type { ArgumentSources, KeyHistory, WorkloadCall, WorkloadClient } from "../../topologies/workload.ts";
+import type { Arguments } from "../../topologies/operations/custom-operation.ts";
+import type {
+  ArgumentSources,
+  KeyHistory,
+  WorkloadCall,
+  WorkloadClient,
+} from "../../topologies/definition/workload.ts";
 
 /** What a handler, an adapter's method or a model gets: the name of an operation, its key, and its arguments. */
 export interface WorkloadRequest {

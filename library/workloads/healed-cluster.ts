@@ -1,7 +1,7 @@
 /** What the final calls of all workloads have in common when they try operations in the healed cluster. */
 import type { Duration } from "../../host/time.ts";
-import type { Arguments } from "../../topologies/custom-operation.ts";
-import type { WorkloadCall, WorkloadClient } from "../../topologies/workload.ts";
+import type { Arguments } from "../../topologies/operations/custom-operation.ts";
+import type { WorkloadCall, WorkloadClient } from "../../topologies/definition/workload.ts";
 
 /** Whether this key got the first call of the run. A test that is too long to make on every key is made on this one. */
 export function isFirstUsed(client: WorkloadClient): boolean {

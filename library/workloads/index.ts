@@ -1,5 +1,5 @@
 /** The public module "faultline/workloads", for testing queues, logs, locks and operations of your own. */
-export type { Arguments } from "../../topologies/custom-operation.ts";
+export type { Arguments } from "../../topologies/operations/custom-operation.ts";
 export type {
   ArgumentSources,
   KeyHistory,
@@ -7,7 +7,7 @@ export type {
   WorkloadCall,
   WorkloadClient,
   WorkloadOf,
-} from "../../topologies/workload.ts";
+} from "../../topologies/definition/workload.ts";
 export { defineWorkload } from "./define-workload.ts";
 export type {
   OperationDefinition,

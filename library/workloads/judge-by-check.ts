@@ -1,8 +1,8 @@
 /** Judges the history of a key by a user's function. */
 import * as v from "valibot";
 import { printable } from "../../messages/printable.ts";
-import { previewValue } from "../../topologies/preview-value.ts";
-import type { KeyHistory, Workload } from "../../topologies/workload.ts";
+import { previewValue } from "../../topologies/operations/preview-value.ts";
+import type { KeyHistory, Workload } from "../../topologies/definition/workload.ts";
 import type { WorkloadProblem } from "./definition.ts";
 import { followsChange, toMessage } from "./judged-calls.ts";
 import { blame } from "../../runs/workloads/mistakes.ts";

@@ -2,7 +2,7 @@
 import { models, SIMULATED_MODEL } from "../../checkers/catalogue.ts";
 import { judge } from "../../checkers/judge-history.ts";
 import { similarNames } from "../../host/similar-names.ts";
-import type { Workload, WorkloadOperation } from "../../topologies/workload.ts";
+import type { Workload, WorkloadOperation } from "../../topologies/definition/workload.ts";
 import type { WorkloadDefinition } from "./definition.ts";
 import { followsChange, toMessage, toOperation } from "./judged-calls.ts";
 import { blame } from "../../runs/workloads/mistakes.ts";

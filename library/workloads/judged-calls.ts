@@ -3,7 +3,7 @@ import type { HistoryValue, Operation } from "../../checkers/history.ts";
 import type { Message } from "../../host/text/message.ts";
 import { printable } from "../../messages/printable.ts";
 import { withoutPadding } from "../../runs/plans/plan.ts";
-import type { WorkloadCall } from "../../topologies/workload.ts";
+import type { WorkloadCall } from "../../topologies/definition/workload.ts";
 
 /** Whether a successful call that shows the data began after a client's change had been acknowledged. */
 export function followsChange(

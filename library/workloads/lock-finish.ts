@@ -1,6 +1,6 @@
 /** The final calls on a lock: they acquire it again, and then try whether it is held until its holder releases it. */
 import { MILLISECOND, type Duration } from "../../host/time.ts";
-import type { WorkloadCall, WorkloadClient } from "../../topologies/workload.ts";
+import type { WorkloadCall, WorkloadClient } from "../../topologies/definition/workload.ts";
 import { backOff, callUntilKnown, callUntilOk, isTimely } from "./healed-cluster.ts";
 import { findHolder, grantsIn, mayBeOrphaned, type Grant } from "./lock-grants.ts";
 import { GRACE_PERIODS } from "./ready-made.ts";

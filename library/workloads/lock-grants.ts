@@ -1,6 +1,6 @@
 /** What the history of a lock says about its grants. Both its clients and its judge ask this. */
 import type { Duration } from "../../host/time.ts";
-import type { WorkloadCall } from "../../topologies/workload.ts";
+import type { WorkloadCall } from "../../topologies/definition/workload.ts";
 
 export interface Grant {
   readonly owner: string;

@@ -1,6 +1,6 @@
 /** The ready-made workload of a lock with fencing tokens. */
 import { MILLISECOND, type Duration } from "../../host/time.ts";
-import type { KeyHistory, WorkloadOf, WorkloadCall, WorkloadClient } from "../../topologies/workload.ts";
+import type { KeyHistory, WorkloadOf, WorkloadCall, WorkloadClient } from "../../topologies/definition/workload.ts";
 import type { WorkloadProblem } from "./definition.ts";
 import { isTimely } from "./healed-cluster.ts";
 import { finishLock } from "./lock-finish.ts";

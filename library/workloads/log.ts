@@ -4,7 +4,7 @@ import { checkKafka } from "../../checkers/kafka/kafka.ts";
 import { describeValue } from "../../checkers/support/describe-value.ts";
 import { checkKeys } from "../../host/check-keys.ts";
 import { SECOND } from "../../host/time.ts";
-import type { KeyHistory, WorkloadOf, WorkloadCall, WorkloadClient } from "../../topologies/workload.ts";
+import type { KeyHistory, WorkloadOf, WorkloadCall, WorkloadClient } from "../../topologies/definition/workload.ts";
 import type { WorkloadProblem } from "./definition.ts";
 import { callUntilOk, isDrawn, isFirstUsed } from "./healed-cluster.ts";
 import { callsAt, toOperation } from "./judged-calls.ts";

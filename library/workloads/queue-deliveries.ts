@@ -1,8 +1,8 @@
 /** What the history of a queue says about its messages. Both its final calls and its judge ask this. */
 import type { Duration } from "../../host/time.ts";
-import type { Arguments } from "../../topologies/custom-operation.ts";
-import type { DataValue } from "../../topologies/operation.ts";
-import type { WorkloadCall } from "../../topologies/workload.ts";
+import type { Arguments } from "../../topologies/operations/custom-operation.ts";
+import type { DataValue } from "../../topologies/operations/operation.ts";
+import type { WorkloadCall } from "../../topologies/definition/workload.ts";
 import { isTimely } from "./healed-cluster.ts";
 
 interface Delivery extends Arguments {

@@ -1,6 +1,6 @@
 /** The final calls on a queue: they drain it, and then try whether new messages pass through it and stay removed. */
 import type { Duration } from "../../host/time.ts";
-import type { WorkloadClient } from "../../topologies/workload.ts";
+import type { WorkloadClient } from "../../topologies/definition/workload.ts";
 import { backOff, callUntilKnown, callUntilOk, isDrawn, isFirstUsed } from "./healed-cluster.ts";
 import { deliveryOf, findMissing, findReturn } from "./queue-deliveries.ts";
 import { GRACE_PERIODS } from "./ready-made.ts";

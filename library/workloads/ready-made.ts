@@ -1,7 +1,7 @@
 /** What the ready-made workloads have in common. */
 import { checkKeys } from "../../host/check-keys.ts";
 import { MILLISECOND, MINUTE } from "../../host/time.ts";
-import type { WorkloadOf } from "../../topologies/workload.ts";
+import type { WorkloadOf } from "../../topologies/definition/workload.ts";
 import { defineWorkload } from "./define-workload.ts";
 import type { WorkloadDefinition } from "./definition.ts";
 

@@ -2,7 +2,7 @@ import { Console } from "node:console";
 import { stripVTControlCharacters } from "node:util";
 import { MILLISECOND } from "../../host/time.ts";
 import type { Kernel } from "../../sim/kernel.ts";
-import type { CommonEvent } from "../../topologies/events.ts";
+import type { CommonEvent } from "../../topologies/definition/events.ts";
 import { callersOf, ownerOfSite } from "../call-sites.ts";
 import { replaceMethod, type AnyMethod } from "./replace-method.ts";
 

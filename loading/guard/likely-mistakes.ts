@@ -35,7 +35,7 @@ export function tracePromiseReads(kernel: Kernel): () => void {
   return () => void Reflect.setPrototypeOf(Promise.prototype, inherited);
 }
 
-/** Adds the user's line to the events of `topologies/watch-operation.ts`, which cannot read stacks. */
+/** Adds the user's line to the events of `topologies/operations/watch-operation.ts`, which cannot read stacks. */
 export function locateUnknownFields(recorder: Recorder, kernel: Kernel): void {
   replaceMethod(recorder, "trace", (original, self, [given, ...rest]) => {
     const event = given as TraceEvent;

@@ -4,7 +4,7 @@ import type { DesignGuard } from "../../runs/design-guard.ts";
 import type { RunSupervisor, SimulatedRun, SimulatePlanOptions, SimulateWith } from "../../runs/simulate-plan.ts";
 import { UnhandledRejectionFailure } from "../../sim/failure.ts";
 import type { Kernel } from "../../sim/kernel.ts";
-import type { ClusterConfig, Topology } from "../../topologies/topology.ts";
+import type { ClusterConfig, Topology } from "../../topologies/definition/topology.ts";
 import { connectInspector } from "../inspector.ts";
 import { lineOfError, listOwnFrames } from "../thrown-at.ts";
 import { ConsoleEvents } from "./console-events.ts";

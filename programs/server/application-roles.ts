@@ -2,7 +2,7 @@
  * Tells an application from its database. The options only suggest which is which: they look the same for a store that
  * has a coordinator or a monitor beside it. So the suggestion holds until the run refutes it.
  */
-import type { Role } from "../../topologies/topology.ts";
+import type { Role } from "../../topologies/definition/topology.ts";
 
 /** What the options of a design suggest. */
 export interface Tiers {

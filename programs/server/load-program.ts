@@ -2,7 +2,7 @@ import { extname } from "node:path";
 import * as v from "valibot";
 import { isFile } from "../../files/real-files.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
-import type { ClusterConfig } from "../../topologies/topology.ts";
+import type { ClusterConfig } from "../../topologies/definition/topology.ts";
 import { ELF_MAGIC, readRange } from "../linux/elf/image.ts";
 import { parseShebang, SHEBANG_BYTES } from "../linux/elf/shebang.ts";
 import { chooseInterpreter, isInterpreter } from "../linux/languages/interpreters.ts";

@@ -2,8 +2,8 @@ import { posix } from "node:path";
 import { headOf, TextSearch } from "../../runs/copies/text-search.ts";
 import { parsePaddedValue } from "../../runs/plans/plan.ts";
 import { readFileStart } from "../../sim/fs/read-file-start.ts";
-import type { DisksOfRun, OutsideData } from "../../topologies/compiled-program.ts";
-import { isReadOnly, type ClientOperation } from "../../topologies/operation.ts";
+import type { DisksOfRun, OutsideData } from "../../topologies/definition/compiled-program.ts";
+import { isReadOnly, type ClientOperation } from "../../topologies/operations/operation.ts";
 import { findPath } from "../files/outside-disk.ts";
 import type { OutsideRecord, WrittenFile } from "../program.ts";
 

@@ -1,10 +1,10 @@
 import type { Host, Recorder } from "../../host/host.ts";
-import type { AssertionsOfRun } from "../../topologies/assertion.ts";
-import type { ProgramRun } from "../../topologies/compiled-program.ts";
-import type { CommonEvent } from "../../topologies/events.ts";
-import { isReadOnly, keysText, type ClientOperation } from "../../topologies/operation.ts";
-import type { ClientReply } from "../../topologies/protocol.ts";
-import type { TopologyNode } from "../../topologies/topology.ts";
+import type { AssertionsOfRun } from "../../topologies/definition/assertion.ts";
+import type { ProgramRun } from "../../topologies/definition/compiled-program.ts";
+import type { CommonEvent } from "../../topologies/definition/events.ts";
+import { isReadOnly, keysText, type ClientOperation } from "../../topologies/operations/operation.ts";
+import type { ClientReply } from "../../topologies/serving/protocol.ts";
+import type { TopologyNode } from "../../topologies/definition/topology.ts";
 import type { Placement } from "../program.ts";
 import { ApplicationRoles, type Tiers } from "./application-roles.ts";
 import { RunAssertions } from "./assertions/run-assertions.ts";

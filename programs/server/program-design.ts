@@ -6,11 +6,17 @@ import { checkKeys } from "../../host/check-keys.ts";
 import type { MessageName, MessageNamer, SentMessage } from "../../host/message-name.ts";
 import { warnings } from "../../host/warnings.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
-import { defaultPromises, LEADERLESS_ROLES, ROLES, withDefaultPromises, type Design } from "../../topologies/design.ts";
-import type { DrawnKind } from "../../topologies/fault-model.ts";
-import { resolveSettings, type SettingValue } from "../../topologies/settings.ts";
-import type { CompiledProgram, OtherProgram, ProgramRun } from "../../topologies/compiled-program.ts";
-import type { ClusterConfig, RoleRule, SharedMount } from "../../topologies/topology.ts";
+import {
+  defaultPromises,
+  LEADERLESS_ROLES,
+  ROLES,
+  withDefaultPromises,
+  type Design,
+} from "../../topologies/definition/design.ts";
+import type { DrawnKind } from "../../topologies/definition/fault-model.ts";
+import { resolveSettings, type SettingValue } from "../../topologies/definition/settings.ts";
+import type { CompiledProgram, OtherProgram, ProgramRun } from "../../topologies/definition/compiled-program.ts";
+import type { ClusterConfig, RoleRule, SharedMount } from "../../topologies/definition/topology.ts";
 import type { Program } from "../program.ts";
 import { findTiers } from "./application-roles.ts";
 import { DiskImages } from "./disk-images.ts";

@@ -7,8 +7,8 @@ import {
   type DrawnKind,
   type FaultKind,
   type FaultModel,
-} from "../../topologies/fault-model.ts";
-import type { SharedMount } from "../../topologies/topology.ts";
+} from "../../topologies/definition/fault-model.ts";
+import type { SharedMount } from "../../topologies/definition/topology.ts";
 
 /** See `CompiledOptions`. */
 interface FaultOptions {

@@ -1,7 +1,7 @@
 import type { Host } from "../../host/host.ts";
 import { patternOfLine } from "../../host/text/line-pattern.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
-import { trace, type CommonEvent } from "../../topologies/events.ts";
+import { trace, type CommonEvent } from "../../topologies/definition/events.ts";
 import { readGoStack } from "../program-stack.ts";
 import type { Ending, FailedCall, HandlerPanic } from "../program.ts";
 import { excerpt } from "./maelstrom/protocol.ts";

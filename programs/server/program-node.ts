@@ -1,12 +1,12 @@
 import type { Host } from "../../host/host.ts";
 import { withFormerError, withFrames } from "../../host/program-crash.ts";
 import { MILLISECOND } from "../../host/time.ts";
-import type { ProgramControl } from "../../topologies/compiled-program.ts";
-import { trace, type BlockEvent } from "../../topologies/events.ts";
-import type { ClientOperation } from "../../topologies/operation.ts";
-import type { ClientReply } from "../../topologies/protocol.ts";
-import { serveClients } from "../../topologies/serve.ts";
-import type { NodeState, Role, TopologyNode } from "../../topologies/topology.ts";
+import type { ProgramControl } from "../../topologies/definition/compiled-program.ts";
+import { trace, type BlockEvent } from "../../topologies/definition/events.ts";
+import type { ClientOperation } from "../../topologies/operations/operation.ts";
+import type { ClientReply } from "../../topologies/serving/protocol.ts";
+import { serveClients } from "../../topologies/serving/serve.ts";
+import type { NodeState, Role, TopologyNode } from "../../topologies/definition/topology.ts";
 import {
   ProgramStopped,
   type Ending,

@@ -1,6 +1,6 @@
 /** Puts into events and words where a program waits that makes no progress, and which of its calls have failed last. */
 
-import type { CommonEvent } from "../../topologies/events.ts";
+import type { CommonEvent } from "../../topologies/definition/events.ts";
 import type { FailedCall, ProgramWait } from "../program.ts";
 import { excerpt } from "./maelstrom/protocol.ts";
 

@@ -1,8 +1,8 @@
 /** The programs of one run: which of them each start of a node gets, and their launchers. */
 import { basename } from "node:path";
 import type { Drain } from "../../host/drain.ts";
-import type { NodeBuilds } from "../../topologies/compiled-program.ts";
-import type { Build } from "../../topologies/topology.ts";
+import type { NodeBuilds } from "../../topologies/definition/compiled-program.ts";
+import type { Build } from "../../topologies/definition/topology.ts";
 import type { Launcher, Placement, Program } from "../program.ts";
 
 /** The programs that a design has besides its main one. */

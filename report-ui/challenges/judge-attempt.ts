@@ -2,7 +2,7 @@ import type { Drain } from "../../host/drain.ts";
 import { checkedMessage } from "../../messages/english.ts";
 import { storyOfRun, toldRunOf } from "../../explain/story/story-of-run.ts";
 import { tellProtection } from "../../explain/story/tell.ts";
-import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
+import { runPlan, topologyOf } from "../../scenarios/definition/run-plan.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 import type { Attempt, Ruling } from "./attempt.ts";
 import { WINNING_HARM, type ChallengeId } from "./challenge.ts";

@@ -1,7 +1,7 @@
-import type { CommonFields } from "../../topologies/fields.ts";
+import type { CommonFields } from "../../topologies/definition/fields.ts";
 import type { RaftNodeState } from "../../topologies/raft/node.ts";
 import type { GroupedNodeState } from "../../topologies/sharded/inspection.ts";
-import type { NodeState } from "../../topologies/topology.ts";
+import type { NodeState } from "../../topologies/definition/topology.ts";
 
 /** An interval in which a node believed that it was the leader or primary of a group. */
 export interface Tenure {

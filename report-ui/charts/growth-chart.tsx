@@ -8,7 +8,7 @@ import { roundValue } from "../../messages/format-figure.ts";
 import { formatCount } from "../../messages/format.ts";
 import { formatRange, MAIN_MODES } from "../../report/charts/charted-designs.ts";
 import { growthAdvice, growthLines, growthTitle, type GrowthLine } from "../../report/charts/growth.ts";
-import { familyOf } from "../../topologies/family.ts";
+import { familyOf } from "../../topologies/definition/family.ts";
 import type { ChartMark } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 import { At, Chart, ChartAxis, percent, ROW_HEIGHT, Shape } from "./chart-parts.tsx";

@@ -1,7 +1,7 @@
 import { isSharded, machinesOf } from "../../evaluation/deployment.ts";
 import type { System } from "../../evaluation/system.ts";
-import type { Topology } from "../../topologies/topology.ts";
-import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 
 type Point = readonly [x: number, y: number];
 

@@ -6,7 +6,7 @@ import { ownHeadline, worstOutcome } from "../../report/hazard-headline.ts";
 import { buildHazardTable, type HazardRow, type HazardTable as Table } from "../../report/hazard-table.ts";
 import { showRows } from "../../report/shown-rows.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { DOCUMENT_DESIGNS } from "../../scenarios/comparison-suite.ts";
+import { DOCUMENT_DESIGNS } from "../../scenarios/suites/comparison-suite.ts";
 import { BrokenWarning } from "../decision/broken-warning.tsx";
 import { useChoice, usePicks } from "../decision/use-choice.ts";
 import { usePage } from "../shell/page.ts";

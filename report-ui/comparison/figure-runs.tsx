@@ -1,13 +1,13 @@
 import { useEffect, useRef } from "preact/hooks";
 import { DEFINITIONS, type FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { playablePlan, runsBehind } from "../../report/designs/figure-runs.ts";
 import { systemText } from "../../report/designs/notes.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import { isMessageId } from "../../messages/english.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { SystemName } from "../decision/question.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { planAddress } from "../shell/links.ts";

@@ -3,7 +3,7 @@ import { useRef } from "preact/hooks";
 import type { HazardTable } from "../../report/hazard-table.ts";
 import { recordedNote } from "../../report/hazard-text.ts";
 import { showRows } from "../../report/shown-rows.ts";
-import { VERSIONS } from "../../scenarios/comparison-suite.ts";
+import { VERSIONS } from "../../scenarios/suites/comparison-suite.ts";
 import { HazardFilm, VersionSwitch } from "../film/hazard-film.tsx";
 import { usePlayer } from "../film/player.ts";
 import { hasScript, SCRIPTS, type ScriptedHazard } from "../film/scripts.ts";

@@ -1,7 +1,7 @@
 import { isMessageId } from "../../messages/english.ts";
 import { worstCell, type HazardTable } from "../../report/hazard-table.ts";
 import { hazardName, hazardSummary, legendOf, recordedNote } from "../../report/hazard-text.ts";
-import { DOCUMENT_DESIGNS } from "../../scenarios/comparison-suite.ts";
+import { DOCUMENT_DESIGNS } from "../../scenarios/suites/comparison-suite.ts";
 import type { SystemName } from "../decision/question.ts";
 import { scriptAddress } from "../film/script-address.ts";
 import type { ScriptedHazard } from "../film/scripts.ts";

@@ -6,7 +6,7 @@ import { figureIn, type DesignRow } from "../../report/designs/design-rows.ts";
 import { cellText, settingText } from "../../report/designs/figure-text.ts";
 import type { CellResult, HazardCell, HazardFigure, HazardRow } from "../../report/hazard-table.ts";
 import { brokenText, cellRuns, cellWords, elsewhereText, hazardName } from "../../report/hazard-text.ts";
-import { keptCases } from "../../scenarios/kept-cases.ts";
+import { keptCases } from "../../scenarios/suites/kept-cases.ts";
 import { linkTo, markAddress, planAddress, seedAddress } from "../shell/links.ts";
 import { usePage, type Page } from "../shell/page.ts";
 

@@ -3,7 +3,7 @@ import type { Duration } from "../../host/time.ts";
 import type { RunNews } from "../../explain/picture/run-news.ts";
 import type { RunOutcome, RunPhase } from "../../explain/recording/run-outcome.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
-import type { PlanDraft } from "../../scenarios/complete-scenario.ts";
+import type { PlanDraft } from "../../scenarios/definition/complete-scenario.ts";
 import type { Attempt, Ruling } from "../challenges/attempt.ts";
 import type { Session } from "../playground/session.ts";
 

@@ -1,4 +1,4 @@
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { outcomeAbout, parseSavedRun, type PackedRun } from "../../explain/recording/saved-run.ts";
 import { unpackText } from "../shell/embedded.ts";
 import { codeOf } from "../shell/plan-address.ts";

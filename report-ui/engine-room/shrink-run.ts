@@ -5,7 +5,7 @@ import { selectFinding } from "../../runs/scenario.ts";
 import { planSize } from "../../runs/shrink/items.ts";
 import { shrinkViolation } from "../../runs/shrink/shrink-violation.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { runPlan } from "../../scenarios/run-plan.ts";
+import { runPlan } from "../../scenarios/definition/run-plan.ts";
 import type { ShrinkProgress } from "./messages.ts";
 
 /** The timeout for shrinking, in milliseconds. When it expires, the smallest plan so far is returned. */

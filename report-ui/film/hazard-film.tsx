@@ -1,4 +1,4 @@
-import { DOCUMENT_DESIGNS, VERSIONS, type Version } from "../../scenarios/comparison-suite.ts";
+import { DOCUMENT_DESIGNS, VERSIONS, type Version } from "../../scenarios/suites/comparison-suite.ts";
 import { usePage } from "../shell/page.ts";
 import { Panel } from "./panel.tsx";
 import type { Player } from "./player.ts";

@@ -1,8 +1,8 @@
 import { designName } from "../../messages/design-names.ts";
 import { withSeverity, worstFirst } from "../../report/hazard-table.ts";
 import { cellWords } from "../../report/hazard-text.ts";
-import type { DocumentMode } from "../../scenarios/comparison-suite.ts";
-import { familyOf } from "../../topologies/family.ts";
+import type { DocumentMode } from "../../scenarios/suites/comparison-suite.ts";
+import { familyOf } from "../../topologies/definition/family.ts";
 import { Arrow, CardView, LinkSign } from "../picture/layers.tsx";
 import { linkTo } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";

@@ -5,7 +5,7 @@ import { Film } from "../../explain/picture/film.ts";
 import { addNews, emptyRun } from "../../explain/picture/run-news.ts";
 import type { Drain } from "../../host/drain.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
-import { COMPARED_MODES, DOCUMENT_DESIGNS } from "../../scenarios/comparison-suite.ts";
+import { COMPARED_MODES, DOCUMENT_DESIGNS } from "../../scenarios/suites/comparison-suite.ts";
 import { LiveSession } from "../engine-room/live-session.ts";
 import { USER } from "../playground/session-plan.ts";
 import { newSession, serversOf, type Session } from "../playground/session.ts";

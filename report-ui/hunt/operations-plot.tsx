@@ -5,7 +5,7 @@ import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { formatTime } from "../../messages/format.ts";
 import { faultName, wordFor } from "../../messages/render.ts";
 import type { PlottedOperation, RunOverview } from "../../report/hunt/shown-run.ts";
-import type { FaultKind } from "../../topologies/fault-model.ts";
+import type { FaultKind } from "../../topologies/definition/fault-model.ts";
 import { Shape } from "../charts/chart-parts.tsx";
 import { usePage } from "../shell/page.ts";
 import { useSize } from "../shell/use-size.ts";

@@ -5,7 +5,7 @@ import { decisiveStep } from "../../explain/story/story.ts";
 import { overviewOf, type ShownRun } from "../../report/hunt/shown-run.ts";
 import { severityOfStory } from "../../report/severity.ts";
 import type { HuntFinding } from "../../report/hunt/hunt-schema.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { RunProgress } from "../run/run-screen-frame.tsx";
 import type { OpenedRun } from "../run/run-session.ts";
 import { usePage, type Page } from "../shell/page.ts";

@@ -1,4 +1,4 @@
-import { familyOf } from "../../topologies/family.ts";
+import { familyOf } from "../../topologies/definition/family.ts";
 import { usePage } from "../shell/page.ts";
 import { MINUTES, minutesOf, planClasses } from "./class-plan.ts";
 import { LessonDeck } from "./lesson-deck.tsx";

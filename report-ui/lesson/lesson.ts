@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import { FIGURE_IDS } from "../../evaluation/figures/definitions.ts";
-import type { PlanDraft } from "../../scenarios/complete-scenario.ts";
+import type { PlanDraft } from "../../scenarios/definition/complete-scenario.ts";
 import { CHALLENGES } from "../challenges/challenge.ts";
 import { EXTRA_PARTS } from "../picture/shapes.ts";
 import { FIGURES, isCount } from "./figures.ts";

@@ -5,7 +5,7 @@ import { PlanError } from "../../runs/plans/plan-error.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { parsePlan, PlanShapeError } from "../../runs/plans/plan-schema.ts";
 import { checkMachineNames } from "../../runs/plans/machine-names.ts";
-import { UnknownModeError } from "../../topologies/unknown-mode.ts";
+import { UnknownModeError } from "../../topologies/definition/unknown-mode.ts";
 import type { OpenedRun } from "../run/run-session.ts";
 
 /** The maximum size of a file. No case is this large, and reading a larger file would block the page for seconds. */

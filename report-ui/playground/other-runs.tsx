@@ -1,13 +1,13 @@
 import { useComputed, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import { familyOf } from "../../topologies/family.ts";
+import { familyOf } from "../../topologies/definition/family.ts";
 import { designName, modeName } from "../../messages/design-names.ts";
 import { scenarioSummary, topologySummary } from "../../messages/catalogue.ts";
 import { titleMessage } from "../../explain/describe-problem.ts";
 import { isMessageId } from "../../messages/english.ts";
 import { grouped, scenarioGroupOf } from "../../report/scenario-groups.ts";
 import { scenarios, scenariosOfDesigns, topologies } from "../../scenarios/catalogue.ts";
-import { keptCases } from "../../scenarios/kept-cases.ts";
+import { keptCases } from "../../scenarios/suites/kept-cases.ts";
 import type { Expectation } from "../../runs/scenario.ts";
 import { replayLine } from "../run/replay-line.ts";
 import type { OpenedRun } from "../run/run-session.ts";

@@ -1,7 +1,7 @@
 import { useSignal, type Signal } from "@preact/signals";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { SECOND } from "../../host/time.ts";
-import { familyOf, ownDesignsOf } from "../../topologies/family.ts";
+import { familyOf, ownDesignsOf } from "../../topologies/definition/family.ts";
 import { modeName } from "../../messages/design-names.ts";
 import type { MessageScene } from "../../explain/picture/scene.ts";
 import type { RunOutcome } from "../../explain/recording/run-outcome.ts";

@@ -1,8 +1,8 @@
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import { familyOf } from "../../topologies/family.ts";
+import { familyOf } from "../../topologies/definition/family.ts";
 import type { FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
 import { PLAN_SCHEMA, type ClientPlan, type ClientStep, type Plan } from "../../runs/plans/plan.ts";
-import { machines } from "../../scenarios/machines.ts";
+import { machines } from "../../scenarios/definition/machines.ts";
 import { isBusy, isPayment, outagesOf, serversOf, type Act, type Session } from "./session.ts";
 
 /** The machines of the client in the background, and of the reader's requests. */

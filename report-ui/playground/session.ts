@@ -1,8 +1,8 @@
 import { SECOND, type Duration } from "../../host/time.ts";
 import { ENGINE_ACTIONS } from "../../runs/faults/engine-actions.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
-import { familyOf } from "../../topologies/family.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { familyOf } from "../../topologies/definition/family.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 
 /** The ways to send a payment. "pay-again" sends the last payment as a new request. */
 export const PAYMENTS = ["pay", "pay-lose-first", "pay-lose-all", "pay-again"] as const;

@@ -4,7 +4,7 @@ import { useEffect } from "preact/hooks";
 import { describeFault } from "../../explain/describe-fault.ts";
 import { formatCount, formatMoment, formatTime } from "../../messages/format.ts";
 import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { glyphLabel } from "../../explain/timeline/glyph-label.ts";
 import type { MessageId } from "../../messages/english.ts";
 import { buildLanes } from "../../explain/timeline/lanes.ts";

@@ -1,5 +1,5 @@
 import { useEffect } from "preact/hooks";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { AskAnotherRun } from "../shell/ask-another-run.tsx";
 import type { MomentCode, RunScreen } from "../../explain/timeline/moment-code.ts";
 import { usePage } from "../shell/page.ts";

@@ -1,8 +1,8 @@
 import { languages, type Language } from "../../messages/render.ts";
 import { isHunt } from "../../report/hunt/hunt-summary.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { comparison } from "../../scenarios/comparison-suite.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { comparison } from "../../scenarios/suites/comparison-suite.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { usePage } from "./page.ts";
 import { THEMES, type Theme } from "./preferences.ts";
 

@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { designName, modeName } from "../../messages/design-names.ts";
 import { StoryFilm } from "../../explain/picture/story-film.ts";
 import { plainMessage } from "../../explain/story/describe-story.ts";

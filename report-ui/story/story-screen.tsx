@@ -1,7 +1,7 @@
 import { computed, effect, untracked, useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { legendOf, plainMessage } from "../../explain/story/describe-story.ts";
-import { familyOf } from "../../topologies/family.ts";
+import { familyOf } from "../../topologies/definition/family.ts";
 import { formatMoment } from "../../messages/format.ts";
 import { Film } from "../../explain/picture/film.ts";
 import { timeOf } from "../../explain/facts/history.ts";

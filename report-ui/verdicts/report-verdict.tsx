@@ -2,7 +2,7 @@ import { useEffect, useMemo } from "preact/hooks";
 import { claimText, markProblems, outOfTimeTexts } from "../../report/describe-entry.ts";
 import { limitText } from "../../explain/describe-limits.ts";
 import { counted } from "../../explain/describe-problem.ts";
-import { ownDesignsOf } from "../../topologies/family.ts";
+import { ownDesignsOf } from "../../topologies/definition/family.ts";
 import type { EntryResult } from "../../report/entry-result.ts";
 import { claimAgreement } from "../../report/judge-suite.ts";
 import { say, type Language } from "../../messages/render.ts";

@@ -1,7 +1,7 @@
 import { useEffect, useMemo } from "preact/hooks";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import type { EntryResult } from "../../report/entry-result.ts";
-import { keptCases } from "../../scenarios/kept-cases.ts";
+import { keptCases } from "../../scenarios/suites/kept-cases.ts";
 import { RunWarnings } from "../run/run-bar.tsx";
 import { RunProgress } from "../run/run-screen-frame.tsx";
 import type { OpenedRun } from "../run/run-session.ts";

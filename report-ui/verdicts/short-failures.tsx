@@ -1,8 +1,8 @@
 import { useMemo } from "preact/hooks";
-import { familyOf } from "../../topologies/family.ts";
+import { familyOf } from "../../topologies/definition/family.ts";
 import { titleMessage } from "../../explain/describe-problem.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { keptCases } from "../../scenarios/kept-cases.ts";
+import { keptCases } from "../../scenarios/suites/kept-cases.ts";
 import { keptRun } from "../shell/known-runs.ts";
 import { usePage } from "../shell/page.ts";
 import { DesignWords } from "../shell/topology-name.tsx";

@@ -6,7 +6,7 @@ import { growthOf, type GrowthPoint } from "../../evaluation/figures/growth.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { designRows, figureIn } from "../designs/design-rows.ts";
 import { selectRows } from "./charted-designs.ts";
 

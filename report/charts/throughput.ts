@@ -5,7 +5,7 @@ import { concurrencyOf } from "../../evaluation/figures/concurrency.ts";
 import { FACTOR_THAT_MATTERS, type Figure } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { say, type Language } from "../../messages/render.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { designRows, figureIn } from "../designs/design-rows.ts";
 import { formatRange, selectRows, type ShownModes } from "./charted-designs.ts";
 

@@ -4,8 +4,8 @@ import type { ExhaustedRun, Measurements } from "../../evaluation/saved/measurem
 import { outlinedDesign } from "../../evaluation/saved/outline.ts";
 import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
 import { chooseDesign } from "../../evaluation/choice/choose.ts";
-import type { Topology } from "../../topologies/topology.ts";
-import { ownDesignsOf } from "../../topologies/family.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import { ownDesignsOf } from "../../topologies/definition/family.ts";
 import { hasUnjudgedRuns } from "../hazard-table.ts";
 import type { SuiteReport } from "../suite-report.ts";
 

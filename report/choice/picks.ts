@@ -17,7 +17,7 @@ import { MINUTE } from "../../host/time.ts";
 import { designName, modeName } from "../../messages/design-names.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { SuiteReport } from "../suite-report.ts";
 
 type PickNeeds = Pick<System["needs"], "lostTime" | "writesBackWithin" | "minutesAYear">;

@@ -6,7 +6,7 @@ import { doubtsOf, judgementOf, type Candidate } from "../../evaluation/choice/j
 import type { FittingSystem } from "../../evaluation/choice/larger-standard-system.ts";
 import type { Remedy } from "../../evaluation/choice/remedies.ts";
 import { valueText } from "../../evaluation/choice/system-fields.ts";
-import { familyOf } from "../../topologies/family.ts";
+import { familyOf } from "../../topologies/definition/family.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import type { MessageId } from "../../messages/english.ts";
 import { say, type Language } from "../../messages/render.ts";

@@ -12,8 +12,8 @@ import { consistencyOf, DEFAULT_SYSTEM, type System } from "../../evaluation/sys
 import { failoverTimeoutOf } from "../../evaluation/timeouts.ts";
 import { roundFigure, roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
-import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
+import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { settingText } from "../designs/figure-text.ts";
 import { flawText, reasonText } from "./reason.ts";
 import { listOf, seedsBehind } from "./recommendation.ts";

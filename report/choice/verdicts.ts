@@ -7,7 +7,7 @@ import { doubtsOf, judgementOf, missedBy, type Candidate } from "../../evaluatio
 import { roundValue } from "../../messages/format-figure.ts";
 import { designName } from "../../messages/design-names.ts";
 import { say, type Language } from "../../messages/render.ts";
-import { familyOf, isOwnDesign, type Family } from "../../topologies/family.ts";
+import { familyOf, isOwnDesign, type Family } from "../../topologies/definition/family.ts";
 import type { OwnDesign } from "./own-designs.ts";
 import { reasonText } from "./reason.ts";
 import { gainsOf } from "./recommendation.ts";

@@ -3,7 +3,7 @@
 import { machinesOf, readsAtAnyNode } from "../../evaluation/deployment.ts";
 import type { System } from "../../evaluation/system.ts";
 import { say, type Language } from "../../messages/render.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 
 /** Returns the design's number of machines, or undefined if it is that of the system. */
 export function machinesText(design: Topology, system: System, language: Language): string | undefined {

@@ -5,7 +5,7 @@ import { replicasOf } from "../../evaluation/deployment.ts";
 import { rebuildOf } from "../../evaluation/figures/rebuild.ts";
 import type { System } from "../../evaluation/system.ts";
 import { failoverTimeoutOf } from "../../evaluation/timeouts.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { roundFigure, roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { breaksLinearizability } from "./design-rows.ts";

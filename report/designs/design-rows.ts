@@ -16,7 +16,7 @@ import { FAILURE_KINDS, type FailureKind, type System } from "../../evaluation/s
 import { lacksThroughput } from "../../evaluation/wanted-runs.ts";
 import { topologies, topologyNamed } from "../../scenarios/catalogue.ts";
 import { primaryCrash } from "../../scenarios/hazards/primary-reads.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 
 const LATENCIES = {
   "highest-rate": ["write-under-load", "write-p99-under-load", "read-under-load", "read-p99-under-load"],

@@ -6,8 +6,8 @@ import { seedsOf, type Measurements } from "../../evaluation/saved/measurements.
 import { systemOfRuns } from "../../evaluation/saved/shipped.ts";
 import { FAILURE_KINDS } from "../../evaluation/system.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
-import type { Topology } from "../../topologies/topology.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 
 /** The runs of one experiment, each with what it contributes to a figure. */
 export interface ExperimentRuns {

@@ -4,7 +4,7 @@ import { roundValue } from "../../messages/format-figure.ts";
 import type { MessageId } from "../../messages/english.ts";
 import { say, type Language } from "../../messages/render.ts";
 import type { DesignRow } from "./design-rows.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 
 /** A formatted figure: its value, and a second line with its uncertainty. */
 export interface FigureText {

@@ -3,12 +3,12 @@ import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { scaleOf } from "../../evaluation/scale.ts";
 import type { System } from "../../evaluation/system.ts";
 import { machinesOf, MAX_SIMULATED_MACHINES } from "../../evaluation/deployment.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { budgetNotes } from "./budget-notes.ts";
 import { conditionNotes } from "./conditions.ts";
 import { designsOf, NEAR_BEST, type DesignRow } from "./design-rows.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 
 /** Marks the best design of a column, and those that are nearly as good. */

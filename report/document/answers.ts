@@ -10,7 +10,7 @@ import { SECOND } from "../../host/time.ts";
 import { designName, fullName } from "../../messages/design-names.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { conditionalPicks, lossText, outageText, withNeeds, type ConditionalPick } from "../choice/picks.ts";
 import { reasonText } from "../choice/reason.ts";
 

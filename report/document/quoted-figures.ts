@@ -1,7 +1,7 @@
 import { MECHANISMS, type DesignFamily, type Mechanism } from "../../scenarios/bugs/mechanisms.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import type { SystemName } from "../../scenarios/claims/compared.ts";
-import { designOf } from "../../topologies/family.ts";
+import { designOf } from "../../topologies/definition/family.ts";
 import { promiseText } from "../designs/design-facts.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import type { MessageId } from "../../messages/english.ts";

@@ -16,7 +16,7 @@ import { baselineOf } from "../../scenarios/claims/claim.ts";
 import { FIGURES, type SystemName } from "../../scenarios/claims/compared.ts";
 import { flipsOf, type VariedFigures } from "../../scenarios/claims/cost-dependence.ts";
 import type { JudgedObservation } from "../../scenarios/claims/judge-claim.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { figureText } from "../designs/figure-text.ts";
 import { roundFigure, roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";

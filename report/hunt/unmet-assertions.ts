@@ -1,5 +1,5 @@
 import type { AssertionCount } from "../../runs/results/tested.ts";
-import type { Assertion } from "../../topologies/assertion.ts";
+import type { Assertion } from "../../topologies/definition/assertion.ts";
 
 /** An assertion inside a server that a hunt has not satisfied, and that is no finding. */
 export interface UnmetAssertion extends Assertion {

@@ -13,7 +13,7 @@ import {
   NOTHING_TESTED,
   type MissReason,
 } from "../../runs/results/tested.ts";
-import { describePlace } from "../../topologies/assertion.ts";
+import { describePlace } from "../../topologies/definition/assertion.ts";
 import { withoutChecklist } from "./checklist-result.ts";
 import type { HuntSummary } from "./hunt-summary.ts";
 import { listPromiseResults } from "./promise-results.ts";

@@ -1,8 +1,13 @@
 import type { HistoryValue } from "../../checkers/history.ts";
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
-import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../../topologies/client-interface.ts";
-import { registersWrittenBy, keysOf } from "../../topologies/operation.ts";
+import {
+  OperationError,
+  type Answer,
+  type ClusterClient,
+  type ReadTarget,
+} from "../../topologies/clients/client-interface.ts";
+import { registersWrittenBy, keysOf } from "../../topologies/operations/operation.ts";
 import type { HarnessEvent } from "../events.ts";
 import type { Perform, WorkloadRun } from "../workloads/workload-run.ts";
 import type { Caller, OperationLog, RecordedOperation } from "./operation-log.ts";

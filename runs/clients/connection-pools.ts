@@ -7,7 +7,7 @@ import { Requests } from "../../host/requests.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import type { Machine } from "../../sim/machine.ts";
 import type { NodeNetwork } from "../../sim/network/node-network.ts";
-import { ForwardingHost } from "../../topologies/forwarding-host.ts";
+import { ForwardingHost } from "../../topologies/serving/forwarding-host.ts";
 
 /** The network of a simulated node. A client program that runs on the host also asks which ports are still held. */
 type NetworkWithPorts = Network & Pick<NodeNetwork, "heldPorts" | "isOrdered">;

@@ -1,8 +1,8 @@
 /** Waits for the nodes of the healed cluster to hold the same data. */
 import type { Host } from "../../host/host.ts";
 import { SECOND } from "../../host/time.ts";
-import type { ClusterClient, ReadTarget } from "../../topologies/client-interface.ts";
-import type { ReplicaReport } from "../../topologies/topology.ts";
+import type { ClusterClient, ReadTarget } from "../../topologies/clients/client-interface.ts";
+import type { ReplicaReport } from "../../topologies/definition/topology.ts";
 import { performRead } from "./final-reads.ts";
 import type { RecordedOperation } from "./operation-log.ts";
 import { compareByReads } from "./replica-reads.ts";

@@ -1,8 +1,8 @@
 /** Reads what clients wrote, at the end of a run. These reads are recorded like those of any client. */
 import type { Host } from "../../host/host.ts";
-import type { ClusterClient, ReadTarget } from "../../topologies/client-interface.ts";
-import { isConflict } from "../../topologies/conflict.ts";
-import { keysOf } from "../../topologies/operation.ts";
+import type { ClusterClient, ReadTarget } from "../../topologies/clients/client-interface.ts";
+import { isConflict } from "../../topologies/operations/conflict.ts";
+import { keysOf } from "../../topologies/operations/operation.ts";
 import type { ClientWorkload } from "../plans/plan.ts";
 import type { Perform, WorkloadRun } from "../workloads/workload-run.ts";
 import { performerOf, performStep, type OperationRecorder } from "./client.ts";

@@ -1,6 +1,6 @@
 /** Decides what the verifier may demand of the nodes of a healed cluster, and conclude from their answers. */
-import { realProgramOf } from "../../topologies/real-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { Cluster } from "../cluster.ts";
 import { excuseOf, excusesStall, hasFailedDiskCalls } from "../faults/excuse.ts";
 import type { FaultReport } from "../faults/fault-report.ts";

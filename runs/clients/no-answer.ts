@@ -1,5 +1,5 @@
 /** The errors that say nothing about the data. */
-import { NOT_PRIMARY } from "../../topologies/routed-client.ts";
+import { NOT_PRIMARY } from "../../topologies/clients/routed-client.ts";
 import type { RecordedOperation } from "./operation-log.ts";
 
 /** A client program has printed an error. That may come from its library alone, such as one for an old connection. */

@@ -1,6 +1,6 @@
 import type { HistoryEntry, HistoryValue, Operation } from "../../checkers/history.ts";
-import type { ReadTarget, SyncMode } from "../../topologies/client-interface.ts";
-import { isReadOnly } from "../../topologies/operation.ts";
+import type { ReadTarget, SyncMode } from "../../topologies/clients/client-interface.ts";
+import { isReadOnly } from "../../topologies/operations/operation.ts";
 import type { ClientStep, ClientWorkload, PlannedOperation } from "../plans/plan.ts";
 import { functionOf } from "../plans/operation-table.ts";
 

@@ -1,7 +1,7 @@
 /** Repeats final reads after the end of a run. `read-again.ts` says why. */
 import type { Host } from "../../host/host.ts";
 import { SECOND } from "../../host/time.ts";
-import type { ClusterClient, ReadTarget } from "../../topologies/client-interface.ts";
+import type { ClusterClient, ReadTarget } from "../../topologies/clients/client-interface.ts";
 import type { RepeatedAnswer } from "../judge/durability/repeated-answers.ts";
 import { accessesOf } from "../plans/operation-table.ts";
 import type { ClientStep, ClientWorkload } from "../plans/plan.ts";

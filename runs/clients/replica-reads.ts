@@ -2,8 +2,8 @@
 
 import type { Host } from "../../host/host.ts";
 import type { Duration } from "../../host/time.ts";
-import { OperationError, type ClusterClient, type ReadTarget } from "../../topologies/client-interface.ts";
-import type { DataValue } from "../../topologies/operation.ts";
+import { OperationError, type ClusterClient, type ReadTarget } from "../../topologies/clients/client-interface.ts";
+import type { DataValue } from "../../topologies/operations/operation.ts";
 import type { RecordedOperation } from "./operation-log.ts";
 import type { PlannedOperation } from "../plans/plan.ts";
 import { toClientOperation } from "../plans/operation-table.ts";

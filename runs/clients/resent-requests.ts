@@ -4,7 +4,7 @@ import { isNetworkError } from "../../host/network-error.ts";
 import type { Endpoint, Network } from "../../host/network.ts";
 import { SECOND } from "../../host/time.ts";
 import type { Simulation } from "../../sim/simulation.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { PlanError } from "../plans/plan-error.ts";
 import { PROXY } from "../plans/machine-names.ts";
 import type { Plan } from "../plans/plan.ts";

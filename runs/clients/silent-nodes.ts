@@ -3,7 +3,7 @@
  * a node that hangs in its recovery.
  */
 import type { Host } from "../../host/host.ts";
-import { OperationError, type ClusterClient } from "../../topologies/client-interface.ts";
+import { OperationError, type ClusterClient } from "../../topologies/clients/client-interface.ts";
 import type { HarnessEvent } from "../events.ts";
 import { toClientOperation } from "../plans/operation-table.ts";
 import { CLIENT_EXITED, isNoAnswer } from "./no-answer.ts";

@@ -3,8 +3,8 @@
  * notice that old keys stay locked, or that every `delete` hangs. The operations are repeated after the end of the run,
  * because they overwrite the data that the final reads have to judge.
  */
-import { OperationError } from "../../topologies/client-interface.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
+import { OperationError } from "../../topologies/clients/client-interface.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import { accessesOf, definitionOfOperation, toClientOperation } from "../plans/operation-table.ts";
 import type { PlannedOperation } from "../plans/plan.ts";
 import type { RunFailure, SimulatePlanOptions } from "../simulate-plan.ts";

@@ -1,9 +1,9 @@
 import { parseFileName } from "../../engine/base/file-names.ts";
 import { LOG_DIRECTORY } from "../../topologies/blocks/log.ts";
 import { VALUES_SEAL } from "../../topologies/blocks/values.ts";
-import { isOwnDesign } from "../../topologies/family.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { Plan } from "../plans/plan.ts";
 
 /**

@@ -2,9 +2,9 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
-import type { ClusterClient } from "../../topologies/client-interface.ts";
-import type { NodeBuilds } from "../../topologies/compiled-program.ts";
-import type { Build, ReplicaReport } from "../../topologies/topology.ts";
+import type { ClusterClient } from "../../topologies/clients/client-interface.ts";
+import type { NodeBuilds } from "../../topologies/definition/compiled-program.ts";
+import type { Build, ReplicaReport } from "../../topologies/definition/topology.ts";
 import type { ClientWorkload } from "../plans/plan.ts";
 import type { WorkloadRun } from "../workloads/workload-run.ts";
 import type { OperationRecorder } from "./client.ts";

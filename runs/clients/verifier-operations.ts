@@ -1,6 +1,6 @@
 /** Plans the verifier's operations: the probe that shows whether a cluster works, and the final reads. */
-import { keysOf } from "../../topologies/operation.ts";
-import { ADAPTER_CHECK_KEYS } from "../../topologies/real-program.ts";
+import { keysOf } from "../../topologies/operations/operation.ts";
+import { ADAPTER_CHECK_KEYS } from "../../topologies/definition/real-program.ts";
 import type { ClientPlan, ClientWorkload, PlannedOperation } from "../plans/plan.ts";
 import { WORKLOADS, type WorkloadEntry } from "../plans/workload-table.ts";
 import type { WorkloadRun } from "../workloads/workload-run.ts";

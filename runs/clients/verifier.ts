@@ -1,6 +1,6 @@
 /** The steps with which the verifier ends a run. `runs/judge/availability/end-of-run.ts` judges what it finds. */
 import type { Host } from "../../host/host.ts";
-import type { ClusterClient } from "../../topologies/client-interface.ts";
+import type { ClusterClient } from "../../topologies/clients/client-interface.ts";
 import { carryOut } from "./client.ts";
 import { converge } from "./convergence.ts";
 import { readEverything, readRemains } from "./final-reads.ts";

@@ -3,8 +3,8 @@
  * must answer for it. It is an ordinary plan, so the fault model limits its faults, and the usual judges decide.
  */
 import type { Duration } from "../../host/time.ts";
-import type { FaultModel } from "../../topologies/fault-model.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
+import type { FaultModel } from "../../topologies/definition/fault-model.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import type { Fault, PlannedFault } from "../faults/fault.ts";
 import type { ClientPlan, ClientStep, Plan } from "../plans/plan.ts";
 import { countBegunSteps } from "../shrink/cut-plan.ts";

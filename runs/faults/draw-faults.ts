@@ -1,7 +1,7 @@
 import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import { COMMON_FAULTS, type DrawnKind } from "../../topologies/fault-model.ts";
+import { COMMON_FAULTS, type DrawnKind } from "../../topologies/definition/fault-model.ts";
 import type { Plan } from "../plans/plan.ts";
 import type { Fault, FaultSubject, PlannedFault } from "./fault.ts";
 import { definitionOf } from "./fault-table.ts";

@@ -1,5 +1,5 @@
-import { realProgramOf, type WithRealProgram } from "../../topologies/real-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { realProgramOf, type WithRealProgram } from "../../topologies/definition/real-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 
 type TestedDesign = WithRealProgram & Pick<Topology, "faultModel"> & Partial<Pick<Topology, "promises">>;
 

@@ -1,4 +1,4 @@
-import type { MemberChange } from "../../topologies/topology.ts";
+import type { MemberChange } from "../../topologies/definition/topology.ts";
 
 /** A set of voting hosts. The data is safe as long as fewer than half of them lose their copy. */
 export type Electorate = readonly string[];

@@ -1,7 +1,7 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
-import { OperationError } from "../../topologies/client-interface.ts";
-import { refusalOf } from "../../topologies/refusal.ts";
+import { OperationError } from "../../topologies/clients/client-interface.ts";
+import { refusalOf } from "../../topologies/operations/refusal.ts";
 import type { Cluster } from "../cluster.ts";
 import type { RunnableAction } from "./targets.ts";
 

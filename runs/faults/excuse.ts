@@ -1,4 +1,4 @@
-import type { FaultModel } from "../../topologies/fault-model.ts";
+import type { FaultModel } from "../../topologies/definition/fault-model.ts";
 import type { FaultReport } from "./fault-report.ts";
 import { definitionOf } from "./fault-table.ts";
 

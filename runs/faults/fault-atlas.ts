@@ -1,4 +1,9 @@
-import { toleratedAs, toleratesKind, type FaultKind, type FaultModel } from "../../topologies/fault-model.ts";
+import {
+  toleratedAs,
+  toleratesKind,
+  type FaultKind,
+  type FaultModel,
+} from "../../topologies/definition/fault-model.ts";
 import { isMinorityOf, minorityOf, type Electorate } from "./electorates.ts";
 import { definitionOf } from "./fault-table.ts";
 

@@ -1,6 +1,6 @@
-import type { FaultKind, FaultModel } from "../../topologies/fault-model.ts";
-import type { CommonFields } from "../../topologies/fields.ts";
-import type { NodeState } from "../../topologies/topology.ts";
+import type { FaultKind, FaultModel } from "../../topologies/definition/fault-model.ts";
+import type { CommonFields } from "../../topologies/definition/fields.ts";
+import type { NodeState } from "../../topologies/definition/topology.ts";
 import type { Effect } from "./effect.ts";
 import { futureElectorates, isMinorityOf, type Electorate, type MemberStep } from "./electorates.ts";
 import { FaultAtlas } from "./fault-atlas.ts";

@@ -1,7 +1,7 @@
 import type { Volume } from "../../sim/fs/volume.ts";
 import type { Machine } from "../../sim/machine.ts";
 import { DROP, PASS } from "../../sim/network/rule.ts";
-import type { NodeBuilds } from "../../topologies/compiled-program.ts";
+import type { NodeBuilds } from "../../topologies/definition/compiled-program.ts";
 import { Conditions } from "./conditions.ts";
 import type { Effect } from "./effect.ts";
 import type { PlannedFault } from "./fault.ts";

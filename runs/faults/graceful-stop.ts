@@ -1,7 +1,7 @@
 import type { Duration } from "../../host/time.ts";
 import type { Machine } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
-import { realProgramOf, type WithRealProgram } from "../../topologies/real-program.ts";
+import { realProgramOf, type WithRealProgram } from "../../topologies/definition/real-program.ts";
 import type { HarnessEvent } from "../events.ts";
 
 /** How the servers of a cluster are stopped. */

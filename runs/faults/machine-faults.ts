@@ -1,7 +1,7 @@
 import type { SuspendedWallClock } from "../../sim/machine-clock.ts";
 import type { Machine, PowerLossOptions } from "../../sim/machine.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
-import type { Build } from "../../topologies/topology.ts";
+import type { Build } from "../../topologies/definition/topology.ts";
 import type { Conditions } from "./conditions.ts";
 import type { Effect } from "./effect.ts";
 import type { StrikeContext } from "./fault-definition.ts";

@@ -1,5 +1,5 @@
 /** The scale by which a hunt orders its checklist and ranks its findings. */
-import type { FaultKind } from "../../topologies/fault-model.ts";
+import type { FaultKind } from "../../topologies/definition/fault-model.ts";
 import { definitionOf } from "./fault-table.ts";
 import type { Fault } from "./fault.ts";
 

@@ -1,6 +1,6 @@
 import type { Machine } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
-import type { OperatorTools } from "../../topologies/compiled-program.ts";
+import type { OperatorTools } from "../../topologies/definition/compiled-program.ts";
 import { Shutdown, type StopProcedure } from "./graceful-stop.ts";
 
 /**

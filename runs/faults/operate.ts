@@ -1,7 +1,7 @@
 import type { Host } from "../../host/host.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
 import type { Simulation } from "../../sim/simulation.ts";
-import { OperationError } from "../../topologies/client-interface.ts";
+import { OperationError } from "../../topologies/clients/client-interface.ts";
 import type { HarnessEvent } from "../events.ts";
 import type { Effect } from "./effect.ts";
 

@@ -6,7 +6,7 @@
 
 import type { Machine } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
-import type { ProgramControl, ProgramFaultKind } from "../../topologies/compiled-program.ts";
+import type { ProgramControl, ProgramFaultKind } from "../../topologies/definition/compiled-program.ts";
 import type { HarnessEvent } from "../events.ts";
 import type { Effect } from "./effect.ts";
 import type { Fault } from "./fault.ts";

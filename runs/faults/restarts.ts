@@ -1,7 +1,7 @@
 import { shortLived } from "../../host/short-lived.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import type { Machine, NodeCrash } from "../../sim/machine.ts";
-import type { CommonFields } from "../../topologies/fields.ts";
+import type { CommonFields } from "../../topologies/definition/fields.ts";
 import type { TargetCluster } from "./targets.ts";
 
 /** The wait doubles with each stop, or a long fault would fill the run with failing starts. */

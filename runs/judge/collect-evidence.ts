@@ -1,5 +1,5 @@
 import type { RunResult } from "../../sim/simulation.ts";
-import { toleratedAs } from "../../topologies/fault-model.ts";
+import { toleratedAs } from "../../topologies/definition/fault-model.ts";
 import { excuseOf } from "../faults/excuse.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { FaultReport } from "../faults/fault-report.ts";

@@ -1,8 +1,8 @@
 import type { Duration } from "../../host/time.ts";
 import type { NodeCrash } from "../../sim/machine.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { FaultKind } from "../../topologies/fault-model.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { FaultKind } from "../../topologies/definition/fault-model.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { Excuse } from "../faults/excuse.ts";
 import type { BrokenInvariant } from "../watches/invariant-watch.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";

@@ -1,5 +1,5 @@
 import { WEAKER_SUBSTITUTES } from "../../checkers/transactions/consistency-model.ts";
-import type { ModePromise } from "../../topologies/promises.ts";
+import type { ModePromise } from "../../topologies/definition/promises.ts";
 import { isEvent } from "../events.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { PromiseCount, PromiseStatus } from "../results/tested.ts";

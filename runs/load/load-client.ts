@@ -1,6 +1,6 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
-import type { ClusterClient, ReadTarget } from "../../topologies/client-interface.ts";
+import type { ClusterClient, ReadTarget } from "../../topologies/clients/client-interface.ts";
 import { carryOut, READY_POLL, type OperationRecorder } from "../clients/client.ts";
 import type { ClientStep } from "../plans/plan.ts";
 import { drawExponential } from "./exponential.ts";

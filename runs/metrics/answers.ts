@@ -1,5 +1,5 @@
 import { foreignValues } from "../../checkers/values.ts";
-import { CONFLICT_CODES } from "../../topologies/conflict.ts";
+import { CONFLICT_CODES } from "../../topologies/operations/conflict.ts";
 import { doubtful } from "../judge/consistency/registers.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { MetricGroup } from "./metric.ts";

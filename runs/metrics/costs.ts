@@ -1,5 +1,5 @@
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
-import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import type { Cluster } from "../cluster.ts";
 import type { RequestTimes } from "../services/object-store.ts";
 import type { MetricGroup } from "./metric.ts";

@@ -1,7 +1,7 @@
 import type { Operation } from "../../checkers/history.ts";
 import type { Duration } from "../../host/time.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { Complexity } from "../../topologies/topology.ts";
+import type { Complexity } from "../../topologies/definition/topology.ts";
 import type { TraceKind } from "../events.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { StrikeReport } from "../faults/fault-report.ts";

@@ -1,5 +1,5 @@
-import { realProgramOf } from "../../topologies/real-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { FaultSubject, PlannedFault } from "../faults/fault.ts";
 import type { Scenario } from "../scenario.ts";
 

@@ -4,9 +4,14 @@
  */
 
 import type { RandomStream } from "../../host/random.ts";
-import { ENGINE_SETTINGS } from "../../topologies/engine-settings.ts";
-import { hasExtremes, type DeclaredSettings, type Setting, type SettingValue } from "../../topologies/settings.ts";
-import type { ClusterConfig, Topology } from "../../topologies/topology.ts";
+import { ENGINE_SETTINGS } from "../../topologies/definition/engine-settings.ts";
+import {
+  hasExtremes,
+  type DeclaredSettings,
+  type Setting,
+  type SettingValue,
+} from "../../topologies/definition/settings.ts";
+import type { ClusterConfig, Topology } from "../../topologies/definition/topology.ts";
 import type { DrawnPlan, Scenario } from "../scenario.ts";
 import type { DrawnSettings, Plan } from "./plan.ts";
 

@@ -1,9 +1,9 @@
 /** Mixes graceful stops into the plans of a server whose adapter asks for them. */
 import type { RandomStream } from "../../host/random.ts";
 import { MILLISECOND } from "../../host/time.ts";
-import { toleratesKind } from "../../topologies/fault-model.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { toleratesKind } from "../../topologies/definition/fault-model.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { Fault, FaultSubject, PlannedFault } from "../faults/fault.ts";
 import { findStopTimeout } from "../faults/graceful-stop.ts";
 import type { Trigger } from "../faults/trigger.ts";

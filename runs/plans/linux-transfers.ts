@@ -1,5 +1,5 @@
 /** Limits the short transfers that a user has not written out to those that a real program meets on Linux. */
-import { realProgramOf, type WithRealProgram } from "../../topologies/real-program.ts";
+import { realProgramOf, type WithRealProgram } from "../../topologies/definition/real-program.ts";
 import type { PlannedFault } from "../faults/fault.ts";
 import type { Scenario } from "../scenario.ts";
 

@@ -1,4 +1,4 @@
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { msg } from "../../host/text/translatable.ts";
 import { PlanError } from "./plan-error.ts";
 import { LOAD_CLIENTS } from "../load/load.ts";

@@ -5,11 +5,11 @@
 import * as v from "valibot";
 import type { HistoryValue, Operation } from "../../checkers/history.ts";
 import { isList } from "../../checkers/support/identity.ts";
-import { decodeOperation, type ClientOperation, type DataValue } from "../../topologies/operation.ts";
-import type { StoredKind } from "../../topologies/stored-values.ts";
+import { decodeOperation, type ClientOperation, type DataValue } from "../../topologies/operations/operation.ts";
+import type { StoredKind } from "../../topologies/operations/stored-values.ts";
 import { name, natural, text, whole } from "./basic-schemas.ts";
 import { LARGEST_VALUE, paddedValue, valueLabel, type PlannedOperation, type ClientWorkload } from "./plan.ts";
-import { decodeCustomOperation, flattenOperation } from "../../topologies/custom-operation.ts";
+import { decodeCustomOperation, flattenOperation } from "../../topologies/operations/custom-operation.ts";
 
 export type OperationName = PlannedOperation["op"];
 

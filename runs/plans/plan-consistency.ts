@@ -3,7 +3,7 @@
 import { resolveOptions, type EngineOptions } from "../../engine/base/options.ts";
 import { InvalidOptionError } from "../../engine/index.ts";
 import { msg, type Translatable } from "../../host/text/translatable.ts";
-import { OPERATION_LIMITS } from "../../topologies/operation-fields.ts";
+import { OPERATION_LIMITS } from "../../topologies/operations/operation-fields.ts";
 import { loadProblem } from "../load/load-schema.ts";
 import { impossibleObjectTail } from "../services/object-store.ts";
 import { impossibleTail } from "./hardware.ts";

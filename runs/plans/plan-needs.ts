@@ -1,5 +1,5 @@
 /** Says which needs the faults of a plan meet, and takes one of them out. */
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { definitionOf } from "../faults/fault-table.ts";
 import type { PlannedFault } from "../faults/fault.ts";
 import { needOfFault, NEEDS, type Need } from "../faults/needs.ts";

@@ -15,7 +15,7 @@ import { VERIFIER } from "./machine-names.ts";
 import { SHARD_CHANGES } from "../shard-changes.ts";
 import { inconsistencies } from "./plan-consistency.ts";
 import { PLAN_SCHEMA, WORKLOAD_KINDS, type Plan, type PlannedOperation } from "./plan.ts";
-import { OPERATION_LIMITS } from "../../topologies/operation-fields.ts";
+import { OPERATION_LIMITS } from "../../topologies/operations/operation-fields.ts";
 import { definitionOfOperation, PLANNED_NAMES } from "./operation-table.ts";
 
 /** No run needs more than these limits: a larger plan is a mistake, or meant to do harm. */

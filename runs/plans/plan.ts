@@ -1,14 +1,14 @@
 import type { Duration } from "../../host/time.ts";
 import type { NetworkProfileName } from "../../sim/network/profile.ts";
-import type { ReadTarget, SyncMode } from "../../topologies/client-interface.ts";
-import type { ClientOperation } from "../../topologies/operation.ts";
-import type { ClusterConfig, OnCall } from "../../topologies/topology.ts";
+import type { ReadTarget, SyncMode } from "../../topologies/clients/client-interface.ts";
+import type { ClientOperation } from "../../topologies/operations/operation.ts";
+import type { ClusterConfig, OnCall } from "../../topologies/definition/topology.ts";
 import type { ClusterMachines } from "../cluster.ts";
 import type { NetworkNumbers } from "./hardware.ts";
 import type { PlannedFault } from "../faults/fault.ts";
 import type { Load } from "../load/load.ts";
-import { OPERATION_LIMITS } from "../../topologies/operation-fields.ts";
-import type { CustomOperation } from "../../topologies/custom-operation.ts";
+import { OPERATION_LIMITS } from "../../topologies/operations/operation-fields.ts";
+import type { CustomOperation } from "../../topologies/operations/custom-operation.ts";
 
 /** Format version of {@link Plan}; raised whenever an old plan would be read differently. */
 export const PLAN_SCHEMA = 2;

@@ -1,6 +1,6 @@
 /** Says which plans of a server may begin from the disks of an earlier set-up; see `runs/set-up-once.ts`. */
-import { realProgramOf } from "../../topologies/real-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { toleratesRestarts } from "../faults/excuse.ts";
 import type { DrawnPlan, Scenario } from "../scenario.ts";
 import type { Plan } from "./plan.ts";

@@ -1,8 +1,8 @@
 /** Decides from the first plans of a scenario whether it can test a design. */
 
-import { toleratesKind } from "../../topologies/fault-model.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { toleratesKind } from "../../topologies/definition/fault-model.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { drawPlan } from "./draw-plan.ts";
 import type { Plan } from "./plan.ts";
 import type { Scenario } from "../scenario.ts";

@@ -1,11 +1,11 @@
 /** Fits the clients of a plan to the operations that a design declares; see `Topology.operations`. */
 
-import { isReadOnly } from "../../topologies/operation.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { isReadOnly } from "../../topologies/operations/operation.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { WORKLOAD_KINDS, type ClientPlan, type ClientStep, type Plan, type WorkloadKind } from "./plan.ts";
 import { WORKLOADS } from "./workload-table.ts";
 import { nameOfOperation } from "./operation-table.ts";
-import { findOperation } from "../../topologies/workload.ts";
+import { findOperation } from "../../topologies/definition/workload.ts";
 
 type Declared = Pick<Topology, "operations" | "workload">;
 

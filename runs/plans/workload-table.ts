@@ -1,5 +1,5 @@
 /** The operations with which scenarios and the verifier use the data of each workload. */
-import { OPERATION_LIMITS } from "../../topologies/operation-fields.ts";
+import { OPERATION_LIMITS } from "../../topologies/operations/operation-fields.ts";
 import { definitionOfOperation, type OperationName } from "./operation-table.ts";
 import type { PlannedOperation, WorkloadKind } from "./plan.ts";
 

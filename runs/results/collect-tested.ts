@@ -1,9 +1,9 @@
 /** Counts what one run has tested, from its operations, faults and findings. */
 
-import type { AssertionOutcome } from "../../topologies/assertion.ts";
-import type { OutsideData } from "../../topologies/compiled-program.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { AssertionOutcome } from "../../topologies/definition/assertion.ts";
+import type { OutsideData } from "../../topologies/definition/compiled-program.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { listPerformedActions, type FaultReport } from "../faults/fault-report.ts";
 import { programOfFault } from "../faults/program-faults.ts";
 import type { UpgradeCount } from "../faults/upgrade-count.ts";

@@ -1,6 +1,6 @@
 /** What some run of a real program must do, because its user takes it for done. report/limits.ts names what none did. */
-import type { CompiledProgram } from "../../topologies/compiled-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { CompiledProgram } from "../../topologies/definition/compiled-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import { listPerformedActions, type FaultReport } from "../faults/fault-report.ts";
 import { accessesOf } from "../plans/operation-table.ts";

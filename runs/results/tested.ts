@@ -3,8 +3,8 @@
  * so `gaps.ts` can apply one rule to both.
  */
 
-import { MAX_ASSERTIONS, type Assertion } from "../../topologies/assertion.ts";
-import { isConflict } from "../../topologies/conflict.ts";
+import { MAX_ASSERTIONS, type Assertion } from "../../topologies/definition/assertion.ts";
+import { isConflict } from "../../topologies/operations/conflict.ts";
 import { addUpgradeCounts, type UpgradeCount } from "../faults/upgrade-count.ts";
 
 /**

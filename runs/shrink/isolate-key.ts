@@ -1,4 +1,4 @@
-import { keysOf } from "../../topologies/operation.ts";
+import { keysOf } from "../../topologies/operations/operation.ts";
 import { toClientOperation } from "../plans/operation-table.ts";
 import type { ClientStep, Plan } from "../plans/plan.ts";
 

@@ -1,7 +1,7 @@
 import type { Plan } from "../plans/plan.ts";
 import { itemsOf, planSize, withItems, type Pace, type PlanItem } from "./items.ts";
 import { coarseSimplifications, fineSimplifications, usualSettings } from "./simplifications.ts";
-import type { Workload } from "../../topologies/workload.ts";
+import type { Workload } from "../../topologies/definition/workload.ts";
 import { withSimplerArguments } from "../workloads/simplify-arguments.ts";
 
 export interface ShrinkOptions {

@@ -1,5 +1,5 @@
 import type { Machine } from "../../sim/machine.ts";
-import type { NodeBuilds } from "../../topologies/compiled-program.ts";
+import type { NodeBuilds } from "../../topologies/definition/compiled-program.ts";
 import { isCleanup, type CallStep } from "../faults/trigger.ts";
 
 /** A call with which the new build replaced or removed a file. */

@@ -1,6 +1,6 @@
 import type { TraceEvent } from "../../host/trace.ts";
-import type { StepInvariant, StepWatch } from "../../topologies/step-invariant.ts";
-import type { ClusterConfig, NodeState, OperatorAction } from "../../topologies/topology.ts";
+import type { StepInvariant, StepWatch } from "../../topologies/definition/step-invariant.ts";
+import type { ClusterConfig, NodeState, OperatorAction } from "../../topologies/definition/topology.ts";
 import type { Cluster } from "../cluster.ts";
 
 /** An action under way whose effect no node has shown yet. */

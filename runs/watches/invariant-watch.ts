@@ -8,8 +8,8 @@ import type {
   Speaker,
   StepInvariant,
   StepWatch,
-} from "../../topologies/step-invariant.ts";
-import type { NodeState } from "../../topologies/topology.ts";
+} from "../../topologies/definition/step-invariant.ts";
+import type { NodeState } from "../../topologies/definition/topology.ts";
 import type { InvariantCount } from "../results/tested.ts";
 import { TraceWatch } from "./trace-watch.ts";
 

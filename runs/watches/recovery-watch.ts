@@ -1,6 +1,6 @@
 import { MILLISECOND, type Duration } from "../../host/time.ts";
 import type { Machine } from "../../sim/machine.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { Cluster } from "../cluster.ts";
 import type { FaultReport } from "../faults/fault-report.ts";

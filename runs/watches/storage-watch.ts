@@ -1,10 +1,10 @@
 import { filesByPath } from "../../sim/fs/path-of.ts";
 import { readFileStart } from "../../sim/fs/read-file-start.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
-import type { DisksOfRun } from "../../topologies/compiled-program.ts";
-import { toleratesCrashes } from "../../topologies/fault-model.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
-import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import type { DisksOfRun } from "../../topologies/definition/compiled-program.ts";
+import { toleratesCrashes } from "../../topologies/definition/fault-model.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import type { Cluster } from "../cluster.ts";
 import type { StorageCount } from "../results/tested.ts";
 

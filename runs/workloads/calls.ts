@@ -2,8 +2,8 @@
 import type { HistoryValue } from "../../checkers/history.ts";
 import { describeValue } from "../../checkers/support/describe-value.ts";
 import { fieldsOf, type MessageName, type SentMessage } from "../../host/message-name.ts";
-import { decodeCustomOperation, type Arguments } from "../../topologies/custom-operation.ts";
-import type { WorkloadCall } from "../../topologies/workload.ts";
+import { decodeCustomOperation, type Arguments } from "../../topologies/operations/custom-operation.ts";
+import type { WorkloadCall } from "../../topologies/definition/workload.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import { withoutPadding } from "../plans/plan.ts";
 import { copyData } from "./plain-data.ts";

@@ -3,9 +3,9 @@
  * finding's key, one after the other and without any fault. If even those contradict the workload, the run says that.
  */
 import { SECOND, type Duration } from "../../host/time.ts";
-import { isReadOnly, keysOf } from "../../topologies/operation.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { isReadOnly, keysOf } from "../../topologies/operations/operation.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import { guardOf } from "../design-guard.ts";
 import { withUsualSettings } from "../plans/drawn-settings.ts";

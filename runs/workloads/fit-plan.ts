@@ -3,9 +3,9 @@
  * and whether a step should change or observe. The workload supplies the operations.
  */
 import type { RandomStream } from "../../host/random.ts";
-import { isReadOnly, keysOf, keysText } from "../../topologies/operation.ts";
-import type { Topology } from "../../topologies/topology.ts";
-import type { ArgumentSources, Workload, WorkloadOperation } from "../../topologies/workload.ts";
+import { isReadOnly, keysOf, keysText } from "../../topologies/operations/operation.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import type { ArgumentSources, Workload, WorkloadOperation } from "../../topologies/definition/workload.ts";
 import { toClientOperation } from "../plans/operation-table.ts";
 import { paddedValue, type ClientPlan, type ClientStep, type PlannedOperation } from "../plans/plan.ts";
 import type { Scenario } from "../scenario.ts";

@@ -4,10 +4,10 @@
  */
 import type { RandomStream } from "../../host/random.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
-import { REQUEST_TIMEOUT } from "../../topologies/cluster-client.ts";
-import { isReadOnly, keysOf, type TransactionStep } from "../../topologies/operation.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { REQUEST_TIMEOUT } from "../../topologies/clients/cluster-client.ts";
+import { isReadOnly, keysOf, type TransactionStep } from "../../topologies/operations/operation.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { ClientPlan, ClientStep, PlannedOperation } from "../plans/plan.ts";
 import { supportedWorkloads } from "../plans/supported-operations.ts";
 import type { Scenario } from "../scenario.ts";

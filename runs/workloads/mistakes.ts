@@ -1,7 +1,7 @@
 /** Tells the mistakes of a user's workload from those of the design. */
 import { describeError } from "../../sim/failure.ts";
 import { StrictMode } from "../../sim/strict-mode.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { guardOf } from "../design-guard.ts";
 import { withOrigin, type ErrorOrigin } from "../../host/error-origin.ts";
 import { withoutStack } from "../../host/without-stack.ts";

@@ -1,6 +1,6 @@
 /** Checks that what a workload makes is JSON data, which plans can hold and the network can carry. */
-import type { Arguments } from "../../topologies/custom-operation.ts";
-import { previewValue } from "../../topologies/preview-value.ts";
+import type { Arguments } from "../../topologies/operations/custom-operation.ts";
+import { previewValue } from "../../topologies/operations/preview-value.ts";
 
 /** A handler gets the arguments beside the first two, and the third is no ordinary field. */
 const RESERVED_NAMES = ["op", "key", "__proto__"];

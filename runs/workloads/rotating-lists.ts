@@ -1,4 +1,4 @@
-import type { TransactionStep } from "../../topologies/operation.ts";
+import type { TransactionStep } from "../../topologies/operations/operation.ts";
 
 /** A few lists that transactions share. A new list replaces one that is full, so that none grows forever. */
 export class RotatingLists {

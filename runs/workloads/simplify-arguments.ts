@@ -1,5 +1,5 @@
-import type { Arguments } from "../../topologies/custom-operation.ts";
-import { findOperation, type Workload } from "../../topologies/workload.ts";
+import type { Arguments } from "../../topologies/operations/custom-operation.ts";
+import { findOperation, type Workload } from "../../topologies/definition/workload.ts";
 import { withoutPadding, type ClientPlan, type Plan } from "../plans/plan.ts";
 
 /** Yields plans whose operations of a workload have no padding, and then those in which one has simpler arguments. */

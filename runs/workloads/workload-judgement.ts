@@ -1,7 +1,7 @@
 /** Gives the history of each key to the judge of a user's workload. */
 import type { Message } from "../../host/text/message.ts";
-import type { ModePromise } from "../../topologies/promises.ts";
-import type { KeyVerdict, Workload, WorkloadCall } from "../../topologies/workload.ts";
+import type { ModePromise } from "../../topologies/definition/promises.ts";
+import type { KeyVerdict, Workload, WorkloadCall } from "../../topologies/definition/workload.ts";
 import type { Evidence } from "../judge/evidence.ts";
 import { findingFrom } from "../judge/findings.ts";
 import { DEFAULT_BUDGET } from "../judge/consistency/order.ts";

@@ -3,9 +3,14 @@ import type { Host } from "../../host/host.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { Duration } from "../../host/time.ts";
 import { NamedStream } from "../../sim/random.ts";
-import type { Arguments } from "../../topologies/custom-operation.ts";
-import { previewValue } from "../../topologies/preview-value.ts";
-import { findOperation, type Workload, type WorkloadCall, type WorkloadClient } from "../../topologies/workload.ts";
+import type { Arguments } from "../../topologies/operations/custom-operation.ts";
+import { previewValue } from "../../topologies/operations/preview-value.ts";
+import {
+  findOperation,
+  type Workload,
+  type WorkloadCall,
+  type WorkloadClient,
+} from "../../topologies/definition/workload.ts";
 import type { OperationLog, RecordedOperation } from "../clients/operation-log.ts";
 import type { PlannedOperation } from "../plans/plan.ts";
 import type { WorkloadEntry } from "../plans/workload-table.ts";

@@ -1,4 +1,4 @@
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { logBugs } from "./log-bugs.ts";
 import { manifestBugs } from "./manifest-bugs.ts";
 import { objectStoreBugs } from "./object-store-bugs.ts";

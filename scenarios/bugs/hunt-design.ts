@@ -1,5 +1,5 @@
 import type { Drain } from "../../host/drain.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { scenarios } from "../catalogue.ts";
 import { fitToDesign } from "../../runs/fit-to-design.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";

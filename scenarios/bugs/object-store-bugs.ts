@@ -2,7 +2,7 @@ import type { LogKey, Manifest } from "../../topologies/object-store/bucket.ts";
 import { backupMode, writerMode } from "../../topologies/object-store/object-store.ts";
 import { defaultObjectStoreParts, type ObjectStoreParts } from "../../topologies/object-store/parts.ts";
 import type { Position } from "../../topologies/replication/position.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { PlantedDesignBug } from "./planted-bug.ts";
 
 const { Checkpoints, Follower, Uploader } = defaultObjectStoreParts;

@@ -1,4 +1,4 @@
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { defaultEngineParts, type EngineParts } from "../../engine/index.ts";
 
 /** A crash exploration that reveals a bug: its kind and its workload. */

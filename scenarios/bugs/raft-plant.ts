@@ -2,7 +2,7 @@ import { type CoreParts, defaultCoreParts } from "../../topologies/raft/core/par
 import { defaultRaftParts, type RaftParts } from "../../topologies/raft/group/parts.ts";
 import { raft, raftLease, raftReadIndex } from "../../topologies/raft/raft.ts";
 import type { ModeSettings } from "../../topologies/raft/group/settings.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 
 interface Plant {
   /** Default: "read-index". */

@@ -1,7 +1,7 @@
 import { defaultShardedParts, type ShardedParts } from "../../topologies/sharded/parts.ts";
 import type { ModeSettings } from "../../topologies/sharded/settings.ts";
 import { sharded, shardedLease, shardedReadIndex } from "../../topologies/sharded/sharded.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 
 interface Plant {
   readonly parts?: Partial<ShardedParts>;

@@ -1,7 +1,7 @@
 import { TableMissingError } from "../../engine/index.ts";
 import { OpenFlag } from "../../host/file-system.ts";
-import type { RequestTerms } from "../../topologies/protocol.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { RequestTerms } from "../../topologies/serving/protocol.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { defaultSharedDiskParts, type SharedDiskParts } from "../../topologies/shared-disk/parts.ts";
 import { sharedDisk } from "../../topologies/shared-disk/shared-disk.ts";
 import { CAREFUL, withSwitches, type Switches } from "../../topologies/shared-disk/switches.ts";

@@ -1,5 +1,5 @@
 import { MILLISECOND } from "../../host/time.ts";
-import type { SyncMode } from "../../topologies/client-interface.ts";
+import type { SyncMode } from "../../topologies/clients/client-interface.ts";
 import type { LogEntry } from "../../topologies/replication/position.ts";
 import type { ReplicaProgress } from "../../topologies/wal-stream/acknowledgements.ts";
 import type { NodeStatus } from "../../topologies/wal-stream/control-protocol.ts";
@@ -9,7 +9,7 @@ import type { LogHolder } from "../../topologies/wal-stream/retention.ts";
 import { defaultSupervisorParts } from "../../topologies/wal-stream/supervised/parts.ts";
 import { supervised } from "../../topologies/wal-stream/supervised/supervised.ts";
 import { walStream, walStreamAsync, walStreamSemi } from "../../topologies/wal-stream/wal-stream.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { PlantedDesignBug } from "./planted-bug.ts";
 import { PositionApart } from "./raft-bugs.ts";
 

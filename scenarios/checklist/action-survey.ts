@@ -3,7 +3,7 @@
 import type { FaultReport } from "../../runs/faults/fault-report.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { SECOND, type FaultSubject } from "../kit.ts";
-import { isReplicated, selectStores } from "../node-roles.ts";
+import { isReplicated, selectStores } from "../survey/node-roles.ts";
 import { listSafeActions } from "../operator-actions/scenario.ts";
 import { PRIMARY } from "../schedules/schedule.ts";
 import { listFolders, listPoints } from "./call-points.ts";

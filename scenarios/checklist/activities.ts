@@ -3,7 +3,7 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { WRITE_CUT } from "../../runs/faults/trigger.ts";
 import { PAGE_BYTES } from "../../sim/fs/page.ts";
-import type { SurveyedDesign } from "../design-survey.ts";
+import type { SurveyedDesign } from "../survey/design-survey.ts";
 import type { Duration, Fault, WorkloadKind } from "../kit.ts";
 import { SURVEYED_KEYS } from "../storage-faults/survey.ts";
 import {

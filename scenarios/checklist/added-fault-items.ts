@@ -2,10 +2,10 @@
 
 import { drawFaultOf } from "../../runs/faults/draw-faults.ts";
 import { findRarestNeed, needOfKind } from "../../runs/faults/needs.ts";
-import { COMMON_FAULTS, listDrawnKinds, tolerates, type DrawnKind } from "../../topologies/fault-model.ts";
-import type { SurveyedDesign } from "../design-survey.ts";
+import { COMMON_FAULTS, listDrawnKinds, tolerates, type DrawnKind } from "../../topologies/definition/fault-model.ts";
+import type { SurveyedDesign } from "../survey/design-survey.ts";
 import type { Fault, RandomStream } from "../kit.ts";
-import { isReplicated } from "../node-roles.ts";
+import { isReplicated } from "../survey/node-roles.ts";
 import type { Course } from "./course.ts";
 import type { Item, Subject } from "./item.ts";
 import { ClusterCourse } from "./replication/cluster-course.ts";

@@ -6,9 +6,9 @@ import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { WORKLOADS } from "../../runs/plans/workload-table.ts";
 import { drawOperation, sourcesOf } from "../../runs/workloads/fit-plan.ts";
 import { NamedStream } from "../../sim/random.ts";
-import { isReadOnly } from "../../topologies/operation.ts";
-import type { Topology } from "../../topologies/topology.ts";
-import { findOperation, type WorkloadOperation } from "../../topologies/workload.ts";
+import { isReadOnly } from "../../topologies/operations/operation.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import { findOperation, type WorkloadOperation } from "../../topologies/definition/workload.ts";
 
 type Declared = Pick<Topology, "operations" | "workload">;
 

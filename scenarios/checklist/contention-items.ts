@@ -1,7 +1,7 @@
 /** The items without a fault, in which operations overlap on the same few keys. */
 
 import { hasTransactions } from "../../runs/workloads/fit-transactions.ts";
-import { REQUEST_TIMEOUT } from "../../topologies/cluster-client.ts";
+import { REQUEST_TIMEOUT } from "../../topologies/clients/cluster-client.ts";
 import type { Contention } from "../contention/rounds.ts";
 import { MAX_LAG } from "../contention/scenario.ts";
 import { drawTransactions, type TransactionShape } from "../contention/transactions.ts";

@@ -9,16 +9,16 @@ import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 import type { DrawnPlan } from "../../runs/scenario.ts";
 import { DEFAULT_WRITE_BACK } from "../../sim/fs/virtual-disk.ts";
-import { toleratedAs, type FaultKind } from "../../topologies/fault-model.ts";
-import { isReadOnly } from "../../topologies/operation.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
-import { DEFAULT_LIMIT } from "../define-scenario.ts";
-import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
+import { toleratedAs, type FaultKind } from "../../topologies/definition/fault-model.ts";
+import { isReadOnly } from "../../topologies/operations/operation.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
+import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { machines } from "../kit.ts";
 import type { ClientStep, Duration, Fault, FaultSubject, PlannedFault, PlannedOperation } from "../kit.ts";
 import type { RandomStream, WorkloadKind } from "../kit.ts";
-import { isReplicated, selectStores } from "../node-roles.ts";
-import { paceOfFailover, paceOfWrites } from "../pace.ts";
+import { isReplicated, selectStores } from "../survey/node-roles.ts";
+import { paceOfFailover, paceOfWrites } from "../survey/pace.ts";
 import { strike } from "../schedules/schedule.ts";
 
 /** When a fault strikes, if not at once. */

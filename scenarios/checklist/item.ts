@@ -2,7 +2,7 @@
 
 import type { Need } from "../../runs/faults/needs.ts";
 import type { CallStep, Trigger } from "../../runs/faults/trigger.ts";
-import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
+import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { ALL_NODES, SECOND, type Fault } from "../kit.ts";
 import { actAfterChange, measureWait, performActions } from "./action-survey.ts";
 import {

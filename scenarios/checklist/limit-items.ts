@@ -3,9 +3,9 @@
 import type { Need } from "../../runs/faults/needs.ts";
 import { chooseSmallestSettings } from "../../runs/plans/drawn-settings.ts";
 import { LARGEST_VALUE } from "../../runs/plans/plan.ts";
-import { toleratesKind } from "../../topologies/fault-model.ts";
-import { OPERATION_LIMITS } from "../../topologies/operation-fields.ts";
-import { ADAPTER_CHECK_KEYS } from "../../topologies/real-program.ts";
+import { toleratesKind } from "../../topologies/definition/fault-model.ts";
+import { OPERATION_LIMITS } from "../../topologies/operations/operation-fields.ts";
+import { ADAPTER_CHECK_KEYS } from "../../topologies/definition/real-program.ts";
 import { SECOND } from "../kit.ts";
 import { listSafeActions } from "../operator-actions/scenario.ts";
 import { performActions } from "./action-survey.ts";

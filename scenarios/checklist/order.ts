@@ -2,9 +2,9 @@
 
 import { compareNeeds, type Need } from "../../runs/faults/needs.ts";
 import { hasTransactions } from "../../runs/workloads/fit-transactions.ts";
-import type { Topology } from "../../topologies/topology.ts";
-import type { DesignSurvey } from "../design-survey.ts";
-import { hasApplicationNodes, isReplicated } from "../node-roles.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import type { DesignSurvey } from "../survey/design-survey.ts";
+import { hasApplicationNodes, isReplicated } from "../survey/node-roles.ts";
 import type { Item } from "./item.ts";
 
 /**

@@ -1,10 +1,10 @@
 /** The items in which one program of a node is killed or paused, while the node's other programs go on. */
 
 import { SECOND } from "../../host/time.ts";
-import { toleratesKind } from "../../topologies/fault-model.ts";
+import { toleratesKind } from "../../topologies/definition/fault-model.ts";
 import type { Fault, FaultSubject } from "../kit.ts";
-import { isApplication, isReplicated } from "../node-roles.ts";
-import type { SurveyedProgram } from "../program-survey.ts";
+import { isApplication, isReplicated } from "../survey/node-roles.ts";
+import type { SurveyedProgram } from "../survey/program-survey.ts";
 import { PRIMARY } from "../schedules/schedule.ts";
 import type { Course } from "./course.ts";
 import type { Item, Subject } from "./item.ts";

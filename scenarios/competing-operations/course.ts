@@ -1,7 +1,7 @@
 /** Divides a run of scenario `competing-operations` into contests: short periods in which operations on a key overlap. */
 
-import { realProgramOf } from "../../topologies/real-program.ts";
-import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { MILLISECOND, SECOND, type Duration, type FaultSubject, type RandomStream } from "../kit.ts";
 
 const CONTESTS = 12;

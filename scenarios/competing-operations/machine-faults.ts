@@ -1,8 +1,8 @@
 /** Draws the restarts, pauses and wrong clocks of scenario `competing-operations`. */
 
 import type { Step } from "../../runs/faults/trigger.ts";
-import { toleratesKind, type FaultModel } from "../../topologies/fault-model.ts";
-import type { DesignSurvey } from "../design-survey.ts";
+import { toleratesKind, type FaultModel } from "../../topologies/definition/fault-model.ts";
+import type { DesignSurvey } from "../survey/design-survey.ts";
 import { ALL_NODES, drawFaultOf, type Fault, type FaultSubject, type PlannedFault, type RandomStream } from "../kit.ts";
 import { ALL, pickTolerated, strike } from "../schedules/schedule.ts";
 import { nodeAt, type CompetingCourse, type Contest } from "./course.ts";

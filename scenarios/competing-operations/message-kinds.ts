@@ -1,5 +1,5 @@
 import { UNNAMED } from "../../sim/network/packet.ts";
-import type { DesignSurvey } from "../design-survey.ts";
+import type { DesignSurvey } from "../survey/design-survey.ts";
 
 /** The kinds of messages that begin the phases of an operation, and all others. Both lists are in the order of first use, and never empty. */
 export type MessageKinds = Readonly<Record<"requests" | "replies", readonly string[]>>;

@@ -1,6 +1,6 @@
 /** Draws what the network does during the contests of scenario `competing-operations`. */
 
-import type { DesignSurvey } from "../design-survey.ts";
+import type { DesignSurvey } from "../survey/design-survey.ts";
 import { ALL_NODES, SECOND } from "../kit.ts";
 import type { Duration, Fault, PlannedFault, RandomStream } from "../kit.ts";
 import { BETWEEN, strike } from "../schedules/schedule.ts";

@@ -1,7 +1,7 @@
 /** Draws the operations of scenario `competing-operations` from all that a design declares for a workload. */
 
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
-import type { SurveyedDesign } from "../design-survey.ts";
+import type { SurveyedDesign } from "../survey/design-survey.ts";
 import type { PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
 
 /** Only a read of all accounts has a total to compare, so all contests share these. */

@@ -1,6 +1,6 @@
-import { DEFAULT_LIMIT } from "../define-scenario.ts";
-import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
-import { SURVEYED } from "../survey-plan.ts";
+import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
+import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
+import { SURVEYED } from "../survey/survey-plan.ts";
 import { defineScenario, hold, machines, SECOND, type Scenario } from "../kit.ts";
 import { drawShape, drawTransactions } from "./transactions.ts";
 

@@ -1,6 +1,6 @@
 /** Draws changes that depend on the stored data, and lets them meet on one key. A store without a lock loses one. */
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
-import type { SurveyedDesign } from "../design-survey.ts";
+import type { SurveyedDesign } from "../survey/design-survey.ts";
 import type { ClientPlan, Duration, RandomStream } from "../kit.ts";
 import { bankClients } from "../workloads/bank.ts";
 import { counterClients } from "../workloads/counter.ts";

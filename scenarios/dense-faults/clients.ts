@@ -1,7 +1,7 @@
 /** Draws the clients of scenario `dense-faults`. */
 
 import type { StepAim } from "../../runs/plans/plan.ts";
-import { keysOf } from "../../topologies/operation.ts";
+import { keysOf } from "../../topologies/operations/operation.ts";
 import type { ClientStep, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";
 import type { DenseCourse } from "./course.ts";

@@ -1,9 +1,9 @@
 /** Draws the clients of scenario `dense-faults` that read at followers. */
 
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
-import { isReadOnly, keysOf } from "../../topologies/operation.ts";
-import type { DesignSurvey } from "../design-survey.ts";
-import { promotionOf } from "../failover-survey.ts";
+import { isReadOnly, keysOf } from "../../topologies/operations/operation.ts";
+import type { DesignSurvey } from "../survey/design-survey.ts";
+import { promotionOf } from "../survey/failover-survey.ts";
 import type { ClientPlan, ClientStep, RandomStream } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";
 import type { DenseCourse } from "./course.ts";

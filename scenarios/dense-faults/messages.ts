@@ -1,7 +1,7 @@
 /** Draws what the network does to the messages between nodes in scenario `dense-faults`. */
 
 import { isOfKind } from "../../host/message-name.ts";
-import type { DesignSurvey } from "../design-survey.ts";
+import type { DesignSurvey } from "../survey/design-survey.ts";
 import type { Fault, RandomStream } from "../kit.ts";
 import type { DenseCourse } from "./course.ts";
 

@@ -2,9 +2,9 @@
 
 import { keepDiskFull } from "../../runs/faults/draw-faults.ts";
 import type { Step } from "../../runs/faults/trigger.ts";
-import { listDrawnKinds, type FaultModel } from "../../topologies/fault-model.ts";
-import type { DesignSurvey } from "../design-survey.ts";
-import { promotionOf } from "../failover-survey.ts";
+import { listDrawnKinds, type FaultModel } from "../../topologies/definition/fault-model.ts";
+import type { DesignSurvey } from "../survey/design-survey.ts";
+import { promotionOf } from "../survey/failover-survey.ts";
 import { ALL_NODES, drawFaultOf, MILLISECOND } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";

@@ -3,8 +3,8 @@
  * other nodes replace it, so it must stop serving before its successor begins.
  */
 
-import { toleratesKind, type FaultModel } from "../../topologies/fault-model.ts";
-import type { DesignSurvey } from "../design-survey.ts";
+import { toleratesKind, type FaultModel } from "../../topologies/definition/fault-model.ts";
+import type { DesignSurvey } from "../survey/design-survey.ts";
 import type { Duration, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";
 import { anyOf, BETWEEN, FROM_NODES, PRIMARY, strike } from "../schedules/schedule.ts";

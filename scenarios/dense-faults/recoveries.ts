@@ -3,8 +3,8 @@
  * when it catches up or starts is otherwise completed, or replaced by later work, before any fault can expose it.
  */
 
-import { toleratesKind } from "../../topologies/fault-model.ts";
-import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
+import { toleratesKind } from "../../topologies/definition/fault-model.ts";
+import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { ALL_NODES } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";

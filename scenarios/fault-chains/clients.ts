@@ -3,7 +3,7 @@
  * lets Faultline follow its value on the disks. A shared key shows changes that overtake each other, and stale reads.
  */
 
-import { realProgramOf } from "../../topologies/real-program.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import type { WatchedChange } from "../checklist/replication/changes.ts";
 import type { ClusterCourse } from "../checklist/replication/cluster-course.ts";
 import type { Duration } from "../kit.ts";

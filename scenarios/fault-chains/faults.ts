@@ -1,7 +1,7 @@
 /** Draws the faults and actions of scenario `fault-chains`. */
 
 import { ANY_MESSAGE, type Step, type Trigger } from "../../runs/faults/trigger.ts";
-import { toleratesKind } from "../../topologies/fault-model.ts";
+import { toleratesKind } from "../../topologies/definition/fault-model.ts";
 import { drawAddedFault, listAddedKinds } from "../checklist/added-fault-items.ts";
 import type { Timing } from "../checklist/course.ts";
 import type { ClusterCourse } from "../checklist/replication/cluster-course.ts";

@@ -2,9 +2,9 @@ import { msg } from "../../host/text/translatable.ts";
 import { PlanError } from "../../runs/plans/plan-error.ts";
 import { Course } from "../checklist/course.ts";
 import { ClusterCourse } from "../checklist/replication/cluster-course.ts";
-import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
+import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { defineScenario, type Scenario } from "../kit.ts";
-import { isReplicated } from "../node-roles.ts";
+import { isReplicated } from "../survey/node-roles.ts";
 import { ChainClients } from "./clients.ts";
 import { ChainFaults } from "./faults.ts";
 

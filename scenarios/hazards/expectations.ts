@@ -1,5 +1,5 @@
 import type { Expectation, FindingKind } from "../../runs/scenario.ts";
-import { hold, violates } from "../expectations.ts";
+import { hold, violates } from "../suites/expectations.ts";
 import { CAREFUL as CAREFUL_RAFT } from "../raft/expectations.ts";
 import { asWritten as shardedAsWritten, CAREFUL as CAREFUL_SHARDED } from "../sharded/expectations.ts";
 

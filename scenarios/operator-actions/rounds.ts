@@ -1,8 +1,8 @@
 /** Draws what operators do in scenario `operator-actions`, and the faults that strike meanwhile. */
 
-import type { FaultModel } from "../../topologies/fault-model.ts";
-import type { DesignSurvey } from "../design-survey.ts";
-import { paceOfFailover } from "../pace.ts";
+import type { FaultModel } from "../../topologies/definition/fault-model.ts";
+import type { DesignSurvey } from "../survey/design-survey.ts";
+import { paceOfFailover } from "../survey/pace.ts";
 import { ALL_NODES } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";

@@ -1,7 +1,7 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
-import { DEFAULT_LIMIT } from "../define-scenario.ts";
-import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
-import { SMALL_ENGINE, SURVEYED } from "../survey-plan.ts";
+import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
+import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
+import { SMALL_ENGINE, SURVEYED } from "../survey/survey-plan.ts";
 import { ALL_NODES, defineScenario, hold, machines, SECOND } from "../kit.ts";
 import type { ClientPlan, ClientStep, RandomStream, Scenario } from "../kit.ts";
 import { strike } from "../schedules/schedule.ts";

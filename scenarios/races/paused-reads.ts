@@ -1,9 +1,9 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { networkProfiles } from "../../sim/network/profile.ts";
-import { DEFAULT_LIMIT } from "../define-scenario.ts";
-import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
-import { SURVEYED } from "../survey-plan.ts";
-import { paceOfFailover } from "../pace.ts";
+import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
+import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
+import { SURVEYED } from "../survey/survey-plan.ts";
+import { paceOfFailover } from "../survey/pace.ts";
 import { defineScenario, hold, machines, MILLISECOND } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, RandomStream, ReadTarget, Scenario, WorkloadKind } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";

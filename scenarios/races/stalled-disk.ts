@@ -1,8 +1,8 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
-import { DEFAULT_LIMIT } from "../define-scenario.ts";
-import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
-import { SMALL_ENGINE, SURVEYED } from "../survey-plan.ts";
-import { paceOfFailover } from "../pace.ts";
+import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
+import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
+import { SMALL_ENGINE, SURVEYED } from "../survey/survey-plan.ts";
+import { paceOfFailover } from "../survey/pace.ts";
 import { ALL_NODES, defineScenario, hold, machines, MILLISECOND } from "../kit.ts";
 import type { ClientPlan, Duration, FaultSubject, PlannedFault, RandomStream, Scenario, WorkloadKind } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";

@@ -1,4 +1,4 @@
-import { hold } from "../expectations.ts";
+import { hold } from "../suites/expectations.ts";
 import type { Expectation, FindingKind } from "../../runs/scenario.ts";
 
 /** Expects a finding in a Raft that reads locally, and also allows the findings in `also`. */

@@ -1,8 +1,8 @@
 /** Draws the faults of scenario `repeated-failovers`. Outages last for multiples of the design's time to take over. */
 
 import type { Step, Trigger } from "../../runs/faults/trigger.ts";
-import { toleratesKind, type FaultModel } from "../../topologies/fault-model.ts";
-import type { DesignSurvey } from "../design-survey.ts";
+import { toleratesKind, type FaultModel } from "../../topologies/definition/fault-model.ts";
+import type { DesignSurvey } from "../survey/design-survey.ts";
 import { ALL_NODES, COMMON_FAULTS, DISK_FAULTS, drawFaultOf, MILLISECOND } from "../kit.ts";
 import type { DrawnKind, Duration, Fault, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
 import { anyOf, BETWEEN, FROM_NODES, strike } from "../schedules/schedule.ts";

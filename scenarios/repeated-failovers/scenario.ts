@@ -1,8 +1,8 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
-import { DEFAULT_LIMIT } from "../define-scenario.ts";
-import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
-import { SURVEYED } from "../survey-plan.ts";
-import { paceOfFailover } from "../pace.ts";
+import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
+import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
+import { SURVEYED } from "../survey/survey-plan.ts";
+import { paceOfFailover } from "../survey/pace.ts";
 import { defineScenario, drawCluster, hold, MILLISECOND, SECOND, type Scenario } from "../kit.ts";
 import { failoverClients } from "./clients.ts";
 import { FailoverFaults } from "./faults.ts";

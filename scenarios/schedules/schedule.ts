@@ -1,6 +1,6 @@
 import type { ClientPlan, ClusterConfig, ClusterSettings, Duration, RandomStream } from "../kit.ts";
 import type { Fault, FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
-import { toleratesKind, type FaultModel } from "../../topologies/fault-model.ts";
+import { toleratesKind, type FaultModel } from "../../topologies/definition/fault-model.ts";
 
 /** What a schedule must know about the designs on which a scenario runs. */
 export interface ScheduleContext {

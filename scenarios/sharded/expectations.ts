@@ -1,5 +1,5 @@
 import type { Expectation } from "../../runs/scenario.ts";
-import { violates } from "../expectations.ts";
+import { violates } from "../suites/expectations.ts";
 
 /** The modes that are expected to keep their promises. */
 export const CAREFUL = ["sharded:read-index", "sharded:lease"] as const;

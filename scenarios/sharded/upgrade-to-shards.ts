@@ -1,5 +1,5 @@
 import type { Scenario } from "../../runs/scenario.ts";
-import { upgradeOf, type UpgradePath } from "../upgrade.ts";
+import { upgradeOf, type UpgradePath } from "../operator-actions/upgrade.ts";
 
 const TO_SHARDS: UpgradePath = { action: "upgrade-to-shards", topologies: ["upgrade:raft"], claims: [] };
 

@@ -4,7 +4,7 @@
  */
 
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
-import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
+import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import type { ClientPlan, ClientStep, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 import { type StorageCourse, READS_PER_ROUND } from "./rounds.ts";

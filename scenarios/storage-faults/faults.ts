@@ -6,8 +6,8 @@
 import { aimAtMount } from "../../runs/faults/draw-faults.ts";
 import type { CallStep, Trigger } from "../../runs/faults/trigger.ts";
 import type { DiskCall } from "../../sim/fs/disk-fault.ts";
-import type { FaultKind, FaultModel } from "../../topologies/fault-model.ts";
-import type { DesignSurvey } from "../design-survey.ts";
+import type { FaultKind, FaultModel } from "../../topologies/definition/fault-model.ts";
+import type { DesignSurvey } from "../survey/design-survey.ts";
 import { ALL_NODES, drawFaultOf } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, Plan, PlannedFault, RandomStream } from "../kit.ts";
 import { strike } from "../schedules/schedule.ts";

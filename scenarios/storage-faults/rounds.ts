@@ -1,6 +1,6 @@
-import type { DesignSurvey } from "../design-survey.ts";
+import type { DesignSurvey } from "../survey/design-survey.ts";
 import type { Duration, RandomStream } from "../kit.ts";
-import { paceOfFailover, paceOfWrites } from "../pace.ts";
+import { paceOfFailover, paceOfWrites } from "../survey/pace.ts";
 
 /** Clients write from `at` on, pause so that the nodes can recover, and read from `readsAt` on. */
 export interface WriteRound {

@@ -1,9 +1,9 @@
 import { meetsDroppedPages } from "../../runs/faults/dropped-pages.ts";
 import { meetsPosixTransfers } from "../../runs/plans/linux-transfers.ts";
-import { realProgramOf } from "../../topologies/real-program.ts";
-import { DEFAULT_LIMIT } from "../define-scenario.ts";
-import type { DesignSurvey, SurveyedDesign } from "../design-survey.ts";
-import { SMALL_ENGINE, SURVEYED } from "../survey-plan.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
+import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
+import { SMALL_ENGINE, SURVEYED } from "../survey/survey-plan.ts";
 import { defineScenario, drawCluster, hold, machines, type Plan, type Scenario } from "../kit.ts";
 import { storageClients } from "./clients.ts";
 import { StorageFaults } from "./faults.ts";

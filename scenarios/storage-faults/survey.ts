@@ -3,7 +3,7 @@
 import { isCleanup, type CallStep } from "../../runs/faults/trigger.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { StepListener } from "../../runs/world.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { ALL_NODES, MILLISECOND, SECOND } from "../kit.ts";
 import type { ClientStep, Duration, Plan, WorkloadKind } from "../kit.ts";
 import { strike } from "../schedules/schedule.ts";

@@ -3,8 +3,8 @@
  * few runs of that scenario, and faults at any call would hardly ever tear a small record, such as an edit of a manifest.
  */
 
-import type { FaultModel } from "../../topologies/fault-model.ts";
-import type { DesignSurvey } from "../design-survey.ts";
+import type { FaultModel } from "../../topologies/definition/fault-model.ts";
+import type { DesignSurvey } from "../survey/design-survey.ts";
 import { ALL_NODES, type Fault, type PlannedFault, type RandomStream } from "../kit.ts";
 import { strike } from "../schedules/schedule.ts";
 import { PARTIAL_WRITES } from "./faults.ts";

@@ -1,5 +1,5 @@
 import type { Suite } from "../../runs/suite.ts";
-import { careful } from "../careful-suite.ts";
+import { careful } from "../suites/careful-suite.ts";
 import { SWEEP } from "./sweep.ts";
 
 export const CAREFUL_MODES: readonly string[] = [

@@ -7,7 +7,7 @@ import { SECOND, type Duration } from "../../host/time.ts";
 import type { FaultSubject } from "../../runs/faults/fault.ts";
 import { PLAN_SCHEMA, type Plan } from "../../runs/plans/plan.ts";
 import { runPlanOn, type RunPlanOptions } from "../../runs/run.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { listSafeActions } from "../operator-actions/scenario.ts";
 import { WARM_UP } from "./probes.ts";
 import { calmEnd, sweepPlan, type Occasion, type SeenKind } from "./sweep-plan.ts";

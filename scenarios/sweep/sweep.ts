@@ -1,6 +1,6 @@
 import type { RandomStream } from "../../host/random.ts";
 import type { DrawnPlan, Expectation, Scenario } from "../../runs/scenario.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { WARM_UP } from "./probes.ts";
 import { sweepPlan } from "./sweep-plan.ts";
 import { SURVEY_BASE, surveyPairs, type Pair, type SurveyOptions } from "./survey.ts";

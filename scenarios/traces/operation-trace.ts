@@ -8,8 +8,8 @@ import { OperationTraceError, type TraceRow, type TraceRows } from "./trace-row.
 import { operationsIn, spanOf, TraceTable, type OperationTrace, type TracedOperation } from "./trace-table.ts";
 import { CsvError } from "../../checkers/text/csv-records.ts";
 import { msg, type Translatable } from "../../host/text/translatable.ts";
-import { OPERATION_LIMITS } from "../../topologies/operation-fields.ts";
-import { decodeOperation } from "../../topologies/operation.ts";
+import { OPERATION_LIMITS } from "../../topologies/operations/operation-fields.ts";
+import { decodeOperation } from "../../topologies/operations/operation.ts";
 
 export type { OperationTraceOptions } from "./columns.ts";
 export { OperationTraceError } from "./trace-row.ts";

@@ -1,6 +1,6 @@
 import { defineScenario, hold, machines, MILLISECOND, registerClients, SECOND, WRITES_ALONE } from "../kit.ts";
 import type { ClientPlan, RandomStream, Scenario, SyncMode } from "../kit.ts";
-import { isReadOnly } from "../../topologies/operation.ts";
+import { isReadOnly } from "../../topologies/operations/operation.ts";
 import { CAREFUL } from "./expectations.ts";
 
 const LEVELS: readonly SyncMode[] = ["async", "semi", "full"];

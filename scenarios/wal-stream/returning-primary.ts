@@ -1,6 +1,6 @@
 import { defineScenario, FOR_GOOD, hold, later, machines, MILLISECOND, registerClients, SECOND } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, RandomStream } from "../kit.ts";
-import { keysOf } from "../../topologies/operation.ts";
+import { keysOf } from "../../topologies/operations/operation.ts";
 import { COMMON, divergedPrimary, PRIMARY } from "./diverged-primary.ts";
 import { CAREFUL } from "./expectations.ts";
 

@@ -1,5 +1,5 @@
 import type { Scenario } from "../../runs/scenario.ts";
-import { upgradeOf, type UpgradePath } from "../upgrade.ts";
+import { upgradeOf, type UpgradePath } from "../operator-actions/upgrade.ts";
 
 /** The topologies that start with WAL streaming and become Raft. */
 export const UPGRADES = ["upgrade:async", "upgrade:semi"] as const;

@@ -1,6 +1,6 @@
 import type { RandomStream } from "../../host/random.ts";
 import type { ClientPlan, ClientStep, PlannedOperation } from "../../runs/plans/plan.ts";
-import { isReadOnly, keysOf, type TransactionStep } from "../../topologies/operation.ts";
+import { isReadOnly, keysOf, type TransactionStep } from "../../topologies/operations/operation.ts";
 
 /**
  * Creates clients that do other operations at the same times. `keys` are at least two, spread like those of the given

@@ -1,8 +1,8 @@
 import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import type { Duration } from "../../host/time.ts";
-import type { ReadTarget } from "../../topologies/client-interface.ts";
-import { isReadOnly } from "../../topologies/operation.ts";
+import type { ReadTarget } from "../../topologies/clients/client-interface.ts";
+import { isReadOnly } from "../../topologies/operations/operation.ts";
 import type { ClientPlan, ClientStep, WorkloadKind } from "../../runs/plans/plan.ts";
 
 /** A range of numbers to draw from, including both ends. */

@@ -1,6 +1,6 @@
 import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
-import type { TransactionStep } from "../../topologies/operation.ts";
+import type { TransactionStep } from "../../topologies/operations/operation.ts";
 import type { ClientPlan } from "../../runs/plans/plan.ts";
 import { RotatingLists } from "../../runs/workloads/rotating-lists.ts";
 import { CLIENTS_KEYS, drawn, planTogether, type ClientsOptions, type Range } from "./draw.ts";

@@ -5,7 +5,7 @@ import { PROTOCOLS } from "../../bench/protocols/protocols.ts";
 import { LOCKS } from "../../bench/protocols/raft/lock-flaws.ts";
 import { QUEUE } from "../../bench/protocols/raft/queue-flaws.ts";
 import { conclusionOf } from "../../runs/results/gaps.ts";
-import type { Design } from "../../topologies/design.ts";
+import type { Design } from "../../topologies/definition/design.ts";
 import { runSeed } from "../library/workloads/support.ts";
 
 describe.each(PROTOCOLS)("the flaws of $name", (protocol) => {

@@ -7,7 +7,7 @@ import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { scenariosOfDesigns } from "../../scenarios/catalogue.ts";
-import { runPlan } from "../../scenarios/run-plan.ts";
+import { runPlan } from "../../scenarios/definition/run-plan.ts";
 import { NamedStream } from "../../sim/random.ts";
 
 /** With fewer scenarios than this, the first ones run twice. */

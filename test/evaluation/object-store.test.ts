@@ -12,7 +12,7 @@ import { MAIN_DESIGNS, STANDARD_SYSTEMS, type StandardSystem } from "../../evalu
 import { DEFAULT_SYSTEM } from "../../evaluation/system.ts";
 import { MILLISECOND, MINUTE, SECOND } from "../../host/time.ts";
 import { alternativeTexts } from "../../report/choice/verdicts.ts";
-import { usesObjectStore } from "../../topologies/uses-object-store.ts";
+import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { pattern, saying } from "../support/saying.ts";
 import { measured, named } from "./support/measured.ts";
 

@@ -15,12 +15,12 @@ import { say } from "../../messages/render.ts";
 import { reasonText } from "../../report/choice/reason.ts";
 import { designRows } from "../../report/designs/design-rows.ts";
 import { cellText } from "../../report/designs/figure-text.ts";
-import { ownTopologies } from "../../scenarios/own-topologies.ts";
-import { runPlan } from "../../scenarios/run-plan.ts";
-import { completeTopology, type Design } from "../../topologies/design.ts";
-import { COMMON_FAULTS, tolerates } from "../../topologies/fault-model.ts";
+import { ownTopologies } from "../../scenarios/definition/own-topologies.ts";
+import { runPlan } from "../../scenarios/definition/run-plan.ts";
+import { completeTopology, type Design } from "../../topologies/definition/design.ts";
+import { COMMON_FAULTS, tolerates } from "../../topologies/definition/fault-model.ts";
 import { openDatabase } from "../../topologies/index.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { measured } from "./support/measured.ts";
 
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];

@@ -11,9 +11,9 @@ import { MICROSECOND, MILLISECOND, SECOND } from "../../host/time.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { runPlanOn } from "../../runs/run.ts";
 import { networkProfiles } from "../../sim/network/profile.ts";
-import { completeTopology } from "../../topologies/design.ts";
+import { completeTopology } from "../../topologies/definition/design.ts";
 import { Mutex } from "../../topologies/index.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { named } from "./support/measured.ts";
 
 /** Returns the throughput of a design, and what the weaker machines alone would have given. */

@@ -5,7 +5,7 @@ import type { Fault } from "../../runs/faults/fault.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { ALL_NODES, machines } from "../../scenarios/kit.ts";
 import { strike } from "../../scenarios/schedules/schedule.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 
 const LOSS = { kind: "lost-write" } as const;
 const design = {} as Topology;

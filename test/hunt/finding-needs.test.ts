@@ -12,7 +12,7 @@ import { runOnThisThread } from "../../hunt/plan-runner.ts";
 import type { Attempt } from "../../hunt/search.ts";
 import { checkedTopology } from "../../loading/load-topology.ts";
 import { parseCase } from "../../runs/plans/case.ts";
-import type { Design } from "../../topologies/design.ts";
+import type { Design } from "../../topologies/definition/design.ts";
 import { Mutex, tolerates } from "../../topologies/index.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-needs-"));

@@ -6,8 +6,8 @@ import { runOnThisThread, thisThread } from "../../hunt/plan-runner.ts";
 import { checkedTopology } from "../../loading/load-topology.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { listChecklist } from "../../scenarios/checklist/checklist.ts";
-import { surveyDesign } from "../../scenarios/design-survey.ts";
-import { tolerates } from "../../topologies/fault-model.ts";
+import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
+import { tolerates } from "../../topologies/definition/fault-model.ts";
 import { designOf } from "../programs/node/hosted/support.ts";
 
 /** n0 stores each write, and copies it to all other nodes before it answers. */

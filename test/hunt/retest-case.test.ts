@@ -11,7 +11,7 @@ import { assertCases } from "../../library/test/index.ts";
 import { readSuiteReport, type SuiteReportEntry } from "../../report/suite-report.ts";
 import { parseCase, type Case } from "../../runs/plans/case.ts";
 import type { ClientStep, Plan } from "../../runs/plans/plan.ts";
-import { topologyOf } from "../../scenarios/run-plan.ts";
+import { topologyOf } from "../../scenarios/definition/run-plan.ts";
 import { answer, bundled, faultline } from "../cli/support/faultline.ts";
 import { planOf } from "../explain/story/told.ts";
 import { pattern, saying } from "../support/saying.ts";

@@ -9,11 +9,11 @@ import { planOf } from "../../report-ui/engine-room/carry-out.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { planProblems } from "../../runs/plans/plan-schema.ts";
 import { scenarios, topologies, topologyNamed } from "../../scenarios/catalogue.ts";
-import { surveyDesign } from "../../scenarios/design-survey.ts";
+import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
 import { fitToSurvey } from "../../scenarios/fitted.ts";
 import { huntSchedule } from "../../hunt/schedule.ts";
-import { completeTopology } from "../../topologies/design.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { completeTopology } from "../../topologies/definition/design.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { runOn } from "../runs/support/scripted.ts";
 
 async function scheduleOf(design: Topology) {

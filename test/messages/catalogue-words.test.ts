@@ -3,7 +3,7 @@ import { models } from "../../checkers/catalogue.ts";
 import { modelSummary, scenarioSummary, topologySummary } from "../../messages/catalogue.ts";
 import { suiteSummary } from "../../messages/suites.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
-import { suites } from "../../scenarios/suites.ts";
+import { suites } from "../../scenarios/suites/suites.ts";
 
 const CHINESE = /\p{Script=Han}/u;
 

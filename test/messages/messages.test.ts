@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { chinese } from "../../messages/chinese.ts";
 import { english } from "../../messages/english.ts";
 import { languages, render, say } from "../../messages/render.ts";
-import { FAULT_KINDS } from "../../topologies/fault-model.ts";
+import { FAULT_KINDS } from "../../topologies/definition/fault-model.ts";
 import { pattern, saying } from "../support/saying.ts";
 
 const FOLDER = new URL("../../messages/", import.meta.url);

@@ -1,7 +1,7 @@
 import type { HistoryEntry, HistoryValue } from "../../checkers/history.ts";
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND } from "../../host/time.ts";
-import { type ClusterClient, OperationError } from "../../topologies/client-interface.ts";
+import { type ClusterClient, OperationError } from "../../topologies/clients/client-interface.ts";
 
 type Step = readonly ["append", string, number] | readonly ["r", string];
 

@@ -2,7 +2,7 @@ import { tmpdir } from "node:os";
 import { checkListAppend, operationsOf } from "../../checkers/index.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { AppendLoad } from "./append-load.ts";
 import { ProcessCluster } from "../../tooling/process-cluster/process-cluster.ts";
 import type { Evidence } from "./verdict.ts";

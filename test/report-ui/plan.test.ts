@@ -7,7 +7,7 @@ import { carryOut, planOf } from "../../report-ui/engine-room/carry-out.ts";
 import { shrinkRun } from "../../report-ui/engine-room/shrink-run.ts";
 import { formatRoute, parseRoute } from "../../report-ui/shell/route.ts";
 import { planSize } from "../../runs/shrink/items.ts";
-import { keptCases } from "../../scenarios/kept-cases.ts";
+import { keptCases } from "../../scenarios/suites/kept-cases.ts";
 
 const around = { drain: new NodeDrain(), build: "abcdef0", now: () => 0, onProgress: () => undefined };
 const plan = await planOf({ scenario: "failover", topology: "wal-stream:semi", seed: 3 }, new NodeDrain());

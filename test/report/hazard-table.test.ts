@@ -16,13 +16,13 @@ import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { modesOf } from "../../runs/suite.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { comparison } from "../../scenarios/comparison-suite.ts";
-import { runPlan } from "../../scenarios/run-plan.ts";
+import { comparison } from "../../scenarios/suites/comparison-suite.ts";
+import { runPlan } from "../../scenarios/definition/run-plan.ts";
 import { recordLastWrites } from "../../report/charts/last-writes.ts";
 import { EntryRecord } from "../../report/entry-record.ts";
 import { summarizeRun } from "../../hunt/plan-runner.ts";
 import { runPlanOn } from "../../runs/run.ts";
-import { ROLES } from "../../topologies/design.ts";
+import { ROLES } from "../../topologies/definition/design.ts";
 import { raftReadIndex } from "../../topologies/raft/raft.ts";
 import { single } from "../../topologies/single/single.ts";
 

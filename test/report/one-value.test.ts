@@ -28,7 +28,7 @@ import { HAZARD_FIGURES } from "../../report/hazard-table.ts";
 import type { MessageId } from "../../messages/english.ts";
 import { render } from "../../messages/render.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
-import { COMPARED_MODES } from "../../scenarios/comparison-suite.ts";
+import { COMPARED_MODES } from "../../scenarios/suites/comparison-suite.ts";
 import { readLessons } from "../../tooling/build-page.js";
 import { answer } from "../cli/support/faultline.ts";
 import { draw, type Drawn } from "../report-ui/support/drawn.ts";

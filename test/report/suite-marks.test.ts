@@ -7,7 +7,7 @@ import marksEnglish from "../../messages/en/marks.json" with { type: "json" };
 import { judgeMarks, needsOf } from "../../report/suite-marks.ts";
 import { readSuiteReport, type SuiteReport } from "../../report/suite-report.ts";
 import { MARKS, marksReached, type MarkNeeds } from "../../runs/marks.ts";
-import { suites } from "../../scenarios/suites.ts";
+import { suites } from "../../scenarios/suites/suites.ts";
 import { saying } from "../support/saying.ts";
 import { holding, reportOf, single } from "./support/suite-reports.ts";
 

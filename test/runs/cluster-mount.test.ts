@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { OpenFlag } from "../../host/file-system.ts";
 import { SECOND } from "../../host/time.ts";
 import { attributeTimes } from "../../runs/cluster.ts";
-import { LINUX_MOUNT } from "../../scenarios/machines.ts";
+import { LINUX_MOUNT } from "../../scenarios/definition/machines.ts";
 import { SharedDisk } from "../../sim/fs/shared/shared-disk.ts";
 import { DirectCarrier } from "../sim/fs/support/direct-carrier.ts";
 import { World } from "../sim/fs/support/world.ts";

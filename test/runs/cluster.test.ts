@@ -7,7 +7,7 @@ import { ObservedTrace } from "../../sim/trace.ts";
 import { raftReadIndex } from "../../topologies/raft/raft.ts";
 import { groupsIn, tracedGroups } from "../../topologies/sharded/checks/group-views.ts";
 import { shardedReadIndex } from "../../topologies/sharded/sharded.ts";
-import type { NodeState, Topology } from "../../topologies/topology.ts";
+import type { NodeState, Topology } from "../../topologies/definition/topology.ts";
 
 /** Compares what a look finds with the state of every node, now and then. @returns how many states were the same as before */
 async function compare(topology: Topology, check: (seen: NodeState, now: NodeState) => void): Promise<number> {

@@ -3,8 +3,8 @@ import { expect, it } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { filesAt, type RunPoint } from "../../runs/files-at.ts";
-import { register } from "../../scenarios/register.ts";
-import { runPlan, topologyOf } from "../../scenarios/run-plan.ts";
+import { register } from "../../scenarios/client-traffic/register.ts";
+import { runPlan, topologyOf } from "../../scenarios/definition/run-plan.ts";
 import { RetainedTrace, type TraceRecord } from "../../sim/trace.ts";
 
 it("files can be restored exactly as they were after any event of a run", async () => {

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { SECOND } from "../../host/time.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { FOR_GOOD } from "../../runs/faults/fault.ts";
-import { completeScenario, type FaultDraft, type PlanDraft } from "../../scenarios/complete-scenario.ts";
+import { completeScenario, type FaultDraft, type PlanDraft } from "../../scenarios/definition/complete-scenario.ts";
 import { single } from "../../topologies/single/single.ts";
 import { clientDoing, runOn, write } from "./support/scripted.ts";
 

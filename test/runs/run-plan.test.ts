@@ -2,9 +2,9 @@ import { describe, expect, test } from "vitest";
 import { SECOND } from "../../host/time.ts";
 import type { Fault } from "../../runs/faults/fault.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
-import type { ClientReply } from "../../topologies/protocol.ts";
+import type { ClientReply } from "../../topologies/serving/protocol.ts";
 import { single } from "../../topologies/single/single.ts";
-import { tolerates } from "../../topologies/fault-model.ts";
+import { tolerates } from "../../topologies/definition/fault-model.ts";
 import {
   answered,
   clientDoing,

@@ -11,10 +11,10 @@ import { definitionOfOperation, nameOfOperation, PLANNED_NAMES } from "../../run
 import type { Plan, WorkloadKind } from "../../runs/plans/plan.ts";
 import { WORKLOADS } from "../../runs/plans/workload-table.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
-import { surveyDesign } from "../../scenarios/design-survey.ts";
-import { calmPlan } from "../../scenarios/survey-plan.ts";
-import { isReadOnly } from "../../topologies/operation.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
+import { calmPlan } from "../../scenarios/survey/survey-plan.ts";
+import { isReadOnly } from "../../topologies/operations/operation.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { BUILT_IN_MACHINE, READY_MADE } from "./support/machines.ts";
 import { journaled, neverReturning, SABOTAGES, type Subject } from "./support/sabotages.ts";
 

@@ -18,7 +18,7 @@ import type { Plan } from "../../runs/plans/plan.ts";
 import { runPlanOn } from "../../runs/run.ts";
 import type { Finding, Scenario } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { calmPlan } from "../../scenarios/survey-plan.ts";
+import { calmPlan } from "../../scenarios/survey/survey-plan.ts";
 import { folderWith } from "../programs/node/support/programs.ts";
 import { ADAPTER, createProgram } from "../programs/server/adapter/fake-server.ts";
 

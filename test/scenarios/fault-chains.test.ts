@@ -5,11 +5,11 @@ import { runQuickly, thisThread } from "../../hunt/plan-runner.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { planProblems } from "../../runs/plans/plan-schema.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
-import { surveyDesign } from "../../scenarios/design-survey.ts";
+import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
 import { fitToSurvey } from "../../scenarios/fitted.ts";
-import { completeTopology } from "../../topologies/design.ts";
-import { tolerates } from "../../topologies/fault-model.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { completeTopology } from "../../topologies/definition/design.ts";
+import { tolerates } from "../../topologies/definition/fault-model.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 
 /** The chains are for real programs, but a model reaches the same states much sooner, and has every operation. */
 const raft = topologies.get("raft:read-index") as Topology;

@@ -10,9 +10,9 @@ import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { isBeyondModel } from "../../runs/plans/scenario-fit.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
-import { surveyDesign } from "../../scenarios/design-survey.ts";
+import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
-import { completeTopology, type Design } from "../../topologies/design.ts";
+import { completeTopology, type Design } from "../../topologies/definition/design.ts";
 import { defineDesign, Mutex, onLocalDisks, OpenFlag, openLog, tolerates } from "../../topologies/index.ts";
 import { runOn } from "../runs/support/scripted.ts";
 

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";
-import { runPlan } from "../../scenarios/run-plan.ts";
+import { runPlan } from "../../scenarios/definition/run-plan.ts";
 
 function runCase(name: string) {
   const plan = parsePlan(JSON.parse(readFileSync(`test/scenarios/fixed-cases/${name}.json`, "utf8")));

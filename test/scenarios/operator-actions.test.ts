@@ -10,12 +10,12 @@ import { listPerformedActions } from "../../runs/faults/fault-report.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
-import { surveyDesign } from "../../scenarios/design-survey.ts";
+import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
-import { completeTopology } from "../../topologies/design.ts";
+import { completeTopology } from "../../topologies/definition/design.ts";
 import { defineDesign, onLocalDisks, openLog, OperationError, Mutex, serveCalls } from "../../topologies/index.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { runOn } from "../runs/support/scripted.ts";
 import { saying } from "../support/saying.ts";
 

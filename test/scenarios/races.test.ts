@@ -8,9 +8,9 @@ import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { isBeyondModel } from "../../runs/plans/scenario-fit.ts";
 import type { RunPlanOptions } from "../../runs/run.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { surveyDesign } from "../../scenarios/design-survey.ts";
+import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
-import { completeTopology, type Design } from "../../topologies/design.ts";
+import { completeTopology, type Design } from "../../topologies/definition/design.ts";
 import { defineDesign, MILLISECOND, Mutex, onLocalDisks, openLog, tolerates } from "../../topologies/index.ts";
 
 async function runFirstSeed(name: string, given: Design, options: Partial<RunPlanOptions> = {}) {

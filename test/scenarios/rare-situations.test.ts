@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { plainScenarios } from "../../scenarios/catalogue.ts";
-import { runPlan } from "../../scenarios/run-plan.ts";
+import { runPlan } from "../../scenarios/definition/run-plan.ts";
 import { lateRenewals } from "../../scenarios/wal-stream/late-renewals.ts";
 import { restartedPrimary } from "../../scenarios/wal-stream/restarted-primary.ts";
 import type { TraceRecord } from "../../sim/trace.ts";

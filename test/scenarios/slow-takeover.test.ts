@@ -6,8 +6,8 @@ import { SECOND, type Duration } from "../../host/time.ts";
 import { checkedTopology } from "../../loading/load-topology.ts";
 import type { Program } from "../../programs/program.ts";
 import { designOfServer } from "../../programs/server/adapter/server-design.ts";
-import { beginSurvey } from "../../scenarios/design-survey.ts";
-import { tolerates } from "../../topologies/fault-model.ts";
+import { beginSurvey } from "../../scenarios/survey/design-survey.ts";
+import { tolerates } from "../../topologies/definition/fault-model.ts";
 import { ADAPTER, createProgram } from "../programs/server/adapter/fake-server.ts";
 
 /** n0 leads first. Another process takes over once the leader has not renewed its lease in time, and until then none serves. */

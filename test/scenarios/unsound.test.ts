@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { FindingKind, Scenario } from "../../runs/scenario.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { runOn } from "../runs/support/scripted.ts";
 import { valid, unsound } from "../runs/support/unsound.ts";
 

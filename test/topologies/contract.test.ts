@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import type { Machine } from "../../sim/machine.ts";
-import { ClientProtocol, CLIENT_PORT, ProtocolError } from "../../topologies/protocol.ts";
-import type { Topology } from "../../topologies/topology.ts";
+import { ClientProtocol, CLIENT_PORT, ProtocolError } from "../../topologies/serving/protocol.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { inOrder } from "./support/in-order.ts";
 import { TestCluster } from "./support/cluster.ts";
 

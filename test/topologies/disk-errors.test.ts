@@ -7,10 +7,10 @@ import { VirtualDisk } from "../../sim/fs/virtual-disk.ts";
 import { SimulatedNetwork } from "../../sim/network/network.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
-import { OperationError } from "../../topologies/client-interface.ts";
-import { ReadWriteNode } from "../../topologies/read-write-node.ts";
+import { OperationError } from "../../topologies/clients/client-interface.ts";
+import { ReadWriteNode } from "../../topologies/serving/read-write-node.ts";
 import { single } from "../../topologies/single/single.ts";
-import type { ClusterConfig } from "../../topologies/topology.ts";
+import type { ClusterConfig } from "../../topologies/definition/topology.ts";
 import { RegisterClient } from "./support/cluster.ts";
 
 const PRIMARY = { role: "primary", choice: 0 } as const;

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { PLAN_SCHEMA } from "../../runs/plans/plan.ts";
-import { runPlan } from "../../scenarios/run-plan.ts";
+import { runPlan } from "../../scenarios/definition/run-plan.ts";
 
 /** Lets the primary lose power under a light load, with an operator on call. Returns the verdict and the last write. */
 async function failOver(topology: string, roundTrip: Duration, duration: Duration): Promise<unknown> {

@@ -1,5 +1,5 @@
 import { total } from "../../runs/results/tested.ts";
-import { runPlan as runInFull } from "../../scenarios/run-plan.ts";
+import { runPlan as runInFull } from "../../scenarios/definition/run-plan.ts";
 import { planArbitrary, runPlan } from "../../library/test/index.ts";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -7,7 +7,7 @@ import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { SECOND } from "../../host/time.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
-import { COMMON_FAULTS, SHARED_DISK_FAULTS, type DrawnKind } from "../../topologies/fault-model.ts";
+import { COMMON_FAULTS, SHARED_DISK_FAULTS, type DrawnKind } from "../../topologies/definition/fault-model.ts";
 import { drawFaults } from "../../runs/faults/draw-faults.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { isForeseen, type Expectation, type Scenario } from "../../runs/scenario.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import type { Database } from "../../engine/index.ts";
-import { effectOf } from "../../topologies/effect.ts";
-import type { ClientOperation } from "../../topologies/operation.ts";
-import { readOperation } from "../../topologies/read-operation.ts";
-import { storedKey, StoredValueError } from "../../topologies/stored-values.ts";
+import { effectOf } from "../../topologies/operations/effect.ts";
+import type { ClientOperation } from "../../topologies/operations/operation.ts";
+import { readOperation } from "../../topologies/operations/read-operation.ts";
+import { storedKey, StoredValueError } from "../../topologies/operations/stored-values.ts";
 import { sharedDiskAsWritten } from "../../topologies/shared-disk/as-written.ts";
 import { inOneOrder, inOrder } from "./support/in-order.ts";
 import { TestCluster, type RegisterClient } from "./support/cluster.ts";

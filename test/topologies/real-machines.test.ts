@@ -2,9 +2,9 @@
 import { rmSync } from "node:fs";
 import { expect, test } from "vitest";
 import { type Duration, SECOND } from "../../host/time.ts";
-import { OperationError } from "../../topologies/client-interface.ts";
+import { OperationError } from "../../topologies/clients/client-interface.ts";
 import { raftReadIndex } from "../../topologies/raft/raft.ts";
-import type { ClusterConfig } from "../../topologies/topology.ts";
+import type { ClusterConfig } from "../../topologies/definition/topology.ts";
 import { walStreamSemi } from "../../topologies/wal-stream/wal-stream.ts";
 import { Loopback } from "../host/nodejs/support/loopback.ts";
 

@@ -4,7 +4,7 @@ import type { Host } from "../../host/host.ts";
 import { createNetworkedNodeHost } from "../../host/nodejs/node-host.ts";
 import type { NodeAddresses } from "../../host/nodejs/node-network.ts";
 import { SystemPorts, type PortChange } from "../../host/nodejs/system-ports.ts";
-import type { ClusterConfig, NodeState, Topology, TopologyNode } from "../../topologies/topology.ts";
+import type { ClusterConfig, NodeState, Topology, TopologyNode } from "../../topologies/definition/topology.ts";
 
 /** The argument that makes a program run a node: see {@link runNodeProcess}. */
 export const NODE_ARGUMENT = "--run-node";

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { formatEndpoint } from "../../host/network.ts";
 import { createNetworkedNodeHost, type NetworkedNodeHost } from "../../host/nodejs/node-host.ts";
 import { type PortChange, SystemPorts } from "../../host/nodejs/system-ports.ts";
-import type { ClusterConfig, Topology } from "../../topologies/topology.ts";
+import type { ClusterConfig, Topology } from "../../topologies/definition/topology.ts";
 import { cleaningUp } from "./cleaning-up.ts";
 import { NODE_ARGUMENT, onLoopback, type FromNode, type NodeStatus, type ToNode } from "./node-process.ts";
 

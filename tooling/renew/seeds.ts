@@ -4,7 +4,7 @@ import { findTopology } from "../../loading/find-topology.ts";
 import { fitToDesign } from "../../runs/fit-to-design.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { runPlan } from "../../scenarios/run-plan.ts";
+import { runPlan } from "../../scenarios/definition/run-plan.ts";
 
 /** A command whose comment begins with the finding or harm that its run shows. */
 const COMMAND = /^npx faultline replay (\S+) --design (\S+) --seed (\d+) +# ([\w-]+)(?:;.*)?$/gm;

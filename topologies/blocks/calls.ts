@@ -5,8 +5,8 @@ import { fieldsOf } from "../../host/message-name.ts";
 import { isNetworkError } from "../../host/network-error.ts";
 import { MAX_DATAGRAM_BYTES, type Endpoint } from "../../host/network.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
-import type { BlockEvent, CommonEvent } from "../events.ts";
-import { sendRequest } from "../send-request.ts";
+import type { BlockEvent, CommonEvent } from "../definition/events.ts";
+import { sendRequest } from "../clients/send-request.ts";
 import { checkHost, createAwaitCheck, misuseError, type AwaitCheck } from "./misuse.ts";
 
 const CALL_PORT = 7900;

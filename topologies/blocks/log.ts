@@ -2,11 +2,11 @@ import { Mutex } from "../../engine/index.ts";
 import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import { decodeUtf8, encodeUtf8 } from "../../host/utf8.ts";
-import type { BlockEvent, CommonEvent, LogStatement } from "../events.ts";
+import type { BlockEvent, CommonEvent, LogStatement } from "../definition/events.ts";
 import type { LogEntry } from "../replication/position.ts";
 import { ReplicatedLog } from "../replication/replicated-log.ts";
 import { decodeChanges, encodeStoredChanges, type StoredChange } from "../replication/stored-changes.ts";
-import { spaceKey } from "../stored-values.ts";
+import { spaceKey } from "../operations/stored-values.ts";
 import { KeptEntries, withLengths } from "./kept-entries.ts";
 import { checkHost, createAwaitCheck, misuseError } from "./misuse.ts";
 

@@ -1,7 +1,7 @@
 /** Checks how a building block is used, at the user's call, so that the error has that line in its stack. */
 import type { Host } from "../../host/host.ts";
 import { shortLived } from "../../host/short-lived.ts";
-import { previewValue } from "../preview-value.ts";
+import { previewValue } from "../operations/preview-value.ts";
 
 /** Returns the error for wrong arguments. @param usage a correct call, such as "log.read(key)" */
 export function misuseError(usage: string, expected: string, given: unknown): TypeError {

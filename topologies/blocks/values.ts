@@ -1,7 +1,7 @@
 import { Mutex } from "../../engine/index.ts";
 import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
-import type { BlockEvent } from "../events.ts";
+import type { BlockEvent } from "../definition/events.ts";
 import { beginSealed, finishSealed, openSealed, SealedFile, type Seal } from "../replication/sealed-file.ts";
 import { checkHost, createAwaitCheck, misuseError } from "./misuse.ts";
 

@@ -1,7 +1,7 @@
 import type { TraceEvent } from "../../host/trace.ts";
-import type { CommonFields } from "../fields.ts";
-import { positionOf } from "../position.ts";
-import type { StepInvariant } from "../step-invariant.ts";
+import type { CommonFields } from "../definition/fields.ts";
+import { positionOf } from "../operations/position.ts";
+import type { StepInvariant } from "../definition/step-invariant.ts";
 
 /** The maximum number of positions whose digests are remembered. */
 const MAX_DIGESTS = 8_192;

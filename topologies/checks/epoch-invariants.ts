@@ -1,9 +1,9 @@
 import type { TraceEvent } from "../../host/trace.ts";
-import type { CommonFields } from "../fields.ts";
+import type { CommonFields } from "../definition/fields.ts";
 import { type EpochOrigin, lastKept } from "./epoch-origin.ts";
 import { oneLeaderPerEpoch } from "./one-leader-per-epoch.ts";
-import type { StepInvariant } from "../step-invariant.ts";
-import type { NodeState } from "../topology.ts";
+import type { StepInvariant } from "../definition/step-invariant.ts";
+import type { NodeState } from "../definition/topology.ts";
 
 /** The ready-made invariant, under the name that the saved cases of built-in designs have for it. */
 export const onePrimaryAnEpoch: StepInvariant = { ...oneLeaderPerEpoch, name: "one-primary-an-epoch" };

@@ -1,8 +1,8 @@
 import type { TraceEvent, TraceValue } from "../../host/trace.ts";
-import type { CommonFields } from "../fields.ts";
-import type { FreshReader } from "../position.ts";
-import type { StepInvariant } from "../step-invariant.ts";
-import type { NodeState } from "../topology.ts";
+import type { CommonFields } from "../definition/fields.ts";
+import type { FreshReader } from "../operations/position.ts";
+import type { StepInvariant } from "../definition/step-invariant.ts";
+import type { NodeState } from "../definition/topology.ts";
 
 /** Where a design's nodes report what the invariant compares. */
 export interface FreshnessFields<Fields> {

@@ -6,9 +6,9 @@
 import { checkKeys } from "../../host/check-keys.ts";
 import type { Duration, MonotonicTime } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
-import { compareKeys } from "../key-order.ts";
-import type { ClockReadings, Coverage, StepInvariant } from "../step-invariant.ts";
-import type { NodeState } from "../topology.ts";
+import { compareKeys } from "../operations/key-order.ts";
+import type { ClockReadings, Coverage, StepInvariant } from "../definition/step-invariant.ts";
+import type { NodeState } from "../definition/topology.ts";
 
 /** A node's belief that it has a right. */
 export interface Holding {

@@ -3,9 +3,9 @@ import { Codec } from "../../host/codec.ts";
 import type { TraceEvent } from "../../host/trace.ts";
 import { decodeKeyEntry } from "../blocks/log.ts";
 import { misuseError } from "../blocks/misuse.ts";
-import type { LogStatement } from "../events.ts";
-import { previewValue } from "../preview-value.ts";
-import type { Speaker, StepInvariant } from "../step-invariant.ts";
+import type { LogStatement } from "../definition/events.ts";
+import { previewValue } from "../operations/preview-value.ts";
+import type { Speaker, StepInvariant } from "../definition/step-invariant.ts";
 import { ReportWatch, type NodeReport, type ReportCheck } from "./report-invariant.ts";
 
 const USAGE = "oneEntryPerIndex";

@@ -1,7 +1,7 @@
 import type { TraceEvent } from "../../host/trace.ts";
 import { misuseError } from "../blocks/misuse.ts";
-import type { CommonFields } from "../fields.ts";
-import type { StepInvariant } from "../step-invariant.ts";
+import type { CommonFields } from "../definition/fields.ts";
+import type { StepInvariant } from "../definition/step-invariant.ts";
 import { ReportWatch, type NodeReport, type ReportCheck } from "./report-invariant.ts";
 
 /**

@@ -1,5 +1,5 @@
-import type { CommonFields } from "../fields.ts";
-import type { StepInvariant } from "../step-invariant.ts";
+import type { CommonFields } from "../definition/fields.ts";
+import type { StepInvariant } from "../definition/step-invariant.ts";
 
 /**
  * The position of a node that accepts writes never decreases. Visible writes are durable, so not even a crash can undo

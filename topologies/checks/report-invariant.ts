@@ -1,9 +1,9 @@
 /** Invariants that see every report of a node, and not only the state that is left at the end of a step. */
 import type { Statement } from "../../host/host.ts";
 import type { TraceEvent, TraceValue } from "../../host/trace.ts";
-import type { BlockStatement, LogStatement } from "../events.ts";
-import type { Speaker, StepInvariant, StepWatch } from "../step-invariant.ts";
-import type { NodeState } from "../topology.ts";
+import type { BlockStatement, LogStatement } from "../definition/events.ts";
+import type { Speaker, StepInvariant, StepWatch } from "../definition/step-invariant.ts";
+import type { NodeState } from "../definition/topology.ts";
 
 /** One call of `report`. Each start of a node also counts as a report, with no fields. */
 export interface NodeReport {

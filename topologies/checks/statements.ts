@@ -4,7 +4,7 @@
  */
 import type { Statement } from "../../host/host.ts";
 import type { TraceEvent } from "../../host/trace.ts";
-import type { Speaker, StepInvariant } from "../step-invariant.ts";
+import type { Speaker, StepInvariant } from "../definition/step-invariant.ts";
 
 /**
  * Returns an invariant that checks statements. `begin` creates the check for one run. That check receives every

@@ -13,7 +13,7 @@ import { BATCH_HEADER_BYTES } from "../../engine/write-batch.ts";
 import type { TraceEvent } from "../../host/trace.ts";
 import { segmentsAmong } from "../replication/log-segment.ts";
 import type { ReplicatedLog } from "../replication/replicated-log.ts";
-import type { DurableDirectory, Speaker } from "../step-invariant.ts";
+import type { DurableDirectory, Speaker } from "../definition/step-invariant.ts";
 
 /** A file of a log, as far as it has been read. */
 interface LogFile {

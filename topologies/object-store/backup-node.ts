@@ -1,7 +1,7 @@
 import { Condition } from "../../engine/index.ts";
-import type { CommonFields } from "../fields.ts";
-import type { ClientReply } from "../protocol.ts";
-import { failed } from "../refusal.ts";
+import type { CommonFields } from "../definition/fields.ts";
+import type { ClientReply } from "../serving/protocol.ts";
+import { failed } from "../operations/refusal.ts";
 import { ReplicatedLog } from "../replication/replicated-log.ts";
 import { DIRECTORIES } from "./context.ts";
 import { trace } from "./events.ts";

@@ -1,5 +1,5 @@
 import type { Host } from "../../host/host.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import type { Bucket } from "./bucket.ts";
 import type { ObjectStoreSettings } from "./settings.ts";
 

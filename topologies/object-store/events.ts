@@ -1,5 +1,5 @@
 import type { Events, NoFields } from "../../host/trace.ts";
-import { createTracer } from "../events.ts";
+import { createTracer } from "../definition/events.ts";
 import type { ReplicationEvent } from "../replication/events.ts";
 
 /** The events of both modes on the object store. */

@@ -3,11 +3,11 @@
 import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import { OperationError } from "../client-interface.ts";
-import { positionOf } from "../position.ts";
+import { OperationError } from "../clients/client-interface.ts";
+import { positionOf } from "../operations/position.ts";
 import { ORIGIN, type Position } from "../replication/position.ts";
-import { sendRequest } from "../send-request.ts";
-import type { ClusterConfig, OnCall, OperatorAction, ReplicaReport } from "../topology.ts";
+import { sendRequest } from "../clients/send-request.ts";
+import type { ClusterConfig, OnCall, OperatorAction, ReplicaReport } from "../definition/topology.ts";
 import { Bucket, endOf } from "./bucket.ts";
 import { trace } from "./events.ts";
 import { objectStoreSettingsOf } from "./settings.ts";

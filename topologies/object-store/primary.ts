@@ -2,17 +2,17 @@ import { Condition, NO_BYTES } from "../../engine/index.ts";
 import type { Host } from "../../host/host.ts";
 import type { Duration } from "../../host/time.ts";
 import { waitUntil } from "../blocks/tasks.ts";
-import { effectOf, type KeyedOperation } from "../effect.ts";
-import { KeyLocks } from "../key-locks.ts";
-import { isBlind, keysOf } from "../operation.ts";
-import { positionOf } from "../position.ts";
-import type { ClientReply } from "../protocol.ts";
-import { findKeys } from "../read-operation.ts";
-import { failed, uncertain } from "../refusal.ts";
+import { effectOf, type KeyedOperation } from "../operations/effect.ts";
+import { KeyLocks } from "../operations/key-locks.ts";
+import { isBlind, keysOf } from "../operations/operation.ts";
+import { positionOf } from "../operations/position.ts";
+import type { ClientReply } from "../serving/protocol.ts";
+import { findKeys } from "../operations/read-operation.ts";
+import { failed, uncertain } from "../operations/refusal.ts";
 import type { LogEntry, Position } from "../replication/position.ts";
 import type { ReplicatedStore } from "../replication/replicated-store.ts";
 import { encodeChanges } from "../replication/stored-changes.ts";
-import { notPrimary } from "../routed-client.ts";
+import { notPrimary } from "../clients/routed-client.ts";
 import { trace } from "./events.ts";
 
 /** Makes entries durable after a position. Returns false if it cannot tell whether it did, as when it was fenced. */

@@ -1,7 +1,7 @@
 import { DEFAULT_OPTIONS } from "../../engine/index.ts";
 import { SECOND } from "../../host/time.ts";
-import { resolveSettings, SettingError, timeoutFor, type SettingValues } from "../settings.ts";
-import type { ClusterConfig } from "../topology.ts";
+import { resolveSettings, SettingError, timeoutFor, type SettingValues } from "../definition/settings.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 
 /** The settings of both modes with their usual values. Durations are in nanoseconds. */
 export const COMMON_SETTINGS = {

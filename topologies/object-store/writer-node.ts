@@ -1,10 +1,10 @@
 import type { Duration, MonotonicTime } from "../../host/time.ts";
-import type { CommonFields } from "../fields.ts";
-import type { ClientReply } from "../protocol.ts";
+import type { CommonFields } from "../definition/fields.ts";
+import type { ClientReply } from "../serving/protocol.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import type { LogEntry, Position } from "../replication/position.ts";
 import type { ReplicatedStore } from "../replication/replicated-store.ts";
-import { notPrimary } from "../routed-client.ts";
+import { notPrimary } from "../clients/routed-client.ts";
 import { trace } from "./events.ts";
 import { ObjectStoreNode } from "./node.ts";
 import { Primary } from "./primary.ts";

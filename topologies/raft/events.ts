@@ -1,6 +1,6 @@
 import type { Events } from "../../host/trace.ts";
-import { createTracer } from "../events.ts";
-import type { CommonFields, Reported } from "../fields.ts";
+import { createTracer } from "../definition/events.ts";
+import type { CommonFields, Reported } from "../definition/fields.ts";
 import type { ReplicationEvent } from "../replication/events.ts";
 
 /** The events of a member of a Raft group. */

@@ -1,8 +1,8 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import { OperationError } from "../client-interface.ts";
+import { OperationError } from "../clients/client-interface.ts";
 import { nodeNames } from "../replication/local-disks.ts";
-import type { ClusterConfig, MemberChange, OperatorAction } from "../topology.ts";
+import type { ClusterConfig, MemberChange, OperatorAction } from "../definition/topology.ts";
 import { RaftCaller, type ControlRequest, type NodeStatus } from "./group/control-protocol.ts";
 import { handOverShows, membersChange } from "./checks/step-effects.ts";
 

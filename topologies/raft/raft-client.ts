@@ -1,10 +1,10 @@
 import type { Host } from "../../host/host.ts";
 import type { Duration, MonotonicTime } from "../../host/time.ts";
-import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../client-interface.ts";
-import { NodeCaller, REQUEST_TIMEOUT } from "../cluster-client.ts";
-import { isReadOnly, type ClientOperation } from "../operation.ts";
-import type { RequestTerms } from "../protocol.ts";
-import type { ClusterConfig } from "../topology.ts";
+import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../clients/client-interface.ts";
+import { NodeCaller, REQUEST_TIMEOUT } from "../clients/cluster-client.ts";
+import { isReadOnly, type ClientOperation } from "../operations/operation.ts";
+import type { RequestTerms } from "../serving/protocol.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { RaftCaller } from "./group/control-protocol.ts";
 import { type FirstAsked, type LastAttempt, LeaderCaller } from "./group/leader-caller.ts";

@@ -7,13 +7,13 @@
  */
 import type { Host } from "../../host/host.ts";
 import { SECOND } from "../../host/time.ts";
-import { isIdempotentInRaft } from "../idempotent-requests.ts";
+import { isIdempotentInRaft } from "../serving/idempotent-requests.ts";
 import { contentsAgree } from "../checks/contents-agree.ts";
-import { withLeases } from "../fault-model.ts";
+import { withLeases } from "../definition/fault-model.ts";
 import { toleratesLostDisks, nodeNames, onLocalDisks, surveyed } from "../replication/local-disks.ts";
-import { holding } from "../roles.ts";
-import { SERVICE, type ModePromise } from "../promises.ts";
-import type { ClusterConfig, ReplicaReport, Topology } from "../topology.ts";
+import { holding } from "../definition/roles.ts";
+import { SERVICE, type ModePromise } from "../definition/promises.ts";
+import type { ClusterConfig, ReplicaReport, Topology } from "../definition/topology.ts";
 import { complexityOf } from "./checks/complexity.ts";
 import { RaftCaller } from "./group/control-protocol.ts";
 import { raftInvariants } from "./checks/invariants.ts";

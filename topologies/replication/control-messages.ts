@@ -6,10 +6,10 @@ import * as v from "valibot";
 import { Codec, CodecError } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
-import { isNatural } from "../protocol.ts";
-import { sendRequest } from "../send-request.ts";
-import { timeoutFor } from "../settings.ts";
-import type { ClusterConfig } from "../topology.ts";
+import { isNatural } from "../serving/protocol.ts";
+import { sendRequest } from "../clients/send-request.ts";
+import { timeoutFor } from "../definition/settings.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import type { SurveyAnswer } from "./local-disks.ts";
 
 /**

@@ -3,7 +3,7 @@ import { crc32c } from "../../engine/base/crc32c.ts";
 import { writeFully } from "../../engine/base/file-io.ts";
 import { type FileHandle, OpenFlag } from "../../host/file-system.ts";
 import type { Host } from "../../host/host.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import type { CopiedFile, CopyPiece } from "./copy-sender.ts";
 import type { DataDirectory } from "./data-directory.ts";
 import { makeEmptyLog } from "./empty-log.ts";

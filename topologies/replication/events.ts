@@ -1,5 +1,5 @@
 import type { Events } from "../../host/trace.ts";
-import { createTracer } from "../events.ts";
+import { createTracer } from "../definition/events.ts";
 
 /** The events of the replicated log and of full copies, which WAL streaming and Raft share. */
 export type ReplicationEvent = Events<{

@@ -1,5 +1,11 @@
-import { tolerates, COMMON_AND_FOREIGN, type FaultKind, type FaultLimit, type FaultModel } from "../fault-model.ts";
-import type { ClusterConfig, Placement, ReplicaReport } from "../topology.ts";
+import {
+  tolerates,
+  COMMON_AND_FOREIGN,
+  type FaultKind,
+  type FaultLimit,
+  type FaultModel,
+} from "../definition/fault-model.ts";
+import type { ClusterConfig, Placement, ReplicaReport } from "../definition/topology.ts";
 
 /** What all designs have in common whose nodes hold all data on disks of their own. */
 

@@ -9,7 +9,7 @@ import {
   WriteBatch,
 } from "../../engine/index.ts";
 import type { FileSystemError } from "../../host/file-system-error.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import { ContentDigest } from "./content-digest.ts";
 import { type LogEntry, ORIGIN, type Position, samePosition } from "./position.ts";
 import { ApplyOrderError, DigestError, ForeignDatabaseError, MalformedEntryError } from "./store-errors.ts";

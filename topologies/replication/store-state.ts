@@ -14,7 +14,7 @@ export interface StoreState {
 
 const FORMAT_VERSION = 1;
 
-/** The key of the state. Its prefix places it after all registers (see topologies/stored-values.ts). */
+/** The key of the state. Its prefix places it after all registers (see topologies/operations/stored-values.ts). */
 export const STATE_KEY: Uint8Array = (() => Uint8Array.of(0xff, "r".charCodeAt(0)))();
 
 export function isStateKey(key: Uint8Array): boolean {

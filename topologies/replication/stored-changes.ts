@@ -1,7 +1,7 @@
 import { ByteReader, copyRange, MalformedBytesError, putVarint } from "../../engine/index.ts";
 import { newBytes, partOf } from "../../host/slab.ts";
-import type { Change } from "../effect.ts";
-import { storedKey } from "../stored-values.ts";
+import type { Change } from "../operations/effect.ts";
+import { storedKey } from "../operations/stored-values.ts";
 
 /**
  * The changes of a log entry as they are sent and stored. Each change consists of the length of its key, the key, the

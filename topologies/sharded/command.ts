@@ -1,8 +1,8 @@
 import { fieldsOf } from "../../host/message-name.ts";
-import type { KeyedOperation } from "../effect.ts";
-import { decodeOperation, keysOf } from "../operation.ts";
-import { isNatural } from "../protocol.ts";
-import type { StoredKind } from "../stored-values.ts";
+import type { KeyedOperation } from "../operations/effect.ts";
+import { decodeOperation, keysOf } from "../operations/operation.ts";
+import { isNatural } from "../serving/protocol.ts";
+import type { StoredKind } from "../operations/stored-values.ts";
 import { decodeProcedureCommand, type ProcedureCommand } from "./procedure-command.ts";
 
 /**

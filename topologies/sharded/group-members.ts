@@ -1,8 +1,8 @@
 import type { Host } from "../../host/host.ts";
 import { RaftCaller } from "../raft/group/control-protocol.ts";
 import { nodeNames } from "../replication/local-disks.ts";
-import type { ClusterConfig } from "../topology.ts";
-import { ScopedHost } from "../scoped-host.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
+import { ScopedHost } from "../serving/scoped-host.ts";
 import { groupScope } from "./group-scope.ts";
 
 /** Reads and changes the members of a group through its nodes. */

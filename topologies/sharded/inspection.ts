@@ -1,7 +1,7 @@
 import type { RaftDriver } from "../raft/group/driver.ts";
 import type { RaftNodeState } from "../raft/node.ts";
 import type { Position } from "../replication/position.ts";
-import type { NodeState } from "../topology.ts";
+import type { NodeState } from "../definition/topology.ts";
 import type { BalancerAdvice } from "./coordinator/balancer.ts";
 import type { ShardedFields } from "./events.ts";
 import type { StoredMap } from "./shard/group-state.ts";

@@ -1,5 +1,5 @@
 import { nodeNames } from "../replication/local-disks.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import type { ShardSeat } from "./shard/group-state.ts";
 import { initialRoutes, placementOf } from "./placement.ts";
 import { FIRST_TOKEN, RouteTable } from "./route-table.ts";

@@ -1,4 +1,4 @@
-import type { DataValue } from "../operation.ts";
+import type { DataValue } from "../operations/operation.ts";
 import type { ChangeId, StoredTexts } from "./command.ts";
 import type { StoredRow } from "./procedure-command.ts";
 import type { RangeMetadata } from "./range-metadata.ts";

@@ -1,7 +1,7 @@
 import { crc32c } from "../../engine/base/crc32c.ts";
 import { encodeUtf8 } from "../../host/utf8.ts";
-import { compareKeys } from "../key-order.ts";
-import { SettingError } from "../settings.ts";
+import { compareKeys } from "../operations/key-order.ts";
+import { SettingError } from "../definition/settings.ts";
 import { FIRST_TOKEN, type Route, RouteTable } from "./route-table.ts";
 
 /**

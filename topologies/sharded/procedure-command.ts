@@ -1,4 +1,4 @@
-import { isNatural } from "../protocol.ts";
+import { isNatural } from "../serving/protocol.ts";
 import { type RangeMetadata, rangeMetadataOf } from "./range-metadata.ts";
 import { decodeRoutes, type EncodedRoute, type Route } from "./route-table.ts";
 

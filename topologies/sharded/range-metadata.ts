@@ -1,4 +1,4 @@
-import { isNatural } from "../protocol.ts";
+import { isNatural } from "../serving/protocol.ts";
 
 /**
  * The state that moves with a range in addition to its data. Each table reads its own part. Messages and log entries

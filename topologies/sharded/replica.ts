@@ -12,7 +12,7 @@ import type { RaftSettings } from "../raft/group/settings.ts";
 import { acceptSnapshots, type SnapshotOwner } from "../raft/group/snapshot-listener.ts";
 import type { NodeFile } from "../raft/group/state-file.ts";
 import { DATA } from "../raft/group/storage.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import { machineOf } from "./shard-service.ts";
 
 /** How often a replica with a vote and a leader checks its membership. A node may have many idle replicas. */

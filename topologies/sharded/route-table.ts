@@ -1,6 +1,6 @@
 import { partitionPoint } from "../../host/partition-point.ts";
-import { compareKeys } from "../key-order.ts";
-import { isNatural } from "../protocol.ts";
+import { compareKeys } from "../operations/key-order.ts";
+import { isNatural } from "../serving/protocol.ts";
 
 /** A part of the token space. */
 export interface TokenRange {

@@ -1,7 +1,7 @@
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { raftSettingsOf, type RaftSettings } from "../raft/group/settings.ts";
-import { resolveSettings, SettingError, type SettingValues } from "../settings.ts";
-import type { ClusterConfig } from "../topology.ts";
+import { resolveSettings, SettingError, type SettingValues } from "../definition/settings.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import { placementOf, type PlacementKind } from "./placement.ts";
 
 /** Settings of the sharded cluster, in addition to those of its Raft groups. Durations are in nanoseconds. */

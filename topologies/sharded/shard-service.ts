@@ -1,13 +1,13 @@
 import type { Host } from "../../host/host.ts";
 import type { Service } from "../../host/network.ts";
-import { keysOf, keysText } from "../operation.ts";
+import { keysOf, keysText } from "../operations/operation.ts";
 import { isDamage } from "../raft/group/disk-error.ts";
 import type { RaftDriver } from "../raft/group/driver.ts";
 import { handOver } from "../raft/group/membership.ts";
 import type { Proposed } from "../raft/group/pending-requests.ts";
 import { DATA } from "../raft/group/storage.ts";
-import { refusalOf, refusedRead } from "../refusal.ts";
-import { serveRequests } from "../serve.ts";
+import { refusalOf, refusedRead } from "../operations/refusal.ts";
+import { serveRequests } from "../serving/serve.ts";
 import { trace } from "./events.ts";
 import { COORDINATOR } from "./layout.ts";
 import { listSuccessors, reportReplicas, type ServedReplica } from "./node-report.ts";

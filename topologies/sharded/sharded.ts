@@ -6,15 +6,15 @@
  * This file defines the modes with their promises and invariants. README.md is a guide to the folder.
  */
 import { SECOND } from "../../host/time.ts";
-import { isIdempotentInShards } from "../idempotent-requests.ts";
+import { isIdempotentInShards } from "../serving/idempotent-requests.ts";
 import { contentsAgree } from "../checks/contents-agree.ts";
-import { withLeases } from "../fault-model.ts";
+import { withLeases } from "../definition/fault-model.ts";
 import { toleratesLostDisks, nodeNames, onLocalDisks } from "../replication/local-disks.ts";
-import { holding } from "../roles.ts";
+import { holding } from "../definition/roles.ts";
 import { raftInvariants } from "../raft/checks/invariants.ts";
 import { idleRate, RAFT_SETTINGS } from "../raft/group/settings.ts";
-import { SERVICE, type ModePromise } from "../promises.ts";
-import type { NodeState, Topology } from "../topology.ts";
+import { SERVICE, type ModePromise } from "../definition/promises.ts";
+import type { NodeState, Topology } from "../definition/topology.ts";
 import { balancerHelps } from "./checks/balance-invariant.ts";
 import { shardedComplexity } from "./checks/complexity.ts";
 import { inEachGroup } from "./checks/group-views.ts";

@@ -2,10 +2,10 @@ import type { Host } from "../../host/host.ts";
 import { SECOND } from "../../host/time.ts";
 import { RaftCaller } from "../raft/group/control-protocol.ts";
 import { nodeNames, type SurveyAnswer } from "../replication/local-disks.ts";
-import type { ClusterConfig, ReplicaReport } from "../topology.ts";
+import type { ClusterConfig, ReplicaReport } from "../definition/topology.ts";
 import { GroupMembers } from "./group-members.ts";
 import { groupsOf } from "./layout.ts";
-import { ScopedHost } from "../scoped-host.ts";
+import { ScopedHost } from "../serving/scoped-host.ts";
 import { groupScope } from "./group-scope.ts";
 import type { ShardedSettings } from "./settings.ts";
 

@@ -1,4 +1,4 @@
-import { UnknownModeError } from "../unknown-mode.ts";
+import { UnknownModeError } from "../definition/unknown-mode.ts";
 import type { ModeSettings } from "./settings.ts";
 
 /** The parts of the proposal's code that differ from the careful design, each with its own switch. */

@@ -1,6 +1,6 @@
 import type { EngineOptions } from "../../engine/base/options.ts";
 import type { FileLock } from "../../host/file-system.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import type { Switches } from "./switches.ts";
 
 /** The engine's options for a node: those of the configuration, changed as the switches require. */

@@ -1,6 +1,6 @@
 import type { Events, NoFields } from "../../host/trace.ts";
-import { createTracer } from "../events.ts";
-import type { CommonFields, Reported } from "../fields.ts";
+import { createTracer } from "../definition/events.ts";
+import type { CommonFields, Reported } from "../definition/fields.ts";
 
 /** The events of the nodes on a shared disk, and of their operator. */
 export type SharedDiskEvent = Events<{

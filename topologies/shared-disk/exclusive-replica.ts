@@ -1,12 +1,12 @@
 import { DatabaseLockedError, openDatabase, type Database } from "../../engine/index.ts";
 import { isFileSystemError } from "../../host/file-system-error.ts";
 import { MILLISECOND } from "../../host/time.ts";
-import { keysText, type ClientOperation } from "../operation.ts";
-import { OperationExecutor } from "../operation-executor.ts";
-import type { ClientReply } from "../protocol.ts";
-import { failed, refusalOf, refusedRead } from "../refusal.ts";
-import { NOT_PRIMARY } from "../routed-client.ts";
-import type { NodeState } from "../topology.ts";
+import { keysText, type ClientOperation } from "../operations/operation.ts";
+import { OperationExecutor } from "../operations/operation-executor.ts";
+import type { ClientReply } from "../serving/protocol.ts";
+import { failed, refusalOf, refusedRead } from "../operations/refusal.ts";
+import { NOT_PRIMARY } from "../clients/routed-client.ts";
+import type { NodeState } from "../definition/topology.ts";
 import { engineOptions, takeNoLock } from "./engine-options.ts";
 import type { SharedDiskFields } from "./events.ts";
 import type { NodeContext } from "./node-context.ts";

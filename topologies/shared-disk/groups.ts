@@ -1,6 +1,6 @@
-import { OperationError, type ClusterClient } from "../client-interface.ts";
-import { keysOf } from "../operation.ts";
-import type { ClusterConfig } from "../topology.ts";
+import { OperationError, type ClusterClient } from "../clients/client-interface.ts";
+import { keysOf } from "../operations/operation.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import type { Switches } from "./switches.ts";
 
 /** A primary with its replicas and their own database on the disk. */

@@ -1,6 +1,6 @@
-import type { ClientOperation } from "../operation.ts";
-import type { ClientReply, RequestTerms } from "../protocol.ts";
-import type { NodeState } from "../topology.ts";
+import type { ClientOperation } from "../operations/operation.ts";
+import type { ClientReply, RequestTerms } from "../serving/protocol.ts";
+import type { NodeState } from "../definition/topology.ts";
 import type { SharedDiskFields } from "./events.ts";
 import type { PeerReply, PeerRequest } from "./peer-protocol.ts";
 

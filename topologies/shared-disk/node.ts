@@ -1,12 +1,12 @@
 import { DatabaseLockedError, type Database } from "../../engine/index.ts";
 import { isFileSystemError } from "../../host/file-system-error.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import type { ClientOperation } from "../operation.ts";
-import { ProtocolError, type ClientReply, type RequestTerms } from "../protocol.ts";
-import { refusalOf } from "../refusal.ts";
-import { NOT_PRIMARY } from "../routed-client.ts";
-import { serveClients } from "../serve.ts";
-import type { NodeState, TopologyNode } from "../topology.ts";
+import type { ClientOperation } from "../operations/operation.ts";
+import { ProtocolError, type ClientReply, type RequestTerms } from "../serving/protocol.ts";
+import { refusalOf } from "../operations/refusal.ts";
+import { NOT_PRIMARY } from "../clients/routed-client.ts";
+import { serveClients } from "../serving/serve.ts";
+import type { NodeState, TopologyNode } from "../definition/topology.ts";
 import { ClaimError, type EpochClaim } from "./epoch-claims.ts";
 import { trace, type SharedDiskFields } from "./events.ts";
 import { DeposedError, reservationOf } from "./fence.ts";

@@ -1,6 +1,6 @@
 import type { Timer } from "../../host/clock.ts";
 import type { DatagramSocket } from "../../host/network.ts";
-import { ProtocolError } from "../protocol.ts";
+import { ProtocolError } from "../serving/protocol.ts";
 import { trace } from "./events.ts";
 import type { NodeContext } from "./node-context.ts";
 import { NOTICE_PORT, type Notice } from "./peer-protocol.ts";

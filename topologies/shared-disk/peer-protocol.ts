@@ -1,5 +1,5 @@
 import { Codec, CodecError } from "../../host/codec.ts";
-import { isNatural, ProtocolError } from "../protocol.ts";
+import { isNatural, ProtocolError } from "../serving/protocol.ts";
 import type { PinStatement } from "./pin-table.ts";
 
 /** The port on which a node answers other nodes and operators. */

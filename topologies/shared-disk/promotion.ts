@@ -1,10 +1,10 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import { OperationError } from "../client-interface.ts";
-import { NodeCaller } from "../cluster-client.ts";
-import type { CommonEvent } from "../events.ts";
-import { timeoutFor } from "../settings.ts";
-import type { ClusterConfig, OnCall, OperatorAction } from "../topology.ts";
+import { OperationError } from "../clients/client-interface.ts";
+import { NodeCaller } from "../clients/cluster-client.ts";
+import type { CommonEvent } from "../definition/events.ts";
+import { timeoutFor } from "../definition/settings.ts";
+import type { ClusterConfig, OnCall, OperatorAction } from "../definition/topology.ts";
 import { trace } from "./events.ts";
 import { askPeer } from "./node-context.ts";
 import { PeerProtocol, type NodeStatus } from "./peer-protocol.ts";

@@ -9,17 +9,23 @@
 import type { Host } from "../../host/host.ts";
 import { fieldsOf, typedName, type MessageName, type SentMessage } from "../../host/message-name.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
-import type { ClusterClient } from "../client-interface.ts";
-import { isIdempotentOnSharedDisk } from "../idempotent-requests.ts";
-import { NodeCaller } from "../cluster-client.ts";
+import type { ClusterClient } from "../clients/client-interface.ts";
+import { isIdempotentOnSharedDisk } from "../serving/idempotent-requests.ts";
+import { NodeCaller } from "../clients/cluster-client.ts";
 import { acknowledgedIsKept, onePrimaryAnEpoch } from "../checks/epoch-invariants.ts";
-import { tolerates, withLeases, COMMON_AND_FOREIGN, SHARED_DISK_FAULTS, type FaultModel } from "../fault-model.ts";
-import { isReadOnly } from "../operation.ts";
+import {
+  tolerates,
+  withLeases,
+  COMMON_AND_FOREIGN,
+  SHARED_DISK_FAULTS,
+  type FaultModel,
+} from "../definition/fault-model.ts";
+import { isReadOnly } from "../operations/operation.ts";
 import { positionsNeverRegress } from "../checks/position-invariant.ts";
-import { holding } from "../roles.ts";
-import { RoutedClient } from "../routed-client.ts";
-import type { ModePromise } from "../promises.ts";
-import type { ClusterConfig, Topology } from "../topology.ts";
+import { holding } from "../definition/roles.ts";
+import { RoutedClient } from "../clients/routed-client.ts";
+import type { ModePromise } from "../definition/promises.ts";
+import type { ClusterConfig, Topology } from "../definition/topology.ts";
 import {
   positionsRiseWithinEpoch,
   readsReleaseTables,

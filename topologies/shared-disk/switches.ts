@@ -1,5 +1,5 @@
-import { modeOf } from "../family.ts";
-import { UnknownModeError } from "../unknown-mode.ts";
+import { modeOf } from "../definition/family.ts";
+import { UnknownModeError } from "../definition/unknown-mode.ts";
 
 /**
  * The ways to deal with a shared disk, each with its own switch. Most of them come from section Q2 of the evaluated

@@ -1,13 +1,13 @@
 import type { Host } from "../../host/host.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
-import type { ClusterClient } from "../client-interface.ts";
-import { NodeCaller } from "../cluster-client.ts";
-import { tolerates, COMMON_AND_FOREIGN } from "../fault-model.ts";
-import { ReadWriteNode } from "../read-write-node.ts";
+import type { ClusterClient } from "../clients/client-interface.ts";
+import { NodeCaller } from "../clients/cluster-client.ts";
+import { tolerates, COMMON_AND_FOREIGN } from "../definition/fault-model.ts";
+import { ReadWriteNode } from "../serving/read-write-node.ts";
 import { positionsNeverRegress } from "../checks/position-invariant.ts";
-import { holding } from "../roles.ts";
-import { SERVICE } from "../promises.ts";
-import type { ClusterConfig, Topology } from "../topology.ts";
+import { holding } from "../definition/roles.ts";
+import { SERVICE } from "../definition/promises.ts";
+import type { ClusterConfig, Topology } from "../definition/topology.ts";
 
 const NODE = "primary";
 

@@ -1,4 +1,4 @@
-import type { OperatorAction } from "../topology.ts";
+import type { OperatorAction } from "../definition/topology.ts";
 
 /**
  * Returns an action with more permitted refusal codes. Before or after an upgrade, a healthy cluster refuses the

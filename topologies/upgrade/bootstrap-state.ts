@@ -2,7 +2,7 @@ import * as v from "valibot";
 import { type MessageSchema, natural } from "../replication/control-messages.ts";
 import { type Position, samePosition } from "../replication/position.ts";
 import { EpochHistory, type EpochStart, follows } from "../wal-stream/epoch-history.ts";
-import { LAST_EPOCH } from "../position.ts";
+import { LAST_EPOCH } from "../operations/position.ts";
 
 /**
  * The data with which a Raft cluster starts: a position, and the copies that have the data at that position. It names

@@ -4,8 +4,8 @@ import type { RaftDriver } from "../raft/group/driver.ts";
 import { defaultRaftParts, type RaftParts } from "../raft/group/parts.ts";
 import { Reads } from "../raft/group/reads.ts";
 import { StateMachine } from "../raft/group/state-machine.ts";
-import type { ClientReply } from "../protocol.ts";
-import { failed } from "../refusal.ts";
+import type { ClientReply } from "../serving/protocol.ts";
+import { failed } from "../operations/refusal.ts";
 import { rowKey } from "../sharded/shard/stored-rows.ts";
 
 /**
@@ -17,7 +17,7 @@ export type ClosingStage = (typeof STAGES)[number];
 
 /** The code of the permanent refusal after the data has moved to the shards. */
 export const MOVED = "moved";
-/** The stage's row, which sorts after all registers (see topologies/stored-values.ts). */
+/** The stage's row, which sorts after all registers (see topologies/operations/stored-values.ts). */
 const STAGE_KEY: Uint8Array = (() => rowKey("u"))();
 /**
  * The kind of the commands that change the stage. Clients' commands have lower numbers (see

@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import type { Host } from "../../host/host.ts";
 import { ControlCaller, type MessageSchema, natural } from "../replication/control-messages.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import type { EpochStart } from "../wal-stream/epoch-history.ts";
 import { type BootstrapState, bootstrapStateSchema, epochsSchema } from "./bootstrap-state.ts";
 

@@ -6,7 +6,7 @@ import type { RaftSettings } from "../raft/group/settings.ts";
 import { DATA as RAFT } from "../raft/group/storage.ts";
 import { makeEmptyLog } from "../replication/empty-log.ts";
 import { samePosition } from "../replication/position.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import type { LocalCopy } from "../wal-stream/local-copy.ts";
 import type { BootstrapState } from "./bootstrap-state.ts";
 

@@ -1,6 +1,6 @@
 import type { Events, NoFields } from "../../host/trace.ts";
-import { createTracer } from "../events.ts";
-import type { Reported } from "../fields.ts";
+import { createTracer } from "../definition/events.ts";
+import type { Reported } from "../definition/fields.ts";
 import type { RaftFields } from "../raft/events.ts";
 import type { ShardedFields } from "../sharded/events.ts";
 import type { WalStreamFields } from "../wal-stream/events.ts";

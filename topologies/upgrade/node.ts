@@ -10,7 +10,7 @@ import type { RaftNode } from "../raft/node.ts";
 import { isFullDisk, isStorageError } from "../replication/disk-error.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { samePosition } from "../replication/position.ts";
-import type { ClusterConfig, NodeState, TopologyNode } from "../topology.ts";
+import type { ClusterConfig, NodeState, TopologyNode } from "../definition/topology.ts";
 import { isDiskError } from "../wal-stream/disk-error.ts";
 import { nextRound } from "../wal-stream/epoch-history.ts";
 import { DATA as STREAM } from "../wal-stream/local-copy.ts";

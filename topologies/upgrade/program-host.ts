@@ -1,5 +1,5 @@
 import type { Host, StopSignal } from "../../host/host.ts";
-import { ForwardingHost } from "../forwarding-host.ts";
+import { ForwardingHost } from "../serving/forwarding-host.ts";
 
 /**
  * The host for one of a node's programs. It can stop that program cleanly while the node continues with another one.

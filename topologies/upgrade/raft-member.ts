@@ -1,12 +1,12 @@
 import type { Host } from "../../host/host.ts";
-import { type ClientOperation, isReadOnly } from "../operation.ts";
-import { epochOf, LAST_EPOCH, placeOf, positionOf } from "../position.ts";
-import type { ClientReply, RequestTerms } from "../protocol.ts";
+import { type ClientOperation, isReadOnly } from "../operations/operation.ts";
+import { epochOf, LAST_EPOCH, placeOf, positionOf } from "../operations/position.ts";
+import type { ClientReply, RequestTerms } from "../serving/protocol.ts";
 import { RaftNode } from "../raft/node.ts";
 import type { RaftParts } from "../raft/group/parts.ts";
 import type { ModeSettings } from "../raft/group/settings.ts";
-import { failed } from "../refusal.ts";
-import type { ClusterConfig } from "../topology.ts";
+import { failed } from "../operations/refusal.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import type { EpochHistory } from "../wal-stream/epoch-history.ts";
 
 /**

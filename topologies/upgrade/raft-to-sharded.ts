@@ -1,18 +1,25 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
-import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../client-interface.ts";
-import { isIdempotentInUpgrade } from "../idempotent-requests.ts";
-import { COMMON_AND_FOREIGN, tolerates } from "../fault-model.ts";
-import type { ClientOperation } from "../operation.ts";
+import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../clients/client-interface.ts";
+import { isIdempotentInUpgrade } from "../serving/idempotent-requests.ts";
+import { COMMON_AND_FOREIGN, tolerates } from "../definition/fault-model.ts";
+import type { ClientOperation } from "../operations/operation.ts";
 import { RaftClient } from "../raft/raft-client.ts";
 import { raftReadIndex } from "../raft/raft.ts";
-import { ScopedHost } from "../scoped-host.ts";
+import { ScopedHost } from "../serving/scoped-host.ts";
 import type { ShardedNodeState } from "../sharded/inspection.ts";
 import { shardedLeftovers } from "../sharded/checks/leftovers.ts";
 import { nameShardedMessage } from "../sharded/message-names.ts";
 import { shardedSettingsOf } from "../sharded/settings.ts";
 import { shardedReadIndex } from "../sharded/sharded.ts";
-import type { ClusterConfig, NodeState, OnCall, OperatorAction, ReplicaReport, Topology } from "../topology.ts";
+import type {
+  ClusterConfig,
+  NodeState,
+  OnCall,
+  OperatorAction,
+  ReplicaReport,
+  Topology,
+} from "../definition/topology.ts";
 import { alsoRefused } from "./also-refused.ts";
 import { shardingInvariants } from "./checks/sharding-invariants.ts";
 import { MOVED } from "./closing-group.ts";

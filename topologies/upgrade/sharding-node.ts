@@ -1,18 +1,18 @@
 import { Codec, CodecError } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import { fieldsOf } from "../../host/message-name.ts";
-import { makeDirectories } from "../make-directories.ts";
+import { makeDirectories } from "../serving/make-directories.ts";
 import { RaftNode } from "../raft/node.ts";
 import type { ModeSettings as RaftModeSettings } from "../raft/group/settings.ts";
-import { refusalOf } from "../refusal.ts";
-import { ScopedHost, type Scope } from "../scoped-host.ts";
+import { refusalOf } from "../operations/refusal.ts";
+import { ScopedHost, type Scope } from "../serving/scoped-host.ts";
 import type { ShardedNodeState } from "../sharded/inspection.ts";
 import { GroupHost, ShardedNode } from "../sharded/node.ts";
 import { defaultShardedParts } from "../sharded/parts.ts";
 import type { StoredRow } from "../sharded/procedure-command.ts";
 import { shardedSettingsOf, type ModeSettings } from "../sharded/settings.ts";
-import { nameOfStored } from "../stored-values.ts";
-import type { ClusterConfig, TopologyNode, NodeState } from "../topology.ts";
+import { nameOfStored } from "../operations/stored-values.ts";
+import type { ClusterConfig, TopologyNode, NodeState } from "../definition/topology.ts";
 import { closingParts, encodeStage, type ClosingStage, STAGES, stageOf } from "./closing-group.ts";
 import type { UpgradeFields } from "./events.ts";
 

@@ -1,13 +1,13 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
-import { OperationError } from "../client-interface.ts";
-import { isIdempotentInStreaming } from "../idempotent-requests.ts";
-import { tolerates, COMMON_AND_FOREIGN } from "../fault-model.ts";
+import { OperationError } from "../clients/client-interface.ts";
+import { isIdempotentInStreaming } from "../serving/idempotent-requests.ts";
+import { tolerates, COMMON_AND_FOREIGN } from "../definition/fault-model.ts";
 import { askNode } from "../replication/control-messages.ts";
 import { nodeNames } from "../replication/local-disks.ts";
-import { DATABASE_DIRECTORY } from "../read-write-node.ts";
-import type { ClusterConfig, NamesIn, NodeState, ReplicaReport, Topology } from "../topology.ts";
+import { DATABASE_DIRECTORY } from "../serving/read-write-node.ts";
+import type { ClusterConfig, NamesIn, NodeState, ReplicaReport, Topology } from "../definition/topology.ts";
 import { StreamCaller } from "../wal-stream/control-protocol.ts";
 import { streamLeftovers } from "../wal-stream/checks/leftovers.ts";
 import { walStreamSemi } from "../wal-stream/wal-stream.ts";

@@ -3,7 +3,7 @@ import type { NodeStatus } from "../wal-stream/control-protocol.ts";
 import { WalStreamNode } from "../wal-stream/node.ts";
 import type { WalStreamParts } from "../wal-stream/parts.ts";
 import type { Host } from "../../host/host.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import type { ModeSettings } from "../wal-stream/settings.ts";
 
 /** Restrictions on a node during an upgrade. The protocol file stores the durable part. */

@@ -8,9 +8,9 @@
  */
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import { OperationError, type SyncMode } from "../client-interface.ts";
+import { OperationError, type SyncMode } from "../clients/client-interface.ts";
 import { nodeNames } from "../replication/local-disks.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import { Failover, refusal } from "../wal-stream/failover.ts";
 import { UpgradeCaller, type ControlAnswer, type ControlRequest, type UpgradeStatus } from "./control-protocol.ts";
 import { type BootstrapState, sameBootstrapState } from "./bootstrap-state.ts";

@@ -1,18 +1,18 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
 import type { TraceEvent } from "../../host/trace.ts";
-import { OperationError, type SyncMode } from "../client-interface.ts";
-import { isIdempotentInUpgrade } from "../idempotent-requests.ts";
+import { OperationError, type SyncMode } from "../clients/client-interface.ts";
+import { isIdempotentInUpgrade } from "../serving/idempotent-requests.ts";
 import { limitedRight } from "../checks/limited-right.ts";
-import { withLeases } from "../fault-model.ts";
-import { LAST_EPOCH, positionOf } from "../position.ts";
+import { withLeases } from "../definition/fault-model.ts";
+import { LAST_EPOCH, positionOf } from "../operations/position.ts";
 import { RaftCaller } from "../raft/group/control-protocol.ts";
 import { raftInvariants } from "../raft/checks/invariants.ts";
 import { raftLeftovers } from "../raft/checks/leftovers.ts";
 import { nameRaftMessage } from "../raft/message-names.ts";
 import { raftReadIndex } from "../raft/raft.ts";
 import { toleratesLostDisks, nodeNames, type SurveyAnswer, surveyed } from "../replication/local-disks.ts";
-import { holding } from "../roles.ts";
+import { holding } from "../definition/roles.ts";
 import type {
   ClusterConfig,
   NamesIn,
@@ -21,7 +21,7 @@ import type {
   OperatorAction,
   ReplicaReport,
   Topology,
-} from "../topology.ts";
+} from "../definition/topology.ts";
 import { StreamCaller } from "../wal-stream/control-protocol.ts";
 import { streamLeftovers } from "../wal-stream/checks/leftovers.ts";
 import type { Failover } from "../wal-stream/failover.ts";

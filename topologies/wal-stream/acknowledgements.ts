@@ -1,4 +1,4 @@
-import type { SyncMode } from "../client-interface.ts";
+import type { SyncMode } from "../clients/client-interface.ts";
 import type { AcknowledgementPoint } from "./settings.ts";
 
 /** The progress of a replica. Each number is an LSN. */

@@ -2,7 +2,7 @@ import * as v from "valibot";
 import type { Host } from "../../host/host.ts";
 import type { Duration } from "../../host/time.ts";
 import { ControlCaller, type MessageSchema, natural } from "../replication/control-messages.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 
 /** The port on which a node answers control requests from other nodes and from operators. */
 export const CONTROL_PORT = 7101;

@@ -1,7 +1,7 @@
 import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import type { Service } from "../../host/network.ts";
-import { positionOf } from "../position.ts";
+import { positionOf } from "../operations/position.ts";
 import { decodeMessage } from "../replication/control-messages.ts";
 import type { SurveyAnswer } from "../replication/local-disks.ts";
 import {

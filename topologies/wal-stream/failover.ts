@@ -1,8 +1,8 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import { OperationError, type SyncMode } from "../client-interface.ts";
+import { OperationError, type SyncMode } from "../clients/client-interface.ts";
 import { nodeNames } from "../replication/local-disks.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import { StreamCaller, DISK_FAILED, type ControlAnswer, type NodeStatus } from "./control-protocol.ts";
 import { comparePositions, nextRound } from "./epoch-history.ts";
 import { trace } from "./events.ts";

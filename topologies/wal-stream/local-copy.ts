@@ -6,7 +6,7 @@ import { ORIGIN, type Position } from "../replication/position.ts";
 import type { ReplicatedLog } from "../replication/replicated-log.ts";
 import type { ReplicatedStore } from "../replication/replicated-store.ts";
 import type { StoredChange } from "../replication/stored-changes.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import { trace } from "./events.ts";
 import type { WalStreamSettings } from "./settings.ts";
 

@@ -1,5 +1,5 @@
 import type { Host } from "../../host/host.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import type { FrameWriter } from "./frames.ts";
 import type { MetadataFile } from "./metadata.ts";
 import type { WalStreamParts } from "./parts.ts";

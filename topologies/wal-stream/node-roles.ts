@@ -2,7 +2,7 @@ import { Condition, Mutex } from "../../engine/index.ts";
 import { MILLISECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
 import { awaitRoom } from "../replication/await-room.ts";
 import { isFullDisk } from "../replication/disk-error.ts";
-import type { FreshReader } from "../position.ts";
+import type { FreshReader } from "../operations/position.ts";
 import type { ChangeExecutor } from "./change-executor.ts";
 import { isDiskError } from "./disk-error.ts";
 import type { EpochHistory } from "./epoch-history.ts";

@@ -1,7 +1,7 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
-import { OperationError } from "../client-interface.ts";
-import type { OnCall } from "../topology.ts";
+import { OperationError } from "../clients/client-interface.ts";
+import type { OnCall } from "../definition/topology.ts";
 import type { NodeStatus } from "./control-protocol.ts";
 import { trace } from "./events.ts";
 import type { Failover } from "./failover.ts";

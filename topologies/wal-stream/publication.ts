@@ -1,6 +1,6 @@
 import type { Timer } from "../../host/clock.ts";
 import type { MonotonicTime } from "../../host/time.ts";
-import type { SyncMode } from "../client-interface.ts";
+import type { SyncMode } from "../clients/client-interface.ts";
 import { trace } from "./events.ts";
 import type { Primary } from "./primary.ts";
 

@@ -3,7 +3,7 @@ import { MILLISECOND, type Duration, type MonotonicTime } from "../../host/time.
 import type { Connection } from "../../host/network.ts";
 import { isNetworkError } from "../../host/network-error.ts";
 import { statusTimeoutOf } from "../replication/control-messages.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import { StreamCaller, type NodeStatus } from "./control-protocol.ts";
 import { peersOf } from "./node-context.ts";
 import type { Receiver, ReplicaOwner } from "./receiver.ts";

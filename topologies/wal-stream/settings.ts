@@ -1,7 +1,7 @@
 import { MILLISECOND, SECOND } from "../../host/time.ts";
-import type { SyncMode } from "../client-interface.ts";
-import { resolveSettings, SettingError, type SettingValues } from "../settings.ts";
-import type { ClusterConfig } from "../topology.ts";
+import type { SyncMode } from "../clients/client-interface.ts";
+import { resolveSettings, SettingError, type SettingValues } from "../definition/settings.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 
 /**
  * When a replica acknowledges an entry. "received": on arrival, so a crash may lose it. "flushed": once it is durable.

@@ -1,5 +1,5 @@
 import type { MonotonicTime } from "../../host/time.ts";
-import type { SyncMode } from "../client-interface.ts";
+import type { SyncMode } from "../clients/client-interface.ts";
 import type { ReplicatedLog } from "../replication/replicated-log.ts";
 import type { NodeStatus } from "./control-protocol.ts";
 import type { EpochHistory } from "./epoch-history.ts";

@@ -1,7 +1,7 @@
 import { isNetworkError } from "../../host/network-error.ts";
 import type { Connection, Listener } from "../../host/network.ts";
 import type { MonotonicTime } from "../../host/time.ts";
-import { acceptConnections } from "../accept-connections.ts";
+import { acceptConnections } from "../serving/accept-connections.ts";
 import { trace } from "./events.ts";
 import { FrameError } from "./frames.ts";
 import type { NodeContext } from "./node-context.ts";

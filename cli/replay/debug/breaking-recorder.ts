@@ -7,7 +7,7 @@ import type { Plan } from "../../../runs/plans/plan.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 import type { Terminal } from "../../../terminal/terminal.ts";
 import { text, UsageError } from "../../../terminal/usage-error.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { pauseHere, StatementBreakpoints } from "./pause.ts";
 
 /** A node reaches the user's code within a few steps, such as waits for the processor. Later ones are other work. */

@@ -1,12 +1,12 @@
 import { relative } from "node:path";
 import { isDebugged } from "../../../host/nodejs/debugger.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
-import { topologyOf } from "../../../scenarios/run-plan.ts";
+import { topologyOf } from "../../../scenarios/definition/run-plan.ts";
 import { wholeNumber } from "../../../terminal/arguments.ts";
 import type { Terminal } from "../../../terminal/terminal.ts";
 import { text, UsageError } from "../../../terminal/usage-error.ts";
-import { isOwnDesign } from "../../../topologies/family.ts";
-import { realProgramOf } from "../../../topologies/real-program.ts";
+import { isOwnDesign } from "../../../topologies/definition/family.ts";
+import { realProgramOf } from "../../../topologies/definition/real-program.ts";
 
 /** Returns the record that `--break-at` names. @throws UsageError if no debugger could stop there */
 export function chooseBreak(given: string, plan: Plan, err: Terminal): number {

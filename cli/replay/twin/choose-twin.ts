@@ -1,16 +1,16 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { topologies, topologyNamed } from "../../../scenarios/catalogue.ts";
-import { UnknownModeError } from "../../../topologies/unknown-mode.ts";
+import { UnknownModeError } from "../../../topologies/definition/unknown-mode.ts";
 import { findTopology } from "../../../loading/find-topology.ts";
-import { isOwnDesign } from "../../../topologies/family.ts";
+import { isOwnDesign } from "../../../topologies/definition/family.ts";
 import { loadTopology } from "../../../loading/load-topology.ts";
 import { didYouMean } from "../../../terminal/arguments.ts";
 import { text, UsageError, type Sentence } from "../../../terminal/usage-error.ts";
 import { GitError } from "../../project/git.ts";
 import { Repository, type Commit } from "../../project/repository.ts";
 import { sourceOf, type Source } from "./source.ts";
-import { expandDesignName, SHORT_NAMES } from "../../../scenarios/short-names.ts";
+import { expandDesignName, SHORT_NAMES } from "../../../scenarios/definition/short-names.ts";
 
 /** What `--against` names. */
 export type Twin =

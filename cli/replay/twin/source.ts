@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { isOwnDesign } from "../../../topologies/family.ts";
+import { isOwnDesign } from "../../../topologies/definition/family.ts";
 import { recordProgram } from "../../../files/worker-program.ts";
 import { unlessGitFails } from "../../project/git.ts";
 import { Repository } from "../../project/repository.ts";

@@ -1,6 +1,6 @@
 import { decodedValue } from "../../../host/message-name.ts";
 import { decodeUtf8 } from "../../../host/utf8.ts";
-import { nameOfStored } from "../../../topologies/stored-values.ts";
+import { nameOfStored } from "../../../topologies/operations/stored-values.ts";
 import { attempt } from "./attempt.ts";
 import { ByteReader } from "../../../engine/index.ts";
 

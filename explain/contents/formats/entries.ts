@@ -6,7 +6,7 @@ import { kindOfNumber, type Entry } from "../../../topologies/raft/core/entry.ts
 import { decodeCommand } from "../../../topologies/raft/group/command.ts";
 import type { LogEntry } from "../../../topologies/replication/position.ts";
 import { decodeChanges, type StoredChange } from "../../../topologies/replication/stored-changes.ts";
-import { nameOfStored, spaceKey } from "../../../topologies/stored-values.ts";
+import { nameOfStored, spaceKey } from "../../../topologies/operations/stored-values.ts";
 import { attempt } from "./attempt.ts";
 
 /** Decodes an entry of a replicated log, which Raft, WAL streaming or `openLog` has written. */

@@ -1,5 +1,5 @@
 import type { Message } from "../../../host/text/message.ts";
-import type { StoredKind } from "../../../topologies/stored-values.ts";
+import type { StoredKind } from "../../../topologies/operations/stored-values.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import { storyMessage, type Clue } from "../clues.ts";
 import type { StoryFaults } from "../reruns/needed-faults.ts";

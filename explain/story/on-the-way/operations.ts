@@ -3,7 +3,7 @@ import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
 import { accessesOf } from "../../../runs/plans/operation-table.ts";
-import type { StoredKind } from "../../../topologies/stored-values.ts";
+import type { StoredKind } from "../../../topologies/operations/stored-values.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import { quoteReply } from "../answering-node.ts";

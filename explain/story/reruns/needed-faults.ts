@@ -7,7 +7,7 @@ import { programOfFault } from "../../../runs/faults/program-faults.ts";
 import { propertiesOf } from "../../../runs/judge/finding-table.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import type { Finding } from "../../../runs/scenario.ts";
-import type { FaultKind } from "../../../topologies/fault-model.ts";
+import type { FaultKind } from "../../../topologies/definition/fault-model.ts";
 import { clueAt, eventAt, storyMessage, Weight, type Clue } from "../clues.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { isDown } from "../../facts/outages.ts";

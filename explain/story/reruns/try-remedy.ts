@@ -8,7 +8,7 @@ import { runPlanOn, type RunPlanOptions, type RunReport } from "../../../runs/ru
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
 import { repairsFor, type Repair, type Trouble } from "../../../scenarios/remedies.ts";
 import { readingFromPrimary } from "../../../scenarios/workloads/draw.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import type { IdAfter } from "../../../messages/english.ts";
 import { storyMessage } from "../clues.ts";
 import type { Remedy, Ext4Rerun, Story } from "../story.ts";

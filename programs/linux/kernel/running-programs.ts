@@ -1,5 +1,9 @@
 import { basename } from "node:path";
-import type { ProgramFault, ProgramFaultKind, RunningProgram } from "../../../topologies/compiled-program.ts";
+import type {
+  ProgramFault,
+  ProgramFaultKind,
+  RunningProgram,
+} from "../../../topologies/definition/compiled-program.ts";
 import { CAUSE, createSignal, SIGNAL } from "../abi/signals.ts";
 import type { LinuxKernel } from "./kernel.ts";
 import type { StartedProgram } from "./memory/loader.ts";

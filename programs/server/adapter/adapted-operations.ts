@@ -4,11 +4,11 @@ import { toClientOperation } from "../../../runs/plans/operation-table.ts";
 import { drawOperation, sourcesOf } from "../../../runs/workloads/fit-plan.ts";
 import { findNonJson } from "../../../runs/workloads/plain-data.ts";
 import { NamedStream } from "../../../sim/random.ts";
-import { CONFLICT } from "../../../topologies/conflict.ts";
-import type { ClientOperation } from "../../../topologies/operation.ts";
-import type { ClientReply } from "../../../topologies/protocol.ts";
-import { ADAPTER_CHECK_KEYS } from "../../../topologies/real-program.ts";
-import type { Workload, WorkloadOperation } from "../../../topologies/workload.ts";
+import { CONFLICT } from "../../../topologies/operations/conflict.ts";
+import type { ClientOperation } from "../../../topologies/operations/operation.ts";
+import type { ClientReply } from "../../../topologies/serving/protocol.ts";
+import { ADAPTER_CHECK_KEYS } from "../../../topologies/definition/real-program.ts";
+import type { Workload, WorkloadOperation } from "../../../topologies/definition/workload.ts";
 import { STEPS } from "../maelstrom/protocol.ts";
 import type { AdaptedOperation, AdapterResult } from "./adapter.ts";
 

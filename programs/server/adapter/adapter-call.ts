@@ -1,11 +1,11 @@
 import type { Host } from "../../../host/host.ts";
 import { isNetworkError } from "../../../host/network-error.ts";
 import { SECOND, type Duration } from "../../../host/time.ts";
-import { CONFLICT } from "../../../topologies/conflict.ts";
-import type { CommonEvent } from "../../../topologies/events.ts";
-import { previewValue } from "../../../topologies/preview-value.ts";
-import type { ClientReply } from "../../../topologies/protocol.ts";
-import { failed, uncertain } from "../../../topologies/refusal.ts";
+import { CONFLICT } from "../../../topologies/operations/conflict.ts";
+import type { CommonEvent } from "../../../topologies/definition/events.ts";
+import { previewValue } from "../../../topologies/operations/preview-value.ts";
+import type { ClientReply } from "../../../topologies/serving/protocol.ts";
+import { failed, uncertain } from "../../../topologies/operations/refusal.ts";
 import { firstBytes } from "../../node/traffic/message-text.ts";
 import { ipOfHost } from "../../process/sockets/addresses.ts";
 import { excerpt } from "../maelstrom/protocol.ts";

@@ -1,6 +1,6 @@
-import { CONFLICT } from "../../../topologies/conflict.ts";
-import { previewValue } from "../../../topologies/preview-value.ts";
-import type { ClientReply } from "../../../topologies/protocol.ts";
+import { CONFLICT } from "../../../topologies/operations/conflict.ts";
+import { previewValue } from "../../../topologies/operations/preview-value.ts";
+import type { ClientReply } from "../../../topologies/serving/protocol.ts";
 import type { CallRecord } from "./call-record.ts";
 import { READ_BACK, type MethodDefinition, type MethodTable, type CheckStep } from "./adapted-operations.ts";
 

@@ -3,8 +3,8 @@ import { fieldsOf } from "../../../host/message-name.ts";
 import { definitionOfOperation } from "../../../runs/plans/operation-table.ts";
 import type { WorkloadKind } from "../../../runs/plans/plan.ts";
 import { WORKLOADS } from "../../../runs/plans/workload-table.ts";
-import type { Design } from "../../../topologies/design.ts";
-import type { Workload } from "../../../topologies/workload.ts";
+import type { Design } from "../../../topologies/definition/design.ts";
+import type { Workload } from "../../../topologies/definition/workload.ts";
 import {
   ADAPTED_OPERATIONS,
   builtInMethods,

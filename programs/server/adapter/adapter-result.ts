@@ -1,9 +1,9 @@
 import * as v from "valibot";
-import { CONFLICT } from "../../../topologies/conflict.ts";
-import type { DataValue } from "../../../topologies/operation.ts";
-import { previewValue } from "../../../topologies/preview-value.ts";
-import type { ClientReply } from "../../../topologies/protocol.ts";
-import { failed } from "../../../topologies/refusal.ts";
+import { CONFLICT } from "../../../topologies/operations/conflict.ts";
+import type { DataValue } from "../../../topologies/operations/operation.ts";
+import { previewValue } from "../../../topologies/operations/preview-value.ts";
+import type { ClientReply } from "../../../topologies/serving/protocol.ts";
+import { failed } from "../../../topologies/operations/refusal.ts";
 import { excerpt } from "../maelstrom/protocol.ts";
 import type { CallRecord } from "./call-record.ts";
 import type { MethodDefinition } from "./adapted-operations.ts";

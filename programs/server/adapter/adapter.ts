@@ -1,11 +1,11 @@
 /** The types of an adapter, which tells Faultline how to start a server and how to talk to it. */
 import type { Duration } from "../../../host/time.ts";
-import type { ClientOperation, DataValue } from "../../../topologies/operation.ts";
-import type { Build } from "../../../topologies/topology.ts";
+import type { ClientOperation, DataValue } from "../../../topologies/operations/operation.ts";
+import type { Build } from "../../../topologies/definition/topology.ts";
 import type { FolderOptions } from "../folder-options.ts";
 import type { GracefulStopOptions } from "../graceful-stop.ts";
 import type { CompiledOptions, SettingsOfRun } from "../program-design.ts";
-import type { WorkloadOf } from "../../../topologies/workload.ts";
+import type { WorkloadOf } from "../../../topologies/definition/workload.ts";
 
 /** The built-in operations that an adapter can have a method for. */
 export type AdaptedOperation = Exclude<ClientOperation["op"], "write-many">;

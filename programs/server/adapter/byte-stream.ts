@@ -1,4 +1,4 @@
-import { previewValue } from "../../../topologies/preview-value.ts";
+import { previewValue } from "../../../topologies/operations/preview-value.ts";
 import type { ByteChannel } from "../../program.ts";
 import type { ServerConnection } from "./adapter.ts";
 

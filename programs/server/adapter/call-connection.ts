@@ -1,4 +1,4 @@
-import { CONFLICT } from "../../../topologies/conflict.ts";
+import { CONFLICT } from "../../../topologies/operations/conflict.ts";
 import type { PostgresLogin, PostgresReply, RedisReply, RedisWord, ServerConnection } from "./adapter.ts";
 import { ByteStream } from "./byte-stream.ts";
 import { ALREADY_ABORTED, classifyPostgresReply, classifyRedisReply, type ClassifiedReply } from "./classify-reply.ts";

@@ -1,4 +1,4 @@
-import type { ClientReply } from "../../../topologies/protocol.ts";
+import type { ClientReply } from "../../../topologies/serving/protocol.ts";
 import type { ClassifiedReply, ServerError } from "./classify-reply.ts";
 
 /** What Faultline has seen of one attempt at an operation, by a method of the adapter or by its client program. */

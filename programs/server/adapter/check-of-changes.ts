@@ -3,8 +3,8 @@
  * refuse each of these, and a wrong result may be the server's bug, which the checkers must report. So the adapter is
  * blamed only if the server's replies contradict it.
  */
-import type { ClientOperation } from "../../../topologies/operation.ts";
-import { ADAPTER_CHECK_KEYS } from "../../../topologies/real-program.ts";
+import type { ClientOperation } from "../../../topologies/operations/operation.ts";
+import { ADAPTER_CHECK_KEYS } from "../../../topologies/definition/real-program.ts";
 import { ProgramStopped } from "../../program.ts";
 import type { CallRecord, Exchange } from "./call-record.ts";
 import { describeReply } from "./adapter-check.ts";

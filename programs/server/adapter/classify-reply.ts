@@ -1,4 +1,4 @@
-import { CONFLICT } from "../../../topologies/conflict.ts";
+import { CONFLICT } from "../../../topologies/operations/conflict.ts";
 import type { HttpReply, PostgresReply, RedisReply } from "./adapter.ts";
 
 /** With this status, a server promises nothing yet. */

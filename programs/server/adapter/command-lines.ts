@@ -1,6 +1,6 @@
 /** Asks an adapter for its arguments before any run, because those of an interpreter name the code that must be loaded. */
-import { resolveSettings } from "../../../topologies/settings.ts";
-import type { Build } from "../../../topologies/topology.ts";
+import { resolveSettings } from "../../../topologies/definition/settings.ts";
+import type { Build } from "../../../topologies/definition/topology.ts";
 import type { CommandLine, ProgramUse } from "../../linux/languages/language.ts";
 import { ProgramStopped } from "../../program.ts";
 import { toHostFolders } from "../folder-options.ts";

@@ -1,6 +1,6 @@
 /** Decodes the body of an HTTP reply as `fetch` does (RFC 9110, section 8.4). */
 import { brotliDecompressSync, constants, gunzipSync, inflateRawSync, inflateSync } from "node:zlib";
-import { previewValue } from "../../../topologies/preview-value.ts";
+import { previewValue } from "../../../topologies/operations/preview-value.ts";
 import { NoReplyError } from "./byte-stream.ts";
 
 const MAX_CODINGS = 5;

@@ -1,8 +1,8 @@
 import type { Host } from "../../../host/host.ts";
 import { warnings } from "../../../host/warnings.ts";
 import { oneLeaderPerEpoch } from "../../../topologies/checks/one-leader-per-epoch.ts";
-import type { Design } from "../../../topologies/design.ts";
-import type { ReportStatement } from "../../../topologies/events.ts";
+import type { Design } from "../../../topologies/definition/design.ts";
+import type { ReportStatement } from "../../../topologies/definition/events.ts";
 import type { StartOptions } from "./adapter.ts";
 
 /** Judges the epochs that `leads` reports in one run. */

@@ -1,5 +1,5 @@
 /** The client's side of HTTP/1.1 (RFC 9112). Node's own client needs the real event loop, which a run must not use. */
-import { previewValue } from "../../../topologies/preview-value.ts";
+import { previewValue } from "../../../topologies/operations/preview-value.ts";
 import type { HttpReply } from "./adapter.ts";
 import { NoReplyError, type ByteStream } from "./byte-stream.ts";
 import { decodeBody } from "./content-encoding.ts";

@@ -1,5 +1,5 @@
 import type { MessageName, SentMessage } from "../../../host/message-name.ts";
-import { CLIENT_PORT } from "../../../topologies/protocol.ts";
+import { CLIENT_PORT } from "../../../topologies/serving/protocol.ts";
 import { httpHead } from "../../node/traffic/message-text.ts";
 
 /** Go's net/rpc puts "Service.Method" near the start of each request and reply, before a byte that is no letter. */

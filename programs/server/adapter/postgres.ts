@@ -1,5 +1,5 @@
 /** The client's side of the simple queries in PostgreSQL's protocol, version 3. */
-import { previewValue } from "../../../topologies/preview-value.ts";
+import { previewValue } from "../../../topologies/operations/preview-value.ts";
 import { ProgramStopped } from "../../program.ts";
 import type { PostgresLogin, PostgresReply, PostgresValue } from "./adapter.ts";
 import { NoReplyError, type ByteStream } from "./byte-stream.ts";

@@ -1,5 +1,5 @@
 /** The client's side of Redis's protocol, RESP, in its versions 2 and 3. */
-import { previewValue } from "../../../topologies/preview-value.ts";
+import { previewValue } from "../../../topologies/operations/preview-value.ts";
 import type { RedisReply, RedisValue, RedisWord } from "./adapter.ts";
 import { NoReplyError, type ByteStream } from "./byte-stream.ts";
 

@@ -1,10 +1,10 @@
 import type { Host } from "../../../host/host.ts";
 import type { Duration } from "../../../host/time.ts";
-import { isFlattened } from "../../../topologies/custom-operation.ts";
-import { splitPauses, type ClientOperation } from "../../../topologies/operation.ts";
-import type { ClientReply } from "../../../topologies/protocol.ts";
-import { failed } from "../../../topologies/refusal.ts";
-import type { ClusterConfig } from "../../../topologies/topology.ts";
+import { isFlattened } from "../../../topologies/operations/custom-operation.ts";
+import { splitPauses, type ClientOperation } from "../../../topologies/operations/operation.ts";
+import type { ClientReply } from "../../../topologies/serving/protocol.ts";
+import { failed } from "../../../topologies/operations/refusal.ts";
+import type { ClusterConfig } from "../../../topologies/definition/topology.ts";
 import { ProgramCluster, type ClusterSettings } from "../program-cluster.ts";
 import type { SettingsOfRun } from "../program-design.ts";
 import type { ServerAccess } from "./adapter-call.ts";

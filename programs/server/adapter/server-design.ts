@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
-import type { CompiledProgram } from "../../../topologies/compiled-program.ts";
-import type { Design } from "../../../topologies/design.ts";
+import type { CompiledProgram } from "../../../topologies/definition/compiled-program.ts";
+import type { Design } from "../../../topologies/definition/design.ts";
 import type { Program } from "../../program.ts";
 import { GRACEFUL_STOP_RULE, resolveGracefulStop } from "../graceful-stop.ts";
 import { loadProgram } from "../load-program.ts";

@@ -1,11 +1,11 @@
 import { fieldsOf } from "../../../host/message-name.ts";
 import { MILLISECOND, MINUTE, SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
-import type { ProgramControl } from "../../../topologies/compiled-program.ts";
-import { trace, type CommonEvent } from "../../../topologies/events.ts";
-import { isReadOnly, type ClientOperation } from "../../../topologies/operation.ts";
-import { previewValue } from "../../../topologies/preview-value.ts";
-import { CLIENT_PORT, type ClientReply } from "../../../topologies/protocol.ts";
-import { failed } from "../../../topologies/refusal.ts";
+import type { ProgramControl } from "../../../topologies/definition/compiled-program.ts";
+import { trace, type CommonEvent } from "../../../topologies/definition/events.ts";
+import { isReadOnly, type ClientOperation } from "../../../topologies/operations/operation.ts";
+import { previewValue } from "../../../topologies/operations/preview-value.ts";
+import { CLIENT_PORT, type ClientReply } from "../../../topologies/serving/protocol.ts";
+import { failed } from "../../../topologies/operations/refusal.ts";
 import { ProgramStopped, type ProgramArguments } from "../../program.ts";
 import type { GracefulStop } from "../graceful-stop.ts";
 import type { Stream } from "../program-log.ts";

@@ -1,4 +1,4 @@
-import type { ClientOperation, DataValue } from "../../../topologies/operation.ts";
+import type { ClientOperation, DataValue } from "../../../topologies/operations/operation.ts";
 
 /** A scenario pads a value to its length like this: "c1-7|64|.....". */
 const PADDING = /(?<=\|\d+\|)\.+$/;

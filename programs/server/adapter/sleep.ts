@@ -1,6 +1,6 @@
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../../host/time.ts";
-import { previewValue } from "../../../topologies/preview-value.ts";
+import { previewValue } from "../../../topologies/operations/preview-value.ts";
 
 /** A number above this hour probably means nanoseconds, as in `100 * MILLISECOND`. */
 const MAX_MILLISECONDS = 3_600_000;

@@ -1,7 +1,7 @@
 /** Evaluates the options of an adapter that say how a node starts. */
 import { posix } from "node:path";
 import * as v from "valibot";
-import { previewValue } from "../../../topologies/preview-value.ts";
+import { previewValue } from "../../../topologies/operations/preview-value.ts";
 import { COMMON_RULES } from "../program-design.ts";
 import type { StaleFiles, StartingNode, StartOptions } from "./adapter.ts";
 import { blameAdapter, callOption } from "./blame-adapter.ts";

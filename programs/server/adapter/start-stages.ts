@@ -1,9 +1,9 @@
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
 import { warnings } from "../../../host/warnings.ts";
-import { REQUEST_TIMEOUT } from "../../../topologies/cluster-client.ts";
-import type { ClientOperation } from "../../../topologies/operation.ts";
-import type { ClientReply } from "../../../topologies/protocol.ts";
+import { REQUEST_TIMEOUT } from "../../../topologies/clients/cluster-client.ts";
+import type { ClientOperation } from "../../../topologies/operations/operation.ts";
+import type { ClientReply } from "../../../topologies/serving/protocol.ts";
 import { ProgramStopped, type ProgramProcess } from "../../program.ts";
 import { excerpt } from "../maelstrom/protocol.ts";
 import { describeWaits } from "../program-waits.ts";

@@ -1,5 +1,5 @@
 import { warnings } from "../../../host/warnings.ts";
-import type { ClientReply } from "../../../topologies/protocol.ts";
+import type { ClientReply } from "../../../topologies/serving/protocol.ts";
 import type { CallRecord } from "./call-record.ts";
 
 /** Fewer may come from an election. Clients avoid a node after an unknown outcome, so a small share is much already. */

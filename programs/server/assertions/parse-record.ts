@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import * as v from "valibot";
 import { printable } from "../../../messages/printable.ts";
 import { MAX_DETAIL_LENGTH } from "../../../runs/judge/naming/finding-identity.ts";
-import type { Assertion } from "../../../topologies/assertion.ts";
+import type { Assertion } from "../../../topologies/definition/assertion.ts";
 import { ProgramStopped } from "../../program.ts";
 import { excerpt } from "../maelstrom/protocol.ts";
 

@@ -4,8 +4,8 @@ import {
   type Assertion,
   type AssertionOutcome,
   type AssertionsOfRun,
-} from "../../../topologies/assertion.ts";
-import { trace } from "../../../topologies/events.ts";
+} from "../../../topologies/definition/assertion.ts";
+import { trace } from "../../../topologies/definition/events.ts";
 import { MEBIBYTE } from "../../process/limits.ts";
 import { ASSERTION_FILE, ProgramStopped, type ProgramArguments } from "../../program.ts";
 import { OUTPUT_VARIABLE, parseRecord, type AssertionRecord } from "./parse-record.ts";

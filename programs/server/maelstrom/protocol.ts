@@ -5,9 +5,9 @@
 
 import * as v from "valibot";
 import { fieldsOf } from "../../../host/message-name.ts";
-import type { ClientOperation, DataValue } from "../../../topologies/operation.ts";
-import type { ClientReply } from "../../../topologies/protocol.ts";
-import { failed, uncertain } from "../../../topologies/refusal.ts";
+import type { ClientOperation, DataValue } from "../../../topologies/operations/operation.ts";
+import type { ClientReply } from "../../../topologies/serving/protocol.ts";
+import { failed, uncertain } from "../../../topologies/operations/refusal.ts";
 import { MalformedOutput } from "../malformed-output.ts";
 
 export type Body = Readonly<Record<string, unknown>>;

@@ -1,8 +1,8 @@
 import * as v from "valibot";
 import { defaultName, fieldsOf, type MessageName, type SentMessage } from "../../../host/message-name.ts";
-import type { Design } from "../../../topologies/design.ts";
-import { resolveSettings } from "../../../topologies/settings.ts";
-import type { ClusterConfig } from "../../../topologies/topology.ts";
+import type { Design } from "../../../topologies/definition/design.ts";
+import { resolveSettings } from "../../../topologies/definition/settings.ts";
+import type { ClusterConfig } from "../../../topologies/definition/topology.ts";
 import type { CommandLine } from "../../linux/languages/language.ts";
 import { toHostFolders } from "../folder-options.ts";
 import { loadProgram, USUAL_CLUSTER } from "../load-program.ts";

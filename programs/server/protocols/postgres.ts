@@ -1,5 +1,5 @@
 /** The operations in PostgreSQL's protocol and its dialect of SQL. */
-import type { DataValue } from "../../../topologies/operation.ts";
+import type { DataValue } from "../../../topologies/operations/operation.ts";
 import type { AdaptedOperation, PostgresReply } from "../adapter/adapter.ts";
 import type { Outcome, ReadyProtocol } from "./protocol.ts";
 

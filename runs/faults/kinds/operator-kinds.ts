@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import type { Build } from "../../../topologies/topology.ts";
+import type { Build } from "../../../topologies/definition/topology.ts";
 import { name } from "../../plans/basic-schemas.ts";
 import { fault, setting, type FaultDefinition, type SomeFaults } from "../fault-definition.ts";
 import { changeBuild, stop } from "../machine-faults.ts";

@@ -5,8 +5,8 @@
  */
 import type { Message } from "../../../host/text/message.ts";
 import type { Duration } from "../../../host/time.ts";
-import type { ModePromise } from "../../../topologies/promises.ts";
-import { NOT_PRIMARY } from "../../../topologies/routed-client.ts";
+import type { ModePromise } from "../../../topologies/definition/promises.ts";
+import { NOT_PRIMARY } from "../../../topologies/clients/routed-client.ts";
 import { CLIENT_EXITED } from "../../clients/no-answer.ts";
 import type { SilentNode } from "../../clients/verification.ts";
 import { excusesStall } from "../../faults/excuse.ts";

@@ -2,7 +2,7 @@
 
 import { MISSING_DATA } from "../../../checkers/register-flaws.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
-import { realProgramOf } from "../../../topologies/real-program.ts";
+import { realProgramOf } from "../../../topologies/definition/real-program.ts";
 import { CLIENT_ERROR, CLIENT_EXITED, NOT_SERVING } from "../../clients/no-answer.ts";
 import type { RecordedOperation } from "../../clients/operation-log.ts";
 import { definitionOf } from "../../faults/fault-table.ts";

@@ -1,5 +1,5 @@
 import { SECOND, type Duration } from "../../../host/time.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import type { FaultReport } from "../../faults/fault-report.ts";
 import { definitionOf } from "../../faults/fault-table.ts";
 import type { RecordedOperation } from "../../clients/operation-log.ts";

@@ -1,5 +1,5 @@
 import type { TraceRecord } from "../../../sim/trace.ts";
-import { isConflict } from "../../../topologies/conflict.ts";
+import { isConflict } from "../../../topologies/operations/conflict.ts";
 import { isEvent, type EventOf } from "../../events.ts";
 import { NOT_SERVING } from "../../clients/no-answer.ts";
 import type { RecordedOperation } from "../../clients/operation-log.ts";

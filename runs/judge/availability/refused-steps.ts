@@ -1,5 +1,5 @@
 import { SECOND, type Duration } from "../../../host/time.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { isEvent, type TraceKind, type EventOf } from "../../events.ts";
 import type { FaultReport } from "../../faults/fault-report.ts";
 import { OPERATOR } from "../../plans/machine-names.ts";

@@ -1,5 +1,5 @@
 import type { Duration } from "../../../host/time.ts";
-import { CONFLICT_CODES } from "../../../topologies/conflict.ts";
+import { CONFLICT_CODES } from "../../../topologies/operations/conflict.ts";
 import { isEvent } from "../../events.ts";
 import { CLIENT_EXITED } from "../../clients/no-answer.ts";
 import type { RecordedOperation } from "../../clients/operation-log.ts";

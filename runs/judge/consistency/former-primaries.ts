@@ -1,5 +1,5 @@
 import type { TraceRecord } from "../../../sim/trace.ts";
-import { epochOf } from "../../../topologies/position.ts";
+import { epochOf } from "../../../topologies/operations/position.ts";
 import { isEvent } from "../../events.ts";
 import type { Finding } from "../../scenario.ts";
 import type { Evidence } from "../evidence.ts";

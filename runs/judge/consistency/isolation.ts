@@ -1,6 +1,6 @@
 import { consistencyNamed, type ConsistencyModel } from "../../../checkers/transactions/consistency-model.ts";
-import type { ModePromise } from "../../../topologies/promises.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { ModePromise } from "../../../topologies/definition/promises.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import type { RecordedOperation } from "../../clients/operation-log.ts";
 
 export type IsolationPromise = Extract<ModePromise, { readonly property: "isolation" }>;

@@ -1,4 +1,4 @@
-import { epochOf, placeOf } from "../../../topologies/position.ts";
+import { epochOf, placeOf } from "../../../topologies/operations/position.ts";
 import { isEvent } from "../../events.ts";
 import type { RecordedOperation } from "../../clients/operation-log.ts";
 import type { Finding, FindingKind, PromiseName } from "../../scenario.ts";

@@ -3,7 +3,7 @@ import type { HistoryValue, Operation } from "../../../checkers/history.ts";
 import { isAnswer, isChange, leftBy } from "../../../checkers/registers.ts";
 import { scansAsReads } from "../../../checkers/linearizability/scans.ts";
 import { classifySnapshots, type ClassifiedRead } from "../../../checkers/snapshot-reads.ts";
-import { compareKeys } from "../../../topologies/key-order.ts";
+import { compareKeys } from "../../../topologies/operations/key-order.ts";
 import type { RecordedOperation } from "../../clients/operation-log.ts";
 
 /**

@@ -1,8 +1,8 @@
 import type { TraceRecord } from "../../../sim/trace.ts";
 import { type EpochOrigin, lastKept } from "../../../topologies/checks/epoch-origin.ts";
-import type { SyncMode } from "../../../topologies/client-interface.ts";
-import { epochOf, placeOf } from "../../../topologies/position.ts";
-import type { ModePromise } from "../../../topologies/promises.ts";
+import type { SyncMode } from "../../../topologies/clients/client-interface.ts";
+import { epochOf, placeOf } from "../../../topologies/operations/position.ts";
+import type { ModePromise } from "../../../topologies/definition/promises.ts";
 import { asDeclared } from "../../events.ts";
 import type { RecordedOperation } from "../../clients/operation-log.ts";
 import type { Evidence } from "../evidence.ts";

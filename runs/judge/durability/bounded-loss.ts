@@ -1,8 +1,8 @@
 /** Judges the promise "loss-bounded", and keeps the losses that it allows from breaking other promises. */
 
 import type { Duration } from "../../../host/time.ts";
-import type { FaultKind } from "../../../topologies/fault-model.ts";
-import type { ModePromise } from "../../../topologies/promises.ts";
+import type { FaultKind } from "../../../topologies/definition/fault-model.ts";
+import type { ModePromise } from "../../../topologies/definition/promises.ts";
 import { definitionOf, listKinds } from "../../faults/fault-table.ts";
 import type { RecordedOperation } from "../../clients/operation-log.ts";
 import type { Finding } from "../../scenario.ts";

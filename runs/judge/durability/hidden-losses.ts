@@ -7,7 +7,7 @@ import type { Operation } from "../../../checkers/history.ts";
 import { Origins } from "../../../checkers/origins.ts";
 import { registerFlaws } from "../../../checkers/register-flaws.ts";
 import { isAnswer, registersOf } from "../../../checkers/registers.ts";
-import type { ModePromise } from "../../../topologies/promises.ts";
+import type { ModePromise } from "../../../topologies/definition/promises.ts";
 import type { Finding, PromiseName } from "../../scenario.ts";
 import type { Evidence } from "../evidence.ts";
 import { epochsBegun, keptPromises } from "../consistency/views.ts";

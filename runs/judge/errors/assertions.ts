@@ -1,4 +1,4 @@
-import { describePlace, type AssertionsOfRun } from "../../../topologies/assertion.ts";
+import { describePlace, type AssertionsOfRun } from "../../../topologies/definition/assertion.ts";
 import type { Message } from "../../../host/text/message.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 import { isEvent } from "../../events.ts";

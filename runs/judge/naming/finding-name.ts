@@ -6,7 +6,7 @@
 import type { HistoryValue, Operation } from "../../../checkers/history.ts";
 import type { ReadFlaw } from "../../../checkers/register-flaws.ts";
 import { identityOf, isList } from "../../../checkers/support/identity.ts";
-import { realProgramOf } from "../../../topologies/real-program.ts";
+import { realProgramOf } from "../../../topologies/definition/real-program.ts";
 import type { RecordedOperation } from "../../clients/operation-log.ts";
 import { isEvent } from "../../events.ts";
 import { accessesOf } from "../../plans/operation-table.ts";

@@ -1,5 +1,5 @@
 /** Tells the bugs of a server's old build from those of its upgrade. Users often upgrade because of such a bug. */
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { definitionOf } from "../../faults/fault-table.ts";
 import { findStopTimeout } from "../../faults/graceful-stop.ts";
 import type { Plan } from "../../plans/plan.ts";

@@ -2,7 +2,7 @@
 
 import { ANY_MESSAGE, type CallStep, type Step, type Trigger } from "../../../runs/faults/trigger.ts";
 import { chooseSmallestSettings } from "../../../runs/plans/drawn-settings.ts";
-import { toleratesKind } from "../../../topologies/fault-model.ts";
+import { toleratesKind } from "../../../topologies/definition/fault-model.ts";
 import { SECOND, type Duration, type Fault, type FaultSubject } from "../../kit.ts";
 import { PRIMARY } from "../../schedules/schedule.ts";
 import { toleratesOnAll, type Timing } from "../course.ts";

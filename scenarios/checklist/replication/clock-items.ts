@@ -1,6 +1,6 @@
 /** The item in which the wall clocks of the nodes disagree. */
 
-import { toleratesKind } from "../../../topologies/fault-model.ts";
+import { toleratesKind } from "../../../topologies/definition/fault-model.ts";
 import type { Item, Subject } from "../item.ts";
 import { LONG_OUTAGE } from "./cluster-course.ts";
 import { chooseAbsence } from "./failures.ts";

@@ -1,7 +1,7 @@
 /** Builds the plan of an item of replication from rounds, because one start of a cluster can serve several questions. */
 
 import { chooseSmallestSettings } from "../../../runs/plans/drawn-settings.ts";
-import { toleratesKind } from "../../../topologies/fault-model.ts";
+import { toleratesKind } from "../../../topologies/definition/fault-model.ts";
 import { SECOND, type Duration, type Fault, type FaultSubject } from "../../kit.ts";
 import { PRIMARY } from "../../schedules/schedule.ts";
 import type { Course, KeyRead, Timing } from "../course.ts";

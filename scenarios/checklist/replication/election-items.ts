@@ -4,7 +4,7 @@
  */
 
 import type { Step } from "../../../runs/faults/trigger.ts";
-import { toleratesKind } from "../../../topologies/fault-model.ts";
+import { toleratesKind } from "../../../topologies/definition/fault-model.ts";
 import type { Duration, Fault } from "../../kit.ts";
 import { BETWEEN, FROM_NODES, PRIMARY } from "../../schedules/schedule.ts";
 import { toleratesOnAll, type Timing } from "../course.ts";

@@ -2,7 +2,7 @@
 
 import { MICROSECOND } from "../../../host/time.ts";
 import { findRarestNeed, needOfKind, type Need } from "../../../runs/faults/needs.ts";
-import { toleratesKind, type FaultKind } from "../../../topologies/fault-model.ts";
+import { toleratesKind, type FaultKind } from "../../../topologies/definition/fault-model.ts";
 import type { Duration, Fault, FaultSubject } from "../../kit.ts";
 import { BETWEEN, FROM_NODES } from "../../schedules/schedule.ts";
 import type { Subject } from "../item.ts";

@@ -1,11 +1,11 @@
 /** Tells the items of replication which nodes a cluster has, and how a fault or a client reaches each of them. */
 
 import type { Step } from "../../../runs/faults/trigger.ts";
-import type { ReadTarget } from "../../../topologies/client-interface.ts";
-import { realProgramOf } from "../../../topologies/real-program.ts";
-import { promotionOf } from "../../failover-survey.ts";
+import type { ReadTarget } from "../../../topologies/clients/client-interface.ts";
+import { realProgramOf } from "../../../topologies/definition/real-program.ts";
+import { promotionOf } from "../../survey/failover-survey.ts";
 import type { FaultSubject } from "../../kit.ts";
-import { isApplication } from "../../node-roles.ts";
+import { isApplication } from "../../survey/node-roles.ts";
 import type { Subject } from "../item.ts";
 
 /** A node, addressed by its place and not by its role, so that several faults and clients can mean the same one. */

@@ -1,6 +1,6 @@
 /** The items in which something goes wrong at each kind of message that the survey saw between the nodes. */
 
-import { toleratesKind, type FaultKind } from "../../../topologies/fault-model.ts";
+import { toleratesKind, type FaultKind } from "../../../topologies/definition/fault-model.ts";
 import type { Duration, Fault, FaultSubject } from "../../kit.ts";
 import { ALL, FROM_NODES, PRIMARY } from "../../schedules/schedule.ts";
 import type { Item, Subject } from "../item.ts";

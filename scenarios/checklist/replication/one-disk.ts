@@ -1,6 +1,6 @@
 /** Fits the items for disks to a cluster, whose runs cost several times as much as those of one node. */
 
-import { isReplicated } from "../../node-roles.ts";
+import { isReplicated } from "../../survey/node-roles.ts";
 import { chooseHardestCrash, toleratesOnAll, type Course } from "../course.ts";
 import type { DiskSubject, Item } from "../item.ts";
 import { ClusterCourse } from "./cluster-course.ts";

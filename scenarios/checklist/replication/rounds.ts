@@ -1,8 +1,8 @@
 /** Packs rounds into items. */
 
 import type { Need } from "../../../runs/faults/needs.ts";
-import { realProgramOf } from "../../../topologies/real-program.ts";
-import { isReplicated } from "../../node-roles.ts";
+import { realProgramOf } from "../../../topologies/definition/real-program.ts";
+import { isReplicated } from "../../survey/node-roles.ts";
 import type { Item, Subject } from "../item.ts";
 import { ClusterCourse } from "./cluster-course.ts";
 

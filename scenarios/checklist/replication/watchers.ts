@@ -4,7 +4,7 @@
  */
 
 import type { StepAim } from "../../../runs/plans/plan.ts";
-import { realProgramOf } from "../../../topologies/real-program.ts";
+import { realProgramOf } from "../../../topologies/definition/real-program.ts";
 import type { ClientStep, Duration, PlannedOperation, WorkloadKind } from "../../kit.ts";
 import type { Course, KeyRead } from "../course.ts";
 import { Changes, type WatchedChange } from "./changes.ts";

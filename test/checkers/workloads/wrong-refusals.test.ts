@@ -4,7 +4,7 @@ import type { HistoryEntry, HistoryValue } from "../../../checkers/history.ts";
 import { judge } from "../../../runs/judge/judge.ts";
 import { wrongRefusals } from "../../../checkers/workloads/wrong-refusals.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
 import { recorded } from "../../runs/support/recorded.ts";
 

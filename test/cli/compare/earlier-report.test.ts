@@ -8,7 +8,7 @@ import { optionsWithSeeds, requestSuite } from "../../../cli/run/run-options.ts"
 import { subjectsOf } from "../../../cli/run/suite-request.ts";
 import { build } from "../../../files/build.ts";
 import type { SuiteReport } from "../../../report/suite-report.ts";
-import { comparison } from "../../../scenarios/comparison-suite.ts";
+import { comparison } from "../../../scenarios/suites/comparison-suite.ts";
 import { holding, reportOf } from "../../report/support/suite-reports.ts";
 import { saying } from "../../support/saying.ts";
 import { faultline } from "../support/faultline.ts";

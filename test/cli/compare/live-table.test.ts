@@ -6,7 +6,7 @@ import { optionsWithSeeds, requestSuite } from "../../../cli/run/run-options.ts"
 import { subjectsOf } from "../../../cli/run/suite-request.ts";
 import { comparedBy } from "../../../evaluation/saved/shipped.ts";
 import { languages } from "../../../messages/render.ts";
-import { comparison } from "../../../scenarios/comparison-suite.ts";
+import { comparison } from "../../../scenarios/suites/comparison-suite.ts";
 import { CLEAR_LINE, displayWidth, terminal } from "../../../terminal/terminal.ts";
 import { saying } from "../../support/saying.ts";
 

@@ -5,7 +5,7 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { judged } from "../../checkers/verdict-of.ts";
 
 async function historyOf(name: string, topology: string): Promise<string> {

@@ -17,7 +17,7 @@ import { say } from "../../../messages/render.ts";
 import { deterministicPart, readSuiteReport, type SuiteReport } from "../../../report/suite-report.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { modesOf, type Suite } from "../../../runs/suite.ts";
-import { suites } from "../../../scenarios/suites.ts";
+import { suites } from "../../../scenarios/suites/suites.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { useSteppingClock } from "../../support/stepping-clock.ts";
 import { answer, bundled, faultline } from "../support/faultline.ts";

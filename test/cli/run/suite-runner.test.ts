@@ -13,7 +13,7 @@ import type { SeedResult } from "../../../cli/workers/worker-messages.ts";
 import { say } from "../../../messages/render.ts";
 import type { SuiteReport } from "../../../report/suite-report.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { suiteCases } from "../../../scenarios/kept-cases.ts";
+import { suiteCases } from "../../../scenarios/suites/kept-cases.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { drawSeeds } from "../../../runs/suite.ts";
 import { saying } from "../../support/saying.ts";

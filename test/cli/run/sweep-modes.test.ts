@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { sweepModes } from "../../../cli/run/sweep-modes.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
 import type { Suite } from "../../../runs/suite.ts";
-import { suites } from "../../../scenarios/suites.ts";
+import { suites } from "../../../scenarios/suites/suites.ts";
 import { CAREFUL_MODES } from "../../../scenarios/sweep/suite.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { bundled, faultline } from "../support/faultline.ts";

@@ -13,8 +13,8 @@ import { CONSISTENCIES, DEFAULT_SYSTEM, type System } from "../../../evaluation/
 import { MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
 import { say } from "../../../messages/render.ts";
 import { answerText } from "../../../report/choice/answer.ts";
-import type { ModePromise } from "../../../topologies/promises.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { ModePromise } from "../../../topologies/definition/promises.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { saying } from "../../support/saying.ts";
 import { measured, named, type Changes } from "../support/measured.ts";
 

@@ -5,7 +5,7 @@ import { DEFAULT_SYSTEM, type System } from "../../../evaluation/system.ts";
 import type { SeedValues } from "../../../evaluation/experiment.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 
 export const named = (id: string): Topology => topologyNamed(id) as Topology;
 

@@ -11,13 +11,13 @@ import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { topologyOf } from "../../../scenarios/run-plan.ts";
+import { topologyOf } from "../../../scenarios/definition/run-plan.ts";
 import { RetainedTrace, type TraceRecord } from "../../../sim/trace.ts";
 import { openLog } from "../../../topologies/blocks/log.ts";
 import { connectObjectStore } from "../../../topologies/blocks/services.ts";
 import { openValues } from "../../../topologies/blocks/values.ts";
-import { completeTopology } from "../../../topologies/design.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import { completeTopology } from "../../../topologies/definition/design.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 
 const drain = new NodeDrain();
 

@@ -5,7 +5,7 @@ import { encodeUtf8 } from "../../../host/utf8.ts";
 import { findCopies } from "../../../explain/facts/find-copies.ts";
 import { toldRunOf } from "../../../explain/story/story-of-run.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
-import { completeTopology } from "../../../topologies/design.ts";
+import { completeTopology } from "../../../topologies/definition/design.ts";
 import { ReplicatedLog } from "../../../topologies/replication/replicated-log.ts";
 import { encodeStoredChanges } from "../../../topologies/replication/stored-changes.ts";
 import { planOf, traceRun, type Run } from "../story/told.ts";

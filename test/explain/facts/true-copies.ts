@@ -11,9 +11,9 @@ import type { Story } from "../../../explain/story/story.ts";
 import type { TracedRun } from "../../../explain/story/story-of-run.ts";
 import { filesAt, type OpenedFiles } from "../../../runs/files-at.ts";
 import { buildWorld } from "../../../runs/world.ts";
-import { ownTopologies } from "../../../scenarios/own-topologies.ts";
+import { ownTopologies } from "../../../scenarios/definition/own-topologies.ts";
 import { ObservedTrace } from "../../../sim/trace.ts";
-import { completeTopology, type Design } from "../../../topologies/design.ts";
+import { completeTopology, type Design } from "../../../topologies/definition/design.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { listIds, listParts, textOf, type Run } from "../story/told.ts";
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { Film } from "../../../explain/picture/film.ts";
 import type { Scene, StoreScene } from "../../../explain/picture/scene.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
-import { failover } from "../../../scenarios/failover.ts";
+import { failover } from "../../../scenarios/failures/failover.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 import { firstRun } from "../story/told.ts";
 import { outcomeOf, recorded, recordedPlan } from "../support/recorded.ts";

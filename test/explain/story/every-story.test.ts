@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { keptCases } from "../../../scenarios/kept-cases.ts";
+import { keptCases } from "../../../scenarios/suites/kept-cases.ts";
 import { expectTrueStory, told } from "./told.ts";
 
 test.each([...keptCases()])(

@@ -5,7 +5,7 @@ import { evidenceCommand, evidenceShows, evidenceTitle } from "../../../report/d
 import { documentClaims } from "../../../report/document/document-claims.ts";
 import { findingNamed } from "../../../explain/story/topic.ts";
 import type { JudgedObservation } from "../../../scenarios/claims/judge-claim.ts";
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { planOf, told } from "./told.ts";
 
 describe("the evidence of a claim", () => {

@@ -12,9 +12,9 @@ import { timeInStory, type Story } from "../../../explain/story/story.ts";
 import { storyOfRun } from "../../../explain/story/story-of-run.ts";
 import { originClue } from "../../../explain/story/steps/value-clues.ts";
 import { messageOf } from "../../../explain/wording/record-message.ts";
-import { NodeCaller } from "../../../topologies/cluster-client.ts";
-import { completeTopology, type Design, type OperationHandler } from "../../../topologies/design.ts";
-import { OperationExecutor } from "../../../topologies/operation-executor.ts";
+import { NodeCaller } from "../../../topologies/clients/cluster-client.ts";
+import { completeTopology, type Design, type OperationHandler } from "../../../topologies/definition/design.ts";
+import { OperationExecutor } from "../../../topologies/operations/operation-executor.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { planOf, textOf, told } from "./told.ts";
 

@@ -8,7 +8,7 @@ import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { shrinkViolation } from "../../../runs/shrink/shrink-violation.ts";
-import { completeScenario } from "../../../scenarios/complete-scenario.ts";
+import { completeScenario } from "../../../scenarios/definition/complete-scenario.ts";
 import { createBatchingDesign, SETTINGS } from "../../runs/support/batching-design.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { told } from "./told.ts";

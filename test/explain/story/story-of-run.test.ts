@@ -14,7 +14,7 @@ import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
-import { completeTopology } from "../../../topologies/design.ts";
+import { completeTopology } from "../../../topologies/definition/design.ts";
 import { openDatabase, OperationExecutor, serveClients } from "../../../topologies/index.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { firstRun, firstTold, plainPlansOf, textOf, told } from "./told.ts";

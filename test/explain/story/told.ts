@@ -13,7 +13,7 @@ import type { Plan } from "../../../runs/plans/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { huntInDesign } from "../../../scenarios/bugs/hunt-design.ts";
 import { plainScenarios, scenarios, topologyNamed } from "../../../scenarios/catalogue.ts";
-import { topologyOf } from "../../../scenarios/run-plan.ts";
+import { topologyOf } from "../../../scenarios/definition/run-plan.ts";
 import { RunRecorder } from "../../../explain/facts/run-recorder.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { findSeed } from "../../support/find-seed.ts";

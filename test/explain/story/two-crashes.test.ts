@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import kafka from "../../../examples/kafka/flawed.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
-import { completeTopology } from "../../../topologies/design.ts";
+import { completeTopology } from "../../../topologies/definition/design.ts";
 import { findSeed } from "../../support/find-seed.ts";
 import { clientDoing, planOf, write } from "../../runs/support/scripted.ts";
 import { pattern, saying } from "../../support/saying.ts";

@@ -3,7 +3,7 @@ import kafka from "../../../examples/kafka/flawed.ts";
 import quorum from "../../../examples/quorum/wall-clock.ts";
 import { RunSequence } from "../../../explain/timeline/run-sequence.ts";
 import { say } from "../../../messages/render.ts";
-import { keptCases } from "../../../scenarios/kept-cases.ts";
+import { keptCases } from "../../../scenarios/suites/kept-cases.ts";
 import { plansToTry } from "../../support/thorough.ts";
 import { register } from "../facts/true-copies.ts";
 import { planOf } from "../story/told.ts";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { serverDesign } from "../../../programs/server/index.ts";
-import type { Design } from "../../../topologies/design.ts";
+import type { Design } from "../../../topologies/definition/design.ts";
 import { ADAPTER, designOf } from "../../programs/node/hosted/support.ts";
 import { folderWith } from "../../programs/node/support/programs.ts";
 

@@ -4,8 +4,8 @@ import { Codec } from "../../../host/codec.ts";
 import { isNetworkError } from "../../../host/network-error.ts";
 import { SECOND } from "../../../host/time.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../host/utf8.ts";
-import type { Design } from "../../../topologies/design.ts";
-import { OperationExecutor } from "../../../topologies/operation-executor.ts";
+import type { Design } from "../../../topologies/definition/design.ts";
+import { OperationExecutor } from "../../../topologies/operations/operation-executor.ts";
 
 const DATABASE = { host: "db", port: 7500 };
 

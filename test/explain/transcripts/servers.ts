@@ -5,7 +5,7 @@ import { packWords } from "../../../programs/linux/abi/words.ts";
 import { readPythonException } from "../../../programs/linux/languages/exceptions.ts";
 import type { Language } from "../../../programs/linux/languages/language.ts";
 import { PythonClasses } from "../../../programs/linux/languages/python-classes.ts";
-import type { Design } from "../../../topologies/design.ts";
+import type { Design } from "../../../topologies/definition/design.ts";
 import { designScriptedStore } from "../../programs/linux/support/scripted-store.ts";
 import type { Script } from "../../programs/linux/support/scripted-thread.ts";
 import { designOf, storeSource } from "../../programs/node/hosted/support.ts";

@@ -16,11 +16,11 @@ import { findShown, parseCase } from "../../../runs/plans/case.ts";
 import { lanesOf } from "../../../runs/plans/machine-names.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { runPlanOn } from "../../../runs/run.ts";
-import { topologyOf } from "../../../scenarios/run-plan.ts";
+import { topologyOf } from "../../../scenarios/definition/run-plan.ts";
 import { printStory } from "../../../terminal/print-story.ts";
 import { printWrapped, textTerminal } from "../../../terminal/terminal.ts";
 import { text } from "../../../terminal/usage-error.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { expectTrueTo } from "../story/told.ts";
 
 /**

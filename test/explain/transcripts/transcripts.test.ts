@@ -8,7 +8,7 @@ import { plantFlaw } from "../../../bench/protocols/plant-flaw.ts";
 import { RAFT } from "../../../bench/protocols/raft/flaws.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
 import { wasiDesign } from "../../../programs/server/maelstrom/index.ts";
-import type { Design } from "../../../topologies/design.ts";
+import type { Design } from "../../../topologies/definition/design.ts";
 import { bundled } from "../../cli/support/faultline.ts";
 import { assemble, log, storeSource, WRITE_TABLE, type StoreParts } from "../../programs/wasi/programs.ts";
 import { primaryBackup, quorums } from "../story/replication/servers.ts";

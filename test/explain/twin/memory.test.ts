@@ -4,7 +4,7 @@ import { memoryAt, memoryDifferences, type Memory } from "../../../explain/twin/
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios, topologyNamed } from "../../../scenarios/catalogue.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 
 class Locks {
   readonly held: Set<string>;

@@ -5,9 +5,9 @@ import { messageName, withoutAbout } from "../../../explain/wording/message-name
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
-import { register } from "../../../scenarios/register.ts";
+import { register } from "../../../scenarios/client-traffic/register.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 
 const drain = new NodeDrain();
 

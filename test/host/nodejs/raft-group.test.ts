@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
-import type { TopologyNode } from "../../../topologies/topology.ts";
+import type { TopologyNode } from "../../../topologies/definition/topology.ts";
 import { Loopback } from "./support/loopback.ts";
 
 const CONFIG = { replicas: 2, engine: {}, settings: { tick: 20 * MILLISECOND } };

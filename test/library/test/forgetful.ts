@@ -1,5 +1,5 @@
 import { single } from "../../../topologies/single/single.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 
 /** A single node whose clients take every third write for done without sending it. */
 const forgetful: Topology = {

@@ -7,7 +7,7 @@ import { assertHolds, planArbitrary, runPlan } from "../../../library/test/index
 import { say } from "../../../messages/render.ts";
 import { parseCase } from "../../../runs/plans/case.ts";
 import { single } from "../../../topologies/single/single.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { answer } from "../../cli/support/faultline.ts";
 import { clientDoing, planOf, read, write } from "../../runs/support/scripted.ts";
 import { pattern, saying } from "../../support/saying.ts";

@@ -4,7 +4,7 @@ import { defineWorkload, type WorkloadDefinition, type WorkloadRequest } from ".
 import { checkedTopology } from "../../../loading/load-topology.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { conclusionOf } from "../../../runs/results/gaps.ts";
-import type { Design } from "../../../topologies/design.ts";
+import type { Design } from "../../../topologies/definition/design.ts";
 import { defineDesign, failed, onLocalDisks, serveCalls } from "../../../topologies/index.ts";
 import { describeData } from "../../../explain/describe-data.ts";
 import { MILLISECOND } from "../../../host/time.ts";

@@ -5,7 +5,7 @@ import { onTestFinished } from "vitest";
 import { runOnThisThread } from "../../../hunt/plan-runner.ts";
 import { huntDesign } from "../../../hunt/hunt-design.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
-import type { Design } from "../../../topologies/design.ts";
+import type { Design } from "../../../topologies/definition/design.ts";
 
 /** Hunts as `faultline hunt --seed 1 --runs 20` does. Returns the name of its finding, or else its verdict. */
 export async function hunt(given: Design): Promise<string> {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { lockWorkload, logWorkload, queueWorkload } from "../../../library/workloads/index.ts";
-import type { Design } from "../../../topologies/design.ts";
+import type { Design } from "../../../topologies/definition/design.ts";
 import { LEASE, lockDesign, logDesign, queueDesign } from "./stores.ts";
 import { anomaliesOf, FAILED, FINAL, judgeCalls, runSeed, UNKNOWN, type Written } from "./support.ts";
 

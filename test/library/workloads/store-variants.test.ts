@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, MINUTE, SECOND, type Duration } from "../../../host/time.ts";
-import type { Design } from "../../../topologies/design.ts";
+import type { Design } from "../../../topologies/definition/design.ts";
 import { failed } from "../../../topologies/index.ts";
 import { hunt } from "./hunt.ts";
 import { copyingQueueDesign, LEASE, lockDesign, logDesign, queueDesign } from "./stores.ts";

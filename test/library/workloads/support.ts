@@ -7,8 +7,8 @@ import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { fitToWorkload } from "../../../runs/workloads/fit-plan.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import type { Design, OperationHandler } from "../../../topologies/design.ts";
-import type { DataValue } from "../../../topologies/operation.ts";
+import type { Design, OperationHandler } from "../../../topologies/definition/design.ts";
+import type { DataValue } from "../../../topologies/operations/operation.ts";
 
 export async function runSeed(given: Design, scenario: string, seed: number, changes: Partial<Plan> = {}) {
   const design = checkedTopology("store", given);

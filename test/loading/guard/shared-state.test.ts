@@ -5,7 +5,7 @@ import { runPlan } from "../../../library/test/index.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { Codec, openLog, type Design, type DurableLog } from "../../../topologies/index.ts";
-import type { ClusterConfig } from "../../../topologies/topology.ts";
+import type { ClusterConfig } from "../../../topologies/definition/topology.ts";
 import { imported, recall, remember } from "./helper-state.ts";
 import { ONE_NODE, PLAN, runDesign, sourceAt, storeWith } from "./support.ts";
 

@@ -2,7 +2,7 @@ import { chmodSync, readFileSync, symlinkSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { ServerOptions } from "../../../programs/server/index.ts";
-import { tolerates } from "../../../topologies/fault-model.ts";
+import { tolerates } from "../../../topologies/definition/fault-model.ts";
 import { saying } from "../../support/saying.ts";
 import { designOf, fault, run, storeSource } from "../node/hosted/support.ts";
 import { folderWith } from "../node/support/programs.ts";

@@ -10,7 +10,7 @@ import { fitToDesign } from "../../../runs/fit-to-design.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { tolerates } from "../../../topologies/fault-model.ts";
+import { tolerates } from "../../../topologies/definition/fault-model.ts";
 import { saying } from "../../support/saying.ts";
 import { designOf, fault, run, storeSource } from "../node/hosted/support.ts";
 import { folderWith } from "../node/support/programs.ts";

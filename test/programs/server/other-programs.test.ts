@@ -7,7 +7,7 @@ import { designOfServer } from "../../../programs/server/adapter/server-design.t
 import { serverDesign, type ServerOptions } from "../../../programs/server/index.ts";
 import { parseCase } from "../../../runs/plans/case.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
-import { failover } from "../../../scenarios/failover.ts";
+import { failover } from "../../../scenarios/failures/failover.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { ADAPTER, fault, run, storeSource } from "../node/hosted/support.ts";
 import { folderWith } from "../node/support/programs.ts";

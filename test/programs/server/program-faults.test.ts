@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { tolerates } from "../../../topologies/fault-model.ts";
+import { tolerates } from "../../../topologies/definition/fault-model.ts";
 import { designScriptedStore } from "../linux/support/scripted-store.ts";
 import { designOf } from "../node/hosted/support.ts";
 

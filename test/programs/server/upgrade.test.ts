@@ -11,7 +11,7 @@ import { findShown } from "../../../runs/plans/case.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { conclusionOf } from "../../../runs/results/gaps.ts";
-import { surveyDesign } from "../../../scenarios/design-survey.ts";
+import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
 import { strike } from "../../../scenarios/schedules/schedule.ts";
 import { ADAPTER, run, storeSource } from "../node/hosted/support.ts";
 import { folderWith } from "../node/support/programs.ts";

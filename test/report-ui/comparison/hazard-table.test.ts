@@ -13,7 +13,7 @@ import type { MessageId } from "../../../messages/english.ts";
 import { languages, say, type Language } from "../../../messages/render.ts";
 import { showRows } from "../../../report/shown-rows.ts";
 import type { SuiteReport } from "../../../report/suite-report.ts";
-import { DOCUMENT_DESIGNS, VERSIONS } from "../../../scenarios/comparison-suite.ts";
+import { DOCUMENT_DESIGNS, VERSIONS } from "../../../scenarios/suites/comparison-suite.ts";
 import { HAZARDS } from "../../../scenarios/hazards/all.ts";
 import { holding, reportOf, single, violating } from "../../report/support/suite-reports.ts";
 import { saying } from "../../support/saying.ts";

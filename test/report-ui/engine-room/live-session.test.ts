@@ -17,7 +17,7 @@ import {
   type Session,
 } from "../../../report-ui/playground/session.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { NamedStream } from "../../../sim/random.ts";
 import { RetainedTrace, type TraceRecord } from "../../../sim/trace.ts";
 

@@ -13,7 +13,7 @@ import { sessionOf, type ReadSession } from "../../../report-ui/playground/sessi
 import { USER } from "../../../report-ui/playground/session-plan.ts";
 import { parseRoute, type ScreenSettings } from "../../../report-ui/shell/route.ts";
 import { buildHazardTable, withSeverity, worstFirst } from "../../../report/hazard-table.ts";
-import { DOCUMENT_DESIGNS } from "../../../scenarios/comparison-suite.ts";
+import { DOCUMENT_DESIGNS } from "../../../scenarios/suites/comparison-suite.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 
 const HAZARDS = Object.keys(SCRIPTS) as ScriptedHazard[];

@@ -8,14 +8,14 @@ import { clientsOf, disksOf, lanesOf } from "../../../runs/plans/machine-names.t
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { buildWorld, type World } from "../../../runs/world.ts";
-import { topologyOf } from "../../../scenarios/run-plan.ts";
+import { topologyOf } from "../../../scenarios/definition/run-plan.ts";
 import type { Fabric } from "../../../sim/network/fabric.ts";
 import { hostOf } from "../../../topologies/raft/group/members.ts";
 import type { RaftNodeState } from "../../../topologies/raft/node.ts";
 import type { RecentEntries } from "../../../topologies/replication/recent-entries.ts";
 import type { ReplicatedLog } from "../../../topologies/replication/replicated-log.ts";
 import type { ShardedNodeState } from "../../../topologies/sharded/inspection.ts";
-import type { NodeState } from "../../../topologies/topology.ts";
+import type { NodeState } from "../../../topologies/definition/topology.ts";
 import type { WalStreamNodeState } from "../../../topologies/wal-stream/node.ts";
 
 /** The recording is handed over in parts of about this many records, as in the playground. */

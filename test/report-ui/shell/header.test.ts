@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { Header } from "../../../report-ui/shell/header.tsx";
 import type { SuiteReport } from "../../../report/suite-report.ts";
-import { comparison } from "../../../scenarios/comparison-suite.ts";
+import { comparison } from "../../../scenarios/suites/comparison-suite.ts";
 import { holding, reportOf, single } from "../../report/support/suite-reports.ts";
 import { draw } from "../support/drawn.ts";
 

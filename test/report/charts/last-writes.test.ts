@@ -5,7 +5,7 @@ import { EntryRecord } from "../../../report/entry-record.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { primaryCrash, primaryDiskLost } from "../../../scenarios/hazards/primary-reads.ts";
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { holding, single } from "../support/suite-reports.ts";
 
 async function record(scenario: Scenario, design: string): Promise<LastWrites> {

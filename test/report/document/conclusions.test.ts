@@ -6,7 +6,7 @@ import { CONCLUSIONS, type Conclusion } from "../../../report/document/conclusio
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { runPlan, topologyOf } from "../../../scenarios/run-plan.ts";
+import { runPlan, topologyOf } from "../../../scenarios/definition/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 
 /** What each conclusion says of its run: the cause that the story proves, and what else the text mentions. */

@@ -11,7 +11,7 @@ import { MECHANISMS } from "../../../scenarios/bugs/mechanisms.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import type { SystemName } from "../../../scenarios/claims/compared.ts";
 import { ledger } from "../../../scenarios/claims/ledger.ts";
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 
 const read = (path: string): string =>
   readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8").replaceAll("\r\n", "\n");

@@ -8,7 +8,7 @@ import { layOutCase, type CaseLanes } from "../../../report/hunt/case-lanes.ts";
 import { parseCase } from "../../../runs/plans/case.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
-import { completeTopology } from "../../../topologies/design.ts";
+import { completeTopology } from "../../../topologies/definition/design.ts";
 import { UNSYNCED_NODE } from "../../explain/transcripts/models.ts";
 
 /** One client writes, the node loses power, and another client finds the value gone. */

@@ -6,8 +6,8 @@ import { topologies } from "../../../scenarios/catalogue.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { firstRun } from "../../explain/story/told.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
-import type { ReplicaReport, Topology } from "../../../topologies/topology.ts";
-import { positionOf } from "../../../topologies/position.ts";
+import type { ReplicaReport, Topology } from "../../../topologies/definition/topology.ts";
+import { positionOf } from "../../../topologies/operations/position.ts";
 import { clientDoing, planOf, read, registers, runOn, scripted, write } from "../support/scripted.ts";
 
 const plan = planOf([clientDoing("client", [write("k", "v1"), read("k")])], {

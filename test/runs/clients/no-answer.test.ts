@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { asksForRetry, NOT_SERVING } from "../../../runs/clients/no-answer.ts";
-import { NOT_PRIMARY } from "../../../topologies/routed-client.ts";
+import { NOT_PRIMARY } from "../../../topologies/clients/routed-client.ts";
 
 test.each([
   [NOT_PRIMARY, true, true],

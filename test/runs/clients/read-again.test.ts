@@ -5,10 +5,10 @@ import { lostChanges } from "../../../runs/judge/durability/healed-cluster.ts";
 import { valueLabel, type Plan, type PlannedOperation } from "../../../runs/plans/plan.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
-import { completeTopology } from "../../../topologies/design.ts";
-import { uncertain } from "../../../topologies/refusal.ts";
-import { notPrimary } from "../../../topologies/routed-client.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import { completeTopology } from "../../../topologies/definition/design.ts";
+import { uncertain } from "../../../topologies/operations/refusal.ts";
+import { notPrimary } from "../../../topologies/clients/routed-client.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { answered, clientDoing, planOf, registers, runOn, scripted, write } from "../support/scripted.ts";
 
 const healing = { after: 100 * MILLISECOND, core: 0 };

@@ -6,10 +6,10 @@ import { runPlanOn } from "../../../runs/run.ts";
 import { canRun } from "../../../runs/plans/scenario-fit.ts";
 import { planted } from "../../../scenarios/bugs/shard-plant.ts";
 import { scenarios, topologyNamed } from "../../../scenarios/catalogue.ts";
-import { RESENT_SCENARIOS } from "../../../scenarios/resent.ts";
+import { RESENT_SCENARIOS } from "../../../scenarios/failures/resent.ts";
 import { ShardMachine } from "../../../topologies/sharded/shard/shard-machine.ts";
 import { single } from "../../../topologies/single/single.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 
 const run = (design: Topology, plan: Plan) => runPlanOn(design, plan, { drain: new NodeDrain(), untilBroken: true });
 

@@ -8,8 +8,8 @@ import type { Plan } from "../../../runs/plans/plan.ts";
 import { findMissedGoals } from "../../../runs/results/tested.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import { FROM_NODES, strike } from "../../../scenarios/schedules/schedule.ts";
-import { calmPlan } from "../../../scenarios/survey-plan.ts";
-import { COMMON_FAULTS, tolerates } from "../../../topologies/fault-model.ts";
+import { calmPlan } from "../../../scenarios/survey/survey-plan.ts";
+import { COMMON_FAULTS, tolerates } from "../../../topologies/definition/fault-model.ts";
 import { designOf } from "../../programs/node/hosted/support.ts";
 
 /** A write waits for one other node, and is repeated until all have it. A read asks one other node. The latest time wins. */

@@ -1,21 +1,21 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
-import { createFailoverWith } from "../../../scenarios/added-faults.ts";
+import { createFailoverWith } from "../../../scenarios/failures/added-faults.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { drawnWithoutSurvey } from "../../support/scenarios.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { drawChaos, drawFaults } from "../../../runs/faults/draw-faults.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
-import { failover } from "../../../scenarios/failover.ts";
-import { suites } from "../../../scenarios/suites.ts";
+import { failover } from "../../../scenarios/failures/failover.ts";
+import { suites } from "../../../scenarios/suites/suites.ts";
 import {
   COMMON_FAULTS,
   DISK_FAULTS,
   FAULT_KINDS,
   SHARED_DISK_FAULTS,
   type DrawnKind,
-} from "../../../topologies/fault-model.ts";
+} from "../../../topologies/definition/fault-model.ts";
 import type { DrawnPlan, Scenario } from "../../../runs/scenario.ts";
 import { NamedStream } from "../../../sim/random.ts";
 

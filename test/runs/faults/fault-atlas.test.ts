@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { FaultAtlas } from "../../../runs/faults/fault-atlas.ts";
 import type { Fault } from "../../../runs/faults/fault.ts";
 import { sharedDiskAsWritten } from "../../../topologies/shared-disk/as-written.ts";
-import { tolerates, type FaultKind, type FaultLimit } from "../../../topologies/fault-model.ts";
+import { tolerates, type FaultKind, type FaultLimit } from "../../../topologies/definition/fault-model.ts";
 import { planned, StruckCluster, type StruckOptions } from "../support/struck-cluster.ts";
 
 function atlas(nodes: number, ...within: readonly [FaultKind, FaultLimit][]): FaultAtlas {

@@ -4,7 +4,7 @@ import { KnownNodes } from "../../../runs/faults/fault-guard.ts";
 import type { FaultFate } from "../../../runs/faults/fault-report.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
 import { shardedReadIndex } from "../../../topologies/sharded/sharded.ts";
-import type { NodeState } from "../../../topologies/topology.ts";
+import type { NodeState } from "../../../topologies/definition/topology.ts";
 import { planned, StruckCluster } from "../support/struck-cluster.ts";
 
 describe("hidden damage counts when an operator changes the members", () => {

@@ -8,9 +8,9 @@ import type { FaultFate } from "../../../runs/faults/fault-report.ts";
 import { FAULTS, listKinds } from "../../../runs/faults/fault-table.ts";
 import { sharedDiskAsWritten } from "../../../topologies/shared-disk/as-written.ts";
 import { single } from "../../../topologies/single/single.ts";
-import { FAULT_KINDS, type FaultKind } from "../../../topologies/fault-model.ts";
-import { LOSS_FAULTS } from "../../../topologies/promises.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import { FAULT_KINDS, type FaultKind } from "../../../topologies/definition/fault-model.ts";
+import { LOSS_FAULTS } from "../../../topologies/definition/promises.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { planned, StruckCluster } from "../support/struck-cluster.ts";
 
 interface Expected {

@@ -3,7 +3,7 @@ import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { ALL_NODES, type Fault, type PlannedFault } from "../../../runs/faults/fault.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { itemizeFaults } from "../../../runs/shrink/single-messages.ts";
-import { completeTopology, type Design } from "../../../topologies/design.ts";
+import { completeTopology, type Design } from "../../../topologies/definition/design.ts";
 import { COMMON_FAULTS, serveCalls, serveMessages, tolerates } from "../../../topologies/index.ts";
 import { clientDoing, planOf, read, runOn } from "../support/scripted.ts";
 

@@ -3,7 +3,7 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import type { Moment } from "../../../runs/faults/moment.ts";
 import { parsePlan, PlanShapeError } from "../../../runs/plans/plan-schema.ts";
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { clientDoing, planOf, write } from "../support/scripted.ts";
 import { planned } from "../support/struck-cluster.ts";

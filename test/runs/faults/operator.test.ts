@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
 import type { Fault } from "../../../runs/faults/fault.ts";
-import { OperationError } from "../../../topologies/client-interface.ts";
-import { NodeCaller } from "../../../topologies/cluster-client.ts";
-import type { OperatorAction } from "../../../topologies/topology.ts";
+import { OperationError } from "../../../topologies/clients/client-interface.ts";
+import { NodeCaller } from "../../../topologies/clients/cluster-client.ts";
+import type { OperatorAction } from "../../../topologies/definition/topology.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { clientDoing, planOf, read, registers, runOn, scripted, write, type Script } from "../support/scripted.ts";
 import { planned } from "../support/struck-cluster.ts";

@@ -9,9 +9,9 @@ import { designOfServer } from "../../../programs/server/adapter/server-design.t
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { listChecklist } from "../../../scenarios/checklist/checklist.ts";
-import { beginSurvey } from "../../../scenarios/design-survey.ts";
-import type { Design } from "../../../topologies/design.ts";
-import { tolerates } from "../../../topologies/fault-model.ts";
+import { beginSurvey } from "../../../scenarios/survey/design-survey.ts";
+import type { Design } from "../../../topologies/definition/design.ts";
+import { tolerates } from "../../../topologies/definition/fault-model.ts";
 import { createScriptedProgram } from "../../programs/linux/support/linux-world.ts";
 import { chooseByName, startProgram } from "../../programs/linux/support/scripted-programs.ts";
 import { designScriptedStore } from "../../programs/linux/support/scripted-store.ts";

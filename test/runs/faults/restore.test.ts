@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import type { Fault, PlannedFault } from "../../../runs/faults/fault.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
-import type { ClusterClient } from "../../../topologies/client-interface.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { ClusterClient } from "../../../topologies/clients/client-interface.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { clientDoing, planOf, read, runOn, write } from "../support/scripted.ts";
 import { planned, StruckCluster } from "../support/struck-cluster.ts";
 

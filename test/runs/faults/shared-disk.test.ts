@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { OpenFlag } from "../../../host/file-system.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import { aimAtMount } from "../../../runs/faults/draw-faults.ts";
-import { COMMON_FAULTS, tolerates } from "../../../topologies/fault-model.ts";
+import { COMMON_FAULTS, tolerates } from "../../../topologies/definition/fault-model.ts";
 import { logStore, writesUnder } from "../support/log-store.ts";
 import { answered, clientDoing, planOf, read, runOn, scripted, type Script } from "../support/scripted.ts";
 import { planned } from "../support/struck-cluster.ts";

@@ -3,11 +3,11 @@ import { MILLISECOND } from "../../../host/time.ts";
 import type { Fault, FaultSubject } from "../../../runs/faults/fault.ts";
 import { activationsOf, type FaultFate } from "../../../runs/faults/fault-report.ts";
 import { possibleHosts, hostsOf, type Population } from "../../../runs/faults/targets.ts";
-import { ROLES } from "../../../topologies/design.ts";
+import { ROLES } from "../../../topologies/definition/design.ts";
 import { sharedDiskAsWritten } from "../../../topologies/shared-disk/as-written.ts";
 import { single } from "../../../topologies/single/single.ts";
-import { tolerates } from "../../../topologies/fault-model.ts";
-import { type NodeState, type Topology } from "../../../topologies/topology.ts";
+import { tolerates } from "../../../topologies/definition/fault-model.ts";
+import { type NodeState, type Topology } from "../../../topologies/definition/topology.ts";
 import { planned, StruckCluster } from "../support/struck-cluster.ts";
 
 const KILL: Fault = { kind: "kill" };

@@ -9,9 +9,9 @@ import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { fineSimplifications } from "../../../runs/shrink/simplifications.ts";
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
-import { tolerates } from "../../../topologies/fault-model.ts";
+import { tolerates } from "../../../topologies/definition/fault-model.ts";
 import { clientDoing, planOf, registers, scripted, write } from "../support/scripted.ts";
 import { planned } from "../support/struck-cluster.ts";
 

@@ -3,7 +3,7 @@ import type { HistoryEntry, HistoryValue } from "../../../checkers/history.ts";
 import type { Evidence } from "../../../runs/judge/evidence.ts";
 import { judge } from "../../../runs/judge/judge.ts";
 import { collectBlamed, type BlamedPromises } from "../../../runs/results/blamed-promises.ts";
-import type { ModePromise } from "../../../topologies/promises.ts";
+import type { ModePromise } from "../../../topologies/definition/promises.ts";
 import { single } from "../../../topologies/single/single.ts";
 import { recorded } from "../support/recorded.ts";
 

@@ -11,9 +11,9 @@ import type { Plan } from "../../../runs/plans/plan.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { runPlan } from "../../../scenarios/run-plan.ts";
-import type { ClientReply } from "../../../topologies/protocol.ts";
-import { failed } from "../../../topologies/refusal.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
+import type { ClientReply } from "../../../topologies/serving/protocol.ts";
+import { failed } from "../../../topologies/operations/refusal.ts";
 import {
   answered,
   clientDoing,

@@ -8,7 +8,7 @@ import { judge } from "../../../runs/judge/judge.ts";
 import { orderOf } from "../../../runs/judge/consistency/order.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { WORKLOAD_KINDS } from "../../../runs/plans/plan.ts";
-import type { ModePromise } from "../../../topologies/promises.ts";
+import type { ModePromise } from "../../../topologies/definition/promises.ts";
 import { single } from "../../../topologies/single/single.ts";
 import { recorded } from "../support/recorded.ts";
 import { HEALED, play, storeScripts } from "./support/lagging-store.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlannedOperation, WorkloadKind } from "../../../runs/plans/plan.ts";
-import type { DataValue } from "../../../topologies/operation.ts";
+import type { DataValue } from "../../../topologies/operations/operation.ts";
 import { answered, clientDoing, planOf, registers, runOn, scripted, write } from "../support/scripted.ts";
 
 const accounts: PlannedOperation = { op: "read-accounts", keys: ["a", "b"] };

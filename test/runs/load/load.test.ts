@@ -8,7 +8,7 @@ import { Distribution } from "../../../runs/metrics/distribution.ts";
 import { planSize } from "../../../runs/shrink/items.ts";
 import { shrink } from "../../../runs/shrink/shrink.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { planned } from "../support/struck-cluster.ts";
 import { answered, planOf, registers, runOn, scripted, type Script } from "../support/scripted.ts";
 

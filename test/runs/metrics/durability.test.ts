@@ -7,7 +7,7 @@ import type { PlannedOperation } from "../../../runs/plans/plan.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { primaryDiskLost } from "../../../scenarios/hazards/primary-reads.ts";
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 
 test("the writes on a destroyed disk count as lost, although no read succeeds any more", async () => {
   const plan = drawPlan(primaryDiskLost, "shared-disk:as-written", 1);

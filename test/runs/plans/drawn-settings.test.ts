@@ -8,12 +8,12 @@ import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { buggyTopologies } from "../../../scenarios/bugs/catalogue.ts";
 import { scenarios, topologies } from "../../../scenarios/catalogue.ts";
-import { completeScenario } from "../../../scenarios/complete-scenario.ts";
-import { surveyDesign } from "../../../scenarios/design-survey.ts";
+import { completeScenario } from "../../../scenarios/definition/complete-scenario.ts";
+import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
 import { fitScenario, fittedScenarios, fitToSurvey } from "../../../scenarios/fitted.ts";
-import { ENGINE_SETTINGS } from "../../../topologies/engine-settings.ts";
-import { hasExtremes } from "../../../topologies/settings.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import { ENGINE_SETTINGS } from "../../../topologies/definition/engine-settings.ts";
+import { hasExtremes } from "../../../topologies/definition/settings.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { createBatchingDesign, SETTINGS } from "../support/batching-design.ts";
 
 const SEEDS = Array.from({ length: 100 }, (_, index) => index + 1);

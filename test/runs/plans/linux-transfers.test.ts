@@ -5,8 +5,8 @@ import { fitToDesign } from "../../../runs/fit-to-design.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios, topologies } from "../../../scenarios/catalogue.ts";
-import { completeScenario } from "../../../scenarios/complete-scenario.ts";
-import { completeTopology, type Design } from "../../../topologies/design.ts";
+import { completeScenario } from "../../../scenarios/definition/complete-scenario.ts";
+import { completeTopology, type Design } from "../../../topologies/definition/design.ts";
 import { designOf } from "../../programs/node/hosted/support.ts";
 
 const BLACKOUTS: Scenario = scenarios.get("blackouts");

@@ -5,11 +5,11 @@ import type { Plan, PlannedOperation, WorkloadKind } from "../../../runs/plans/p
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { WORKLOADS } from "../../../runs/plans/workload-table.ts";
 import { runPlanOn } from "../../../runs/run.ts";
-import { calmPlan } from "../../../scenarios/survey-plan.ts";
-import { completeTopology } from "../../../topologies/design.ts";
-import { effectOf, type KeyedOperation } from "../../../topologies/effect.ts";
-import { isReadOnly } from "../../../topologies/operation.ts";
-import { failed } from "../../../topologies/refusal.ts";
+import { calmPlan } from "../../../scenarios/survey/survey-plan.ts";
+import { completeTopology } from "../../../topologies/definition/design.ts";
+import { effectOf, type KeyedOperation } from "../../../topologies/operations/effect.ts";
+import { isReadOnly } from "../../../topologies/operations/operation.ts";
+import { failed } from "../../../topologies/operations/refusal.ts";
 
 const examples = PLANNED_NAMES.filter((op) => op !== "custom").map((op) =>
   definitionOfOperation(op).example("k", 2, 12),

@@ -1,4 +1,4 @@
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
@@ -7,7 +7,7 @@ import { drawnWithoutSurvey } from "../../support/scenarios.ts";
 import { CASE_SCHEMA, expectationOf, parseCase, type Case } from "../../../runs/plans/case.ts";
 import { PlanError } from "../../../runs/plans/plan-error.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
-import { DISK_FAULTS, COMMON_FAULTS, SHARED_DISK_FAULTS } from "../../../topologies/fault-model.ts";
+import { DISK_FAULTS, COMMON_FAULTS, SHARED_DISK_FAULTS } from "../../../topologies/definition/fault-model.ts";
 import { drawFaults } from "../../../runs/faults/draw-faults.ts";
 import { PLAN_SCHEMA, type Plan } from "../../../runs/plans/plan.ts";
 import { parsePlan, PlanShapeError } from "../../../runs/plans/plan-schema.ts";

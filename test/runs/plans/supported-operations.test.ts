@@ -6,7 +6,7 @@ import type { WorkloadKind } from "../../../runs/plans/plan.ts";
 import { missingOperations, supportedPlan } from "../../../runs/plans/supported-operations.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
-import { failed } from "../../../topologies/refusal.ts";
+import { failed } from "../../../topologies/operations/refusal.ts";
 import { single } from "../../../topologies/single/single.ts";
 import {
   answered,

@@ -7,9 +7,9 @@ import { conclusionOf } from "../../../runs/results/gaps.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import { Tally } from "../../../runs/results/tally.ts";
-import { failed } from "../../../topologies/refusal.ts";
+import { failed } from "../../../topologies/operations/refusal.ts";
 import { onLocalDisks } from "../../../topologies/replication/local-disks.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import {
   answered,
   clientDoing,

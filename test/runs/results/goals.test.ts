@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import type { ServerOptions } from "../../../programs/server/index.ts";
 import { findMissedGoals } from "../../../runs/results/tested.ts";
-import { COMMON_FAULTS, tolerates } from "../../../topologies/fault-model.ts";
+import { COMMON_FAULTS, tolerates } from "../../../topologies/definition/fault-model.ts";
 import { designOf, fault, run, storeSource } from "../../programs/node/hosted/support.ts";
 import { runServer } from "../../programs/server/adapter/fake-server.ts";
 

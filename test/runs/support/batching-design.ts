@@ -1,6 +1,6 @@
 import { checkedTopology } from "../../../loading/load-topology.ts";
-import { defineDesign } from "../../../topologies/design.ts";
-import { resolveSettings, type DeclaredSettings } from "../../../topologies/settings.ts";
+import { defineDesign } from "../../../topologies/definition/design.ts";
+import { resolveSettings, type DeclaredSettings } from "../../../topologies/definition/settings.ts";
 
 export const SETTINGS = {
   batch: { usual: 1_000, extremes: [1, 2] },

@@ -2,8 +2,8 @@ import { OpenFlag } from "../../../host/file-system.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
-import { completeTopology, type Design } from "../../../topologies/design.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import { completeTopology, type Design } from "../../../topologies/definition/design.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { clientDoing, planOf, write } from "./scripted.ts";
 
 interface LogStoreOptions extends Design {

@@ -3,10 +3,10 @@ import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../../host/time.ts";
 import { decodeUtf8 } from "../../../host/utf8.ts";
 import { lockWorkload, logWorkload, queueWorkload, type Workload } from "../../../library/workloads/index.ts";
-import { effectOf, type Change } from "../../../topologies/effect.ts";
-import type { ClientReply } from "../../../topologies/protocol.ts";
-import { failed } from "../../../topologies/refusal.ts";
-import { keysOf, type ClientOperation } from "../../../topologies/operation.ts";
+import { effectOf, type Change } from "../../../topologies/operations/effect.ts";
+import type { ClientReply } from "../../../topologies/serving/protocol.ts";
+import { failed } from "../../../topologies/operations/refusal.ts";
+import { keysOf, type ClientOperation } from "../../../topologies/operations/operation.ts";
 import { answered } from "./scripted.ts";
 
 export interface Machine<Operation = unknown, Entry = unknown> {

@@ -1,10 +1,10 @@
 /** Makes a correct design of any state machine, and sabotages it without knowing its operations. */
 import type { Host } from "../../../host/host.ts";
 import { SECOND } from "../../../host/time.ts";
-import { completeTopology, defaultPromises, type Design } from "../../../topologies/design.ts";
+import { completeTopology, defaultPromises, type Design } from "../../../topologies/definition/design.ts";
 import { Mutex, onLocalDisks, openLog } from "../../../topologies/index.ts";
-import { failed, uncertain } from "../../../topologies/refusal.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import { failed, uncertain } from "../../../topologies/operations/refusal.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import type { CreateMachine, Machine } from "./machines.ts";
 
 export interface Subject {

@@ -3,13 +3,13 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import type { ClientPlan, Plan, PlannedOperation, WorkloadKind } from "../../../runs/plans/plan.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../../../runs/run.ts";
-import { NodeCaller } from "../../../topologies/cluster-client.ts";
-import type { ClientOperation } from "../../../topologies/operation.ts";
-import type { ClientReply } from "../../../topologies/protocol.ts";
-import { holding } from "../../../topologies/roles.ts";
-import { serveClients } from "../../../topologies/serve.ts";
-import { tolerates } from "../../../topologies/fault-model.ts";
-import { type NodeState, type Topology } from "../../../topologies/topology.ts";
+import { NodeCaller } from "../../../topologies/clients/cluster-client.ts";
+import type { ClientOperation } from "../../../topologies/operations/operation.ts";
+import type { ClientReply } from "../../../topologies/serving/protocol.ts";
+import { holding } from "../../../topologies/definition/roles.ts";
+import { serveClients } from "../../../topologies/serving/serve.ts";
+import { tolerates } from "../../../topologies/definition/fault-model.ts";
+import { type NodeState, type Topology } from "../../../topologies/definition/topology.ts";
 
 const NODE = "primary";
 

@@ -10,9 +10,9 @@ import type { Machine } from "../../../sim/machine.ts";
 import { SimulatedNetwork } from "../../../sim/network/network.ts";
 import { Simulation } from "../../../sim/simulation.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
-import { OperationError, type ClusterClient } from "../../../topologies/client-interface.ts";
-import { tolerates, FAULT_KINDS, type FaultModel } from "../../../topologies/fault-model.ts";
-import type { OperatorAction, Topology } from "../../../topologies/topology.ts";
+import { OperationError, type ClusterClient } from "../../../topologies/clients/client-interface.ts";
+import { tolerates, FAULT_KINDS, type FaultModel } from "../../../topologies/definition/fault-model.ts";
+import type { OperatorAction, Topology } from "../../../topologies/definition/topology.ts";
 
 const CONFIG = { replicas: 2, engine: { writeBufferBytes: 2048, level0CompactionTrigger: 2 } };
 const LIKENESS = {

@@ -1,16 +1,16 @@
 import { openDatabase, WriteBatch, type Database } from "../../../engine/index.ts";
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND } from "../../../host/time.ts";
-import { addChanges, effectOf, type KeyedOperation } from "../../../topologies/effect.ts";
-import { isReadOnly, keysText, type ClientOperation } from "../../../topologies/operation.ts";
-import { OperationExecutor } from "../../../topologies/operation-executor.ts";
-import type { ClientReply } from "../../../topologies/protocol.ts";
-import { findKeys } from "../../../topologies/read-operation.ts";
-import { DATABASE_DIRECTORY } from "../../../topologies/read-write-node.ts";
-import { failed } from "../../../topologies/refusal.ts";
-import { serveClients } from "../../../topologies/serve.ts";
+import { addChanges, effectOf, type KeyedOperation } from "../../../topologies/operations/effect.ts";
+import { isReadOnly, keysText, type ClientOperation } from "../../../topologies/operations/operation.ts";
+import { OperationExecutor } from "../../../topologies/operations/operation-executor.ts";
+import type { ClientReply } from "../../../topologies/serving/protocol.ts";
+import { findKeys } from "../../../topologies/operations/read-operation.ts";
+import { DATABASE_DIRECTORY } from "../../../topologies/serving/read-write-node.ts";
+import { failed } from "../../../topologies/operations/refusal.ts";
+import { serveClients } from "../../../topologies/serving/serve.ts";
 import { single } from "../../../topologies/single/single.ts";
-import type { ClusterConfig, Topology, TopologyNode } from "../../../topologies/topology.ts";
+import type { ClusterConfig, Topology, TopologyNode } from "../../../topologies/definition/topology.ts";
 
 type Executor = new (host: Host, database: Database, directory: string) => OperationExecutor;
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { InvariantWatch } from "../../../runs/watches/invariant-watch.ts";
 import { ObservedTrace, type TraceRecord } from "../../../sim/trace.ts";
-import type { StepInvariant } from "../../../topologies/step-invariant.ts";
-import type { NodeState } from "../../../topologies/topology.ts";
+import type { StepInvariant } from "../../../topologies/definition/step-invariant.ts";
+import type { NodeState } from "../../../topologies/definition/topology.ts";
 import { answered, clientDoing, planOf, registers, runOn, scripted, write, type Script } from "../support/scripted.ts";
 
 const NODES = ["a", "b"];

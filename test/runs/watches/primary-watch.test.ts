@@ -3,7 +3,7 @@ import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { ALL_NODES } from "../../../runs/faults/fault.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import type { ClientPlan, Plan, StepAim } from "../../../runs/plans/plan.ts";
-import { completeTopology } from "../../../topologies/design.ts";
+import { completeTopology } from "../../../topologies/definition/design.ts";
 import { notPrimary } from "../../../topologies/index.ts";
 import { planOf, read, runOn } from "../support/scripted.ts";
 

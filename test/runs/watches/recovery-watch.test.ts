@@ -4,7 +4,7 @@ import { runQuickly } from "../../../hunt/plan-runner.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { topologies } from "../../../scenarios/catalogue.ts";
 import { Course } from "../../../scenarios/checklist/course.ts";
-import { calmPlan } from "../../../scenarios/survey-plan.ts";
+import { calmPlan } from "../../../scenarios/survey/survey-plan.ts";
 import { NamedStream } from "../../../sim/random.ts";
 
 /** The waits are those of real programs, but a model reaches the same states much sooner. */

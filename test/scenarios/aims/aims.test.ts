@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
-import { careful } from "../../../scenarios/careful-suite.ts";
+import { careful } from "../../../scenarios/suites/careful-suite.ts";
 import { plainScenarios, scenarios } from "../../../scenarios/catalogue.ts";
-import { RESENT_SCENARIOS } from "../../../scenarios/resent.ts";
+import { RESENT_SCENARIOS } from "../../../scenarios/failures/resent.ts";
 import { withSchedule } from "../../../scenarios/schedules/with-schedule.ts";
-import { SCHEDULED } from "../../../scenarios/variations.ts";
+import { SCHEDULED } from "../../../scenarios/definition/variations.ts";
 import { reaches } from "./course.ts";
 import { type Aim, DIRECTED_AIMS } from "./directed.ts";
 import { SCHEDULED_AIMS } from "./scheduled.ts";

@@ -3,7 +3,7 @@ import type { TraceEvent } from "../../../host/trace.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import type { FaultReport } from "../../../runs/faults/fault-report.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { RetainedTrace, type TraceRecord } from "../../../sim/trace.ts";
 
 /** Whether a run has reached a state. Once that is true, it must stay true however the run goes on. */

@@ -5,13 +5,13 @@ import { excludedDesignBugs, plantedDesignBugs } from "../../../scenarios/bugs/c
 import { huntInDesign } from "../../../scenarios/bugs/hunt-design.ts";
 import type { PlantedDesignBug } from "../../../scenarios/bugs/planted-bug.ts";
 import { scenarios, topologies, topologyNamed } from "../../../scenarios/catalogue.ts";
-import { suites } from "../../../scenarios/suites.ts";
+import { suites } from "../../../scenarios/suites/suites.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { modesOf, type Suite } from "../../../runs/suite.ts";
-import { modeOf } from "../../../topologies/family.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import { modeOf } from "../../../topologies/definition/family.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { PLANTS } from "../../topologies/raft/core/support/plants.ts";
 
 const bugs = [...plantedDesignBugs.values()];

@@ -11,7 +11,7 @@ import type { Plan } from "../../../runs/plans/plan.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
-import { surveyApplication } from "../../../scenarios/application-survey.ts";
+import { surveyApplication } from "../../../scenarios/survey/application-survey.ts";
 import {
   listInterleavingItems,
   listKillItems,
@@ -22,11 +22,11 @@ import type { Item } from "../../../scenarios/checklist/item.ts";
 import { NamedStream } from "../../../sim/random.ts";
 import { defineWorkload } from "../../../library/workloads/index.ts";
 import { checklistScenarioOf, listChecklist, type ChecklistItem } from "../../../scenarios/checklist/checklist.ts";
-import { completeScenario } from "../../../scenarios/complete-scenario.ts";
-import { defineScenario } from "../../../scenarios/define-scenario.ts";
-import { surveyDesign } from "../../../scenarios/design-survey.ts";
-import { calmPlan } from "../../../scenarios/survey-plan.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import { completeScenario } from "../../../scenarios/definition/complete-scenario.ts";
+import { defineScenario } from "../../../scenarios/definition/define-scenario.ts";
+import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
+import { calmPlan } from "../../../scenarios/survey/survey-plan.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { folderWith } from "../../programs/node/support/programs.ts";
 
 /** Has numbers, which `add` changes once for each id, and locks with a lease of two seconds. */

@@ -10,11 +10,11 @@ import { PlanError } from "../../../runs/plans/plan-error.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { scenarios, topologies } from "../../../scenarios/catalogue.ts";
 import { listChecklist, type ChecklistItem } from "../../../scenarios/checklist/checklist.ts";
-import { surveyDesign, type DesignSurvey } from "../../../scenarios/design-survey.ts";
+import { surveyDesign, type DesignSurvey } from "../../../scenarios/survey/design-survey.ts";
 import { fitToSurvey } from "../../../scenarios/fitted.ts";
-import { COMMON_FAULTS, tolerates } from "../../../topologies/fault-model.ts";
-import { ADAPTER_CHECK_KEYS } from "../../../topologies/real-program.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import { COMMON_FAULTS, tolerates } from "../../../topologies/definition/fault-model.ts";
+import { ADAPTER_CHECK_KEYS } from "../../../topologies/definition/real-program.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { designOf } from "../../programs/node/hosted/support.ts";
 import { THOROUGH } from "../../support/thorough.ts";
 

@@ -14,13 +14,13 @@ import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { listChecklist, type ChecklistItem } from "../../../scenarios/checklist/checklist.ts";
-import { surveyDesign, type DesignSurvey, type SurveyedDesign } from "../../../scenarios/design-survey.ts";
-import { calmPlan } from "../../../scenarios/survey-plan.ts";
+import { surveyDesign, type DesignSurvey, type SurveyedDesign } from "../../../scenarios/survey/design-survey.ts";
+import { calmPlan } from "../../../scenarios/survey/survey-plan.ts";
 import { primaryCrash } from "../../../scenarios/hazards/primary-reads.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
-import { COMMON_FAULTS, tolerates } from "../../../topologies/fault-model.ts";
-import { keysOf } from "../../../topologies/operation.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import { COMMON_FAULTS, tolerates } from "../../../topologies/definition/fault-model.ts";
+import { keysOf } from "../../../topologies/operations/operation.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { designOf } from "../../programs/node/hosted/support.ts";
 import { drawFirstItem } from "./support.ts";
 

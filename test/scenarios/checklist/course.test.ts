@@ -6,8 +6,8 @@ import { checkedTopology } from "../../../loading/load-topology.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { listChecklist } from "../../../scenarios/checklist/checklist.ts";
-import { surveyDesign } from "../../../scenarios/design-survey.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { designOf, storeSource } from "../../programs/node/hosted/support.ts";
 
 /** It syncs each write before its answer, which waits for a timer. But it does not sync what it finds in its log at a start. */

@@ -3,10 +3,10 @@ import { runQuickly } from "../../../hunt/plan-runner.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
 import type { ServerOptions } from "../../../programs/server/index.ts";
 import { WORKLOADS } from "../../../runs/plans/workload-table.ts";
-import { tolerates } from "../../../topologies/fault-model.ts";
-import { OPERATION_LIMITS } from "../../../topologies/operation-fields.ts";
-import { keysOf } from "../../../topologies/operation.ts";
-import { SERVICE } from "../../../topologies/promises.ts";
+import { tolerates } from "../../../topologies/definition/fault-model.ts";
+import { OPERATION_LIMITS } from "../../../topologies/operations/operation-fields.ts";
+import { keysOf } from "../../../topologies/operations/operation.ts";
+import { SERVICE } from "../../../topologies/definition/promises.ts";
 import { designOf } from "../../programs/node/hosted/support.ts";
 import { drawFirstItem } from "./support.ts";
 

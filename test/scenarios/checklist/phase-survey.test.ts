@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { thisThread } from "../../../hunt/plan-runner.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
-import { surveyDesign } from "../../../scenarios/design-survey.ts";
+import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
 import { designOf, storeSource } from "../../programs/node/hosted/support.ts";
 
 test("a server that does not recover from a torn write still gets items for its writes", async () => {

@@ -4,7 +4,7 @@ import { runQuickly, thisThread } from "../../../hunt/plan-runner.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { listChecklist } from "../../../scenarios/checklist/checklist.ts";
-import { surveyDesign } from "../../../scenarios/design-survey.ts";
+import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
 import { designOf, SAVE, storeSource } from "../../programs/node/hosted/support.ts";
 
 /** Refuses to start if the last record of its log is incomplete. */

@@ -9,7 +9,7 @@ import { ledger } from "../../../scenarios/claims/ledger.ts";
 import { unitOf, type Measure } from "../../../runs/metrics/measure.ts";
 import { metricNames, metricOf, ratios } from "../../../runs/metrics/catalogue.ts";
 import { FINDING_KINDS } from "../../../runs/scenario.ts";
-import { suites } from "../../../scenarios/suites.ts";
+import { suites } from "../../../scenarios/suites/suites.ts";
 
 function checkMeasure(measure: Measure): void {
   if (measure.of === "metric") expect(metricOf(measure.metric), measure.metric).toBeDefined();

@@ -11,9 +11,9 @@ import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { countConflicts } from "../../../runs/results/tested.ts";
 import { scenarios, topologies } from "../../../scenarios/catalogue.ts";
-import { completeScenario } from "../../../scenarios/complete-scenario.ts";
-import { surveyDesign } from "../../../scenarios/design-survey.ts";
-import type { IsolationLevel } from "../../../topologies/promises.ts";
+import { completeScenario } from "../../../scenarios/definition/complete-scenario.ts";
+import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
+import type { IsolationLevel } from "../../../topologies/definition/promises.ts";
 import { createProgram } from "../../programs/server/adapter/fake-server.ts";
 import { drawFirstItem } from "../checklist/support.ts";
 

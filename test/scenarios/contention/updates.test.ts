@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
 import { runQuickly } from "../../../hunt/plan-runner.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
-import type { Design } from "../../../topologies/design.ts";
-import { effectOf, keysToRead, type KeyedOperation } from "../../../topologies/effect.ts";
-import { failed } from "../../../topologies/refusal.ts";
+import type { Design } from "../../../topologies/definition/design.ts";
+import { effectOf, keysToRead, type KeyedOperation } from "../../../topologies/operations/effect.ts";
+import { failed } from "../../../topologies/operations/refusal.ts";
 import { drawFirstItem } from "../checklist/support.ts";
 
 /** A store that reads, waits for its disk, and writes back. Only with a lock is that atomic. */

@@ -5,7 +5,7 @@ import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 
 const FIRST_SEED = 7001;

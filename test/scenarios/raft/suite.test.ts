@@ -1,17 +1,17 @@
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { firstRun, plansOf } from "../../explain/story/told.ts";
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { raftClaims } from "../../../scenarios/claims/raft.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
-import { keptCases } from "../../../scenarios/kept-cases.ts";
+import { keptCases } from "../../../scenarios/suites/kept-cases.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { raftScenarios } from "../../../scenarios/raft/all.ts";
 import { CAREFUL } from "../../../scenarios/raft/expectations.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { modesOf, type Suite } from "../../../runs/suite.ts";
-import { suites } from "../../../scenarios/suites.ts";
+import { suites } from "../../../scenarios/suites/suites.ts";
 
 const suite = suites.get("raft") as Suite;
 

@@ -7,9 +7,9 @@ import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { runPlanOn, type RunReport } from "../../../runs/run.ts";
 import { Sweep } from "../../../scenarios/sweep/sweep.ts";
-import { tolerates } from "../../../topologies/fault-model.ts";
-import { NodeCaller } from "../../../topologies/cluster-client.ts";
-import type { OperatorAction, Topology } from "../../../topologies/topology.ts";
+import { tolerates } from "../../../topologies/definition/fault-model.ts";
+import { NodeCaller } from "../../../topologies/clients/cluster-client.ts";
+import type { OperatorAction, Topology } from "../../../topologies/definition/topology.ts";
 import { registers, scripted } from "../../runs/support/scripted.ts";
 
 const drain = new NodeDrain();

@@ -1,9 +1,9 @@
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
-import { traceScenario } from "../../../scenarios/trace-scenario.ts";
+import { traceScenario } from "../../../scenarios/traces/trace-scenario.ts";
 import {
   OperationTraceError,
   parseOperationTrace,

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { restartedPrimary } from "../../../scenarios/wal-stream/restarted-primary.ts";
 import { lateRenewals } from "../../../scenarios/wal-stream/late-renewals.ts";
-import { hardFailover } from "../../../scenarios/hard-failover.ts";
+import { hardFailover } from "../../../scenarios/failures/hard-failover.ts";
 import { chosenSyncFailover } from "../../../scenarios/wal-stream/chosen-sync-failover.ts";
-import { blackouts } from "../../../scenarios/blackouts.ts";
+import { blackouts } from "../../../scenarios/failures/blackouts.ts";
 import { renewedReplicas } from "../../../scenarios/wal-stream/renewed-replicas.ts";
 
 // Each was found by this seed, with the scenario's own workload.

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { walStreamClaims } from "../../../scenarios/claims/wal-stream.ts";
 import { modesOf, type Suite } from "../../../runs/suite.ts";
-import { suites } from "../../../scenarios/suites.ts";
+import { suites } from "../../../scenarios/suites/suites.ts";
 import { walStreamScenarios } from "../../../scenarios/wal-stream/all.ts";
 
 test("suite wal-stream runs each scenario on each topology, and judges WS-1 to WS-11", () => {

@@ -1,4 +1,4 @@
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { describe, expect, test } from "vitest";
 import type { Operation } from "../../../checkers/history.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
@@ -15,7 +15,7 @@ import { scanClients } from "../../../scenarios/workloads/scan.ts";
 import { setClients } from "../../../scenarios/workloads/set.ts";
 import { ycsbClients } from "../../../scenarios/workloads/ycsb.ts";
 import { NamedStream } from "../../../sim/random.ts";
-import { isReadOnly } from "../../../topologies/operation.ts";
+import { isReadOnly } from "../../../topologies/operations/operation.ts";
 
 const COMMON = { clients: 3, steps: 200, pause: [0, 5 * MILLISECOND], readFrom: "replica" } as const;
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { limitedRight, type Holding, type Right } from "../../../topologies/checks/limited-right.ts";
-import type { NodeState } from "../../../topologies/topology.ts";
+import type { NodeState } from "../../../topologies/definition/topology.ts";
 
 /** What a node declares, and what its clock shows. */
 interface Declared {

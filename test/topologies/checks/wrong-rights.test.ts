@@ -16,7 +16,7 @@ import type { ShardMachine } from "../../../topologies/sharded/shard/shard-machi
 import { defaultSharedDiskParts, type SharedDiskParts } from "../../../topologies/shared-disk/parts.ts";
 import { sharedDisk } from "../../../topologies/shared-disk/shared-disk.ts";
 import { CAREFUL } from "../../../topologies/shared-disk/switches.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { defaultSupervisorParts, type SupervisorParts } from "../../../topologies/wal-stream/supervised/parts.ts";
 import { supervised } from "../../../topologies/wal-stream/supervised/supervised.ts";
 import { planOf } from "../../explain/story/told.ts";

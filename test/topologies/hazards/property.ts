@@ -11,7 +11,7 @@ import { planArbitrary, runPlan as runAndTell } from "../../../library/test/inde
 import { conclusionOf } from "../../../runs/results/gaps.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { HAZARDS } from "../../../scenarios/hazards/all.ts";
-import { runPlan } from "../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { plansToTry } from "../../support/thorough.ts";
 import { OCCURS } from "./occurrence.ts";

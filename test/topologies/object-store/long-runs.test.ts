@@ -6,7 +6,7 @@ import type { ClientPlan, Plan } from "../../../runs/plans/plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { COMMON_SETTINGS } from "../../../topologies/object-store/settings.ts";
 import { objectStoreBackup, objectStoreWriter } from "../../../topologies/object-store/object-store.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { planOf, runOn } from "../../runs/support/scripted.ts";
 
 type Step = ClientPlan["steps"][number];

@@ -6,7 +6,7 @@ import type { Fault } from "../../../runs/faults/fault.ts";
 import { objectStoreBackup, objectStoreWriter } from "../../../topologies/object-store/object-store.ts";
 import { restoreAction } from "../../../topologies/object-store/operator.ts";
 import { WRITER_NODES } from "../../../topologies/object-store/writer-node.ts";
-import type { ObjectStoreNumbers, Topology } from "../../../topologies/topology.ts";
+import type { ObjectStoreNumbers, Topology } from "../../../topologies/definition/topology.ts";
 import { clientDoing, planOf, runOn, write } from "../../runs/support/scripted.ts";
 import { TestCluster, type RegisterClient } from "../support/cluster.ts";
 

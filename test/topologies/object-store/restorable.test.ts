@@ -10,7 +10,7 @@ import {
   writerMode,
 } from "../../../topologies/object-store/object-store.ts";
 import { defaultObjectStoreParts } from "../../../topologies/object-store/parts.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { clientDoing, planOf, runOn, write } from "../../runs/support/scripted.ts";
 
 /** Returns the ids of the broken invariants in a run that has several checkpoints, and no fault or restore. */

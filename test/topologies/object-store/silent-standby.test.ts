@@ -7,7 +7,7 @@ import { Follower } from "../../../topologies/object-store/follower.ts";
 import { objectStoreWriter } from "../../../topologies/object-store/object-store.ts";
 import { defaultObjectStoreParts } from "../../../topologies/object-store/parts.ts";
 import { WriterNode } from "../../../topologies/object-store/writer-node.ts";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { clientDoing, planOf, read, runOn, write } from "../../runs/support/scripted.ts";
 
 const on = { role: "replica", choice: 0 } as const;

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { SECOND } from "../../../host/time.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { drawFaults } from "../../../runs/faults/draw-faults.ts";
-import { type DrawnKind } from "../../../topologies/fault-model.ts";
+import { type DrawnKind } from "../../../topologies/definition/fault-model.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
 import { planArbitrary, runPlan } from "../../../library/test/index.ts";
 import { plansToTry } from "../../support/thorough.ts";

@@ -17,8 +17,8 @@ import {
   encodeStoredChanges,
   type StoredChange,
 } from "../../../topologies/replication/stored-changes.ts";
-import { readOperation } from "../../../topologies/read-operation.ts";
-import { storedKey } from "../../../topologies/stored-values.ts";
+import { readOperation } from "../../../topologies/operations/read-operation.ts";
+import { storedKey } from "../../../topologies/operations/stored-values.ts";
 import { bytes, text, TINY } from "../../engine/support/bytes.ts";
 import { DISKS, type Machine, type TestDisk } from "../../engine/support/disks.ts";
 import { MemoryDisk } from "../../engine/support/memory-disk.ts";

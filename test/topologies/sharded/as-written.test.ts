@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { Topology } from "../../../topologies/topology.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { shardedAsWritten, shardedMode } from "../../../topologies/sharded/sharded.ts";
-import { UnknownModeError } from "../../../topologies/unknown-mode.ts";
+import { UnknownModeError } from "../../../topologies/definition/unknown-mode.ts";
 import type { ShardedNodeState } from "../../../topologies/sharded/inspection.ts";
 import { ShardStory, THREE_RANGES } from "./support/shard-story.ts";
 

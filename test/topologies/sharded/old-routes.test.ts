@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { ClusterClient } from "../../../topologies/client-interface.ts";
+import type { ClusterClient } from "../../../topologies/clients/client-interface.ts";
 import { shardedReadIndex } from "../../../topologies/sharded/sharded.ts";
 import { ShardStory } from "./support/shard-story.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { NodeCaller } from "../../../topologies/cluster-client.ts";
+import { NodeCaller } from "../../../topologies/clients/cluster-client.ts";
 import { sharedDiskAsWritten } from "../../../topologies/shared-disk/as-written.ts";
 import { TestCluster } from "../support/cluster.ts";
 

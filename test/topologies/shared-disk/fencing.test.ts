@@ -2,10 +2,10 @@
 import { describe, expect, test } from "vitest";
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
-import { NodeCaller } from "../../../topologies/cluster-client.ts";
-import { epochOf } from "../../../topologies/position.ts";
+import { NodeCaller } from "../../../topologies/clients/cluster-client.ts";
+import { epochOf } from "../../../topologies/operations/position.ts";
 import { sharedDiskMode } from "../../../topologies/shared-disk/shared-disk.ts";
-import type { ClusterConfig, Topology } from "../../../topologies/topology.ts";
+import type { ClusterConfig, Topology } from "../../../topologies/definition/topology.ts";
 import { codeOf } from "../../sim/network/support/world.ts";
 import { TestCluster } from "../support/cluster.ts";
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
-import type { DataValue } from "../../../topologies/operation.ts";
+import type { DataValue } from "../../../topologies/operations/operation.ts";
 import { sharedDiskMode } from "../../../topologies/shared-disk/shared-disk.ts";
-import type { ClusterConfig, Topology } from "../../../topologies/topology.ts";
+import type { ClusterConfig, Topology } from "../../../topologies/definition/topology.ts";
 import { TestCluster, type RegisterClient } from "../support/cluster.ts";
 
 const CONFIG: ClusterConfig = {

@@ -9,7 +9,7 @@ import {
   SWITCH_NAMES,
   type Switches,
 } from "../../../topologies/shared-disk/switches.ts";
-import { UnknownModeError } from "../../../topologies/unknown-mode.ts";
+import { UnknownModeError } from "../../../topologies/definition/unknown-mode.ts";
 
 describe("the name of a mode", () => {
   test("consists of a base and the switches that differ from it", () => {

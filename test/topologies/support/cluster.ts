@@ -5,9 +5,9 @@ import { Cluster, type ClusterMachines } from "../../../runs/cluster.ts";
 import { SimulatedNetwork } from "../../../sim/network/network.ts";
 import { Simulation } from "../../../sim/simulation.ts";
 import { RetainedTrace, type TraceRecord } from "../../../sim/trace.ts";
-import type { Answer, ClusterClient, ReadTarget } from "../../../topologies/client-interface.ts";
-import type { ClientOperation } from "../../../topologies/operation.ts";
-import type { ClusterConfig, Topology } from "../../../topologies/topology.ts";
+import type { Answer, ClusterClient, ReadTarget } from "../../../topologies/clients/client-interface.ts";
+import type { ClientOperation } from "../../../topologies/operations/operation.ts";
+import type { ClusterConfig, Topology } from "../../../topologies/definition/topology.ts";
 
 const LIKENESS: ClusterMachines = {
   disks: { local: "ssd", shared: "network" },

@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "../../../host/utf8.ts";
 import { ShardMachine } from "../../../topologies/sharded/shard/shard-machine.ts";
-import type { StepInvariant } from "../../../topologies/step-invariant.ts";
-import type { NodeState } from "../../../topologies/topology.ts";
+import type { StepInvariant } from "../../../topologies/definition/step-invariant.ts";
+import type { NodeState } from "../../../topologies/definition/topology.ts";
 
 /** A replica whose last write led from one entry to another, and set or deleted (null) these registers. */
 export function wrote(after: number, lsn: number, values: Record<string, string | null>, ownership: object = {}) {

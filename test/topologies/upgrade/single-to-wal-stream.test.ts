@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ReadTarget } from "../../../topologies/client-interface.ts";
+import type { ReadTarget } from "../../../topologies/clients/client-interface.ts";
 import { singleToWalStream } from "../../../topologies/upgrade/single-to-wal-stream.ts";
 import { Story } from "../wal-stream/support/story.ts";
 

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
-import type { NodeState } from "../../../topologies/topology.ts";
+import type { NodeState } from "../../../topologies/definition/topology.ts";
 import { bootstrapInvariants } from "../../../topologies/upgrade/checks/bootstrap-invariants.ts";
 import { defaultUpgradeParts } from "../../../topologies/upgrade/parts.ts";
 import { asyncToRaft, semiToRaft, walStreamToRaft } from "../../../topologies/upgrade/wal-stream-to-raft.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
-import { NodeCaller } from "../../../topologies/cluster-client.ts";
+import { NodeCaller } from "../../../topologies/clients/cluster-client.ts";
 import { walStreamAsync, walStreamFull, walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
 import { StreamCaller } from "../../../topologies/wal-stream/control-protocol.ts";
 import { Failover } from "../../../topologies/wal-stream/failover.ts";

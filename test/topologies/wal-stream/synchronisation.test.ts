@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { NamesIn, NodeState } from "../../../topologies/topology.ts";
+import type { NamesIn, NodeState } from "../../../topologies/definition/topology.ts";
 import { walStream, walStreamAsync, walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import { deliverAfter } from "../../../sim/network/rule.ts";

@@ -5,7 +5,7 @@ import type { TraceEvent } from "../../../host/trace.ts";
 import type { ObjectChanged } from "../../blocks/services.ts";
 import { ofStatements } from "../../checks/statements.ts";
 import type { Position } from "../../replication/position.ts";
-import type { DurableDirectory, StepInvariant } from "../../step-invariant.ts";
+import type { DurableDirectory, StepInvariant } from "../../definition/step-invariant.ts";
 import { endOf, fileNameOf, LOG_PREFIX, logKeyAfter, MANIFEST, NO_MANIFEST, parseLogKey } from "../bucket.ts";
 import type { Checkpoint, LogObject, Manifest } from "../bucket.ts";
 import type { CheckpointOffered } from "../checkpoints.ts";

@@ -1,5 +1,5 @@
 import type { TraceEvent } from "../../../host/trace.ts";
-import type { NamesIn, NodeState } from "../../topology.ts";
+import type { NamesIn, NodeState } from "../../definition/topology.ts";
 import { type Configuration, isMember } from "../core/configuration.ts";
 import type { PeerInspection } from "../core/inspection.ts";
 import { hostOf } from "../group/members.ts";

@@ -1,5 +1,5 @@
 import { nodeNames } from "../../replication/local-disks.ts";
-import type { ClusterConfig, NodeState } from "../../topology.ts";
+import type { ClusterConfig, NodeState } from "../../definition/topology.ts";
 import type { Configuration } from "../core/configuration.ts";
 import type { CoreInspection } from "../core/inspection.ts";
 import { hostOf } from "../group/members.ts";

@@ -2,7 +2,7 @@
 import type { TraceEvent } from "../../../host/trace.ts";
 import { ofStatements, reachedBy } from "../../checks/statements.ts";
 import { StoredLogs } from "../../checks/stored-log.ts";
-import type { Speaker, StepInvariant } from "../../step-invariant.ts";
+import type { Speaker, StepInvariant } from "../../definition/step-invariant.ts";
 import type { Message } from "../core/messages.ts";
 import type { RaftDriver, RaftStatement } from "../group/driver.ts";
 import type { RaftNodeState } from "../node.ts";

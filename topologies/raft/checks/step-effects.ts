@@ -1,4 +1,4 @@
-import type { ClusterConfig, MemberChange, NodeState, OperatorAction } from "../../topology.ts";
+import type { ClusterConfig, MemberChange, NodeState, OperatorAction } from "../../definition/topology.ts";
 import type { RaftEvent } from "../events.ts";
 import { latestMembers } from "./leftovers.ts";
 import { hostOf, hostsOf } from "../group/members.ts";

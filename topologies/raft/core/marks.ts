@@ -1,5 +1,5 @@
 import { mark, markOf } from "../../../host/mark.ts";
-import type { CommonEvent } from "../../events.ts";
+import type { CommonEvent } from "../../definition/events.ts";
 
 /** Situations of Raft that tests must reach. */
 export const RAFT_MARKS = {

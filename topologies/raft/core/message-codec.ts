@@ -1,5 +1,5 @@
 import { type Codec, CodecError } from "../../../host/codec.ts";
-import { isNatural } from "../../protocol.ts";
+import { isNatural } from "../../serving/protocol.ts";
 import { type Configuration, configurationFrom } from "./configuration.ts";
 import { type Entry, kindNumber, kindOfNumber } from "./entry.ts";
 import type { Message, MessageKind } from "./messages.ts";

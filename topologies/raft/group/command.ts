@@ -1,7 +1,7 @@
 import { type Codec, CodecError } from "../../../host/codec.ts";
-import type { KeyedOperation } from "../../effect.ts";
-import { isNatural } from "../../protocol.ts";
-import { decodeOperation } from "../../operation.ts";
+import type { KeyedOperation } from "../../operations/effect.ts";
+import { isNatural } from "../../serving/protocol.ts";
+import { decodeOperation } from "../../operations/operation.ts";
 
 /** Identifies a command by its client session and its number in that session (dissertation 6.3). */
 export interface CommandOrigin {

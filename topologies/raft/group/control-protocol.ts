@@ -2,7 +2,7 @@ import * as v from "valibot";
 import type { Codec } from "../../../host/codec.ts";
 import type { Host } from "../../../host/host.ts";
 import { ControlCaller, decodeMessage, type MessageSchema } from "../../replication/control-messages.ts";
-import type { ClusterConfig } from "../../topology.ts";
+import type { ClusterConfig } from "../../definition/topology.ts";
 import { clusterOf } from "./members.ts";
 
 /** The port on which a node answers control requests from other nodes and from operators. */

@@ -3,7 +3,7 @@ import { isStorageError } from "../../replication/disk-error.ts";
 import { LogCorruptionError } from "../../replication/log-errors.ts";
 import { SealedFileError } from "../../replication/sealed-file.ts";
 import { ForeignDatabaseError, MalformedEntryError } from "../../replication/store-errors.ts";
-import { StoredValueError } from "../../stored-values.ts";
+import { StoredValueError } from "../../operations/stored-values.ts";
 import { UnusableDataError } from "./storage.ts";
 
 /** Reports whether a disk, or the data on it, caused an error. */

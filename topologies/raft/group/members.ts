@@ -1,6 +1,6 @@
 import type { Host } from "../../../host/host.ts";
 import { nodeNames } from "../../replication/local-disks.ts";
-import type { ClusterConfig } from "../../topology.ts";
+import type { ClusterConfig } from "../../definition/topology.ts";
 import type { Configuration } from "../core/configuration.ts";
 import { MAX_INCARNATIONS } from "../core/core-settings.ts";
 import type { RaftSettings } from "./settings.ts";

@@ -1,8 +1,8 @@
-import { keysText, type ClientOperation } from "../../operation.ts";
-import type { ClientReply } from "../../protocol.ts";
-import { readOperation } from "../../read-operation.ts";
-import { failed } from "../../refusal.ts";
-import { NOT_PRIMARY } from "../../routed-client.ts";
+import { keysText, type ClientOperation } from "../../operations/operation.ts";
+import type { ClientReply } from "../../serving/protocol.ts";
+import { readOperation } from "../../operations/read-operation.ts";
+import { failed } from "../../operations/refusal.ts";
+import { NOT_PRIMARY } from "../../clients/routed-client.ts";
 import type { RaftDriver } from "./driver.ts";
 
 /** Answers reads after the check that the mode requires. */

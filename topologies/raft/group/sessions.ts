@@ -1,5 +1,5 @@
 import type { Codec } from "../../../host/codec.ts";
-import type { DataValue } from "../../operation.ts";
+import type { DataValue } from "../../operations/operation.ts";
 import type { StoredChange } from "../../replication/stored-changes.ts";
 import { encodeUtf8 } from "../../../host/utf8.ts";
 import type { CommandId, CommandOrigin } from "./command.ts";
@@ -138,7 +138,7 @@ export function inOrder<T>(map: ReadonlyMap<number, T>): (readonly [number, T])[
   return [...map].sort(([a], [b]) => a - b);
 }
 
-/** This prefix places sessions after all registers (see topologies/stored-values.ts). */
+/** This prefix places sessions after all registers (see topologies/operations/stored-values.ts). */
 const LETTER = "x";
 
 export const SESSION_KEYS: { readonly gte: Uint8Array; readonly lt: Uint8Array } = (() => ({

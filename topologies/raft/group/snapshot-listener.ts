@@ -1,7 +1,7 @@
 import type { Host } from "../../../host/host.ts";
 import { isNetworkError } from "../../../host/network-error.ts";
 import type { Connection, Listener } from "../../../host/network.ts";
-import { acceptConnections } from "../../accept-connections.ts";
+import { acceptConnections } from "../../serving/accept-connections.ts";
 import { SnapshotError } from "../../replication/copy-receiver.ts";
 import { trace } from "../events.ts";
 import { DamagedCopyError, type SnapshotReceiver } from "./snapshot-receiver.ts";

@@ -2,7 +2,7 @@ import { type Codec, CodecError } from "../../../host/codec.ts";
 import { SnapshotError } from "../../replication/copy-receiver.ts";
 import type { CopiedFile } from "../../replication/copy-sender.ts";
 import { type Configuration, configurationFrom } from "../core/configuration.ts";
-import { isNatural } from "../../protocol.ts";
+import { isNatural } from "../../serving/protocol.ts";
 
 /** The port on which nodes accept snapshots. */
 export const SNAPSHOT_PORT = 7201;

@@ -1,17 +1,17 @@
 import type { Codec } from "../../../host/codec.ts";
 import type { Recorder } from "../../../host/host.ts";
-import { type Change, effectOf, keysToRead, type Found, type KeyedOperation } from "../../effect.ts";
-import { kindOf, keysText } from "../../operation.ts";
+import { type Change, effectOf, keysToRead, type Found, type KeyedOperation } from "../../operations/effect.ts";
+import { kindOf, keysText } from "../../operations/operation.ts";
 import type { LogEntry } from "../../replication/position.ts";
 import type { ReplicatedStore, StoreContent } from "../../replication/replicated-store.ts";
 import { encodeStoredChanges, storedChange, type StoredChange } from "../../replication/stored-changes.ts";
-import { storedKey, type StoredKind } from "../../stored-values.ts";
+import { storedKey, type StoredKind } from "../../operations/stored-values.ts";
 import { type Command, type CommandId, decodeCommand } from "./command.ts";
 import { type Configuration, decodeConfiguration } from "../core/configuration.ts";
 import type { Entry } from "../core/entry.ts";
 import { type AppliedOutcome, type CommandOutcome, type Sessions, SESSION_KEYS } from "./sessions.ts";
 
-/** This prefix places the key after all registers (see topologies/stored-values.ts). */
+/** This prefix places the key after all registers (see topologies/operations/stored-values.ts). */
 const CONFIGURATION_KEY: Uint8Array = (() => Uint8Array.of(0xff, "m".charCodeAt(0)))();
 
 /** The values written by earlier entries of the same batch, by {@link nameOf}. */

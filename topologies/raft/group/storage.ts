@@ -4,7 +4,7 @@ import { DataDirectory } from "../../replication/data-directory.ts";
 import type { Position } from "../../replication/position.ts";
 import type { ReplicatedLog } from "../../replication/replicated-log.ts";
 import type { ReplicatedStore } from "../../replication/replicated-store.ts";
-import type { ClusterConfig } from "../../topology.ts";
+import type { ClusterConfig } from "../../definition/topology.ts";
 import type { Configuration } from "../core/configuration.ts";
 import type { HardState, StoredState } from "../core/core-settings.ts";
 import { type Entry, entryFromStored, storedPayload } from "../core/entry.ts";

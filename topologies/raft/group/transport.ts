@@ -3,7 +3,7 @@ import { isNetworkError } from "../../../host/network-error.ts";
 import type { Connection, Listener } from "../../../host/network.ts";
 import type { MonotonicTime } from "../../../host/time.ts";
 import { MILLISECOND, type Duration } from "../../../host/time.ts";
-import { acceptConnections } from "../../accept-connections.ts";
+import { acceptConnections } from "../../serving/accept-connections.ts";
 import type { Message } from "../core/messages.ts";
 import { trace } from "../events.ts";
 import { decodeFrame, encodeFrame } from "./frames.ts";

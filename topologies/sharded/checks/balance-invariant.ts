@@ -1,4 +1,4 @@
-import type { StepInvariant } from "../../step-invariant.ts";
+import type { StepInvariant } from "../../definition/step-invariant.ts";
 import { type Advice, type BalancerAdvice, COLDER } from "../coordinator/balancer.ts";
 import type { ShardedNodeState } from "../inspection.ts";
 import { contains, type TokenRange } from "../route-table.ts";

@@ -1,5 +1,5 @@
 import { complexityOf } from "../../raft/checks/complexity.ts";
-import type { Complexity } from "../../topology.ts";
+import type { Complexity } from "../../definition/topology.ts";
 import type { ShardCommand } from "../command.ts";
 import type { Ownership } from "../shard/ownership.ts";
 import type { ReportRequest } from "../node-report.ts";

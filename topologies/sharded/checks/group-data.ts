@@ -1,8 +1,8 @@
 import { compareBytes } from "../../../engine/index.ts";
 import type { StateMachine } from "../../raft/group/state-machine.ts";
 import type { RaftNodeState } from "../../raft/node.ts";
-import { nameOfStored } from "../../stored-values.ts";
-import type { NodeState } from "../../topology.ts";
+import { nameOfStored } from "../../operations/stored-values.ts";
+import type { NodeState } from "../../definition/topology.ts";
 import { tracedGroups } from "./group-views.ts";
 
 /** Clients' data, by kind and key. */

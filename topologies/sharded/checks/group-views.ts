@@ -1,5 +1,5 @@
-import type { StepInvariant, StepWatch } from "../../step-invariant.ts";
-import type { NodeState } from "../../topology.ts";
+import type { StepInvariant, StepWatch } from "../../definition/step-invariant.ts";
+import type { NodeState } from "../../definition/topology.ts";
 import type { GroupedNodeState, ReplicaState } from "../inspection.ts";
 
 /** The replicas of a group that are up. */

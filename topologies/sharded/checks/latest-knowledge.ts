@@ -1,4 +1,4 @@
-import type { NodeState } from "../../topology.ts";
+import type { NodeState } from "../../definition/topology.ts";
 import type { ShardedNodeState } from "../inspection.ts";
 import type { Ownership } from "../shard/ownership.ts";
 import { ShardMachine } from "../shard/shard-machine.ts";

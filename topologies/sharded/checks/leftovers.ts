@@ -3,7 +3,7 @@ import { copiesIn, latestMembers, raftLeftovers } from "../../raft/checks/leftov
 import { hostOf, hostsOf } from "../../raft/group/members.ts";
 import type { RaftNodeState } from "../../raft/node.ts";
 import { DATA } from "../../raft/group/storage.ts";
-import type { ClusterConfig, NamesIn, NodeState } from "../../topology.ts";
+import type { ClusterConfig, NamesIn, NodeState } from "../../definition/topology.ts";
 import { groupScope } from "../group-scope.ts";
 import { newerMap, type ShardedNodeState } from "../inspection.ts";
 import { groupsIn } from "./group-views.ts";

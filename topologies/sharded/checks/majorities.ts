@@ -1,5 +1,5 @@
 import { commonMajorities, electorates as electoratesOf } from "../../raft/checks/majorities.ts";
-import type { ClusterConfig, NodeState } from "../../topology.ts";
+import type { ClusterConfig, NodeState } from "../../definition/topology.ts";
 import { groupsIn } from "./group-views.ts";
 
 /** Every smallest set of hosts that has a majority in every group. */

@@ -1,5 +1,5 @@
 import { RightWatch, type Right } from "../../checks/limited-right.ts";
-import type { StepInvariant } from "../../step-invariant.ts";
+import type { StepInvariant } from "../../definition/step-invariant.ts";
 import { type ShardMap, tableOf } from "../coordinator/shard-map.ts";
 import { newerMap } from "../inspection.ts";
 import { contains, type Route, FIRST_TOKEN } from "../route-table.ts";

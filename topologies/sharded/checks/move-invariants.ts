@@ -1,8 +1,8 @@
 import type { CommandId } from "../../raft/group/command.ts";
 import type { RaftNodeState } from "../../raft/node.ts";
 import type { Position } from "../../replication/position.ts";
-import type { StepInvariant } from "../../step-invariant.ts";
-import type { NodeState } from "../../topology.ts";
+import type { StepInvariant } from "../../definition/step-invariant.ts";
+import type { NodeState } from "../../definition/topology.ts";
 import type { ShardedNodeState } from "../inspection.ts";
 import { COORDINATOR } from "../layout.ts";
 import { contains, type TokenRange } from "../route-table.ts";

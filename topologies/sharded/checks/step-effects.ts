@@ -1,6 +1,6 @@
 import { latestMembers } from "../../raft/checks/leftovers.ts";
 import { hostOf, hostsOf } from "../../raft/group/members.ts";
-import type { OperatorAction } from "../../topology.ts";
+import type { OperatorAction } from "../../definition/topology.ts";
 import { newerMap } from "../inspection.ts";
 import { groupsIn, type GroupView } from "./group-views.ts";
 import type { RouteTable } from "../route-table.ts";

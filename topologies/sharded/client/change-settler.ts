@@ -1,6 +1,6 @@
 import { Mutex } from "../../../engine/base/mutex.ts";
 import { SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
-import type { StoredKind } from "../../stored-values.ts";
+import type { StoredKind } from "../../operations/stored-values.ts";
 import type { ChangeId, StoredTexts } from "../command.ts";
 import type { ShardOutcome } from "../outcome.ts";
 import type { Router } from "./router.ts";

@@ -1,6 +1,6 @@
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration, type MonotonicTime } from "../../../host/time.ts";
-import type { ClusterConfig } from "../../topology.ts";
+import type { ClusterConfig } from "../../definition/topology.ts";
 import { type GroupAnswer, GroupCaller } from "./group-caller.ts";
 import { GroupMembers } from "../group-members.ts";
 import { likelyHosts } from "../layout.ts";

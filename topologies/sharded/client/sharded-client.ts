@@ -8,13 +8,13 @@
  */
 import type { Host } from "../../../host/host.ts";
 import type { Duration, MonotonicTime } from "../../../host/time.ts";
-import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../../client-interface.ts";
-import { REQUEST_TIMEOUT } from "../../cluster-client.ts";
-import type { KeyedOperation } from "../../effect.ts";
-import { compareKeys } from "../../key-order.ts";
-import { kindOf, isReadOnly, keysOf, type ClientOperation } from "../../operation.ts";
-import type { StoredKind } from "../../stored-values.ts";
-import type { ClusterConfig } from "../../topology.ts";
+import { OperationError, type Answer, type ClusterClient, type ReadTarget } from "../../clients/client-interface.ts";
+import { REQUEST_TIMEOUT } from "../../clients/cluster-client.ts";
+import type { KeyedOperation } from "../../operations/effect.ts";
+import { compareKeys } from "../../operations/key-order.ts";
+import { kindOf, isReadOnly, keysOf, type ClientOperation } from "../../operations/operation.ts";
+import type { StoredKind } from "../../operations/stored-values.ts";
+import type { ClusterConfig } from "../../definition/topology.ts";
 import { ChangeSettler, LockWait } from "./change-settler.ts";
 import { ClientSession } from "./client-session.ts";
 import { type ChangeId, NO_KEY, type Origin, type StoredTexts } from "../command.ts";

@@ -1,4 +1,4 @@
-import { compareKeys } from "../../key-order.ts";
+import { compareKeys } from "../../operations/key-order.ts";
 import { contains, type Route, type RouteTable } from "../route-table.ts";
 import type { MapRequest } from "./shard-map.ts";
 

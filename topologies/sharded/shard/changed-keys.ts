@@ -1,5 +1,5 @@
 import type { StoredChange } from "../../replication/stored-changes.ts";
-import { nameOfStored, storedKey, type StoredKind } from "../../stored-values.ts";
+import { nameOfStored, storedKey, type StoredKind } from "../../operations/stored-values.ts";
 import { rowKey } from "./stored-rows.ts";
 
 /** The letter under which changed keys are stored. */

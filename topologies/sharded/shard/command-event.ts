@@ -1,6 +1,6 @@
-import { isReadOnly } from "../../operation.ts";
+import { isReadOnly } from "../../operations/operation.ts";
 import type { StoredChange } from "../../replication/stored-changes.ts";
-import { nameOfStored } from "../../stored-values.ts";
+import { nameOfStored } from "../../operations/stored-values.ts";
 import { ownKeys, type ShardCommand } from "../command.ts";
 import type { CommandEvent } from "../events.ts";
 import type { ShardOutcome } from "../outcome.ts";

@@ -1,6 +1,6 @@
 import type { Codec } from "../../../host/codec.ts";
 import type { StoredChange } from "../../replication/stored-changes.ts";
-import type { StoredKind } from "../../stored-values.ts";
+import type { StoredKind } from "../../operations/stored-values.ts";
 import type { ChangeId, StoredTexts } from "../command.ts";
 import { contains, type TokenRange } from "../route-table.ts";
 import { rowKey } from "./stored-rows.ts";

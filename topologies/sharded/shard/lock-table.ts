@@ -1,4 +1,4 @@
-import type { StoredKind } from "../../stored-values.ts";
+import type { StoredKind } from "../../operations/stored-values.ts";
 import type { ChangeId } from "../command.ts";
 
 /** A lock as stored and sent. */

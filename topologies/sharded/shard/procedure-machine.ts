@@ -1,7 +1,7 @@
-import type { Change } from "../../effect.ts";
+import type { Change } from "../../operations/effect.ts";
 import type { Overlay } from "../../raft/group/state-machine.ts";
 import type { StoredChange } from "../../replication/stored-changes.ts";
-import { nameOfStored } from "../../stored-values.ts";
+import { nameOfStored } from "../../operations/stored-values.ts";
 import type { ChangedKeys } from "./changed-keys.ts";
 import { GroupState } from "./group-state.ts";
 import type { IncomingRange } from "./ownership.ts";

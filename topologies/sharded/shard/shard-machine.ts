@@ -7,14 +7,14 @@
  */
 import { fieldsOf } from "../../../host/message-name.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../host/utf8.ts";
-import { effectOf } from "../../effect.ts";
-import { isBlind, kindOf, isReadOnly, keysOf } from "../../operation.ts";
+import { effectOf } from "../../operations/effect.ts";
+import { isBlind, kindOf, isReadOnly, keysOf } from "../../operations/operation.ts";
 import { MalformedCommandError } from "../../raft/group/command.ts";
 import type { Entry } from "../../raft/core/entry.ts";
 import type { AppliedOutcome } from "../../raft/group/sessions.ts";
 import type { Overlay } from "../../raft/group/state-machine.ts";
 import type { StoredChange } from "../../replication/stored-changes.ts";
-import type { StoredKind } from "../../stored-values.ts";
+import type { StoredKind } from "../../operations/stored-values.ts";
 import { type ChangeId, decodeShardCommand, NO_KEY, ownKeys, type ShardCommand, type StoredTexts } from "../command.ts";
 import { commandEvent } from "./command-event.ts";
 import { commandReasons, routeChange } from "./command-reasons.ts";

@@ -3,7 +3,7 @@ import { encodeUtf8 } from "../../../host/utf8.ts";
 
 /**
  * First byte of the keys under which a group stores its own state. They sort after all registers, and each kind of row
- * has a letter of its own (see topologies/stored-values.ts). The rows change in the same writes as the clients' data.
+ * has a letter of its own (see topologies/operations/stored-values.ts). The rows change in the same writes as the clients' data.
  */
 const MARK = 0xff;
 

@@ -1,11 +1,11 @@
 import type { Host } from "../../../host/host.ts";
 import type { Duration } from "../../../host/time.ts";
-import type { Answer, ClusterClient, ReadTarget, SyncMode } from "../../client-interface.ts";
-import { compareKeys } from "../../key-order.ts";
-import { keysOf, type ClientOperation } from "../../operation.ts";
-import { RoutedClient } from "../../routed-client.ts";
-import { ScopedHost } from "../../scoped-host.ts";
-import type { ClusterConfig } from "../../topology.ts";
+import type { Answer, ClusterClient, ReadTarget, SyncMode } from "../../clients/client-interface.ts";
+import { compareKeys } from "../../operations/key-order.ts";
+import { keysOf, type ClientOperation } from "../../operations/operation.ts";
+import { RoutedClient } from "../../clients/routed-client.ts";
+import { ScopedHost } from "../../serving/scoped-host.ts";
+import type { ClusterConfig } from "../../definition/topology.ts";
 import { Shards } from "./shards.ts";
 
 type Of<Op extends ClientOperation["op"]> = Extract<ClientOperation, { readonly op: Op }>;

@@ -1,7 +1,7 @@
-import { OperationError } from "../../client-interface.ts";
-import { ScopedHost } from "../../scoped-host.ts";
+import { OperationError } from "../../clients/client-interface.ts";
+import { ScopedHost } from "../../serving/scoped-host.ts";
 import type { ShardStep } from "../operator.ts";
-import type { OperatorAction } from "../../topology.ts";
+import type { OperatorAction } from "../../definition/topology.ts";
 import { Failover } from "../../wal-stream/failover.ts";
 import { SYNC } from "./node.ts";
 import { Shards } from "./shards.ts";

@@ -5,14 +5,14 @@
  */
 import type { Host } from "../../../host/host.ts";
 import { SECOND } from "../../../host/time.ts";
-import { isIdempotentInRaft, isIdempotentInStreaming } from "../../idempotent-requests.ts";
-import { holding } from "../../roles.ts";
-import { ScopedHost } from "../../scoped-host.ts";
+import { isIdempotentInRaft, isIdempotentInStreaming } from "../../serving/idempotent-requests.ts";
+import { holding } from "../../definition/roles.ts";
+import { ScopedHost } from "../../serving/scoped-host.ts";
 import { nameStreamMessage } from "../../wal-stream/message-names.ts";
 import { groupsIn, inEachGroup } from "../checks/group-views.ts";
 import { reportsOf, type ReplicaSurvey } from "../survey.ts";
 import { supervisedComplexity, walStreamSupervised } from "../../wal-stream/supervised/supervised.ts";
-import type { ClusterConfig, Complexity, ReplicaReport, Topology } from "../../topology.ts";
+import type { ClusterConfig, Complexity, ReplicaReport, Topology } from "../../definition/topology.ts";
 import { StreamCaller } from "../../wal-stream/control-protocol.ts";
 import { streamLeftovers } from "../../wal-stream/checks/leftovers.ts";
 import { ShardedStreamClient } from "./client.ts";

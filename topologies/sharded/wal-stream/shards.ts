@@ -1,13 +1,13 @@
-import { keysOf, type ClientOperation } from "../../operation.ts";
-import type { ClientReply } from "../../protocol.ts";
-import { failed } from "../../refusal.ts";
-import type { Scope } from "../../scoped-host.ts";
-import { SettingError } from "../../settings.ts";
+import { keysOf, type ClientOperation } from "../../operations/operation.ts";
+import type { ClientReply } from "../../serving/protocol.ts";
+import { failed } from "../../operations/refusal.ts";
+import type { Scope } from "../../serving/scoped-host.ts";
+import { SettingError } from "../../definition/settings.ts";
 import { COORDINATOR, foundersOf, groupsOf } from "../layout.ts";
 import { initialRoutes, type Placement, placementOf } from "../placement.ts";
 import type { RouteTable } from "../route-table.ts";
 import { shardedSettingsOf } from "../settings.ts";
-import type { ClusterConfig } from "../../topology.ts";
+import type { ClusterConfig } from "../../definition/topology.ts";
 
 /** A primary and its replicas, which store one shard. */
 export interface StreamGroup {

@@ -1,7 +1,7 @@
 import type { TraceEvent } from "../../../host/trace.ts";
 import { freshnessIsTrue } from "../../checks/freshness-invariant.ts";
-import type { StepInvariant } from "../../step-invariant.ts";
-import type { NodeState } from "../../topology.ts";
+import type { StepInvariant } from "../../definition/step-invariant.ts";
+import type { NodeState } from "../../definition/topology.ts";
 import type { SharedDiskFields } from "../events.ts";
 import type { ClaimantState } from "../node.ts";
 import type { ReaderState } from "../replica.ts";

@@ -1,5 +1,5 @@
 import type { TraceEvent } from "../../../host/trace.ts";
-import type { NodeState } from "../../topology.ts";
+import type { NodeState } from "../../definition/topology.ts";
 import type { SharedDiskFields } from "../events.ts";
 
 /**

@@ -3,7 +3,7 @@ import type { MonotonicTime } from "../../../host/time.ts";
 import { limitedRight, type Holding } from "../../checks/limited-right.ts";
 import { ofStatements } from "../../checks/statements.ts";
 import { StoredLog } from "../../checks/stored-log.ts";
-import type { NodeState } from "../../topology.ts";
+import type { NodeState } from "../../definition/topology.ts";
 import type { SharedDiskFields } from "../events.ts";
 import type { FenceStatement, Primary, WriterState } from "../primary.ts";
 import type { ReaderState } from "../replica.ts";

@@ -1,4 +1,4 @@
-import type { StepInvariant } from "../../step-invariant.ts";
+import type { StepInvariant } from "../../definition/step-invariant.ts";
 import type { UpgradeFields } from "../events.ts";
 
 /** The first epoch of WAL streaming begins with every write that the single node has shown. */

@@ -1,8 +1,8 @@
 import type { TraceEvent } from "../../../host/trace.ts";
 import { acknowledgedIsKept } from "../../checks/epoch-invariants.ts";
-import { LAST_EPOCH } from "../../position.ts";
-import type { StepInvariant } from "../../step-invariant.ts";
-import type { NodeState } from "../../topology.ts";
+import { LAST_EPOCH } from "../../operations/position.ts";
+import type { StepInvariant } from "../../definition/step-invariant.ts";
+import type { NodeState } from "../../definition/topology.ts";
 import type { UpgradeFields } from "../events.ts";
 
 /** All nodes that run Raft began with the same data. */

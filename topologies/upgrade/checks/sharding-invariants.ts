@@ -2,7 +2,7 @@ import { differingRow, GroupData } from "../../sharded/checks/group-data.ts";
 import { groupsIn } from "../../sharded/checks/group-views.ts";
 import type { ShardedNodeState } from "../../sharded/inspection.ts";
 import { COORDINATOR } from "../../sharded/layout.ts";
-import type { StepInvariant } from "../../step-invariant.ts";
+import type { StepInvariant } from "../../definition/step-invariant.ts";
 import type { UpgradeFields } from "../events.ts";
 import { GROUP_NUMBER } from "../sharding-node.ts";
 

@@ -2,10 +2,10 @@ import { Codec } from "../../../host/codec.ts";
 import { SECOND } from "../../../host/time.ts";
 import { askNode, decodeMessage, surveySchema } from "../../replication/control-messages.ts";
 import { nodeNames, onLocalDisks, surveyed } from "../../replication/local-disks.ts";
-import { holding } from "../../roles.ts";
-import { RoutedClient } from "../../routed-client.ts";
-import type { Topology } from "../../topology.ts";
-import { COMMON_AND_FOREIGN, tolerates } from "../../fault-model.ts";
+import { holding } from "../../definition/roles.ts";
+import { RoutedClient } from "../../clients/routed-client.ts";
+import type { Topology } from "../../definition/topology.ts";
+import { COMMON_AND_FOREIGN, tolerates } from "../../definition/fault-model.ts";
 import { AsWrittenNode, SURVEY_PORT } from "./node.ts";
 import { WAL_PORT } from "./wal-sender.ts";
 

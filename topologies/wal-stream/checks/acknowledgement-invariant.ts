@@ -1,6 +1,6 @@
 import type { TraceEvent } from "../../../host/trace.ts";
-import type { StepInvariant } from "../../step-invariant.ts";
-import type { NodeState } from "../../topology.ts";
+import type { StepInvariant } from "../../definition/step-invariant.ts";
+import type { NodeState } from "../../definition/topology.ts";
 import type { ReplicaProgress } from "../acknowledgements.ts";
 import type { WalStreamFields } from "../events.ts";
 import { rolesOf } from "./invariants.ts";

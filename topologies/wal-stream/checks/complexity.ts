@@ -1,4 +1,4 @@
-import type { Complexity } from "../../topology.ts";
+import type { Complexity } from "../../definition/topology.ts";
 import type { ControlRequest } from "../control-protocol.ts";
 import type { NodePhase } from "../node-roles.ts";
 import type { ReceiverPhase } from "../receiver.ts";

@@ -1,6 +1,6 @@
 import type { TraceEvent } from "../../../host/trace.ts";
-import type { StepInvariant } from "../../step-invariant.ts";
-import type { NodeState } from "../../topology.ts";
+import type { StepInvariant } from "../../definition/step-invariant.ts";
+import type { NodeState } from "../../definition/topology.ts";
 import type { EpochHistory } from "../epoch-history.ts";
 import { rolesOf } from "./invariants.ts";
 import type { Metadata } from "../metadata.ts";

@@ -1,5 +1,5 @@
 import type { TraceEvent } from "../../../host/trace.ts";
-import type { NamesIn, NodeState } from "../../topology.ts";
+import type { NamesIn, NodeState } from "../../definition/topology.ts";
 import type { UpgradeFields } from "../../upgrade/events.ts";
 import { rolesOf } from "./invariants.ts";
 import { DATA } from "../local-copy.ts";

@@ -2,8 +2,8 @@
 import type { TraceEvent } from "../../../host/trace.ts";
 import { ofStatements } from "../../checks/statements.ts";
 import { StoredLogs } from "../../checks/stored-log.ts";
-import type { SyncMode } from "../../client-interface.ts";
-import type { Speaker, StepInvariant } from "../../step-invariant.ts";
+import type { SyncMode } from "../../clients/client-interface.ts";
+import type { Speaker, StepInvariant } from "../../definition/step-invariant.ts";
 import type { Primary } from "../primary.ts";
 import { StandbyAcknowledgements } from "../standby/acknowledgements.ts";
 import type { StreamStatement } from "../statement.ts";

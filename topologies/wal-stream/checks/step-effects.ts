@@ -1,5 +1,5 @@
 import { nodeNames } from "../../replication/local-disks.ts";
-import type { ClusterConfig, NodeState } from "../../topology.ts";
+import type { ClusterConfig, NodeState } from "../../definition/topology.ts";
 import { leaderOf } from "../epoch-history.ts";
 import type { WalStreamFields } from "../events.ts";
 import type { FailoverRequest } from "../failover.ts";

@@ -1,7 +1,7 @@
 import type { MonotonicTime } from "../../../host/time.ts";
 import type { TraceEvent } from "../../../host/trace.ts";
-import type { StepInvariant } from "../../step-invariant.ts";
-import type { NodeState } from "../../topology.ts";
+import type { StepInvariant } from "../../definition/step-invariant.ts";
+import type { NodeState } from "../../definition/topology.ts";
 import type { WalStreamNodeState } from "../node.ts";
 import { rolesOf } from "./invariants.ts";
 import type { NodeRoles } from "../node-roles.ts";

@@ -1,7 +1,7 @@
 import { limitedRight, type Holding } from "../../checks/limited-right.ts";
 import { ofStatements } from "../../checks/statements.ts";
-import type { StepInvariant } from "../../step-invariant.ts";
-import type { NodeState } from "../../topology.ts";
+import type { StepInvariant } from "../../definition/step-invariant.ts";
+import type { NodeState } from "../../definition/topology.ts";
 import type { SupervisedNodeState } from "../supervised/node.ts";
 import type { LeaseState } from "../supervised/supervisor.ts";
 import type { StreamStatement } from "../statement.ts";

@@ -1,6 +1,6 @@
 import type { MonotonicTime } from "../../../host/time.ts";
 import type { TraceEvent } from "../../../host/trace.ts";
-import type { StepInvariant } from "../../step-invariant.ts";
+import type { StepInvariant } from "../../definition/step-invariant.ts";
 import type { WalStreamNodeState } from "../node.ts";
 import { rolesOf } from "./invariants.ts";
 import { isLogTooLong } from "./leftovers.ts";

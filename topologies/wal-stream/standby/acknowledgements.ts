@@ -1,4 +1,4 @@
-import type { SyncMode } from "../../client-interface.ts";
+import type { SyncMode } from "../../clients/client-interface.ts";
 import { Acknowledgements, type ReplicaProgress } from "../acknowledgements.ts";
 import type { Publication } from "../publication.ts";
 

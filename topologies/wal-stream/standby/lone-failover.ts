@@ -1,6 +1,6 @@
 import type { Host } from "../../../host/host.ts";
 import { nodeNames } from "../../replication/local-disks.ts";
-import type { ClusterConfig } from "../../topology.ts";
+import type { ClusterConfig } from "../../definition/topology.ts";
 import type { NodeStatus } from "../control-protocol.ts";
 import { Failover, refusal, type FailoverRequest } from "../failover.ts";
 

@@ -1,5 +1,5 @@
 import type { Host } from "../../../host/host.ts";
-import type { ClusterConfig } from "../../topology.ts";
+import type { ClusterConfig } from "../../definition/topology.ts";
 import type { NodeStatus, StandbyState } from "../control-protocol.ts";
 import type { ControlOutcome } from "../control-service.ts";
 import { WalStreamNode, type WalStreamNodeState } from "../node.ts";

@@ -3,9 +3,9 @@
  * gets an acknowledgement. Here the person on call lets the remaining node run alone until the other has caught up
  * again.
  */
-import { withLeases } from "../../fault-model.ts";
+import { withLeases } from "../../definition/fault-model.ts";
 import { nodeNames, toleratesLostDisks } from "../../replication/local-disks.ts";
-import type { ClusterConfig, NodeState, OperatorAction, Topology } from "../../topology.ts";
+import type { ClusterConfig, NodeState, OperatorAction, Topology } from "../../definition/topology.ts";
 import { rolesOf } from "../checks/invariants.ts";
 import type { WalStreamFields } from "../events.ts";
 import { Failover } from "../failover.ts";

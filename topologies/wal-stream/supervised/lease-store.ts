@@ -1,9 +1,9 @@
 import type { Host } from "../../../host/host.ts";
-import type { ClusterClient } from "../../client-interface.ts";
+import type { ClusterClient } from "../../clients/client-interface.ts";
 import { RaftClient } from "../../raft/raft-client.ts";
 import { RaftNode } from "../../raft/node.ts";
-import { ScopedHost, type Scope } from "../../scoped-host.ts";
-import type { ClusterConfig } from "../../topology.ts";
+import { ScopedHost, type Scope } from "../../serving/scoped-host.ts";
+import type { ClusterConfig } from "../../definition/topology.ts";
 import { storeModeOf, supervisorSettingsOf } from "./settings.ts";
 
 /**

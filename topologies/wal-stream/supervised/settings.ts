@@ -1,7 +1,7 @@
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import type { ModeSettings } from "../../raft/group/settings.ts";
-import { resolveSettings } from "../../settings.ts";
-import type { ClusterConfig } from "../../topology.ts";
+import { resolveSettings } from "../../definition/settings.ts";
+import type { ClusterConfig } from "../../definition/topology.ts";
 
 /** The default settings, in nanoseconds. They are Patroni's `ttl`, `loop_wait` and `retry_timeout`. */
 const DEFAULTS = {

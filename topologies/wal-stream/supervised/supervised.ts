@@ -1,10 +1,10 @@
 import { SECOND, type Duration } from "../../../host/time.ts";
-import { isIdempotentInRaft, isIdempotentInStreaming } from "../../idempotent-requests.ts";
-import { withLeases } from "../../fault-model.ts";
+import { isIdempotentInRaft, isIdempotentInStreaming } from "../../serving/idempotent-requests.ts";
+import { withLeases } from "../../definition/fault-model.ts";
 import { complexityOf as complexityOfRaft } from "../../raft/checks/complexity.ts";
-import type { ModePromise } from "../../promises.ts";
+import type { ModePromise } from "../../definition/promises.ts";
 import { nameRaftMessage } from "../../raft/message-names.ts";
-import type { ClusterConfig, Complexity, Topology } from "../../topology.ts";
+import type { ClusterConfig, Complexity, Topology } from "../../definition/topology.ts";
 import { complexityOf } from "../checks/complexity.ts";
 import { walStreamSettingsOf, type ModeSettings } from "../settings.ts";
 import { walStream, walStreamAsync, walStreamSemi } from "../wal-stream.ts";

@@ -1,7 +1,7 @@
 /** The option `clientProgram` of an adapter. */
 import * as v from "valibot";
 import type { Duration } from "../../../../host/time.ts";
-import { REQUEST_TIMEOUT } from "../../../../topologies/cluster-client.ts";
+import { REQUEST_TIMEOUT } from "../../../../topologies/clients/cluster-client.ts";
 import { FOLDER_RULES } from "../../folder-options.ts";
 import { TIMEOUT } from "../../graceful-stop.ts";
 import { PROGRAM_FILE } from "../../load-program.ts";

@@ -1,7 +1,7 @@
 import type { Host } from "../../../../host/host.ts";
 import type { Duration, MonotonicTime } from "../../../../host/time.ts";
-import type { ClientMachine } from "../../../../topologies/compiled-program.ts";
-import type { CommonEvent } from "../../../../topologies/events.ts";
+import type { ClientMachine } from "../../../../topologies/definition/compiled-program.ts";
+import type { CommonEvent } from "../../../../topologies/definition/events.ts";
 import { ProgramStopped, type Launcher, type ProgramArguments, type ProgramProcess } from "../../../program.ts";
 import { excerpt } from "../../maelstrom/protocol.ts";
 import { ProgramLog } from "../../program-log.ts";

@@ -1,6 +1,6 @@
 import { CLIENT_ERROR, CLIENT_EXITED } from "../../../../runs/clients/no-answer.ts";
-import type { ClientReply } from "../../../../topologies/protocol.ts";
-import { uncertain } from "../../../../topologies/refusal.ts";
+import type { ClientReply } from "../../../../topologies/serving/protocol.ts";
+import { uncertain } from "../../../../topologies/operations/refusal.ts";
 import { ProgramStopped } from "../../../program.ts";
 import { excerpt } from "../../maelstrom/protocol.ts";
 import type { CallRecord } from "../call-record.ts";

@@ -1,7 +1,7 @@
 import type { Host } from "../../../../host/host.ts";
-import type { CommonEvent } from "../../../../topologies/events.ts";
-import type { ClientReply } from "../../../../topologies/protocol.ts";
-import { uncertain } from "../../../../topologies/refusal.ts";
+import type { CommonEvent } from "../../../../topologies/definition/events.ts";
+import type { ClientReply } from "../../../../topologies/serving/protocol.ts";
+import { uncertain } from "../../../../topologies/operations/refusal.ts";
 import { ProgramStopped } from "../../../program.ts";
 import type { CallRecord } from "../call-record.ts";
 import { parseLine, quoteLine, type AnswerLine } from "../client/client-lines.ts";

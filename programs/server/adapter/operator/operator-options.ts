@@ -1,6 +1,6 @@
 /** The options `operator` and `actions` of an adapter, and what they add to its design. */
 import * as v from "valibot";
-import type { Design } from "../../../../topologies/design.ts";
+import type { Design } from "../../../../topologies/definition/design.ts";
 import type { StartOptions } from "../adapter.ts";
 
 export const OPERATOR_RULES = {

@@ -1,9 +1,9 @@
 import type { Host } from "../../../../host/host.ts";
 import { MILLISECOND } from "../../../../host/time.ts";
-import { OperationError } from "../../../../topologies/client-interface.ts";
-import { trace } from "../../../../topologies/events.ts";
-import { previewValue } from "../../../../topologies/preview-value.ts";
-import type { OperatorTools, ProgramOperator } from "../../../../topologies/compiled-program.ts";
+import { OperationError } from "../../../../topologies/clients/client-interface.ts";
+import { trace } from "../../../../topologies/definition/events.ts";
+import { previewValue } from "../../../../topologies/operations/preview-value.ts";
+import type { OperatorTools, ProgramOperator } from "../../../../topologies/definition/compiled-program.ts";
 import { excerpt } from "../../maelstrom/protocol.ts";
 import { AdapterCall } from "../adapter-call.ts";
 import type { Operator, ServerClient, StartChanges } from "../adapter.ts";

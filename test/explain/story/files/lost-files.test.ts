@@ -6,8 +6,8 @@ import { storyOfRun, toldRunOf } from "../../../../explain/story/story-of-run.ts
 import { describeExt4, tryExt4 } from "../../../../explain/story/reruns/try-remedy.ts";
 import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../../../runs/plans/plan-schema.ts";
-import { completeScenario } from "../../../../scenarios/complete-scenario.ts";
-import { completeTopology } from "../../../../topologies/design.ts";
+import { completeScenario } from "../../../../scenarios/definition/complete-scenario.ts";
+import { completeTopology } from "../../../../topologies/definition/design.ts";
 import { readText, text, writeFile } from "../../../sim/fs/support/world.ts";
 import { clientDoing, planOf, write } from "../../../runs/support/scripted.ts";
 import { planned } from "../../../runs/support/struck-cluster.ts";

@@ -10,7 +10,7 @@ import { MILLISECOND } from "../../../../host/time.ts";
 import type { Fault, PlannedFault } from "../../../../runs/faults/fault.ts";
 import { runPlanOn } from "../../../../runs/run.ts";
 import type { DiskCall } from "../../../../sim/fs/disk-fault.ts";
-import { completeTopology } from "../../../../topologies/design.ts";
+import { completeTopology } from "../../../../topologies/definition/design.ts";
 import { clientDoing, planOf, write } from "../../../runs/support/scripted.ts";
 import { planned } from "../../../runs/support/struck-cluster.ts";
 import { readText, text } from "../../../sim/fs/support/world.ts";

@@ -8,7 +8,7 @@ import { languages } from "../../../../messages/render.ts";
 import type { ClientPlan, Plan } from "../../../../runs/plans/plan.ts";
 import { printStory } from "../../../../terminal/print-story.ts";
 import { textTerminal } from "../../../../terminal/terminal.ts";
-import { completeTopology, type Design } from "../../../../topologies/design.ts";
+import { completeTopology, type Design } from "../../../../topologies/definition/design.ts";
 import { clientDoing, planOf, write } from "../../../runs/support/scripted.ts";
 import { planned } from "../../../runs/support/struck-cluster.ts";
 import { saying } from "../../../support/saying.ts";

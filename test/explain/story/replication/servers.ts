@@ -8,7 +8,7 @@ import type { ServerOptions } from "../../../../programs/server/index.ts";
 import type { Fault, PlannedFault } from "../../../../runs/faults/fault.ts";
 import { PLAN_SCHEMA, type ClientStep, type Plan } from "../../../../runs/plans/plan.ts";
 import { machines } from "../../../../scenarios/kit.ts";
-import type { Design } from "../../../../topologies/design.ts";
+import type { Design } from "../../../../topologies/definition/design.ts";
 import { designOf } from "../../../programs/node/hosted/support.ts";
 import { checkedTopology } from "../../../../loading/load-topology.ts";
 import { runPlanOn } from "../../../../runs/run.ts";

@@ -4,9 +4,9 @@ import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { HARMS, type Harm } from "../../../../runs/judge/data-outcome.ts";
 import type { Plan } from "../../../../runs/plans/plan.ts";
 import { topologies } from "../../../../scenarios/catalogue.ts";
-import { keptCases } from "../../../../scenarios/kept-cases.ts";
+import { keptCases } from "../../../../scenarios/suites/kept-cases.ts";
 import { repairsFor } from "../../../../scenarios/remedies.ts";
-import { runPlan } from "../../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../../scenarios/definition/run-plan.ts";
 import { firstTold, planOf, plansOf, told, type Plans, type Run } from "../told.ts";
 
 /** A broken promise, or none. Its kind does not choose the remedy. */

@@ -19,7 +19,7 @@ import { selectFinding } from "../../../../runs/scenario.ts";
 import { machines } from "../../../../scenarios/kit.ts";
 import { printStory } from "../../../../terminal/print-story.ts";
 import { textTerminal } from "../../../../terminal/terminal.ts";
-import type { Design } from "../../../../topologies/design.ts";
+import type { Design } from "../../../../topologies/definition/design.ts";
 import { folderWith } from "../../../programs/node/support/programs.ts";
 import { expectTrueTo } from "../told.ts";
 import { faultOn } from "../replication/servers.ts";

@@ -3,7 +3,7 @@ import type { Host } from "../../../../host/host.ts";
 import { MILLISECOND } from "../../../../host/time.ts";
 import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
 import { scenarios } from "../../../../scenarios/catalogue.ts";
-import { completeTopology, type Design } from "../../../../topologies/design.ts";
+import { completeTopology, type Design } from "../../../../topologies/definition/design.ts";
 import { NodeCaller, openDatabase, OperationExecutor } from "../../../../topologies/index.ts";
 import { pattern, saying } from "../../../support/saying.ts";
 import { told } from "../told.ts";

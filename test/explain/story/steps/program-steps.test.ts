@@ -8,8 +8,8 @@ import { pattern, saying } from "../../../support/saying.ts";
 import { traceOf } from "../../support/trace-of.ts";
 import { toldRunOf } from "../../../../explain/story/story-of-run.ts";
 import { tellFinding } from "../../../../explain/story/tell.ts";
-import { completeTopology, type Design } from "../../../../topologies/design.ts";
-import { CLIENT_PORT } from "../../../../topologies/protocol.ts";
+import { completeTopology, type Design } from "../../../../topologies/definition/design.ts";
+import { CLIENT_PORT } from "../../../../topologies/serving/protocol.ts";
 import { findSeed } from "../../../support/find-seed.ts";
 import { planOf, textOf, traceRun } from "../told.ts";
 

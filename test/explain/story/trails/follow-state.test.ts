@@ -3,8 +3,8 @@ import { MILLISECOND } from "../../../../host/time.ts";
 import { render } from "../../../../messages/render.ts";
 import { membersAgree } from "../../../../topologies/raft/checks/core-invariants.ts";
 import { raftReadIndex } from "../../../../topologies/raft/raft.ts";
-import type { StepWatch } from "../../../../topologies/step-invariant.ts";
-import type { Topology } from "../../../../topologies/topology.ts";
+import type { StepWatch } from "../../../../topologies/definition/step-invariant.ts";
+import type { Topology } from "../../../../topologies/definition/topology.ts";
 import { planOf, told } from "../told.ts";
 
 test(

@@ -5,7 +5,7 @@ import { packInts } from "../../../../programs/linux/abi/words.ts";
 import type { Language } from "../../../../programs/linux/languages/language.ts";
 import { designOfServer } from "../../../../programs/server/adapter/server-design.ts";
 import type { ServerClient } from "../../../../programs/server/index.ts";
-import type { Design } from "../../../../topologies/design.ts";
+import type { Design } from "../../../../topologies/definition/design.ts";
 import { createScriptedProgram } from "./linux-world.ts";
 import type { Script, ScriptedThread, Steps } from "./scripted-thread.ts";
 

@@ -7,7 +7,7 @@ import { huntDesign } from "../../../../hunt/hunt-design.ts";
 import { huntJson } from "../../../../hunt/hunt-report.ts";
 import { checkedTopology } from "../../../../loading/load-topology.ts";
 import { textTerminal } from "../../../../terminal/terminal.ts";
-import type { Design } from "../../../../topologies/design.ts";
+import type { Design } from "../../../../topologies/definition/design.ts";
 import { saying } from "../../../support/saying.ts";
 import { lineOf } from "../../server/assertions/records.ts";
 import { folderWith } from "../support/programs.ts";

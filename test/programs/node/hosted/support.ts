@@ -10,7 +10,7 @@ import { runPlanOn } from "../../../../runs/run.ts";
 import { ALL_NODES, machines } from "../../../../scenarios/kit.ts";
 import { strike } from "../../../../scenarios/schedules/schedule.ts";
 import { RetainedTrace } from "../../../../sim/trace.ts";
-import type { Design } from "../../../../topologies/design.ts";
+import type { Design } from "../../../../topologies/definition/design.ts";
 import { folderWith } from "../support/programs.ts";
 
 /** Appends `line` to the open file `log`, and then calls `answer`. */

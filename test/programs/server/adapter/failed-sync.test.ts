@@ -6,9 +6,9 @@ import type { ServerOptions } from "../../../../programs/server/index.ts";
 import type { Fault } from "../../../../runs/faults/fault.ts";
 import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../../../runs/run.ts";
-import { surveyDesign } from "../../../../scenarios/design-survey.ts";
+import { surveyDesign } from "../../../../scenarios/survey/design-survey.ts";
 import { storageFaultsOf } from "../../../../scenarios/storage-faults/scenario.ts";
-import { COMMON_FAULTS, tolerates } from "../../../../topologies/fault-model.ts";
+import { COMMON_FAULTS, tolerates } from "../../../../topologies/definition/fault-model.ts";
 import { designOf, fault, run, SAVE, storeSource } from "../../node/hosted/support.ts";
 
 const DROP: Fault = { kind: "sync-failure", mode: "marked-clean", perMillion: 1_000_000, times: 1 };

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
 import { toClientOperation } from "../../../../runs/plans/operation-table.ts";
 import { drawnWithoutSurvey } from "../../../support/scenarios.ts";
-import { keysOf } from "../../../../topologies/operation.ts";
+import { keysOf } from "../../../../topologies/operations/operation.ts";
 
 test("the keys and values of scenarios have only the characters that docs/server-reference.md names", () => {
   const operations = drawnWithoutSurvey

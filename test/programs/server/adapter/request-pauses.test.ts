@@ -3,7 +3,7 @@ import type { Host } from "../../../../host/host.ts";
 import { AdapterCall } from "../../../../programs/server/adapter/adapter-call.ts";
 import { ConnectionPool } from "../../../../programs/server/adapter/connection-pool.ts";
 import type { ServerClient } from "../../../../programs/server/index.ts";
-import { splitPauses } from "../../../../topologies/operation.ts";
+import { splitPauses } from "../../../../topologies/operations/operation.ts";
 
 const TIMEOUT = 1000;
 

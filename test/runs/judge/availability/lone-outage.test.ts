@@ -6,8 +6,8 @@ import type { PlannedFault } from "../../../../runs/faults/fault.ts";
 import { runPlanOn } from "../../../../runs/run.ts";
 import { lateRenewals } from "../../../../scenarios/wal-stream/late-renewals.ts";
 import { nodeNames } from "../../../../topologies/replication/local-disks.ts";
-import { RoutedClient } from "../../../../topologies/routed-client.ts";
-import type { Topology } from "../../../../topologies/topology.ts";
+import { RoutedClient } from "../../../../topologies/clients/routed-client.ts";
+import type { Topology } from "../../../../topologies/definition/topology.ts";
 import { walStreamSupervised } from "../../../../topologies/wal-stream/supervised/supervised.ts";
 
 /** Its clients never leave a node whose disk is full. */

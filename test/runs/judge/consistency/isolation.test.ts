@@ -5,8 +5,8 @@ import type { HistoryEntry, HistoryValue } from "../../../../checkers/history.ts
 import { CONSISTENCY_MODELS } from "../../../../checkers/transactions/consistency-model.ts";
 import { checkedTopology } from "../../../../loading/load-topology.ts";
 import { judge, type RunJudgement } from "../../../../runs/judge/judge.ts";
-import { completeTopology, type Design } from "../../../../topologies/design.ts";
-import type { IsolationLevel, ModePromise } from "../../../../topologies/promises.ts";
+import { completeTopology, type Design } from "../../../../topologies/definition/design.ts";
+import type { IsolationLevel, ModePromise } from "../../../../topologies/definition/promises.ts";
 import { single } from "../../../../topologies/single/single.ts";
 import { saying } from "../../../support/saying.ts";
 import { recorded } from "../../support/recorded.ts";

@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import type { Evidence } from "../../../../runs/judge/evidence.ts";
 import { laggingAnswers } from "../../../../runs/judge/consistency/lagging-answers.ts";
 import type { RecordedOperation } from "../../../../runs/clients/operation-log.ts";
-import { positionOf } from "../../../../topologies/position.ts";
+import { positionOf } from "../../../../topologies/operations/position.ts";
 import { raftReadIndex } from "../../../../topologies/raft/raft.ts";
 import { shardedWalStream } from "../../../../topologies/sharded/wal-stream/sharded-wal-stream.ts";
-import type { Topology } from "../../../../topologies/topology.ts";
+import type { Topology } from "../../../../topologies/definition/topology.ts";
 import { walStreamSemi } from "../../../../topologies/wal-stream/wal-stream.ts";
 import { recorded } from "../../support/recorded.ts";
 

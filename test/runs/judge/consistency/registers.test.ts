@@ -5,7 +5,7 @@ import { checkLinearizable } from "../../../../checkers/linearizability/check-li
 import { staleReads } from "../../../../checkers/staleness.ts";
 import { foreignValues } from "../../../../checkers/values.ts";
 import { doubtful, registerHistory } from "../../../../runs/judge/consistency/registers.ts";
-import { compareKeys } from "../../../../topologies/key-order.ts";
+import { compareKeys } from "../../../../topologies/operations/key-order.ts";
 import { recorded } from "../../support/recorded.ts";
 
 /** In UTF-8 order. In UTF-16 order, the last two would come before the full-width form. */

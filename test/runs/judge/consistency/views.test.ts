@@ -9,7 +9,7 @@ import {
 } from "../../../../runs/judge/consistency/views.ts";
 import type { RecordedOperation } from "../../../../runs/clients/operation-log.ts";
 import type { TraceRecord } from "../../../../sim/trace.ts";
-import { epochOf, placeOf, positionOf } from "../../../../topologies/position.ts";
+import { epochOf, placeOf, positionOf } from "../../../../topologies/operations/position.ts";
 import { recorded } from "../../support/recorded.ts";
 
 /**

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { HistoryEntry } from "../../../../checkers/history.ts";
 import type { Evidence } from "../../../../runs/judge/evidence.ts";
 import { undoneReads } from "../../../../runs/judge/durability/healed-cluster.ts";
-import type { SyncMode } from "../../../../topologies/client-interface.ts";
+import type { SyncMode } from "../../../../topologies/clients/client-interface.ts";
 import { walStreamSemi } from "../../../../topologies/wal-stream/wal-stream.ts";
 import { recorded } from "../../support/recorded.ts";
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
 import { primaryDiskLost } from "../../../../scenarios/hazards/primary-reads.ts";
-import { runPlan } from "../../../../scenarios/run-plan.ts";
+import { runPlan } from "../../../../scenarios/definition/run-plan.ts";
 
 async function lossOn(topology: string) {
   const { data } = await runPlan(drawPlan(primaryDiskLost, topology, 1), { drain: new NodeDrain(), unmeasured: true });

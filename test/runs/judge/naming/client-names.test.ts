@@ -7,8 +7,8 @@ import { findingAt } from "../../../../runs/judge/findings.ts";
 import { clientNameOf, PREPARATION_PROCESS } from "../../../../runs/plans/machine-names.ts";
 import type { RecordedOperation } from "../../../../runs/clients/operation-log.ts";
 import type { ClientPlan } from "../../../../runs/plans/plan.ts";
-import { register } from "../../../../scenarios/register.ts";
-import { steadyLoad } from "../../../../scenarios/steady-load.ts";
+import { register } from "../../../../scenarios/client-traffic/register.ts";
+import { steadyLoad } from "../../../../scenarios/client-traffic/steady-load.ts";
 
 const drawn = drawPlan(register, "single", 1);
 const client = drawn.clients[0] as ClientPlan;

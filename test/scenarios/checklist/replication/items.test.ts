@@ -13,11 +13,11 @@ import { listWatchedIsolations } from "../../../../scenarios/checklist/replicati
 import { listMessageItems } from "../../../../scenarios/checklist/replication/message-items.ts";
 import type { MessagePoint } from "../../../../scenarios/checklist/replication/message-points.ts";
 import { listRejoinItems } from "../../../../scenarios/checklist/replication/rejoin-items.ts";
-import { surveyDesign } from "../../../../scenarios/design-survey.ts";
-import { calmPlan, SURVEYED } from "../../../../scenarios/survey-plan.ts";
+import { surveyDesign } from "../../../../scenarios/survey/design-survey.ts";
+import { calmPlan, SURVEYED } from "../../../../scenarios/survey/survey-plan.ts";
 import { NamedStream } from "../../../../sim/random.ts";
 import { RetainedTrace } from "../../../../sim/trace.ts";
-import type { Topology } from "../../../../topologies/topology.ts";
+import type { Topology } from "../../../../topologies/definition/topology.ts";
 
 /** The items are for real programs, but a model reaches the same states much sooner, and has every operation. */
 const design = topologies.get("raft:read-index") as Topology;

@@ -5,7 +5,7 @@ import { Codec } from "../../../../host/codec.ts";
 import { raftLeftovers } from "../../../../topologies/raft/checks/leftovers.ts";
 import { PendingRequests } from "../../../../topologies/raft/group/pending-requests.ts";
 import { Sessions } from "../../../../topologies/raft/group/sessions.ts";
-import type { NodeState } from "../../../../topologies/topology.ts";
+import type { NodeState } from "../../../../topologies/definition/topology.ts";
 import { StateMachine } from "../../../../topologies/raft/group/state-machine.ts";
 import type { ReplicatedStore } from "../../../../topologies/replication/replicated-store.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { electorates, majorities } from "../../../../topologies/raft/checks/majorities.ts";
 import type { RaftNodeState } from "../../../../topologies/raft/node.ts";
-import type { NodeState } from "../../../../topologies/topology.ts";
+import type { NodeState } from "../../../../topologies/definition/topology.ts";
 
 const CONFIG = { replicas: 4, engine: {} };
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { defaultRaftParts } from "../../../../topologies/raft/group/parts.ts";
 import { raft, raftReadIndex } from "../../../../topologies/raft/raft.ts";
-import type { Topology } from "../../../../topologies/topology.ts";
+import type { Topology } from "../../../../topologies/definition/topology.ts";
 import { Story } from "../../wal-stream/support/story.ts";
 
 /** Followers that lag behind are asked for a key that nobody has written, so no value can be wrong. */

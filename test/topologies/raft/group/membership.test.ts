@@ -7,7 +7,7 @@ import { decodeConfiguration, encodeConfiguration } from "../../../../topologies
 import { defaultCoreParts } from "../../../../topologies/raft/core/parts.ts";
 import { raftSettingsOf } from "../../../../topologies/raft/group/settings.ts";
 import { raftReadIndex } from "../../../../topologies/raft/raft.ts";
-import type { NodeState } from "../../../../topologies/topology.ts";
+import type { NodeState } from "../../../../topologies/definition/topology.ts";
 import { RaftStory } from "../support/raft-story.ts";
 import { findSeed } from "../../../support/find-seed.ts";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../../../host/time.ts";
-import type { ReadTarget } from "../../../../topologies/client-interface.ts";
+import type { ReadTarget } from "../../../../topologies/clients/client-interface.ts";
 import { raftReadIndex, raftStaleReads } from "../../../../topologies/raft/raft.ts";
-import type { Topology } from "../../../../topologies/topology.ts";
+import type { Topology } from "../../../../topologies/definition/topology.ts";
 import { RaftStory } from "../support/raft-story.ts";
 
 /** Returns what reads get that first ask a follower which has missed the last write. */

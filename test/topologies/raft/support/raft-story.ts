@@ -1,9 +1,14 @@
 import { MILLISECOND } from "../../../../host/time.ts";
-import type { ClientOperation } from "../../../../topologies/operation.ts";
-import { ClientProtocol, CLIENT_PORT, type ClientReply, type RequestTerms } from "../../../../topologies/protocol.ts";
+import type { ClientOperation } from "../../../../topologies/operations/operation.ts";
+import {
+  ClientProtocol,
+  CLIENT_PORT,
+  type ClientReply,
+  type RequestTerms,
+} from "../../../../topologies/serving/protocol.ts";
 import type { CoreInspection } from "../../../../topologies/raft/core/inspection.ts";
 import type { RaftNodeState } from "../../../../topologies/raft/node.ts";
-import type { Topology } from "../../../../topologies/topology.ts";
+import type { Topology } from "../../../../topologies/definition/topology.ts";
 import type { Sentences } from "../../wal-stream/support/sentences.ts";
 import { Story, type StoryOptions } from "../../wal-stream/support/story.ts";
 

@@ -14,8 +14,8 @@ import {
   rangesAreMerged,
   replicaHasLeft,
 } from "../../../../topologies/sharded/checks/step-effects.ts";
-import type { StepWatch } from "../../../../topologies/step-invariant.ts";
-import type { NodeState } from "../../../../topologies/topology.ts";
+import type { StepWatch } from "../../../../topologies/definition/step-invariant.ts";
+import type { NodeState } from "../../../../topologies/definition/topology.ts";
 import { lastVerdict, withGroups, wrote } from "../../support/stored-groups.ts";
 
 const CHANGE: Omit<LeftOver, "decided"> = {

@@ -1,6 +1,6 @@
 import { SECOND } from "../../../../host/time.ts";
-import type { ClientOperation } from "../../../../topologies/operation.ts";
-import type { ClusterSettings, Topology } from "../../../../topologies/topology.ts";
+import type { ClientOperation } from "../../../../topologies/operations/operation.ts";
+import type { ClusterSettings, Topology } from "../../../../topologies/definition/topology.ts";
 import type { ShardedNodeState } from "../../../../topologies/sharded/inspection.ts";
 import { GroupCaller } from "../../../../topologies/sharded/client/group-caller.ts";
 import { COORDINATOR, groupsOf } from "../../../../topologies/sharded/layout.ts";

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../../../host/time.ts";
 import { shardedWalStream } from "../../../../topologies/sharded/wal-stream/sharded-wal-stream.ts";
-import type { ClientOperation } from "../../../../topologies/operation.ts";
+import type { ClientOperation } from "../../../../topologies/operations/operation.ts";
 import type { GroupedNodeState } from "../../../../topologies/sharded/inspection.ts";
 import { Story } from "../../wal-stream/support/story.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { NodeState } from "../../../../topologies/topology.ts";
+import type { NodeState } from "../../../../topologies/definition/topology.ts";
 import {
   readsReleaseTables,
   replicasAreFresh,

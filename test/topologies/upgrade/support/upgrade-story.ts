@@ -1,7 +1,12 @@
 import { MILLISECOND, SECOND } from "../../../../host/time.ts";
-import type { ClientOperation } from "../../../../topologies/operation.ts";
-import { CLIENT_PORT, ClientProtocol, type ClientReply, type RequestTerms } from "../../../../topologies/protocol.ts";
-import type { Topology } from "../../../../topologies/topology.ts";
+import type { ClientOperation } from "../../../../topologies/operations/operation.ts";
+import {
+  CLIENT_PORT,
+  ClientProtocol,
+  type ClientReply,
+  type RequestTerms,
+} from "../../../../topologies/serving/protocol.ts";
+import type { Topology } from "../../../../topologies/definition/topology.ts";
 import {
   UpgradeCaller,
   type ControlRequest,

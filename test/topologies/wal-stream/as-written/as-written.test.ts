@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ReadTarget } from "../../../../topologies/client-interface.ts";
+import type { ReadTarget } from "../../../../topologies/clients/client-interface.ts";
 import { walStreamAsWritten } from "../../../../topologies/wal-stream/as-written/as-written.ts";
 import { Story } from "../support/story.ts";
 

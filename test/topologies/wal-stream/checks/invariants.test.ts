@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../../host/trace.ts";
 import { acknowledgedIsKept } from "../../../../topologies/checks/epoch-invariants.ts";
 import { freshnessIsTrue } from "../../../../topologies/checks/freshness-invariant.ts";
-import type { NodeState } from "../../../../topologies/topology.ts";
+import type { NodeState } from "../../../../topologies/definition/topology.ts";
 import { acknowledgementsAreTrue } from "../../../../topologies/wal-stream/checks/acknowledgement-invariant.ts";
 import { defaultWalStreamParts, type WalStreamParts } from "../../../../topologies/wal-stream/parts.ts";
 import { walStream, walStreamAsync, walStreamSemi } from "../../../../topologies/wal-stream/wal-stream.ts";

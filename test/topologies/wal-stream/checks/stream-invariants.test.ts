@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { SECOND } from "../../../../host/time.ts";
-import type { NodeState } from "../../../../topologies/topology.ts";
+import type { NodeState } from "../../../../topologies/definition/topology.ts";
 import { EpochHistory } from "../../../../topologies/wal-stream/epoch-history.ts";
 import {
   epochsAreRemembered,

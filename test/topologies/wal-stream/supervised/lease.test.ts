@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Host } from "../../../../host/host.ts";
-import type { ClusterClient } from "../../../../topologies/client-interface.ts";
+import type { ClusterClient } from "../../../../topologies/clients/client-interface.ts";
 import { Lease } from "../../../../topologies/wal-stream/supervised/lease.ts";
 
 test("a lease keeps its latest epoch when it is released, and when a replaced primary takes it", async () => {

@@ -4,7 +4,7 @@ import { defaultSupervisorParts, type SupervisorParts } from "../../../../topolo
 import { supervised, walStreamSupervised } from "../../../../topologies/wal-stream/supervised/supervised.ts";
 import { NODE_SENTENCES, type Sentences } from "../support/sentences.ts";
 import { Story } from "../support/story.ts";
-import type { NodeState } from "../../../../topologies/topology.ts";
+import type { NodeState } from "../../../../topologies/definition/topology.ts";
 import { leaseIsRenewed, primaryLease } from "../../../../topologies/wal-stream/checks/supervisor-invariants.ts";
 import { primary, violationOf } from "../support/states.ts";
 

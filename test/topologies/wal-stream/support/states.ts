@@ -1,6 +1,6 @@
 import type { TraceEvent, TraceValue } from "../../../../host/trace.ts";
-import type { StepInvariant } from "../../../../topologies/step-invariant.ts";
-import type { NodeState } from "../../../../topologies/topology.ts";
+import type { StepInvariant } from "../../../../topologies/definition/step-invariant.ts";
+import type { NodeState } from "../../../../topologies/definition/topology.ts";
 
 export type Fields = Readonly<Record<string, TraceValue>>;
 

@@ -15,16 +15,16 @@ import {
   type ClusterClient,
   type ReadTarget,
   type SyncMode,
-} from "../../../../topologies/client-interface.ts";
-import type { ClientOperation } from "../../../../topologies/operation.ts";
-import { epochOf, placeOf } from "../../../../topologies/position.ts";
+} from "../../../../topologies/clients/client-interface.ts";
+import type { ClientOperation } from "../../../../topologies/operations/operation.ts";
+import { epochOf, placeOf } from "../../../../topologies/operations/position.ts";
 import type {
   ClusterConfig,
   ClusterSettings,
   NodeState,
   ReplicaReport,
   Topology,
-} from "../../../../topologies/topology.ts";
+} from "../../../../topologies/definition/topology.ts";
 import { NODE_SENTENCES, type Sentences } from "./sentences.ts";
 
 const LIKENESS = {

@@ -1,0 +1,20 @@
+import { warnings } from "../../host/warnings.ts";
+
+/** The mode that the bare name of a design stands for. */
+export const SHORT_NAMES: ReadonlyMap<string, string> = new Map([
+  ["raft", "raft:read-index"],
+  ["sharded", "sharded:read-index"],
+  ["wal-stream", "wal-stream:semi"],
+  ["shared-disk", "shared-disk:careful"],
+]);
+
+/**
+ * Replaces a short name by its mode, and tells the user once. Call it where a user's word comes in, so that plans,
+ * cases and reports hold only full names.
+ */
+export function expandDesignName(word: string): string {
+  const mode = SHORT_NAMES.get(word);
+  if (mode === undefined) return word;
+  warnings.add({ kind: "short-name", where: word, key: mode });
+  return mode;
+}

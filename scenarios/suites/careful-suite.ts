@@ -1,0 +1,147 @@
+import type { Suite, SuiteEntry } from "../../runs/suite.ts";
+import { scenarios } from "../catalogue.ts";
+import { RESENT_SCENARIOS } from "../failures/resent.ts";
+
+/** The seeds of the whole suite. */
+const SEEDS = 100_000;
+
+/**
+ * The relative number of seeds that each careful mode gets in a short scenario. A sharded run takes seven times as long
+ * as a run of WAL streaming, so equal numbers would spend nearly all the time on sharding.
+ */
+const SHARES: ReadonlyMap<string, number> = new Map([
+  ["single", 150],
+  ["shared-disk:careful", 40],
+  ["wal-stream:async", 100],
+  ["wal-stream:semi", 100],
+  ["wal-stream:full", 100],
+  ["wal-stream:semi:supervised", 40],
+  ["wal-stream:async:supervised", 40],
+  ["wal-stream:standby", 100],
+  ["raft:read-index", 40],
+  ["raft:lease", 40],
+  ["raft:leader", 40],
+  ["raft:stale-reads", 40],
+  ["sharded:read-index", 15],
+  ["sharded:lease", 15],
+  ["sharded:wal-stream", 20],
+  ["object-store:backup", 100],
+  ["object-store:writer", 100],
+  ["upgrade:single", 20],
+  ["upgrade:async", 30],
+  ["upgrade:semi", 30],
+  ["upgrade:raft", 15],
+]);
+
+/** Scenarios with random faults and short runs. */
+const SHORT = [
+  "register",
+  "counter",
+  "set",
+  "bank",
+  "list-append",
+  "hot-key",
+  "broken-disk",
+  "failover",
+  "ranked-failover",
+  "hard-failover",
+  "tolerated-faults",
+  "blackouts",
+  "calm-steps",
+  "torn-manifest",
+  "paused-replica",
+  "disk-partition",
+  "disk-server-down",
+  "stale-promotion",
+  "early-reads",
+  "double-failover",
+  "returning-primary",
+  "restarted-primary",
+  "late-renewals",
+  "chosen-sync-failover",
+  "raft-chaos",
+  "ranked-raft-chaos",
+  "rotten-log",
+  "power-losses",
+  "returning-leader",
+  "removed-leader",
+  "bridged-leader",
+  "early-answers",
+  "upgrade-chaos",
+  "slow-replicas",
+  "failing-coordinator",
+  "divided-members",
+];
+
+/** Scenarios whose runs take several times as long. Each gets a third as many seeds as a short scenario. */
+const LONG = [
+  "long-outages",
+  "repeated-failovers",
+  "dense-faults",
+  "competing-operations",
+  "interrupted-reactions",
+  "operator-actions",
+  "storage-faults",
+  "busy-clients",
+  "stalled-disk",
+  "paused-reads",
+  "ablation",
+  "interrupted-copies",
+  "renewed-replicas",
+  "membership",
+  "left-behind",
+  "cut-handover",
+  "expired-sessions",
+  "shard-chaos",
+  "lost-answers",
+  "cut-transfers",
+  "wide-reads",
+  "interrupted-rewind",
+  "undone-change",
+  "rival-promotions",
+  "alternating-outages",
+  "restored-backup",
+  "absent-writer",
+  "long-fork",
+  "moving-accounts",
+  "add-replicas-struck",
+  "upgrade-to-raft-struck",
+  "upgrade-to-shards-struck",
+  ...RESENT_SCENARIOS,
+];
+
+/**
+ * Returns an entry for each careful mode that should keep its promises in a scenario. Its seeds are only a proportion.
+ */
+function sharesOf(scenario: string, factor: number): SuiteEntry[] {
+  const expectations = scenarios.get(scenario)?.expectations;
+  // A name without a scenario is reported when the suite's modes are listed.
+  if (expectations === undefined) return [{ scenario, seeds: 0 }];
+  return [...SHARES]
+    .filter(([topology]) => expectations.get(topology)?.kind === "holds")
+    .map(([topology, share]) => ({ scenario, topologies: [topology], seeds: share * factor }));
+}
+
+/** Scales the seeds of entries so that there are exactly {@link SEEDS}, however many scenarios there are. */
+function scaled(entries: readonly SuiteEntry[]): SuiteEntry[] {
+  const all = entries.reduce((sum, { seeds }) => sum + seeds, 0);
+  let before = 0;
+  return entries.map((entry) => {
+    const first = Math.round((before * SEEDS) / all);
+    before += entry.seeds;
+    return { ...entry, seeds: Math.round((before * SEEDS) / all) - first };
+  });
+}
+
+const entries = scaled([...SHORT.flatMap((name) => sharesOf(name, 3)), ...LONG.flatMap((name) => sharesOf(name, 1))]);
+
+/** Looks for false alarms and rare bugs. Every mode is expected to hold, so each violation is one or the other. */
+export const careful: Suite = {
+  name: "careful",
+  summary: "100,000 seeds with faults over all careful modes, none of which may raise an alarm: for a few hours",
+  entries,
+  cases: [],
+  // Claims are recorded with far fewer seeds. A maximum grows with the number of runs, so it would not match the
+  // record.
+  judgesClaims: false,
+};

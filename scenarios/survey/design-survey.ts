@@ -1,0 +1,259 @@
+/** Finds out by a few runs what a search must know about a design, so that the design need not declare it. */
+
+import type { Step } from "../../runs/faults/trigger.ts";
+import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
+import { isSlowProgram } from "../../runs/program-run.ts";
+import { runPlanOn, type RunPlanOptions, type RunReport } from "../../runs/run.ts";
+import type { DrawnPlan } from "../../runs/scenario.ts";
+import type { StepListener } from "../../runs/world.ts";
+import { realProgramOf, type WithRealProgram } from "../../topologies/definition/real-program.ts";
+import type { ClusterConfig, Topology } from "../../topologies/definition/topology.ts";
+import { surveyApplication, type ApplicationSurvey } from "./application-survey.ts";
+import { listCandidateInvariants } from "./candidate-invariant.ts";
+import { surveyPhases, type PhaseSurvey } from "../checklist/phase-survey.ts";
+import { kindOfStep, surveyFailover, type FailoverSurvey } from "./failover-survey.ts";
+import type { Duration, Plan } from "../kit.ts";
+import { hasApplicationNodes, isApplication, isReplicated, selectStores } from "./node-roles.ts";
+import { ProgramSurvey, type SurveyedProgram } from "./program-survey.ts";
+import { surveyStorage, type StorageSurvey } from "../storage-faults/survey.ts";
+import { calmPlan, SMALL_ENGINE, withWorkload } from "./survey-plan.ts";
+import type { SurveyOptions } from "../sweep/survey.ts";
+import { surveyTraffic, type TrafficSurvey } from "./traffic-survey.ts";
+
+/** What a scenario that adapts to a design reads of its declarations. */
+export type SurveyedDesign = WithRealProgram &
+  Pick<Topology, "faultModel" | "operations" | "failover"> &
+  Partial<
+    Pick<
+      Topology,
+      "actions" | "fileSystem" | "leaderless" | "place" | "promises" | "services" | "settings" | "workload"
+    >
+  >;
+
+/** What the runs showed. It is plain data, and the same on every machine. */
+export interface DesignSurvey extends FailoverSurvey {
+  /** The number of nodes in a plan that asks for three. Applications count too. */
+  readonly nodes: number;
+  /** Only a design with an application or a client program has it. */
+  readonly application?: ApplicationSurvey | undefined;
+  readonly storage: StorageSurvey;
+  /** The long-lived programs of the nodes, if those run Linux programs. Default none. */
+  readonly programs?: readonly SurveyedProgram[];
+  /** The same for the old build, if the design has one. */
+  readonly oldStorage?: StorageSurvey;
+  /** Only the complete survey of a real program has it. The hunt of an application does without it. */
+  readonly phases?: PhaseSurvey;
+  /** Only the complete survey of a real program has it. */
+  readonly traffic?: TrafficSurvey;
+  /** The exported names of the ready-made invariants that the design lacks, and that were tested and held. */
+  readonly fittingInvariants: readonly string[];
+  /** The plans of the survey in which a server broke an assertion. No scenario need ever break it again. */
+  readonly breakingPlans?: readonly Plan[];
+}
+
+export interface DesignSurveyOptions extends SurveyOptions, Pick<RunPlanOptions, "moreInvariants"> {
+  /** Is given each plan before it runs, and may throw to end the survey. */
+  readonly beforeRun?: (plan: Plan) => Promise<void>;
+  /** Is given the report of each run. */
+  readonly afterRun?: (report: RunReport, plan: Plan) => void;
+}
+
+/** The options of the runs that follow the one which has looked for applications. */
+type KnownRoles = DesignSurveyOptions & Pick<DesignSurvey, "application">;
+
+export async function surveyDesign(design: Topology, options: DesignSurveyOptions): Promise<DesignSurvey> {
+  let survey = await beginSurvey(design, options);
+  while (!servesEveryScenario(design, survey)) survey = await completeSurvey(design, survey, options);
+  return survey;
+}
+
+/** Makes the runs that the opening of a checklist needs. For a model, these are all. */
+export function beginSurvey(design: Topology, options: DesignSurveyOptions): Promise<DesignSurvey> {
+  return notingBreakingPlans(options, (noting) => surveyBuilds(design, noting));
+}
+
+/** Whether a survey has all that a hunt needs. */
+export function isComplete(design: Topology, survey: DesignSurvey): boolean {
+  return realProgramOf(design) === undefined || survey.traffic !== undefined;
+}
+
+/** Whether a survey also serves the scenarios that a hunt leaves out, but that a user may name. */
+export function servesEveryScenario(design: Topology, survey: DesignSurvey): boolean {
+  return realProgramOf(design) === undefined || survey.phases !== undefined;
+}
+
+/**
+ * Adds what only the items for disks and the random runs of a real program need. The hunt of an application has no items for
+ * disks, so only a second call adds its phases.
+ */
+export async function completeSurvey(
+  design: Topology,
+  begun: DesignSurvey,
+  options: DesignSurveyOptions,
+): Promise<DesignSurvey> {
+  if (servesEveryScenario(design, begun)) return begun;
+  return notingBreakingPlans(options, async (noting) => {
+    const known = { ...noting, application: begun.application };
+    const needsPhases = !hasApplicationNodes(begun) || isComplete(design, begun);
+    const phases = needsPhases && { phases: await observePhases(design, begun, known) };
+    return { ...begun, ...phases, traffic: begun.traffic ?? (await observeTraffic(design, begun, known)) };
+  });
+}
+
+async function notingBreakingPlans(
+  options: DesignSurveyOptions,
+  makeRuns: (options: DesignSurveyOptions) => Promise<DesignSurvey>,
+): Promise<DesignSurvey> {
+  const added: Plan[] = [];
+  const afterRun = (report: RunReport, plan: Plan): void => {
+    if (report.findings.some(({ kind }) => kind === "assertion-broken")) added.push(plan);
+    options.afterRun?.(report, plan);
+  };
+  const survey = await makeRuns({ ...options, afterRun });
+  return added.length === 0 ? survey : { ...survey, breakingPlans: [...(survey.breakingPlans ?? []), ...added] };
+}
+
+async function surveyBuilds(design: Topology, given: DesignSurveyOptions): Promise<DesignSurvey> {
+  const program = realProgramOf(design);
+  if (program === undefined) return surveyNewBuild(design, given);
+  const application = await observeApplication(design, given);
+  const options = { ...given, application };
+  const survey = { ...(await surveyNewBuild(design, options)), ...(application && { application }) };
+  if (program.upgrade === undefined) return survey;
+  return { ...survey, oldStorage: (await observeStorage(design, { ...options, build: "old" })).storage };
+}
+
+async function surveyNewBuild(design: Topology, options: KnownRoles): Promise<DesignSurvey> {
+  const nodes = design.place(storagePlan(design).cluster).nodes.length;
+  const isLone = !isReplicated({ ...options, nodes });
+  if (isLone && (nodes > 1 || isSlowProgram(design))) return { ...(await surveyLoneProgram(design, options)), nodes };
+  const candidates = listCandidateInvariants(design);
+  const failover = await surveyFailover(design, {
+    application: options.application,
+    run: (plan, observers) => runObserved(design, plan, { ...options, moreInvariants: candidates }, observers),
+  });
+  const ofStorage = await observeStorage(design, options);
+  const fittingInvariants = isLone ? [] : candidates.filter(({ fits }) => fits).map(({ name }) => name);
+  return { ...failover, nodes, ...ofStorage, fittingInvariants };
+}
+
+function storagePlan(design: Topology): Plan {
+  const calm = calmPlan(design);
+  const plan = { ...calm, cluster: { ...calm.cluster, engine: SMALL_ENGINE } };
+  return realProgramOf(design) === undefined ? plan : followingRenames(plan);
+}
+
+/** The survey must know the files by the same names as the faults that it aims; see `fitToDesign`. */
+function followingRenames(plan: Plan): Plan {
+  return { ...plan, cluster: { ...plan.cluster, followsRenames: true } };
+}
+
+/** @param shown the plan that the caller of the survey is told of */
+async function runObserved(
+  design: Topology,
+  plan: Plan,
+  { beforeRun, afterRun, application: _, ...options }: KnownRoles,
+  observers: Partial<RunPlanOptions>,
+  shown = plan,
+): Promise<RunReport> {
+  await beforeRun?.(shown);
+  const report = await runPlanOn(design, plan, { ...options, ...observers, unmeasured: true });
+  afterRun?.(report, shown);
+  return report;
+}
+
+function observeApplication(design: Topology, options: DesignSurveyOptions): Promise<ApplicationSurvey | undefined> {
+  return surveyApplication(design, (parts, observers) =>
+    runObserved(design, { ...calmPlan(design), ...parts }, options, { ...observers, runsOnce: true }),
+  );
+}
+
+/** The same run shows the programs of the nodes, because its only fault comes after nearly all its operations. */
+async function observeStorage(
+  design: Topology,
+  { build, ...options }: KnownRoles & Pick<ClusterConfig, "build">,
+  onStep?: StepListener,
+): Promise<Pick<DesignSurvey, "storage" | "programs">> {
+  const calm = storagePlan(design);
+  const [workload = "register"] = supportedWorkloads(design);
+  const seen = new ProgramSurvey();
+  const storage = await surveyStorage(
+    workload,
+    design.place(calm.cluster),
+    isSlowProgram(design),
+    (parts, onCall, isOver) => {
+      const faults = parts.faults.map((fault) => ({ ...fault, on: selectStores(options) }));
+      const plan = { ...calm, ...parts, faults, ...(build && { cluster: { ...calm.cluster, build } }) };
+      return runObserved(design, withWorkload(plan, design), options, {
+        onStepTaken(step, host, at) {
+          if (!isApplication(options, host)) onCall(step, host, at);
+          onStep?.(step, host, at);
+        },
+        onPrograms: (running) => seen.addSample(running),
+        ...(isOver && { observe: () => isOver }),
+      });
+    },
+  );
+  const programs = seen.listLongLived();
+  return { storage, ...(programs.length > 0 && { programs }) };
+}
+
+function observePhases(design: Topology, survey: DesignSurvey, options: KnownRoles): Promise<PhaseSurvey> {
+  const { schema, scenario, topology, seed, onCall } = calmPlan(design);
+  const named = { schema, scenario, topology, seed, ...(onCall && { onCall }), faults: [] };
+  const complete = (drawn: DrawnPlan): Plan => followingRenames({ ...named, ...drawn });
+  // Without the observers, a run of the whole plan would simulate a day.
+  return surveyPhases(design, survey, runningOnce(design, options, complete));
+}
+
+function observeTraffic(design: Topology, survey: DesignSurvey, options: KnownRoles): Promise<TrafficSurvey> {
+  const [workload = "register"] = supportedWorkloads(design);
+  const complete = (parts: Partial<Plan>): Plan => ({ ...storagePlan(design), ...parts });
+  return surveyTraffic(workload, survey, runningOnce(design, options, complete));
+}
+
+/**
+ * Returns the function with which a survey of a real program runs its own parts of a plan. The caller of the survey is
+ * told of `shown`, if that is given.
+ */
+function runningOnce<Parts>(
+  design: Topology,
+  options: KnownRoles,
+  complete: (parts: Parts) => Plan,
+): (parts: Parts, observers: Partial<RunPlanOptions>, shown?: Parts) => Promise<RunReport> {
+  const planOf = (parts: Parts): Plan => withWorkload(complete(parts), design);
+  return (parts, observers, shown) =>
+    runObserved(design, planOf(parts), options, { ...observers, runsOnce: true }, shown && planOf(shown));
+}
+
+/**
+ * Surveys a store without replicas, with as few starts as possible, because a start can cost more than all writes. No
+ * other node can take over, so the crash in the survey of the storage shows all that a failure causes.
+ */
+async function surveyLoneProgram(design: Topology, options: KnownRoles): Promise<Omit<DesignSurvey, "nodes">> {
+  const nodes = design.place(calmPlan(design).cluster).nodes.map(({ name }) => name);
+  const [usual, rare] = [new Map<string, Step>(), new Map<string, Step>()];
+  const taken: { readonly step: Step; readonly at: Duration }[] = [];
+  const messages = new Set<string>();
+  const afterRun = (report: RunReport, plan: Plan): void => {
+    const crashed = (report.faults[0]?.strike?.from ?? Infinity) - (report.faultsFrom ?? 0);
+    for (const { step, at } of taken.splice(0)) (at <= crashed ? usual : rare).set(JSON.stringify(step), step);
+    options.afterRun?.(report, plan);
+  };
+  const ofStorage = await observeStorage(design, { ...options, afterRun }, (step, host, at) => {
+    if (!nodes.includes(host)) return;
+    taken.push({ step: kindOfStep(step), at });
+    // Clients do not talk to a database behind an application, so its messages are those between nodes.
+    if ("message" in step && nodes.length > 1 && !isApplication(options, host)) messages.add(step.message);
+  });
+  return {
+    ...ofStorage,
+    usual: [...usual.values()],
+    rare: [...rare].flatMap(([key, step]) => (usual.has(key) ? [] : [step])),
+    takeover: undefined,
+    movesPrimary: false,
+    opensEngine: false,
+    messages: [...messages],
+    fittingInvariants: [],
+  };
+}

@@ -1,0 +1,27 @@
+/** Derives the times that scenarios allow a design from those that its survey has measured. */
+
+import { MILLISECOND, type Duration } from "../kit.ts";
+import type { StorageSurvey } from "../storage-faults/survey.ts";
+
+const SHORTEST_TAKEOVER: Duration = 300 * MILLISECOND;
+const MIN_PATIENCE: Duration = 50 * MILLISECOND;
+
+/** Returns the time that scenarios allow for a failover of the design. */
+export function paceOfFailover({ takeover = 0 }: { readonly takeover: Duration | undefined }): Duration {
+  return Math.max(takeover, SHORTEST_TAKEOVER);
+}
+
+/**
+ * Returns the time between two changes, the time until the nodes serve again after a crash, and how long clients wait.
+ *
+ * @param failover 0 if no node takes over from another
+ */
+export function paceOfWrites(
+  { writeTime, restartTime }: StorageSurvey,
+  failover: Duration,
+): Readonly<Record<"period" | "outage" | "patience", Duration>> {
+  const period = Math.max(MILLISECOND, 3 * writeTime);
+  // The crash of one node may cost a cluster more time than the crash of all, because the others must notice it first.
+  const outage = Math.max(restartTime, failover);
+  return { period, outage, patience: Math.max(MIN_PATIENCE, 5 * period, Math.floor(outage / 4)) };
+}
