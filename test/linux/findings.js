@@ -30,6 +30,10 @@ export default serverDesign("/usr/bin/redis-server", {
   },
 });`;
 
+/** What release 1.5.0 saved for every crash of that Redis: the last line with a word for an error. */
+const RELEASED_DETAIL =
+  "the program ended with SIGABRT: Some other issues could be detected by redis-server --check-system";
+
 /** The runs in which a hunt of the template tries all items of its checklist. */
 const CHECKLIST_RUNS = 130;
 
@@ -96,10 +100,13 @@ export function checkRedisCrashes(project) {
   const isNew = first.knownRuns === 0 && first.crashes[0]?.stack?.includes("debugCommand") === true;
   check("a known assertion of Redis does not hide its panic", isNew, first.stdout);
   const { path, saved } = readCase(project, "known");
-  writeFileSync(path, JSON.stringify({ ...saved, shows: { ...saved.shows, stack: undefined } }));
+  writeFileSync(
+    path,
+    JSON.stringify({ ...saved, shows: { ...saved.shows, detail: RELEASED_DETAIL, stack: undefined } }),
+  );
   const second = hunt();
   check(
-    "a case without a stack matches by its message",
+    "a released case without a stack matches by its message",
     second.knownRuns > 0 && second.crashes.length === 0,
     second.stdout,
   );
