@@ -4,6 +4,7 @@ import { compareNeeds, findRarestNeed, NEEDS, type FindingNeed, type Need } from
 import { isSameFinding, type FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
 import { removeNeed } from "../runs/plans/plan-needs.ts";
 import type { Plan } from "../runs/plans/plan.ts";
+import { drawVariant } from "../runs/plans/variants.ts";
 import { isSlowProgram } from "../runs/program-run.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import { findingsOf } from "./known-findings.ts";
@@ -61,8 +62,10 @@ export async function proveRarerNeed(first: Sighting, known: Need, examiner: Exa
   const needs = rarestNeedOf(first);
   if (compareNeeds(needs, known) <= 0) return undefined;
   for (const salt of listSalts(0, SALTS_OF_PROOF)) {
-    if (salt > 0 && !(await recursOften(first, [salt], examiner))) return undefined;
-    const milder = await tryWithout(needs, first, [salt], examiner);
+    const control =
+      salt === 0 ? first : await findAgain(first.identity, varyAsWithout(needs, first.plan, salt), examiner);
+    if (control === undefined) return undefined;
+    const milder = await tryWithout(needs, control, [0], examiner);
     if (milder !== undefined) return proveRarerNeed(milder, known, examiner);
   }
   return { ...first, need: { needs } };
@@ -113,6 +116,14 @@ async function recursOften(
     if ((await findAgain(identity, addSalt(plan, salt), examiner)) !== undefined) wanted--;
   }
   return wanted === 0;
+}
+
+/**
+ * A kill takes the place of a rarer fault, so only chance differs without it. Without a delay, however, all later steps move.
+ * A race that the delay has lined up would then seem to need it, unless the control moves these steps too.
+ */
+function varyAsWithout(need: Need, plan: Plan, salt: number): Plan {
+  return need === "kill-or-network" ? drawVariant(plan, salt) : addSalt(plan, salt);
 }
 
 function addSalt(plan: Plan, added: number): Plan {

@@ -10,16 +10,22 @@ import type { Topology } from "../../topologies/definition/topology.ts";
 const LOSS = { kind: "lost-write" } as const;
 const design = {} as Topology;
 const FAULTS: Fault[] = [{ kind: "power-loss" }, { kind: "disk-full" }];
-const plan = { ...machines("nvme"), faults: FAULTS.map((fault) => strike(1, 1, ALL_NODES, fault)) } as unknown as Plan;
+const planWith = (faults: Fault[]) =>
+  ({
+    ...machines("nvme"),
+    clients: [],
+    faults: faults.map((fault) => strike(1e6, 1e6, ALL_NODES, fault)),
+  }) as unknown as Plan;
+const plan = planWith(FAULTS);
 const has = ({ faults }: Plan, kind: Fault["kind"]): boolean => faults.some(({ fault }) => fault.kind === kind);
 
 /** Returns the first run of the plan and an examiner, for a design that loses a write in the plans that `fails` accepts. */
-async function prepare(fails: (plan: Plan) => boolean) {
+async function prepare(fails: (plan: Plan) => boolean, first = plan) {
   const run = addNeeds((tried) => {
     const result = fails(tried) ? { verdict: "violated", findings: [LOSS] } : { verdict: "holds", findings: [] };
     return Promise.resolve(result as unknown as SearchedRun);
   }, design);
-  return { first: { plan, run: await run(plan), identity: LOSS }, examiner: { design, run } };
+  return { first: { plan: first, run: await run(first), identity: LOSS }, examiner: { design, run } };
 }
 
 test.each<[string, (plan: Plan) => boolean]>([
@@ -43,6 +49,14 @@ test("a finding differs from a known one only if it needs more", async () => {
   const { first, examiner } = await prepare((tried) => has(tried, "power-loss"));
   expect((await proveRarerNeed(first, "kill-or-network", examiner)).need).toEqual({ needs: "power-loss" });
   expect(await proveRarerNeed(first, "power-loss", examiner)).toBeUndefined();
+});
+
+test("a race that a pause has merely lined up is not told from the same race without a fault", async () => {
+  const paused = planWith([{ kind: "pause" }]);
+  const linedUp = await prepare(({ faults }) => faults[0]?.lasts === paused.faults[0].lasts, paused);
+  expect(await proveRarerNeed(linedUp.first, "no-fault", linedUp.examiner)).toBeUndefined();
+  const caused = await prepare((tried) => has(tried, "pause"), paused);
+  expect((await proveRarerNeed(caused.first, "no-fault", caused.examiner)).need).toEqual({ needs: "kill-or-network" });
 });
 
 test("strict POSIX is only an upper bound of the need, if the story has met the finding on ext4", () => {
