@@ -1,13 +1,8 @@
 /** How a design is set up on a system: its machines, its settings, and the failures that can strike it. */
 
 import type { Duration } from "../host/time.ts";
-import type {
-  ClusterConfig,
-  ClusterSettings,
-  NodePlacement,
-  Placement,
-  Topology,
-} from "../topologies/definition/topology.ts";
+import type { NodePlacement, Placement } from "../topologies/definition/placement.ts";
+import type { ClusterConfig, ClusterSettings, Topology } from "../topologies/definition/topology.ts";
 import { usesObjectStore } from "../topologies/definition/uses-object-store.ts";
 import { CHECKPOINT_BYTES } from "./object-store.ts";
 import { FAILURE_KINDS, type FailureKind, type System } from "./system.ts";

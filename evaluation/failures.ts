@@ -16,7 +16,8 @@ import type { Fault, FaultSubject, PlannedFault } from "../runs/faults/fault.ts"
 import type { RunMetrics } from "../runs/metrics/measure-run.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { ownTopologies } from "../scenarios/definition/own-topologies.ts";
-import type { NodePlacement, Topology } from "../topologies/definition/topology.ts";
+import type { NodePlacement } from "../topologies/definition/placement.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import {
   canStrike,
   hasOwnDisk,

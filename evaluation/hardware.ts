@@ -2,7 +2,7 @@ import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
 import type { ClusterMachines } from "../runs/cluster.ts";
 import { linkProfile, type DiskNumbers, type NetworkNumbers } from "../runs/plans/hardware.ts";
 import { NETWORK, NVME, type DiskProfile } from "../sim/fs/disk-profile.ts";
-import type { ObjectStoreNumbers } from "../topologies/definition/topology.ts";
+import type { ObjectStoreNumbers } from "../topologies/definition/placement.ts";
 import type { CostConstant } from "./costs.ts";
 import { DEFAULT_SYSTEM, type Latency, type System } from "./system.ts";
 

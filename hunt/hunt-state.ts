@@ -1,7 +1,7 @@
 /** What a hunt hands on to the next one that resumes it. */
 import * as v from "valibot";
 import { count } from "../report/schema-parts.ts";
-import { entrySchema } from "../report/suite-report.ts";
+import { entrySchema } from "../report/entry-schema.ts";
 import { planSchema } from "../runs/plans/plan-schema.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 

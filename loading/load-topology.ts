@@ -11,7 +11,8 @@ import { completeTopology, type Design } from "../topologies/definition/design.t
 import { FAULT_KINDS } from "../topologies/definition/fault-model.ts";
 import { OPERATION_NAMES } from "../topologies/operations/operation.ts";
 import type { ModePromise } from "../topologies/definition/promises.ts";
-import { SERVICES, type OperatorAction, type Topology } from "../topologies/definition/topology.ts";
+import { SERVICES } from "../topologies/definition/placement.ts";
+import type { OperatorAction, Topology } from "../topologies/definition/topology.ts";
 import { isOwnDesign } from "../topologies/definition/family.ts";
 import { isMessageId, type MessageId } from "../messages/english.ts";
 import { didYouMean } from "../terminal/arguments.ts";

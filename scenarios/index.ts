@@ -32,7 +32,7 @@ export type { Fault, FaultSubject, PlannedFault } from "../runs/faults/fault.ts"
 export type { Moment, MomentKind } from "../runs/faults/moment.ts";
 export { KEPT_PARTS, type KeptPart } from "../sim/fs/power-loss/kept-part.ts";
 export type { CallStep, EventStep, MessageStep, Step, Trigger, UnusualSteps } from "../runs/faults/trigger.ts";
-export type { ObjectStoreNumbers } from "../topologies/definition/topology.ts";
+export type { ObjectStoreNumbers } from "../topologies/definition/placement.ts";
 export type { DiskNumbers, DiskProfileName, NetworkNumbers } from "../runs/plans/hardware.ts";
 export type { Load, RateChange, Recovery } from "../runs/load/load.ts";
 export type {

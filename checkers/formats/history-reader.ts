@@ -16,7 +16,7 @@ import { isLoggerLine, readLogLine, readLogMap } from "./jepsen-log.ts";
 import { refuseCompletion } from "./left-out.ts";
 import { readLogFields } from "./log-fields.ts";
 import { LineSplitter } from "./syntax/line-splitter.ts";
-import { HISTORY_NAMES, linesWithin } from "./syntax/lines-within.ts";
+import { linesWithin } from "./syntax/lines-within.ts";
 import { InexactNumberError, requireExact, requireShallow } from "./syntax/plain-value.ts";
 import { porcupineOperation, PorcupineEvents } from "./porcupine.ts";
 import { MAX_PART_LENGTH, type TakePart, type TextParts } from "./syntax/text-parts.ts";
@@ -28,9 +28,8 @@ import { SkippedLines } from "./skipped-lines.ts";
 import { pythonLiteral } from "./syntax/python-literal.ts";
 import { TimedOperations } from "./timed-operations.ts";
 import { msg } from "../../host/text/translatable.ts";
-import { COLUMNS, fieldFor, isMap, isOperation, plainName, roleOf, type Fields } from "./usual-fields.ts";
-
-const LIST_NAME = new RegExp(`^(?:${HISTORY_NAMES})$`, "i");
+import { COLUMNS, isMap, type Fields } from "./usual-fields.ts";
+import { historyWithin } from "./history-within.ts";
 
 export type { ReadOptions };
 
@@ -354,48 +353,4 @@ function wholeJson(text: string): unknown {
   } catch {
     return pythonLiteral(text);
   }
-}
-
-/** Returns the entries of a list, or of a map that holds one, such as Jepsen's test map; undefined for an entry. */
-function historyWithin(data: unknown): readonly unknown[] | undefined {
-  if (Array.isArray(data)) return data as readonly unknown[];
-  if (typeof data !== "object" || data === null || "process" in data) return undefined;
-  if ("type" in data && typeof data.type !== "object") return undefined;
-  // Most entries hold no list.
-  if (!Object.values(data).some((value) => typeof value === "object" && value !== null)) return undefined;
-  if ("history" in data) return Array.isArray(data.history) ? data.history : undefined;
-  const lists = Object.entries(data).filter(
-    ([name, value]) => LIST_NAME.test(name) && isHistory(value, !isOperation(data)),
-  );
-  return lists.length === 1 ? (lists[0]?.[1] as readonly unknown[]) : rowsOf(data as Fields);
-}
-
-/**
- * Returns whether a value lists entries, rather than the steps of a transaction.
- *
- * @param alone whether the map around it cannot be a transaction
- */
-function isHistory(value: unknown, alone: boolean): boolean {
-  const first: unknown = Array.isArray(value) ? value[0] : undefined;
-  if (typeof first !== "object" || first === null || Array.isArray(first)) return false;
-  if ("Call" in first || "call" in first || ("type" in first && (first.type === "invoke" || first.type === "ok")))
-    return true;
-  return alone && typeof fieldFor(first, "function") === "string" && isOperation(first);
-}
-
-/** Returns the rows of a table of operations that is written by columns, as pandas does; undefined if it is none. */
-function rowsOf(table: Fields): readonly Fields[] | undefined {
-  const { columns: names, data: rows } = table;
-  if (Array.isArray(names) && Array.isArray(rows)) {
-    return (rows as Fields[]).map((row) => Object.fromEntries(names.map((name, at) => [String(name), row[at]])));
-  }
-  const columns = Object.entries(table);
-  const isTable =
-    columns.length > 1 &&
-    columns.every(([, column]) => typeof column === "object" && column !== null) &&
-    columns.some(([name]) => plainName(name) === "type" || roleOf(name) === "function");
-  if (!isTable) return undefined;
-  return Object.keys(columns[0]?.[1] as object).map((row) =>
-    Object.fromEntries(columns.map(([name, column]) => [name, (column as Fields)[row]])),
-  );
 }

@@ -7,7 +7,8 @@ import { natural } from "../../runs/plans/basic-schemas.ts";
 import { completeTopology } from "../../topologies/definition/design.ts";
 import { FAULT_KINDS } from "../../topologies/definition/fault-model.ts";
 import type { ModePromise } from "../../topologies/definition/promises.ts";
-import { SERVICES, type Topology } from "../../topologies/definition/topology.ts";
+import { SERVICES } from "../../topologies/definition/placement.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import { clusterOf, placementOf } from "../deployment.ts";
 import type { System } from "../system.ts";
 

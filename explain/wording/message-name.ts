@@ -1,7 +1,7 @@
 import type { Message } from "../../host/text/message.ts";
 import { eventField, type Padded, type RunEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import { SERVICES } from "../../topologies/definition/topology.ts";
+import { SERVICES } from "../../topologies/definition/placement.ts";
 import { isMessageId } from "../../messages/english.ts";
 import { render, type Language } from "../../messages/render.ts";
 

@@ -16,7 +16,8 @@ import {
 import type { DrawnKind } from "../../topologies/definition/fault-model.ts";
 import { resolveSettings, type SettingValue } from "../../topologies/definition/settings.ts";
 import type { CompiledProgram, OtherProgram, ProgramRun } from "../../topologies/definition/compiled-program.ts";
-import type { ClusterConfig, RoleRule, SharedMount } from "../../topologies/definition/topology.ts";
+import type { SharedMount } from "../../topologies/definition/placement.ts";
+import type { ClusterConfig, RoleRule } from "../../topologies/definition/topology.ts";
 import type { Program } from "../program.ts";
 import { findTiers } from "./application-roles.ts";
 import { DiskImages } from "./disk-images.ts";

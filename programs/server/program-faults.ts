@@ -8,7 +8,7 @@ import {
   type FaultKind,
   type FaultModel,
 } from "../../topologies/definition/fault-model.ts";
-import type { SharedMount } from "../../topologies/definition/topology.ts";
+import type { SharedMount } from "../../topologies/definition/placement.ts";
 
 /** See `CompiledOptions`. */
 interface FaultOptions {

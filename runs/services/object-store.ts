@@ -3,7 +3,7 @@
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { drawLatency } from "../../sim/fs/disk-profile.ts";
-import type { ObjectStoreNumbers } from "../../topologies/definition/topology.ts";
+import type { ObjectStoreNumbers } from "../../topologies/definition/placement.ts";
 import { withTail } from "../plans/hardware.ts";
 
 /**

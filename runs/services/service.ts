@@ -7,7 +7,7 @@ import { fieldsOf } from "../../host/message-name.ts";
 import { serveCalls } from "../../topologies/blocks/calls.ts";
 import type { ObjectChanged, ServiceCalls } from "../../topologies/blocks/services.ts";
 import { compareKeys } from "../../topologies/operations/key-order.ts";
-import type { ServiceName } from "../../topologies/definition/topology.ts";
+import type { ServiceName } from "../../topologies/definition/placement.ts";
 import { NOTHING } from "../describe-stored.ts";
 import type { HarnessEvent } from "../events.ts";
 import type { AnswerRequest } from "./object-store.ts";

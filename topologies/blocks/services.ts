@@ -1,7 +1,7 @@
 import { checkKeys } from "../../host/check-keys.ts";
 import type { Host } from "../../host/host.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
-import type { ServiceName } from "../definition/topology.ts";
+import type { ServiceName } from "../definition/placement.ts";
 import { createMappingCaller, type Call } from "./calls.ts";
 import { checkHost, createAwaitCheck, type AwaitCheck } from "./misuse.ts";
 import { every } from "./tasks.ts";

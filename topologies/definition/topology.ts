@@ -11,6 +11,7 @@ import type { ModePromise } from "./promises.ts";
 import type { DeclaredSettings } from "./settings.ts";
 import type { StepInvariant } from "./step-invariant.ts";
 import type { Workload } from "./workload.ts";
+import type { ServiceName, Placement } from "./placement.ts";
 
 /**
  * The roles in a topology. Faults and operator steps target roles, not machines. An "application" is a real server that
@@ -18,60 +19,6 @@ import type { Workload } from "./workload.ts";
  * into it either way.
  */
 export type Role = "primary" | "leader" | "replica" | "coordinator" | "disk" | "application" | "database";
-
-/** The services that a design can ask for. Each runs on its own machine, which is named after the service. */
-export const SERVICES = ["coordinator", "object-store"] as const;
-/** The name of a service that a design can ask for. */
-export type ServiceName = (typeof SERVICES)[number];
-
-/** A machine of a topology and its mounts. */
-export interface NodePlacement {
-  readonly name: string;
-  readonly mounts: readonly ("local" | "shared")[];
-}
-
-/** The machines of a topology. */
-export interface Placement {
-  readonly nodes: readonly NodePlacement[];
-  /** The host that serves the disk mounted as "shared"; undefined if each node has only its own disk. */
-  readonly sharedDisk: string | undefined;
-  /** The mount options that the design depends on. The plan decides the others. */
-  readonly mount?: SharedMount;
-  /** The service "object-store" in plans that do not describe it. By default, it answers at once and never fails. */
-  readonly objectStore?: ObjectStoreNumbers;
-}
-
-/** The latency and the errors of the service "object-store". Each number defaults to that of Amazon S3 Standard. */
-export interface ObjectStoreNumbers {
-  /** The median latency of a get or list, and that of a put or delete. Default 26 ms and 70 ms. */
-  readonly read?: Duration;
-  readonly write?: Duration;
-  /** The latency that one request in a hundred exceeds. Default 86 ms and 137 ms, stretched like the median. */
-  readonly readP99?: Duration;
-  readonly writeP99?: Duration;
-  /** The bytes per second of one request. The transfer of an object adds to the latency. Default 85 MB/s. */
-  readonly bandwidth?: number;
-  /** How many requests in a million fail. Half of the changes that fail are made nevertheless. Default 100. */
-  readonly errorsPerMillion?: number;
-}
-
-/** A design's mount options for its shared disk. */
-export interface SharedMount {
-  /** Whether file attributes are cached for a while. */
-  readonly attributeCache?: boolean;
-  /** Which name lookups are cached: all, only those of existing names ("positive"), or none. */
-  readonly lookupCache?: "all" | "positive" | "none";
-  /**
-   * How the server exports the disk. With "sync", the default, its power loss undoes nothing that a client was told is
-   * durable. "async" breaks this rule of NFS to answer sooner.
-   */
-  readonly export?: "sync" | "async";
-  /**
-   * Whether the disk is a cluster file system: there is no server, and every host sees the disk as if it were local.
-   * Default false.
-   */
-  readonly posix?: boolean;
-}
 
 // `trial`, `timeWait`, `nativeRules` and the fields that begin with `follows` only keep the course of older cases. Keep them,
 // but add no such field for a mere change of timing, which docs/compatibility.md allows.

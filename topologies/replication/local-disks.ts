@@ -5,7 +5,8 @@ import {
   type FaultLimit,
   type FaultModel,
 } from "../definition/fault-model.ts";
-import type { ClusterConfig, Placement, ReplicaReport } from "../definition/topology.ts";
+import type { Placement } from "../definition/placement.ts";
+import type { ClusterConfig, ReplicaReport } from "../definition/topology.ts";
 
 /** What all designs have in common whose nodes hold all data on disks of their own. */
 

@@ -6,7 +6,8 @@ import type { Fault } from "../../../runs/faults/fault.ts";
 import { objectStoreBackup, objectStoreWriter } from "../../../topologies/object-store/object-store.ts";
 import { restoreAction } from "../../../topologies/object-store/operator.ts";
 import { WRITER_NODES } from "../../../topologies/object-store/writer-node.ts";
-import type { ObjectStoreNumbers, Topology } from "../../../topologies/definition/topology.ts";
+import type { ObjectStoreNumbers } from "../../../topologies/definition/placement.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 import { clientDoing, planOf, runOn, write } from "../../runs/support/scripted.ts";
 import { TestCluster, type RegisterClient } from "../support/cluster.ts";
 
