@@ -5,7 +5,7 @@ import { measurementsSchema } from "../evaluation/saved/measurements.ts";
 import { claimSchema, tableSchema } from "./claims-schema.ts";
 import { huntSchema, namedFinding } from "./hunt/hunt-schema.ts";
 import { count, message, names, rows } from "./schema-parts.ts";
-import { retest, entrySchema } from "./entry-schema.ts";
+import { entrySchema, type retest } from "./entry-schema.ts";
 
 /** The version of the format of `report.json`. Increase it whenever this build would misread an older report. */
 export const REPORT_SCHEMA = 2;

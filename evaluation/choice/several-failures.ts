@@ -1,5 +1,6 @@
 /** Counts copies and machines to tell what several failures at the same time do to a design. No run simulates them. */
 
+import { countTolerated } from "../../topologies/definition/fault-model.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { copiesOf, replicasOf } from "../deployment.ts";
@@ -16,9 +17,7 @@ export function harmOfFailures(topology: Topology, system: System, failures: num
   if (failures === 1) return undefined;
   const [copies, hasStore] = [copiesOf(topology, system), usesObjectStore(topology)];
   if (!hasStore && failures >= copies) return "no-copy-left";
-  const limit = topology.faultModel.within.get("wipe") ?? 0;
-  const tolerated = limit === "any" ? Infinity : limit === "minority" ? Math.floor((copies - 1) / 2) : limit;
-  if (failures > tolerated) return "too-many-disks";
+  if (failures > countTolerated(topology.faultModel, "wipe", copies)) return "too-many-disks";
   const isRepairedInTime = system.repair.machine <= system.needs.writesBackWithin;
   const left = replicasOf(topology, system) + 1 - failures;
   return isRepairedInTime || left >= machinesToWrite(topology, system) ? undefined : "too-few-left";

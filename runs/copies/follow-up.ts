@@ -3,7 +3,7 @@
  * must answer for it. It is an ordinary plan, so the fault model limits its faults, and the usual judges decide.
  */
 import type { Duration } from "../../host/time.ts";
-import type { FaultModel } from "../../topologies/definition/fault-model.ts";
+import { countTolerated } from "../../topologies/definition/fault-model.ts";
 import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import type { Fault, PlannedFault } from "../faults/fault.ts";
 import type { ClientPlan, ClientStep, Plan } from "../plans/plan.ts";
@@ -33,15 +33,9 @@ const CLIENT = "follow-up";
 export function planFollowUps(run: SimulatedRun, pace: FollowUpPace): FollowUp[] {
   const { world, topology, copies } = run;
   const { operations, cluster } = world;
-  const powerLosses = countPowerLosses(topology.faultModel, cluster.machines.size);
+  const powerLosses = countTolerated(topology.faultModel, "power-loss", cluster.machines.size);
   const finder = new HintFinder({ copies, operations, end: world.healedAt() ?? 0, powerLosses, ...pace });
   return finder.findBest().map((hint) => ({ hint: hint.kind, plan: planFollowUp(run, hint, pace) }));
-}
-
-function countPowerLosses({ within }: FaultModel, nodes: number): number {
-  const limit = within.get("power-loss") ?? 0;
-  if (limit === "any") return nodes;
-  return limit === "minority" ? Math.floor((nodes - 1) / 2) : limit;
 }
 
 /** All stores crash, because one without a copy may still have the value in its memory. Only those restart at once. */

@@ -9,7 +9,7 @@ import { isReplicated } from "../survey/node-roles.ts";
 import type { Course } from "./course.ts";
 import type { Item, Subject } from "./item.ts";
 import { ClusterCourse } from "./replication/cluster-course.ts";
-import { ALWAYS } from "./replication/failures.ts";
+import { ALWAYS } from "../schedules/schedule.ts";
 import { relyOn } from "./replication/reliance.ts";
 
 /** However many kinds an adapter adds, they must leave room for its other questions among the first five runs. */

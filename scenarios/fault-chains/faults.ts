@@ -5,11 +5,11 @@ import { toleratesKind } from "../../topologies/definition/fault-model.ts";
 import { drawAddedFault, listAddedKinds } from "../checklist/added-fault-items.ts";
 import type { Timing } from "../checklist/course.ts";
 import type { ClusterCourse } from "../checklist/replication/cluster-course.ts";
-import { ALWAYS, KILL, measureRestart, POWER_LOSS, RESET, slowSyncs } from "../checklist/replication/failures.ts";
+import { KILL, measureRestart, POWER_LOSS, RESET, slowSyncs } from "../checklist/replication/failures.ts";
 import { findTakeover, type Member } from "../checklist/replication/members.ts";
 import type { Duration, Fault, FaultSubject, RandomStream } from "../kit.ts";
 import { listSafeActions } from "../operator-actions/scenario.ts";
-import { anyOf, BETWEEN, FROM_NODES, PRIMARY } from "../schedules/schedule.ts";
+import { ALWAYS, anyOf, BETWEEN, FROM_NODES, PRIMARY } from "../schedules/schedule.ts";
 
 /** A kill after which the node is back before the others can notice. */
 const RESTART: Fault = { kind: "kill" };

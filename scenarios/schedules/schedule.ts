@@ -2,6 +2,9 @@ import type { ClientPlan, ClusterConfig, ClusterSettings, Duration, RandomStream
 import type { Fault, FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
 import { toleratesKind, type FaultModel } from "../../topologies/definition/fault-model.ts";
 
+/** A rate per million at which a fault affects every message or call. */
+export const ALWAYS = 1_000_000;
+
 /** What a schedule must know about the designs on which a scenario runs. */
 export interface ScheduleContext {
   /** For each procedure of several steps, the names that different designs give to the action that begins it. */

@@ -10,7 +10,7 @@ import type { FaultKind, FaultModel } from "../../topologies/definition/fault-mo
 import type { DesignSurvey } from "../survey/design-survey.ts";
 import { ALL_NODES, drawFaultOf } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, Plan, PlannedFault, RandomStream } from "../kit.ts";
-import { strike } from "../schedules/schedule.ts";
+import { ALWAYS, strike } from "../schedules/schedule.ts";
 import type { StorageCourse, WriteRound } from "./rounds.ts";
 import type { CountedCall, StorageSurvey } from "./survey.ts";
 
@@ -22,7 +22,6 @@ interface CallAim extends Omit<CallStep, "edge"> {
 type CallWeights = Readonly<Partial<Record<DiskCall, number>>>;
 type DueTime = Pick<PlannedFault, "at" | "fromStart" | "afterPrevious">;
 
-const ALWAYS = 1_000_000;
 /** Cuts reads and writes at any byte. For a real program, `withLinuxTransfers` limits it to what Linux does. */
 export const PARTIAL_WRITES: Fault = { kind: "short-transfer", perMillion: ALWAYS };
 const DROPPED_PAGES: Fault = { kind: "sync-failure", mode: "marked-clean", perMillion: ALWAYS, times: 1 };

@@ -147,6 +147,13 @@ export function toleratesKind(model: FaultModel, kind: FaultKind): boolean {
   return model.within.has(toleratedAs(kind));
 }
 
+/** Returns on how many of a cluster's nodes a fault model tolerates a kind of fault. */
+export function countTolerated({ within }: FaultModel, kind: FaultKind, nodes: number): number {
+  const limit = within.get(kind) ?? 0;
+  if (limit === "any") return Infinity;
+  return limit === "minority" ? Math.floor((nodes - 1) / 2) : limit;
+}
+
 /** Reports whether a fault model lets a node lose its memory. */
 export function toleratesCrashes({ within }: FaultModel): boolean {
   return within.has("kill") || within.has("power-loss");

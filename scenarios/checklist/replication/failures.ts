@@ -14,9 +14,6 @@ export interface Failure {
   readonly strike: (cluster: ClusterCourse, on: FaultSubject, lasts: Duration) => void;
 }
 
-/** A rate per million at which a fault affects every message or call. */
-export const ALWAYS = 1_000_000;
-
 export const KILL: Fault = { kind: "kill" };
 export const POWER_LOSS: Fault = { kind: "power-loss", keeps: "nothing" };
 export const RESET: Fault = { kind: "connection-reset" };

@@ -2,11 +2,10 @@
 
 import { toleratesKind, type FaultKind } from "../../../topologies/definition/fault-model.ts";
 import type { Duration, Fault, FaultSubject } from "../../kit.ts";
-import { ALL, FROM_NODES, PRIMARY } from "../../schedules/schedule.ts";
+import { ALL, ALWAYS, FROM_NODES, PRIMARY } from "../../schedules/schedule.ts";
 import type { Item, Subject } from "../item.ts";
 import { SHORT_OUTAGE, type ClusterCourse } from "./cluster-course.ts";
 import {
-  ALWAYS,
   chooseAbsence,
   CUT_OFF,
   CUT_OFF_THEN_KILLED,
