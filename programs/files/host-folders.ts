@@ -40,7 +40,7 @@ export interface ListedFolder {
   readonly hiddenLinks: readonly string[];
 }
 
-/** The limits of one folder, and the option that errors name. docs/limits.md states them. */
+/** The limits of one folder, and the option that errors name. */
 export interface FolderLimits {
   readonly option: string;
   readonly entries: number;
@@ -52,7 +52,7 @@ type Root = HostFolder & { readonly at: string; readonly real: string };
 /** All files have the date 2025-01-01. With 0, Java would take a file for missing. */
 export const MODIFIED = 1_735_689_600_000_000;
 
-const LIMITS: FolderLimits = { option: "hostFolders", entries: 100_000, mebibytes: 4096 };
+export const HOST_FOLDER_LIMITS: FolderLimits = { option: "hostFolders", entries: 100_000, mebibytes: 4096 };
 /** Tools write these by themselves, so two copies of a project differ in them. */
 const CACHES = new Set(["__pycache__", ".pytest_cache", ".mypy_cache", ".ruff_cache", ".DS_Store", ".git"]);
 const OWNER = 0o700;
@@ -61,7 +61,7 @@ export const EXECUTABLE = 0o100;
 export const READ_BY_ALL = 0o444;
 
 /** Reads no file. @throws MessageError if a folder is missing, unreadable or too large */
-export function listHostFolders(folders: readonly HostFolder[], limits = LIMITS): ListedFolder[] {
+export function listHostFolders(folders: readonly HostFolder[], limits = HOST_FOLDER_LIMITS): ListedFolder[] {
   return translateErrors(limits.option, () => {
     const roots = folders.map((each) => ({ ...each, at: each.at ?? each.path, real: realpathSync.native(each.path) }));
     return roots.map((root) => listFolder(root, roots, limits));

@@ -5,8 +5,8 @@ import { lockNumberOf } from "../../sim/fs/lock-table.ts";
 import { ProgramStopped } from "../program.ts";
 import type { MemoryTree } from "./memory-tree.ts";
 
-/** docs/limits.md states this limit for the size of a file. */
-const MAX_MEBIBYTES = 64;
+/** The limit for the size of a file. */
+export const MAX_MEBIBYTES = 64;
 
 /** An open file of a {@link MemoryTree}. */
 export class MemoryHandle implements FileHandle {

@@ -1,4 +1,4 @@
-/** The limits of a Linux program beyond those of ../process/limits.ts. docs/limits.md states each of them. */
+/** The limits of a Linux program beyond those of ../process/limits.ts. docs/unsupported.md is generated from them. */
 
 /** shim/traps.c enforces these three, for each process. */
 export const MAX_THREADS = 1024;

@@ -1,4 +1,4 @@
-/** The limits at which a program is stopped. docs/limits.md states each of them. */
+/** The limits at which a program is stopped. docs/unsupported.md is generated from them. */
 
 export const MEBIBYTE = 1 << 20;
 

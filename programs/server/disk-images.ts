@@ -4,7 +4,7 @@ import { hashFolder, listHostFolders, type ListedFolder } from "../files/host-fo
 import { isPath, toRealPath, type FolderOptions } from "./folder-options.ts";
 
 /** Each worker keeps an image in its memory, and each run makes an inode for every entry. */
-const LIMITS = { entries: 10_000, mebibytes: 512 } as const;
+export const IMAGE_LIMITS = { entries: 10_000, mebibytes: 512 } as const;
 const FOR_ALL = "diskImage";
 
 interface Image {
@@ -42,7 +42,7 @@ export class DiskImages {
 }
 
 function readImage(option: string, path: string): Image {
-  const listed = listHostFolders([{ path }], { option, ...LIMITS })[0] as ListedFolder;
+  const listed = listHostFolders([{ path }], { option, ...IMAGE_LIMITS })[0] as ListedFolder;
   if (listed.entries[0]?.file !== undefined) throw new MessageError(text("image-no-folder", { option, path }));
   // A database that lacks a part, such as a log on another device, would fail in a way that looks like its bug.
   const [link] = listed.hiddenLinks;

@@ -10,7 +10,7 @@ export const HAND_WRITTEN = [
   "README.md",
   "README.zh-CN.md",
   ...readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(".md") && !/^(api-|claim-list|commands\.md$)/.test(name))
+    .filter((name) => name.endsWith(".md") && !/^(api-|claim-list|(commands|unsupported)\.md$)/.test(name))
     .map((name) => `docs/${name.replaceAll("\\", "/")}`),
 ];
 

@@ -8,6 +8,7 @@ import { bundleForNode } from "../programs/bundle-for-node.js";
 import { BUNDLED_FOLDERS } from "../source-folders.js";
 import { withDescription, withIntroduction } from "./introduction.js";
 import { generating, loadProduct, readText, ROOT, withPart } from "./step.js";
+import { unsupportedReference } from "./unsupported-reference.js";
 
 const METRICS = "docs/json.md";
 const OWN_TESTS = "docs/own-tests.md";
@@ -31,6 +32,8 @@ export const docs = {
     "tooling/api-declarations.js",
     "tooling/api-pages.js",
     COMMAND_REFERENCE,
+    "tooling/renew/unsupported-reference.js",
+    "tooling/renew/unsupported-tables.ts",
     "package.json",
     "README.md",
     "README.zh-CN.md",
@@ -40,7 +43,8 @@ export const docs = {
 
   ...generating(async () => {
     const pages = await apiReference();
-    const { GENERATED_PAGES, listMetrics, renewSeeds } = await loadProduct();
+    const { GENERATED_PAGES, listMetrics, renewSeeds, collectUnsupported } = await loadProduct();
+    pages.set("docs/unsupported.md", unsupportedReference(collectUnsupported()));
     pages.set(METRICS, withPart(readText(METRICS), "metrics", listMetrics({ forClaims: false })));
     pages.set(OWN_TESTS, withPart(readText(OWN_TESTS), "metrics", listMetrics({ forClaims: true })));
     for (const { path, write } of GENERATED_PAGES)

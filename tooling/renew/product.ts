@@ -17,6 +17,7 @@ export { GENERATED_PAGES } from "../../report/document/pages.ts";
 export { listHarmedCells, rerunCell } from "./cell-reruns.ts";
 export { digestClaims, type ClaimDigests } from "./claim-digests.ts";
 export { renewSeeds } from "./seeds.ts";
+export { collectUnsupported } from "./unsupported-tables.ts";
 
 /** Returns what `faultline start` prints about a report on Linux. */
 export function overviewOf(report: SuiteReport): string {
