@@ -30,11 +30,10 @@ export function describeDetail(kind: NamedFinding["kind"], detail: string): stri
   return propertiesOf(kind).distinguishedBy === "error" ? detail.replaceAll("#", "…") : detail;
 }
 
-/** Says what a finding needs: "Rarest need: a full disk". It may also need milder faults, unless there are none. */
+/** Says what a finding needs: "Requires a full disk". */
 export function describeNeed({ needs, mayNeedLess }: FindingNeed, language: Language): string {
   const params = { need: say(language, `hunt-need-${needs}`) };
-  if (mayNeedLess) return say(language, "hunt-needs-at-most", params);
-  return say(language, compareNeeds(needs, "kill-or-network") > 0 ? "hunt-rarest-need" : "hunt-needs", params);
+  return say(language, mayNeedLess ? "hunt-needs-at-most" : "hunt-needs", params);
 }
 
 /** Sorts findings by their needs. Those of an older report have none, and keep their order. */
@@ -42,7 +41,7 @@ export function compareFindingNeeds(one: NamedFinding | undefined, other: NamedF
   return compareNeeds(one?.needs ?? "no-fault", other?.needs ?? "no-fault");
 }
 
-/** Names a finding by what tells it from the others of its hunt: "node crashed in recover ← main · Needs no fault". */
+/** Names a finding by what tells it from the others of its hunt: "node crashed in recover ← main · Requires no fault". */
 export function describeFinding(finding: NamedFinding, language: Language): string {
   const { needs } = finding;
   const title = describeTitle(finding, language);

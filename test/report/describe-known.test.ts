@@ -12,8 +12,10 @@ test("the name of an assertion stays as its author wrote it", () => {
   expect(describeFinding({ kind: "assertion-broken", detail: "rule #3" }, "en")).toMatch(/: rule #3$/);
 });
 
-test("a finding that may need milder faults too names its need as the rarest", () => {
-  const finding = { kind: "lost-write" } as const;
-  expect(describeFinding({ ...finding, needs: "disk-error" }, "en")).toMatch(saying("hunt-rarest-need"));
-  expect(describeFinding({ ...finding, needs: "no-fault" }, "en")).toMatch(saying("hunt-needs"));
+test("a finding requires its fault only if the experiments have shown that", () => {
+  const finding = { kind: "lost-write", needs: "disk-error" } as const;
+  expect(describeFinding(finding, "en")).toMatch(saying("hunt-needs"));
+  const unproved = describeFinding({ ...finding, mayNeedLess: true }, "en");
+  expect(unproved).toMatch(saying("hunt-needs-at-most"));
+  expect(unproved).not.toMatch(saying("hunt-needs"));
 });
