@@ -27,7 +27,7 @@ export interface Unsupported {
 }
 
 export function collectUnsupported(): Unsupported {
-  // The table needs its kernel only when a call is served.
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- the table needs its kernel only to serve a call
   const calls = createCallTable({ files: {} } as LinuxKernel);
   const missingCalls = Array.from({ length: FIRST_HOOK }, (_, number) => number)
     .filter((number) => !calls.has(number))
