@@ -22,7 +22,7 @@ interface Reruns {
   readonly runChanged: Rerun;
   /** Their number is limited, so each may take as many events as the search for faults, beyond twice the story's own. */
   readonly runExperiment: Rerun;
-  /** Whether `runChanged` may be called only once. */
+  /** Whether `runChanged` may be called only once, or three times for a pair of faults. */
   readonly isScarce: boolean;
 }
 
@@ -32,24 +32,25 @@ const PROGRAM_RUNS = 8;
 /** How many of those a slow program gets for its faults and for ext4. */
 const SLOW_PROGRAM_RERUNS = 1;
 
+/** A single node is quick enough for the runs that try two faults: one without each, and one without both. */
+const PAIR_RERUNS = 3;
+
 /** A cluster of servers for Node is quick enough to try each of so many faults. */
 const FEW_FAULTS = 4;
 
-/**
- * @param events the number of events of the story's own run
- * @param clusterFaults the number of its faults, if it has several nodes
- */
+/** The numbers of events, nodes and faults are those of the story's own run. */
 export function createReruns(
   topology: Topology,
   events: number,
   options: RerunOptions,
-  clusterFaults = Infinity,
+  { nodes, faults } = { nodes: 1, faults: Infinity },
 ): Reruns {
   const isProgram = realProgramOf(topology) !== undefined;
-  const triesEach = realProgramOf(topology)?.isScript === true && clusterFaults <= FEW_FAULTS;
+  const triesEach = realProgramOf(topology)?.isScript === true && nodes > 1 && faults <= FEW_FAULTS;
   let eventsLeft = options.searchEvents ?? SEARCH_EVENTS;
   const isScarce = isSlowProgram(topology) && !triesEach;
-  let rerunsLeft = isScarce ? SLOW_PROGRAM_RERUNS : Infinity;
+  const scarceReruns = nodes === 1 && faults === 2 ? PAIR_RERUNS : SLOW_PROGRAM_RERUNS;
+  let rerunsLeft = isScarce ? scarceReruns : Infinity;
   let runsLeft = isProgram ? PROGRAM_RUNS : Infinity;
   const run = (changed: Plan, maxEvents: number): Promise<RunReport> => {
     runsLeft--;

@@ -120,8 +120,8 @@ export function toldRunOf(traced: TracedRun, runner: RerunOptions): ToldRun {
   const machines = machinesOf(topology, plan);
   const program = realProgramOf(topology);
   let contents: ContentIndex | undefined;
-  const clusterFaults = machines.nodes.length > 1 ? plan.faults.length : undefined;
-  const { runChanged, runExperiment, isScarce } = createReruns(topology, report.events, runner, clusterFaults);
+  const size = { nodes: machines.nodes.length, faults: plan.faults.length };
+  const { runChanged, runExperiment, isScarce } = createReruns(topology, report.events, runner, size);
   // Whether the loss of a file needs the strict POSIX disk is worth more than whether it needs the power loss.
   const savesRerunForExt4 = isScarce && hasStrictFileLoss(trace as StoryTrace);
   return {

@@ -47,6 +47,23 @@ export function listFacts(run: ToldRun, host: string, change: StoredChange | und
   const down = change === undefined ? downs.at(-1) : downs.find(({ time }) => time >= change.operation.invoked);
   const writes = change === undefined ? [] : listWrites(run, change, host);
   const node = { run, host, own, change, writes, down };
+  return [...tellFailedStart(node), ...listChangeFacts(node)];
+}
+
+/** Tells the last call that failed while the node started, if the node served all the same. It may have skipped a file. */
+function tellFailedStart(node: NodeRecords): Fact[] {
+  const { own, down } = node;
+  const isTurn = (record: StoryRecord): boolean => is(record, "host-started") || isDown(record) || showsService(record);
+  const failed = own.findLast((call, at) => {
+    if (!isRefused(call) || call.index < (down?.index ?? 0)) return false;
+    const [before, after] = [own.slice(0, at).findLast(isTurn), own.slice(at).find(isTurn)];
+    return before !== undefined && is(before, "host-started") && after !== undefined && showsService(after);
+  });
+  return failed === undefined ? [] : [tellError(node, "error-in-start", failed)];
+}
+
+function listChangeFacts(node: NodeRecords): Fact[] {
+  const { run, change, writes, down } = node;
   const harm = tellHalfWritten(node) ?? tellIgnoredError(node) ?? tellEmptied(node);
   if (change === undefined) return [harm ?? { clues: interruptedWorkClues(node, down) }];
   const course = callClue(run, change, writes[0], Weight.ESSENTIAL);
@@ -124,7 +141,7 @@ function tellEarlierError(node: NodeRecords, { operation }: StoredChange): Fact 
   return last && isRefused(last) ? tellError(node, "error-before", last) : { clues: [] };
 }
 
-function tellError(node: NodeRecords, id: "error-acknowledged" | "error-before", call: StoryRecord): Fact {
+function tellError(node: NodeRecords, id: `error-${IdAfter<"file-fact-error-">}`, call: StoryRecord): Fact {
   const { kind, path, code } = call.data;
   const error = { call: kind.replace(/-failed$/, ""), code: String(code) };
   return { sentence: stateFact(node, id, path, error), clues: clueAt(call, Weight.FIRST) };

@@ -236,6 +236,19 @@ test.each<[string, Store, PlannedFault[], string[]]>([
     ["acknowledged-no-write", "error-before", NEEDLESS],
   ],
   [
+    "a failed read that a start takes for an empty log",
+    { save: correct },
+    [
+      atEnd(KILL),
+      {
+        ...planned({ kind: "disk-error", code: "EIO", when: "before", perMillion: ALWAYS }, { at: 100, lasts: 50 }),
+        on: { role: "node", choice: 0 },
+        trigger: { step: { call: "open", edge: "begins", file: "log" }, nth: 1 },
+      },
+    ],
+    ["error-in-start", "intact-at-start", NEEDLESS],
+  ],
+  [
     "an ignored short write",
     { save: correct },
     [duringFirstWrite({ kind: "short-transfer", perMillion: ALWAYS }), atEnd(KILL)],
