@@ -13,6 +13,7 @@ import { otherNodes } from "../../tooling/programs/other-nodes.js";
 import { followGuide, followSteps } from "../package/manual.js";
 import { pack } from "../package/tools.js";
 import { runParts } from "../support/run-parts.js";
+import { checkBugs } from "./bugs.js";
 import { compareCalls } from "./calls/compare.js";
 import { checkOtherCopy } from "./copies.js";
 import { checkPlugins, checkPolling, checkPostgres } from "./databases.js";
@@ -122,6 +123,7 @@ const SECOND_TIER = {
   consul: () => followSteps("examples/consul/README.md", project.folder),
   zookeeper: () => followSteps("examples/zookeeper/README.md", project.folder),
   jepsen: () => checkJepsenCases(project),
+  bugs: () => checkBugs(project),
   async "guide-full"() {
     const { PATH } = process.env;
     Object.assign(process.env, provideNewRust(join(folder, "rust")));
