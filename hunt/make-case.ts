@@ -136,6 +136,7 @@ export function caseOfRun(run: CaseRun): Case {
     schema: CASE_SCHEMA,
     build,
     ...(program && { program: program.hash }),
+    ...(program?.version !== undefined && { version: program.version }),
     ...(program?.libraries && { libraries: program.libraries }),
     ...(Object.keys(folders).length > 0 && { folders }),
     ...(others.length > 0 && { otherPrograms: Object.fromEntries(others.map(({ option, hash }) => [option, hash])) }),

@@ -8,7 +8,7 @@ import { loadScenario } from "../loading/load-scenario.ts";
 import type { CaseRetest } from "../report/suite-report.ts";
 import type { ExpectationProblem } from "../runs/results/agreement.ts";
 import { hasSameTitle, isSameFinding } from "../runs/judge/naming/finding-identity.ts";
-import { identityShown } from "../runs/plans/case.ts";
+import { identityShown, type Case } from "../runs/plans/case.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { PlannedFault } from "../runs/faults/fault.ts";
 import { isGap } from "../runs/results/gaps.ts";
@@ -87,9 +87,13 @@ export async function retestCase(request: RetestRequest): Promise<RetestOutcome>
 
 /** Whether a run has broken a promise, but not with the finding for which the case was saved. */
 function hasOtherFinding({ shows }: RetestRequest, attempt: Attempt | undefined): boolean {
-  if (shows === undefined || attempt?.run.verdict !== "violated") return false;
+  return shows !== undefined && attempt?.run.verdict === "violated" && !hasFindingOf(attempt.run, shows);
+}
+
+/** Whether a run has the finding for which a case was saved. */
+export function hasFindingOf(run: SearchedRun, shows: Case["shows"]): boolean {
   const own = identityShown(shows);
-  return !findingsOf(attempt.run).some((found) => isSameFinding(found, own) || hasSameTitle(found, own));
+  return findingsOf(run).some((found) => isSameFinding(found, own) || hasSameTitle(found, own));
 }
 
 async function takeSteps(request: RetestRequest): Promise<RetestOutcome> {

@@ -46,6 +46,7 @@ const LONG_COMMAND_TESTS = [
   "test/cli/commands/compare.test.ts",
   "test/cli/commands/start.test.ts",
   "test/cli/own-design.test.ts",
+  "test/cli/replay/other-build.test.ts",
   "test/cli/replay/twin/against.test.ts",
   "test/cli/run/run-and-report.test.ts",
   "test/cli/slow-server.test.ts",
@@ -159,7 +160,7 @@ export const SECOND_TIER = [
   {
     name: "linux-full",
     covers:
-      "the templates for installed servers and for an application, RocksDB, Redis and its upgrades, beanstalkd, PostgreSQL, Patroni, root folders, start scripts, RabbitMQ, Consul, ZooKeeper, three of Jepsen's findings, the stories of losses, servers in Python, Java and native Go, libraries on standard input, clusters of several programs, Linux programs with musl, panics of Rust, more of their failures, an unprivileged user, and all versions of Node",
+      "the templates for installed servers and for an application, RocksDB, Redis and its upgrades, beanstalkd, PostgreSQL, Patroni, root folders, start scripts, RabbitMQ, Consul, ZooKeeper, three of Jepsen's findings, the bugs found in servers, the stories of losses, servers in Python, Java and native Go, libraries on standard input, clusters of several programs, Linux programs with musl, panics of Rust, more of their failures, an unprivileged user, and all versions of Node",
     commands: ["node test/linux/run.js second-tier"],
     // The unprivileged user may be unable to read a version of Node that the gate has installed.
     checksPlatform: true,

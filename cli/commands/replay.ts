@@ -11,13 +11,26 @@ import { text, UsageError } from "../../terminal/usage-error.ts";
 import { defineCommand } from "../shell/command.ts";
 import { replayPlan, type View } from "../replay/replay-plan.ts";
 import { chooseTwin } from "../replay/twin/choose-twin.ts";
-import { noteOtherBuild, subjectOf } from "../replay/subject.ts";
+import { chooseVariant, noteOtherBuild } from "../replay/other-build.ts";
+import { subjectOf } from "../replay/subject.ts";
+import { wholeNumber } from "../../terminal/arguments.ts";
+import { MAX_SEED } from "../inputs/choose.ts";
+
+/** Somebody waits for a replay, so it tries fewer variants than `run`: two of each kind. */
+const VARIANTS = 8;
 
 export const replay = defineCommand({
   name: "replay",
   forms: [
     { usage: "SCENARIO [--design] --seed", help: "help-replay", options: SEED_OPTIONS },
-    { usage: "CASE.json", help: "help-replay-case", options: { variant: { value: "N", help: "help-case-variant" } } },
+    {
+      usage: "CASE.json",
+      help: "help-replay-case",
+      options: {
+        variant: { value: "N", help: "help-case-variant" },
+        variants: { value: "N", help: "help-replay-variants", params: { variants: VARIANTS } },
+      },
+    },
     {
       usage: "CELL",
       help: "help-replay-cell",
@@ -56,6 +69,7 @@ export const replay = defineCommand({
     const { syscalls = false, json = false } = parsed.values;
     if (syscalls && json) throw new UsageError(text("error-syscalls-json"));
     if (commit !== undefined) return replayAtCommit(commit, parsed, context);
+    const variants = wholeNumber("variants", parsed.values.variants ?? String(VARIANTS), 0, MAX_SEED);
     const subject = await subjectOf("replay", parsed.words[0], parsed.values, context);
     const view: View = {
       ...parsed.values,
@@ -71,6 +85,7 @@ export const replay = defineCommand({
     }
     if (files !== undefined) checkOutputFolder("files", files);
     if (foundBy !== undefined) noteOtherBuild(foundBy, "replay-seed-build", context);
-    return replayPlan(subject, view, context);
+    const isChosen = parsed.values.variant !== undefined || view.isDebugged === true;
+    return replayPlan(isChosen ? subject : await chooseVariant(subject, variants, context), view, context);
   },
 });

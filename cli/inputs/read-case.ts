@@ -23,25 +23,13 @@ export function isCaseFile(word: string): boolean {
   return json ? !looksLikeTrace(content) : looksLikePlan(content);
 }
 
-/** A run read from a file: a case saved by `faultline shrink`, or a plan printed by `faultline replay --plan`. */
-export interface FileSubject extends Subject {
-  /** The build that wrote the case; undefined for a plan or a shipped case. */
-  readonly build: string | undefined;
-  /** The hash of the compiled program with which the case was saved. */
-  readonly program?: string | undefined;
-  /** The hashes of its libraries, by their names. */
-  readonly libraries?: Case["libraries"];
-  readonly folders?: Case["folders"];
-  readonly otherPrograms?: Case["otherPrograms"];
-}
-
 /**
  * Reads a case or plan, and the design that it names.
  *
  * @param other a design to run it on instead
  * @throws UsageError that says what is wrong with a file
  */
-export async function readSubject(path: string, other?: string): Promise<FileSubject> {
+export async function readSubject(path: string, other?: string): Promise<Subject> {
   const { saved, plan, scenarioWord } = await loadCase(path, other);
   if (saved === undefined) return planSubject(text("subject-plan", { path }), plan);
   return { ...caseSubject(path, saved), plan, scenarioWord };
@@ -53,7 +41,7 @@ export function variantSubject(subject: Subject, variant: number): Subject {
 }
 
 /** Turns a case into a run that can be replayed. */
-export function caseSubject(path: string, found: Case): FileSubject {
+export function caseSubject(path: string, found: Case): Subject {
   return {
     plan: found.plan,
     name: text("subject-case", { path }),
@@ -61,17 +49,14 @@ export function caseSubject(path: string, found: Case): FileSubject {
     isSaved: true,
     shows: found.shows,
     ...(found.program !== undefined && { reruns: readReruns(path) }),
-    program: found.program,
-    libraries: found.libraries,
-    folders: found.folders,
-    otherPrograms: found.otherPrograms,
+    saved: found,
     // Tests keep the shipped cases working, so their age is no reason for a warning.
     build: keptCases().has(path) ? undefined : found.build,
   };
 }
 
 /** Turns a plan into a run that can be replayed. */
-export function planSubject(name: Text, plan: Plan): FileSubject {
+export function planSubject(name: Text, plan: Plan): Subject {
   const expectation = scenarios.get(plan.scenario)?.expectations.get(plan.topology) ?? { kind: "holds" };
-  return { plan, name, expectation, isSaved: true, build: undefined };
+  return { plan, name, expectation, isSaved: true };
 }

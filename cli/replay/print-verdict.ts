@@ -21,6 +21,8 @@ export interface VerdictView {
   readonly finding: Finding | undefined;
   /** Whether the plan was saved because it once failed. */
   readonly isCase: boolean;
+  /** How many variants of that plan have passed with all their faults, if any were tried. */
+  readonly passedVariants?: number | undefined;
   readonly verbose: boolean;
 }
 
@@ -28,7 +30,8 @@ export interface VerdictView {
  * Prints what happened to the data of a run, whether the design allows that, how much was tested and what was not.
  * Without `verbose`, that takes at most five lines.
  */
-export function printVerdict(out: Terminal, report: RunReport, { finding, isCase, verbose }: VerdictView): void {
+export function printVerdict(out: Terminal, report: RunReport, view: VerdictView): void {
+  const { finding, isCase, verbose } = view;
   const { verdict, gaps } = conclusionOf(report);
   const counts = { seeds: 1, faults: activationsOf(report.faults), tested: report.tested };
   out.write("\n");
@@ -44,11 +47,17 @@ export function printVerdict(out: Terminal, report: RunReport, { finding, isCase
     }
   } else if (verbose && report.findings.length > 1) printOthers(out, report.findings.length - 1, others);
   else if (others.length > 0) printShortList(out, "summary-other-findings", others.map(nameOfFinding));
-  else if (isCase && verdict !== "violated") printWrapped(out, `  ${out.say("summary-one-run")}`, "    ", out.yellow);
+  else if (isCase && verdict !== "violated") printWrapped(out, `  ${qualifyPass(out, view)}`, "    ", out.yellow);
   else printShortList(out, "summary-untested", listUntested(counts, out.language));
   // Nobody expects a single run to reach every goal.
   printLimits(out, describeLimitsOfRuns({ ...report.tested, goals: [] }, out.language));
   printLastLine(out, verdict, report);
+}
+
+/** Says how much it means that a case has passed. */
+function qualifyPass(out: Terminal, { passedVariants: passed }: VerdictView): string {
+  if (passed === undefined) return out.say("summary-one-run");
+  return passed === 0 ? out.say("summary-variants-unfit") : out.say("summary-variants-pass", { passed });
 }
 
 /** Prints the verdict in one line, before the run is explained. @param shows what the run's case was saved for */

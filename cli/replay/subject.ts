@@ -1,21 +1,17 @@
-import { listChangedFolders, nameFromAdapter } from "../../hunt/case-folders.ts";
 import { MomentCodeError, parseMomentCode, type MomentCode } from "../../explain/timeline/moment-code.ts";
 import { unpackPlan } from "../../explain/timeline/plan-code.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
-import { topologyOf } from "../../scenarios/definition/run-plan.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { SWEEP } from "../../scenarios/sweep/sweep.ts";
 import { wholeNumber } from "../../terminal/arguments.ts";
-import { build } from "../../files/build.ts";
-import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import { cellRun, isCellAddress } from "./cell-run.ts";
 import { mainFinding } from "./main-finding.ts";
-import { isCaseFile, planSubject, readSubject, variantSubject, type FileSubject } from "../inputs/read-case.ts";
-import { labelled } from "../../terminal/terminal.ts";
+import { isCaseFile, planSubject, readSubject, variantSubject } from "../inputs/read-case.ts";
+import { describeOtherProgram, noteOtherBuild, printNote } from "./other-build.ts";
 import { chooseAny, MAX_SEED } from "../inputs/choose.ts";
 import type { CommandContext } from "../shell/command.ts";
 import type { Subject } from "./replay-plan.ts";
@@ -65,9 +61,9 @@ export async function subjectOf(
   if (word !== undefined && isCaseFile(word)) {
     if (seed !== undefined) throw new UsageError(text("error-case-option", { option: "seed" }));
     const subject = await readSubject(word, topology && expandDesignName(topology));
-    if (subject.build !== undefined) noteOtherBuild(subject.build, "replay-case-build", context);
-    noteOtherProgram(subject, context);
-    return subject;
+    const notes = subject.saved === undefined ? [] : describeOtherProgram(subject.saved, subject.plan, context.err);
+    for (const note of notes) printNote(context.err, note);
+    return { ...subject, hasOtherProgram: notes.length > 0 };
   }
   const { scenario, topology: chosen, expectation } = await chooseAny(command, word, topology, values);
   if (seed === undefined) throw new UsageError(text("error-which-seed", { command }), text("error-give-seed"));
@@ -92,35 +88,6 @@ export function violationOf(subject: Subject, report: RunReport, kind: string | 
   // A harm that the mode allows is no violation.
   const harms = data.harms.filter(({ allowed }) => !allowed);
   return mainFinding({ ...report, data: { ...data, harms } }, subject, kind) as Finding;
-}
-
-function noteOtherProgram(
-  { plan, program: saved, libraries: before = {}, folders, otherPrograms = {} }: FileSubject,
-  { err }: CommandContext,
-): void {
-  const { hash, libraries = {}, hashFolders, others = [] } = realProgramOf(topologyOf(plan)) ?? {};
-  if (saved === undefined || hash === undefined) return;
-  const note = (words: string): void => void err.write(`${labelled(err.say("replay-note"), err.yellow, words)}\n`);
-  if (saved !== hash) note(err.say("wasi-other-program", { saved, hash }));
-  const changed = Object.keys({ ...before, ...libraries }).filter((name) => before[name] !== libraries[name]);
-  if (changed.length > 0) note(err.say("linux-other-libraries", { names: changed.join(", ") }));
-  // Older cases name the project's folders by their absolute paths.
-  const rename = (hashes = {}): typeof libraries => nameFromAdapter(hashes, plan.topology);
-  const differing = folders === undefined ? [] : listChangedFolders(rename(folders), rename(hashFolders?.()));
-  if (differing.length > 0) note(err.say("folder-other-content", { names: differing.join(", ") }));
-  for (const [option, savedHash] of Object.entries(otherPrograms)) {
-    const isSame = others.some((other) => other.option === option && other.hash === savedHash);
-    if (!isSame) note(err.say("wasi-other-program-of", { option }));
-  }
-}
-
-export function noteOtherBuild(
-  other: string,
-  note: "replay-seed-build" | "replay-case-build",
-  { err }: CommandContext,
-): void {
-  if (build.startsWith(other.slice(0, build.length))) return;
-  err.write(`${labelled(err.say("replay-note"), err.yellow, err.say(note, { build, other }))}\n`);
 }
 
 /**

@@ -1,5 +1,7 @@
-import { extname } from "node:path";
+import { existsSync } from "node:fs";
+import { dirname, extname, join, relative } from "node:path";
 import * as v from "valibot";
+import { foldersUp } from "../../files/folders-up.ts";
 import { isFile } from "../../files/real-files.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
 import type { ClusterConfig } from "../../topologies/definition/topology.ts";
@@ -49,5 +51,7 @@ function findFile(file: string | URL): string {
   const known = findKnownServer(name ?? "");
   if (known?.programs.includes(name ?? "") === true) throw new MessageError(explainMissing(known, name));
   if (isInterpreter(path)) throw new MessageError(text("linux-no-interpreter", { name: name ?? path }));
+  const script = join(foldersUp(dirname(path)).find((folder) => existsSync(folder)) ?? "", "install.sh");
+  if (isFile(script)) throw new MessageError(text("server-not-installed", { path, script: relative(".", script) }));
   throw new MessageError(text(extname(path) === ".py" ? "node-missing" : "wasi-missing", { path }));
 }

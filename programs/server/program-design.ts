@@ -71,7 +71,14 @@ interface ProgramDriver {
   /** What the runs of this kind of program can try. */
   readonly traits?: Pick<
     CompiledProgram,
-    "dropsPages" | "keepsConnections" | "shortensValues" | "lacksLeads" | "readsLines" | "takesInput" | "preparedDisks"
+    | "dropsPages"
+    | "keepsConnections"
+    | "shortensValues"
+    | "lacksLeads"
+    | "readsLines"
+    | "takesInput"
+    | "preparedDisks"
+    | "version"
   >;
   readonly gracefulStop?: GracefulStop | undefined;
   /** The nodes that are known to be the databases of all others. Default none. */

@@ -42,6 +42,8 @@ export interface Case {
   readonly build: string;
   /** The hash of the compiled program that it ran, if any. */
   readonly program?: string;
+  /** The version of that program, if its adapter names one. */
+  readonly version?: string;
   /** The hashes of the libraries of a Linux program, by their names. */
   readonly libraries?: Readonly<Record<string, string>>;
   /**
@@ -76,6 +78,7 @@ export const caseSchema = v.strictObject({
   schema: v.literal(CASE_SCHEMA),
   build: v.pipe(v.string(), v.maxLength(100)),
   program: v.exactOptional(contentHash),
+  version: v.exactOptional(v.string()),
   libraries: v.exactOptional(v.record(v.string(), contentHash)),
   folders: v.exactOptional(v.record(v.string(), contentHash)),
   otherPrograms: v.exactOptional(v.record(v.string(), contentHash)),

@@ -14,6 +14,8 @@ export interface CompiledProgram {
   readonly name?: string | undefined;
   /** The hash of the file's content, for reports and cases. */
   readonly hash: string;
+  /** The option of this name. */
+  readonly version?: string | undefined;
   /** The hashes of the libraries of a Linux program, by their names. */
   readonly libraries?: Readonly<Record<string, string>> | undefined;
   /** Hashes the content of the real folders that the design uses, by their names. That may take a second. */

@@ -274,6 +274,8 @@ export interface StartOptions extends CompiledOptions {
   readonly operator?: (operator: Operator) => Promise<void>;
   /** What hunts do to a node between and during faults, by name. An action returns false if it was not possible. */
   readonly actions?: Readonly<Record<string, (id: string, operator: Operator) => Promise<unknown>>>;
+  /** The version of the server, such as "Redis 7.0.15". Cases keep it, and a replay with another version names both. */
+  readonly version?: string;
   /** Whether values lose their padding, for a server that takes only a few dozen bytes. Default false. */
   readonly shortValues?: boolean;
   /** Whether connections may be kept for later calls. Default true. */
