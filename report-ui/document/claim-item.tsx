@@ -30,16 +30,18 @@ function withPlainMarks(words: string): string {
 /** Shows a claim: what the document said, what is true, the proof, and on request all figures and seeds behind it. */
 export function ClaimItem({
   item,
+  asked,
   sourced,
 }: {
   readonly item: DocumentClaim;
+  /** Whether the address names the claim. */
+  readonly asked: boolean;
   /** Whether to say where the verdict comes from. */
   readonly sourced: boolean;
 }) {
   const page = usePage();
   const language = page.language.value;
   const { claim, verdict, judged } = item;
-  const asked = page.settings["claim"] === claim.id;
   const { lead, others } = sentencesOf(item, language);
   const proof = proofOf(item);
   const source = judged ? "claim-judged-here" : "claim-recorded";

@@ -1,17 +1,17 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { comparedBy } from "../../evaluation/saved/shipped.ts";
 import { documentAnswers } from "../../report/document/answers.ts";
-import { documentClaims, type DocumentClaim } from "../../report/document/document-claims.ts";
+import { documentClaims, type DocumentClaim, type JudgedSection } from "../../report/document/document-claims.ts";
 import { CONCLUSIONS } from "../../report/document/conclusions.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { STANDINGS } from "../../scenarios/claims/judge-claim.ts";
+import { Fold } from "../shell/fold.tsx";
 import { usePage } from "../shell/page.ts";
-import { formatRoute } from "../shell/route.ts";
 import { ClaimItem } from "./claim-item.tsx";
 import { ConclusionItem } from "./conclusion-item.tsx";
 import "./document-screen.css";
 
-/** Answers the questions of the evaluated document, and shows the conclusions and the claims that the address names. */
+/** Answers the questions of the evaluated document, judges its parts in their own order, and draws conclusions. */
 export function DocumentScreen({ report }: { readonly report: SuiteReport | undefined }) {
   const page = usePage();
   const sections = useMemo(() => documentClaims(report ?? { claims: [] }), [report]);
@@ -19,20 +19,14 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport | unde
   const answers = useMemo(() => documentAnswers(comparedBy(report ?? {}), language), [report, language]);
   const { section, verdict, claim } = page.settings;
   useEffect(() => {
-    if (claim !== undefined) document.querySelector(".claim.asked")?.scrollIntoView();
-    else if ((section ?? verdict) !== undefined) document.querySelector(".all-claims")?.scrollIntoView();
+    document.querySelector(".claim.asked, .asked-part")?.scrollIntoView();
   }, [section, verdict, claim]);
   const all = sections.flatMap(({ items }) => items);
   const count = (wanted: string): number => all.filter((item) => item.verdict === wanted).length;
   const measurable = all.length - count("assumptions") - count("judgement");
   const judged = all.filter((item) => item.judged).length;
-  const isOfConclusion = CONCLUSIONS.some(({ claims }) => claims.includes(claim ?? ""));
-  const isListed = (item: DocumentClaim, within: string): boolean =>
-    (item.claim.id === claim && !isOfConclusion) ||
-    (verdict === undefined ? within === section : item.verdict === verdict);
-  const listed = sections
-    .map(({ id, items }) => ({ id, items: items.filter((item) => isListed(item, id)) }))
-    .filter(({ items }) => items.length > 0);
+  // Only the addresses of older pages name a verdict.
+  const isAsked = (item: DocumentClaim): boolean => item.claim.id === claim || item.verdict === verdict;
   return (
     <article class="document">
       <h1>{page.say("document-title")}</h1>
@@ -43,35 +37,51 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport | unde
           <p>{answer}</p>
         </section>
       ))}
-      <h2>{page.say("review-heading")}</h2>
+      <h2>{page.say("review-all-claims")}</h2>
       <p class="hint">{page.say(judged === 0 ? "document-not-judged" : "document-judged", { judged })}</p>
-      {CONCLUSIONS.map((conclusion, place) => (
-        <ConclusionItem key={conclusion.id} conclusion={conclusion} number={place + 1} all={all} asked={claim} />
+      {sections.map(({ id, items }) => (
+        <section key={id} class={id === section ? "document-part asked-part" : "document-part"} data-section={id}>
+          <Fold
+            name="part"
+            title={<PartTitle id={id} items={items} />}
+            opensFor={id === section || items.some(isAsked) ? [section, verdict, claim].join() : undefined}
+          >
+            {() => (
+              <ul>
+                {items.map((item) => (
+                  <ClaimItem key={item.claim.id} item={item} asked={isAsked(item)} sourced={judged > 0} />
+                ))}
+              </ul>
+            )}
+          </Fold>
+        </section>
       ))}
-      <section class="all-claims">
-        <h2>{page.say("review-all-claims", { all: all.length })}</h2>
-        <nav class="links" aria-label={page.say("matrix-show")}>
-          {STANDINGS.filter((each) => count(each) > 0).map((each) => (
-            <a
-              key={each}
-              href={formatRoute({ at: "document", settings: { verdict: each } })}
-              aria-current={each === verdict}
-            >
-              {page.say(`verdict-${each}`)} ({count(each)})
-            </a>
-          ))}
-        </nav>
-        {listed.map(({ id, items }) => (
-          <section key={id}>
-            <h2>{page.say(`section-${id}`)}</h2>
-            <ul>
-              {items.map((item) => (
-                <ClaimItem key={item.claim.id} item={item} sourced={judged > 0} />
-              ))}
-            </ul>
-          </section>
-        ))}
-      </section>
+      <h2>{page.say("review-heading")}</h2>
+      {CONCLUSIONS.map((conclusion, place) => (
+        <ConclusionItem key={conclusion.id} conclusion={conclusion} number={place + 1} all={all} />
+      ))}
     </article>
+  );
+}
+
+/** Names a part of the document, and counts the verdicts of its claims. */
+function PartTitle({ id, items }: Pick<JudgedSection, "id" | "items">) {
+  const page = usePage();
+  return (
+    <>
+      <b>{page.say(`section-${id}`)}</b>
+      <span class="document-verdicts">
+        {STANDINGS.map((verdict) => {
+          const { length } = items.filter((item) => item.verdict === verdict);
+          return (
+            length > 0 && (
+              <span key={verdict} class={`claim-${verdict}`}>
+                {page.say("overview-labelled", { label: page.say(`verdict-${verdict}`), text: length })}{" "}
+              </span>
+            )
+          );
+        })}
+      </span>
+    </>
   );
 }

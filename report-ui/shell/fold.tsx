@@ -12,7 +12,7 @@ export function Fold({
   children,
 }: {
   readonly name: string;
-  readonly title: string;
+  readonly title: ComponentChildren;
   /** What the address names inside the fold, if anything. The fold opens whenever that changes. */
   readonly opensFor?: string | undefined;
   readonly children: () => ComponentChildren;

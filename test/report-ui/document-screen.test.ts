@@ -14,9 +14,9 @@ import { draw } from "./support/drawn.ts";
 
 const open = (address: string) => draw(h(DocumentScreen, { report: undefined }), address);
 const page = open(claimAddress("RA-2"));
-const claims = ["confirmed", "qualified", "refuted"].flatMap((verdict) =>
-  open(`#document?verdict=${verdict}`).all(".all-claims")[0].all(".claim"),
-);
+const claims = page
+  .all(".claim")
+  .filter((claim) => ["confirmed", "qualified", "refuted"].includes(claim.all("b")[0].text));
 
 test(
   "the page says that its verdicts were recorded, and then gives each conclusion its correction and its run",
@@ -51,10 +51,26 @@ test("the page begins with the answers that the terminal gives", { tags: ["slow"
   ).toEqual(answers);
 });
 
-test("other claims are listed only if the address names them or their section", { tags: ["slow"] }, () => {
-  expect(page.all(".all-claims")[0].all(".claim")).toEqual([]);
-  expect(open(claimAddress("RA-9")).all(".asked")[0]?.text).toMatch(/^confirmed/);
-  expect(open("#document?section=table").text).toContain(english["claim-T-raft-use"]);
+test("the parts of the document follow in its order, each with its claims and the counts of their verdicts", () => {
+  const sections = documentClaims({ claims: [] });
+  const parts = page.all(".document-part");
+  expect(parts.map(({ attributes }) => attributes.get("data-section"))).toEqual(sections.map(({ id }) => id));
+  for (const [place, { items }] of sections.entries()) {
+    const drawn = parts[place].all(".claim").map(({ attributes }) => attributes.get("data-claim"));
+    expect(drawn).toEqual(items.map(({ claim }) => claim.id));
+    const counted = parts[place]
+      .all(".document-verdicts")[0]
+      .all("span")
+      .flatMap(({ attributes, text }) => Array(Number(/\d+/.exec(text)[0])).fill(attributes.get("class")));
+    expect(counted.sort()).toEqual(items.map(({ verdict }) => `claim-${verdict}`).sort());
+  }
+});
+
+test("an address marks the part that it names, or the claims with its verdict", { tags: ["slow"] }, () => {
+  expect(open("#document?section=table").all(".asked-part")[0].text).toContain(english["claim-T-raft-use"]);
+  const refuted = claims.filter((claim) => claim.all("b")[0].text === "refuted");
+  const marked = open("#document?verdict=refuted").all(".asked");
+  expect(marked.map(({ text }) => text)).toEqual(refuted.map(({ text }) => text));
 });
 
 test("the address of a claim marks it, and its verdict stands beside what the document said", () => {
