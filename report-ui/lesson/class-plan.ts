@@ -4,6 +4,9 @@ import { hasTable } from "./slides.ts";
 /** The assumed length of a class and of each kind of slide, in minutes. Nobody has timed a real class. */
 export const MINUTES = { class: 45, step: 0.5, question: 2, explanation: 1, comparison: 1, exercise: 5 } as const;
 
+/** The numbers of the lessons for a teacher who has only one class for replication. */
+export const SINGLE_CLASS = { first: 6, last: 10 } as const;
+
 /** The lessons of one class. */
 export interface Class {
   readonly lessons: readonly Lesson[];

@@ -1,6 +1,6 @@
 import { familyOf } from "../../topologies/definition/family.ts";
 import { usePage } from "../shell/page.ts";
-import { MINUTES, minutesOf, planClasses } from "./class-plan.ts";
+import { MINUTES, minutesOf, planClasses, SINGLE_CLASS } from "./class-plan.ts";
 import { LessonDeck } from "./lesson-deck.tsx";
 import { tellIn } from "./story.ts";
 import { useLessons } from "./use-lessons.ts";
@@ -16,7 +16,9 @@ export function LessonScreen() {
   return (
     <article class="lesson-index">
       <h1>{page.say("lesson-all")}</h1>
-      <p class="lead">{page.say("lesson-all-text")}</p>
+      <p class="lead">
+        {page.say("lesson-all-text")} {page.say("lesson-single-class", SINGLE_CLASS)}
+      </p>
       {planClasses(lessons).map(({ lessons: taught, minutes, exercises }, place) => (
         <section key={place}>
           <h2>

@@ -109,7 +109,7 @@ export function SlideText({ lesson, slide, answered, onAnswer }: Props) {
           )}
           <p>{tell(task)}</p>
           <p>
-            <a class="button" href={address}>
+            <a class="button primary" href={address}>
               {page.say(challenge ? "lesson-to-challenge" : "lesson-to-playground")}
             </a>
           </p>

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { MINUTES, minutesOf, planClasses } from "../../../report-ui/lesson/class-plan.ts";
+import { MINUTES, minutesOf, planClasses, SINGLE_CLASS } from "../../../report-ui/lesson/class-plan.ts";
 import { parseLesson, parseLessons, type Lesson } from "../../../report-ui/lesson/lesson.ts";
 import { readLessons } from "../../../tooling/build-page.js";
 import olderLesson from "./older-lesson.json" with { type: "json" };
@@ -46,6 +46,8 @@ test("the manual gives the teacher the same plan as the page", () => {
       return [numbers[0], numbers.at(-1), minutes, exercises];
     }),
   );
+  expect(manual).toContain(`take lessons ${SINGLE_CLASS.first} to ${SINGLE_CLASS.last}.`);
+  expect(planClasses(lessons.slice(SINGLE_CLASS.first - 1, SINGLE_CLASS.last))).toHaveLength(1);
   const { step, question, explanation, comparison, exercise } = MINUTES;
   const [assumed = ""] = /These are estimates[^.]*/.exec(manual) ?? [];
   expect(assumed.match(/\d+/g)?.map(Number)).toEqual([step * 60, question, explanation, comparison, exercise]);
