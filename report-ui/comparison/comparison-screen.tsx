@@ -35,19 +35,16 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
   const ownHead =
     headline === undefined ? undefined : <OwnHead headline={headline} table={whole} own={own} choice={choice} />;
   const links = (
-    <p class="comparison-foot">
-      <span class="comparison-advice">
-        {usual && page.say("pick-if-unsure", { design: fullName(usual, page.language.value) })}
-      </span>
+    <>
       <TableLink isFull={isFull} />
       {report !== undefined && <a href="#verdicts">{page.say("overview-runs")}</a>}
-    </p>
+    </>
   );
   if (!isFull) {
     // The short table shows one version at a time, which must not hide that a repaired or picked design has failed.
     const trusted = new Set([...DOCUMENT_DESIGNS.map(({ repaired }) => repaired), ...picked]);
     const warnings = [...trusted].map((design) => <BrokenWarning key={design} report={report} design={design} />);
-    return <FirstScreen table={whole} warnings={warnings} ownHead={ownHead} links={links} />;
+    return <FirstScreen table={whole} warnings={warnings} ownHead={ownHead} defaultPick={usual} links={links} />;
   }
   const table = showRows(whole, "all");
   return (
@@ -61,8 +58,13 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
         </header>
       )}
       <HazardTable table={table} system={system} picked={picked} defaultPick={usual} />
-      {links}
-      <Additions hazard="crash" />
+      <p class="comparison-foot">
+        <span class="comparison-advice">
+          {usual && page.say("pick-if-unsure", { design: fullName(usual, page.language.value) })}
+        </span>
+        {links}
+      </p>
+      <Additions />
       <HazardNotes table={table} system={system} />
       <h2>{page.say("pick-title")}</h2>
       <Picks picks={picks} report={report} />

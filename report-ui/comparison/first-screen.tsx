@@ -8,7 +8,6 @@ import { HazardFilm, VersionSwitch } from "../film/hazard-film.tsx";
 import { usePlayer } from "../film/player.ts";
 import { hasScript, SCRIPTS, type ScriptedHazard } from "../film/scripts.ts";
 import { usePage } from "../shell/page.ts";
-import { Additions } from "./hazard-notes.tsx";
 import { ShortTable } from "./short-table.tsx";
 
 interface Props {
@@ -18,12 +17,13 @@ interface Props {
   readonly ownHead: VNode | undefined;
   /** The promises that were broken against expectation. They come before everything else. */
   readonly warnings: ComponentChildren;
+  readonly defaultPick: string | undefined;
   /** What follows the table. */
   readonly links: ComponentChildren;
 }
 
 /** Plays one hazard on the document's designs, and shows what the seeded runs of all hazards did to them. */
-export function FirstScreen({ table: whole, ownHead, warnings, links }: Props) {
+export function FirstScreen({ table: whole, ownHead, warnings, defaultPick, links }: Props) {
   const page = usePage();
   const wanted = page.settings["hazard"];
   const hazard = hasScript(wanted) ? wanted : "compaction";
@@ -37,27 +37,33 @@ export function FirstScreen({ table: whole, ownHead, warnings, links }: Props) {
     head.current?.scrollIntoView({ block: ownHead ? "start" : "nearest" });
   };
   const table = showRows(whole, version);
+  const hasOnlyLag = table.rows.some(({ cells }) => cells.some(({ result }) => result === "no-added-harm"));
   const Title = ownHead ? "h2" : "h1";
   const film = (
     <>
       <header class="comparison-head" ref={head}>
         <div>
           <Title>{page.say(`film-title-${hazard}`)}</Title>
-          <p class="lead">{page.say("film-about")}</p>
+          <p class="lead">
+            <a href="#document">{page.say("film-document")}</a>
+            {page.say("film-about")}
+          </p>
         </div>
         <VersionSwitch version={version} />
       </header>
-      <HazardFilm hazard={hazard} version={version} player={player} />
+      <HazardFilm hazard={hazard} version={version} player={player} rows={table.rows} />
     </>
   );
   return (
     <article class="comparison first-screen">
       {warnings}
       {ownHead ?? film}
-      <ShortTable table={table} chosen={hazard} choose={choose} />
-      {links}
-      {version === "sketched" && <Additions hazard={hazard} />}
-      {table.recorded && <p class="hint hazards-recorded">{recordedNote(table, page.language.value)}</p>}
+      <ShortTable table={table} chosen={hazard} choose={choose} defaultPick={defaultPick} />
+      <p class="comparison-foot">
+        {hasOnlyLag && <span class="hint">{page.say("short-table-only-lag")}</span>}
+        {table.recorded && <span class="hint hazards-recorded">{recordedNote(table, page.language.value)}</span>}
+        {links}
+      </p>
       {ownHead && film}
     </article>
   );

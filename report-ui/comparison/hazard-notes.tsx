@@ -4,7 +4,6 @@ import { hazardName, hazardSummary, legendOf, recordedNote } from "../../report/
 import { DOCUMENT_DESIGNS } from "../../scenarios/suites/comparison-suite.ts";
 import type { SystemName } from "../decision/question.ts";
 import { scriptAddress } from "../film/script-address.ts";
-import type { ScriptedHazard } from "../film/scripts.ts";
 import { linkTo } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 
@@ -46,8 +45,8 @@ export function HazardNotes({ table, system }: { readonly table: HazardTable; re
   );
 }
 
-/** Says what some sketched rows have beyond their modes `as-written`, and leads to those modes under a hazard. */
-export function Additions({ hazard }: { readonly hazard: ScriptedHazard }) {
+/** Says what some sketched rows have beyond their modes `as-written`, and leads to those modes under a crash. */
+export function Additions() {
   const page = usePage();
   return (
     <p class="hint hazards-added">
@@ -56,7 +55,7 @@ export function Additions({ hazard }: { readonly hazard: ScriptedHazard }) {
         return (
           isMessageId(id) && (
             <span key={id}>
-              {page.say(id)} <a {...linkTo(scriptAddress(hazard, asWritten))}>{asWritten}</a>
+              {page.say(id)} <a {...linkTo(scriptAddress("crash", asWritten))}>{asWritten}</a>
               {page.say("film-added-end")}{" "}
             </span>
           )

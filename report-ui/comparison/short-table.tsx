@@ -1,28 +1,37 @@
+import { machinesOf } from "../../evaluation/deployment.ts";
+import { growthOf } from "../../evaluation/figures/growth.ts";
 import { designName } from "../../messages/design-names.ts";
+import { roundValue } from "../../messages/format-figure.ts";
 import { figureIn } from "../../report/designs/design-rows.ts";
 import type { HazardFigure, HazardId, HazardRow, HazardTable } from "../../report/hazard-table.ts";
 import { hazardName, hazardSummary } from "../../report/hazard-text.ts";
+import { topologyNamed } from "../../scenarios/catalogue.ts";
+import { DOCUMENT_DESIGNS } from "../../scenarios/suites/comparison-suite.ts";
 import { hasScript, type ScriptedHazard } from "../film/scripts.ts";
 import { usePage } from "../shell/page.ts";
 import { BrokenPromises, Cell, FigureLink, Unmeasured } from "./table-cells.tsx";
 import { useArrowKeys } from "./use-arrow-keys.ts";
 
-const FIGURES = ["writes-back", "write-under-load"] as const satisfies HazardFigure[];
+const FIGURES = ["highest-rate", "write-under-load", "writes-back"] as const satisfies HazardFigure[];
 
 interface Props {
   readonly table: HazardTable;
   /** The hazard of the film. */
   readonly chosen: ScriptedHazard;
   readonly choose: (hazard: ScriptedHazard) => void;
+  /** The mode for a reader who is unsure. */
+  readonly defaultPick: string | undefined;
 }
 
 /** The table of the first screen, whose headings choose the film. */
-export function ShortTable({ table: { hazards, rows }, chosen, choose }: Props) {
+export function ShortTable({ table: { hazards, rows }, chosen, choose, defaultPick }: Props) {
   const page = usePage();
   const language = page.language.value;
   // Lag has no film, but it may be the only hazard that harms a user's design.
   const hasOwn = rows.some(({ group }) => group === "own");
   const columns = hazards.map(({ id }) => id).filter((id) => hasOwn || hasScript(id));
+  const sketch = DOCUMENT_DESIGNS.find(({ repaired }) => repaired === defaultPick)?.sketched;
+  const isDefault = ({ topology }: HazardRow): boolean => topology === defaultPick || topology === sketch;
   return (
     <table
       class="hazards is-short"
@@ -44,16 +53,25 @@ export function ShortTable({ table: { hazards, rows }, chosen, choose }: Props) 
               )}
             </th>
           ))}
+          <th scope="col" class="hazards-figure">
+            <span>{page.say("short-table-machines")}</span>
+          </th>
           {FIGURES.map((id) => (
             <th key={id} scope="col" class="hazards-figure" title={page.say(`measured-${id}`)}>
               <span>{page.say(`overview-${id}`)}</span>
             </th>
           ))}
+          <th scope="col" class="hazards-purpose">
+            <span>{page.say("short-table-purpose")}</span>
+            {rows.some(({ version }) => version === "sketched") && (
+              <small>{page.say("short-table-purpose-sketched")}</small>
+            )}
+          </th>
         </tr>
       </thead>
       <tbody>
         {rows.map((row) => (
-          <Row key={row.topology} row={row} columns={columns} namesVersion={hasOwn} />
+          <Row key={row.topology} row={row} columns={columns} namesVersion={hasOwn} isDefault={isDefault(row)} />
         ))}
       </tbody>
     </table>
@@ -65,9 +83,10 @@ interface RowProps {
   readonly columns: readonly HazardId[];
   /** With a user's design, the switch between the versions stands far below the table. */
   readonly namesVersion: boolean;
+  readonly isDefault: boolean;
 }
 
-function Row({ row, columns, namesVersion }: RowProps) {
+function Row({ row, columns, namesVersion, isDefault }: RowProps) {
   const page = usePage();
   const { topology, version, cells, figures } = row;
   return (
@@ -77,7 +96,10 @@ function Row({ row, columns, namesVersion }: RowProps) {
         {namesVersion && version && <small>{page.say(`hazard-version-${version}`)}</small>}
         <BrokenPromises row={row} />
       </th>
-      {cells.map((cell) => columns.includes(cell.hazard) && <Cell key={cell.hazard} row={row} cell={cell} />)}
+      {cells.map((cell) => columns.includes(cell.hazard) && <Cell key={cell.hazard} row={row} cell={cell} isWorded />)}
+      <td class="hazards-figure" data-figure="machines" data-title={page.say("short-table-machines")}>
+        <span>{figures?.topology && figures.system && machinesOf(figures.topology, figures.system)}</span>
+      </td>
       {figures === undefined ? (
         <Unmeasured span={FIGURES.length} />
       ) : (
@@ -87,6 +109,32 @@ function Row({ row, columns, namesVersion }: RowProps) {
           </FigureLink>
         ))
       )}
+      <td class="hazards-purpose" data-title={page.say("short-table-purpose")}>
+        {isDefault && (
+          <span class="hazards-pick" data-default="true">
+            {page.say("pick-default")}
+          </span>
+        )}
+        <Purpose family={row.family} />
+      </td>
     </tr>
+  );
+}
+
+/** Says when to choose a design of the document, and what the figures beside it do not show. */
+function Purpose({ family }: { readonly family: HazardRow["family"] }) {
+  const page = usePage();
+  if (family === "single" || family === "object-store" || family === "other") return null;
+  const sharded = family === "sharded" ? topologyNamed("sharded:read-index") : undefined;
+  const largest = sharded && growthOf(sharded).at(-1);
+  const growth = largest && {
+    machines: largest.machines,
+    rate: roundValue(largest.figure.value, "per-second", page.language.value),
+  };
+  return (
+    <>
+      <b>{page.say(`short-table-purpose-${family}`)}</b>{" "}
+      <small>{page.say(`short-table-price-${family}`, growth)}</small>
+    </>
   );
 }

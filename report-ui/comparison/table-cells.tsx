@@ -13,11 +13,18 @@ import { usePage, type Page } from "../shell/page.ts";
 /** These results are drawn without words, so that the harms stand out. */
 const SIGNS: Readonly<Partial<Record<CellResult, string>>> = { safe: "✓", "no-replica": "–" };
 
-export function Cell({ row, cell }: { readonly row: HazardRow; readonly cell: HazardCell }) {
+interface CellProps {
+  readonly row: HazardRow;
+  readonly cell: HazardCell;
+  /** Below a film, a cell has the same word as the film's badge. */
+  readonly isWorded?: boolean;
+}
+
+export function Cell({ row, cell, isWorded = false }: CellProps) {
   const page = usePage();
   const language = page.language.value;
   const { severity, harm, hazard, result } = cell;
-  const sign = SIGNS[result];
+  const sign = isWorded ? undefined : SIGNS[result];
   const runs = cellRuns(cell, language);
   const { name, mode } = rowLabel(row.topology, language);
   const place = { design: name, mode, hazard: hazardName(hazard, language) };

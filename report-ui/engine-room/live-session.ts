@@ -75,11 +75,12 @@ function planUpTo(session: Session, time: Duration): Plan {
 }
 
 function continues({ session, known }: StretchRequest, kept: Kept): boolean {
-  const { design, nodes, acts } = kept.session;
+  const { design, nodes, shards, acts } = kept.session;
   return (
     known === kept.run.reached &&
     session.design === design &&
     session.nodes === nodes &&
+    session.shards === shards &&
     (session.acts[acts.length]?.at ?? Infinity) > known &&
     JSON.stringify(session.acts.slice(0, acts.length)) === JSON.stringify(acts)
   );

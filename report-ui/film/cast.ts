@@ -1,4 +1,5 @@
 import { SECOND, type Duration } from "../../host/time.ts";
+import { familyOf } from "../../topologies/definition/family.ts";
 import { startOf } from "../playground/session-plan.ts";
 import { newSession, serversOf, untilAfter, type Act, type Deed, type Session } from "../playground/session.ts";
 import { KEY, SCRIPTS, type Action, type Part, type ScriptedHazard } from "./scripts.ts";
@@ -23,8 +24,13 @@ export function scriptStart(design: string): Duration {
   return Math.max(startOf(design), SECOND);
 }
 
+/** With six shards on six machines, each shard has another with which it shares no machine. */
+export function emptySession(design: string): Session {
+  return familyOf(design) === "sharded" ? { ...newSession(design, 6), shards: 6 } : newSession(design);
+}
+
 export function stageScript(hazard: ScriptedHazard, design: string, cast: Cast): StagedScript {
-  const session = newSession(design);
+  const session = emptySession(design);
   const acts: Act[] = [];
   const ends: Duration[] = [];
   let time = scriptStart(design);

@@ -25,6 +25,8 @@ export interface Snapshot {
   readonly nodes: readonly NodeFrame[];
   /** A disk for each node, or the one that they share. */
   readonly disks: readonly DiskFrame[];
+  /** The roles in a shard on other machines, if all of those run and one of them leads. */
+  readonly otherShard?: readonly string[] | undefined;
 }
 
 export interface RequestFrame {

@@ -1,3 +1,4 @@
+import type { HazardRow } from "../../report/hazard-table.ts";
 import { DOCUMENT_DESIGNS, VERSIONS, type Version } from "../../scenarios/suites/comparison-suite.ts";
 import { usePage } from "../shell/page.ts";
 import { Panel } from "./panel.tsx";
@@ -9,18 +10,22 @@ interface Props {
   readonly hazard: ScriptedHazard;
   readonly version: Version;
   readonly player: Player;
+  /** The rows of the table below the film. */
+  readonly rows: readonly HazardRow[];
 }
 
 /** Plays the script of a hazard on the document's designs, side by side. */
-export function HazardFilm({ hazard, version, player }: Props) {
+export function HazardFilm({ hazard, version, player, rows }: Props) {
   const page = usePage();
   const { step, isPlaying } = player;
   const steps = SCRIPTS[hazard].map(({ id }) => page.say(`film-step-${id}`));
+  const cellOf = (design: string) =>
+    rows.find(({ topology }) => topology === design)?.cells.find((cell) => cell.hazard === hazard);
   return (
     <div class="film" data-hazard={hazard} data-version={version}>
       <div class="film-panels">
         {DOCUMENT_DESIGNS.map(({ [version]: design }) => (
-          <Panel key={`${hazard} ${design}`} hazard={hazard} design={design} step={step} />
+          <Panel key={`${hazard} ${design}`} hazard={hazard} design={design} step={step} cell={cellOf(design)} />
         ))}
       </div>
       <div class="film-control">
@@ -32,7 +37,7 @@ export function HazardFilm({ hazard, version, player }: Props) {
         </button>
         <fieldset aria-label={page.say("film-steps")}>
           {steps.map((text, place) => (
-            <label key={place} class={place === step ? "chosen" : place < step ? "past" : ""}>
+            <label key={place} class={place === step ? "chosen" : place < (step ?? steps.length) ? "past" : ""}>
               <input type="radio" name="step" checked={place === step} onChange={() => player.goTo(place)} />
               <span>{text}</span>
             </label>
@@ -40,7 +45,7 @@ export function HazardFilm({ hazard, version, player }: Props) {
         </fieldset>
       </div>
       <p class="hidden-text" role="status">
-        {isPlaying && steps[step]}
+        {isPlaying && steps[step ?? 0]}
       </p>
     </div>
   );

@@ -1,12 +1,12 @@
 import { designName } from "../../messages/design-names.ts";
-import { withSeverity, worstFirst } from "../../report/hazard-table.ts";
+import { withSeverity, worstFirst, type HazardCell } from "../../report/hazard-table.ts";
 import { cellWords } from "../../report/hazard-text.ts";
 import type { DocumentMode } from "../../scenarios/suites/comparison-suite.ts";
 import { familyOf } from "../../topologies/definition/family.ts";
 import { Arrow, CardView, LinkSign } from "../picture/layers.tsx";
 import { linkTo } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
-import type { Frame } from "./frame.ts";
+import { leads, type Frame } from "./frame.ts";
 import { layOutPanel, PANEL } from "./panel-layout.ts";
 import { FILMS } from "./recorded-films.ts";
 import { scriptAddress } from "./script-address.ts";
@@ -16,23 +16,33 @@ import "../picture/picture.css";
 interface Props {
   readonly hazard: ScriptedHazard;
   readonly design: DocumentMode;
-  /** Counted from 0. */
-  readonly step: number;
+  /** Counted from 0. Undefined while the film rests. */
+  readonly step: number | undefined;
+  /** What the seeded runs of this hazard did to the design. */
+  readonly cell: HazardCell | undefined;
 }
 
-/** Shows one design at one step of a script, with the worst harm so far. */
-export function Panel({ hazard, design, step }: Props) {
+/** Shows one design at one step of a script, with the worst harm so far. At rest, it shows the step of that harm. */
+export function Panel({ hazard, design, step, cell }: Props) {
   const page = usePage();
   const language = page.language.value;
   const film = FILMS.frames[hazard][design] ?? [];
-  const frame = film[step];
-  if (frame === undefined) return null;
+  const reached = step ?? film.length - 1;
   const [worst] = film
-    .slice(0, step + 1)
+    .slice(0, reached + 1)
     .flatMap(({ harm }, at) => (harm === undefined ? [] : [{ ...withSeverity(harm), at }]))
     .sort(worstFirst);
-  const noteOf = ({ note, confirmed }: Frame): string => page.say(`film-note-${note}`, { confirmed });
-  const isEnd = step === film.length - 1;
+  const shown = step ?? worst?.at ?? reached;
+  const frame = film[shown];
+  if (frame === undefined) return null;
+  // The script reads too late to meet the lag that the seeded runs meet. "Safe" would contradict the cell below.
+  const harmless = withSeverity(cell?.result === "no-added-harm" ? cell.result : "safe");
+  const outcome = worst ?? (reached === film.length - 1 ? harmless : undefined);
+  const noteAt = (at: number): string => {
+    const { note, confirmed } = film[at] ?? frame;
+    const text = page.say(`film-note-${note}`, { confirmed });
+    return at === reached ? text : page.say("film-earlier", { step: at + 1, note: text });
+  };
   const severity = frame.harm && withSeverity(frame.harm).severity;
   return (
     <section class="film-panel" data-topology={design} data-severity={worst?.severity} data-result={worst?.result}>
@@ -42,10 +52,9 @@ export function Panel({ hazard, design, step }: Props) {
             {designName(design, language)}
           </a>
         </h2>
-        {worst !== undefined && <b class="film-outcome">{cellWords(worst, language)}</b>}
-        {worst === undefined && isEnd && (
-          <b class="film-outcome" data-severity="none" title={page.say("film-harmless")}>
-            {cellWords(withSeverity("safe"), language)}
+        {outcome !== undefined && (
+          <b class="film-outcome" data-severity={outcome.severity}>
+            {cellWords(outcome, language)}
           </b>
         )}
         <p>{page.say(`film-mode-${design}`)}</p>
@@ -55,14 +64,22 @@ export function Panel({ hazard, design, step }: Props) {
       </div>
       <div class="film-notes">
         <p class="film-note" data-severity={severity} data-note={frame.note}>
-          {noteOf(frame)}
+          {noteAt(shown)}
         </p>
-        {worst !== undefined && worst.at < step && (
+        {worst !== undefined && worst.at < shown && (
           <p class="film-note is-earlier" data-severity={worst.severity}>
-            {page.say("film-earlier", { step: worst.at + 1, note: noteOf(film[worst.at] ?? frame) })}
+            {noteAt(worst.at)}
           </p>
         )}
       </div>
+      {frame.otherShard !== undefined && (
+        <p class="film-shard">
+          {frame.otherShard.map((role, place) => (
+            <i key={place} class={leads(role) ? "leads" : ""} />
+          ))}
+          {page.say("film-other-shard")}
+        </p>
+      )}
     </section>
   );
 }

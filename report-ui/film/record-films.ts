@@ -8,8 +8,8 @@ import { SECOND, type Duration } from "../../host/time.ts";
 import { COMPARED_MODES, DOCUMENT_DESIGNS } from "../../scenarios/suites/comparison-suite.ts";
 import { LiveSession } from "../engine-room/live-session.ts";
 import { USER } from "../playground/session-plan.ts";
-import { newSession, serversOf, type Session } from "../playground/session.ts";
-import { scriptStart, stageScript, type Cast } from "./cast.ts";
+import { serversOf, type Session } from "../playground/session.ts";
+import { emptySession, scriptStart, stageScript, type Cast } from "./cast.ts";
 import type { Frame, RecordedFilms } from "./frame.ts";
 import { observeFailover, observeFiles } from "./observe.ts";
 import { isAboutFiles, KEY, SCRIPTS, type ScriptedHazard } from "./scripts.ts";
@@ -47,13 +47,15 @@ export async function filmSession(
 /** Writes the key once, and looks which node leads the store that receives it. */
 async function findCast(design: string, drain: Drain): Promise<Cast> {
   const at = scriptStart(design);
-  const session: Session = { ...newSession(design), acts: [{ kind: "write", key: KEY, at }] };
+  const session: Session = { ...emptySession(design), acts: [{ kind: "write", key: KEY, at }] };
   const { film, momentAt } = await filmSession(session, at + SECOND, drain);
   const { nodes, clients } = film.at(momentAt(at + SECOND));
   const primary = nodes.find(({ host }) => host === clients[0]?.operation?.node);
   const store = primary?.stores.find(({ values }) => numberOf(values[0]?.value) !== undefined);
   if (primary === undefined || store === undefined) throw new Error(`${design} has not acknowledged a write`);
-  const replicas = serversOf(session).nodes.filter((host) => host !== primary.host);
+  const members = nodes.filter(({ stores }) => stores.some(({ group }) => group === store.group));
+  const isMember = (host: string): boolean => members.some((node) => node.host === host);
+  const replicas = serversOf(session).nodes.filter((host) => host !== primary.host && isMember(host));
   return { primary: primary.host, replicas, group: store.group };
 }
 

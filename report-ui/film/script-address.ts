@@ -12,6 +12,7 @@ import { hasScript } from "./scripts.ts";
 export function scriptAddress(hazard: HazardId, design: string): string | undefined {
   const cast = Object.hasOwn(FILMS.casts, design) ? FILMS.casts[design] : undefined;
   if (!hasScript(hazard) || cast === undefined) return undefined;
-  const { did = "" } = addressSettingsOf(stageScript(hazard, design, cast).session);
-  return formatRoute({ at: "playground", settings: { design, did } });
+  const settings = Object.entries(addressSettingsOf(stageScript(hazard, design, cast).session));
+  const given = settings.filter((setting): setting is [string, string] => setting[1] !== undefined);
+  return formatRoute({ at: "playground", settings: Object.fromEntries(given) });
 }

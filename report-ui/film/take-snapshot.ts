@@ -40,7 +40,17 @@ export function takeSnapshot(shot: Shot): Snapshot {
     scene.disks.length > 0
       ? scene.disks.map(({ host }) => diskOf(host, writer, listed, shot))
       : nodes.map((node) => diskOf(node.host, node, listed, shot));
-  return { request: requestOf(scene, shot), nodes: frames, disks };
+  return { request: requestOf(scene, shot), nodes: frames, disks, otherShard: findOtherShard(scene, cast) };
+}
+
+function findOtherShard({ nodes }: Scene, { primary, replicas, group }: Cast): string[] | undefined {
+  if (group === undefined) return undefined;
+  const others = nodes.filter(({ host, power }) => power === "on" && host !== primary && !replicas.includes(host));
+  const stores = others.flatMap((node) => node.stores);
+  return stores
+    .filter(({ role }) => leads(role))
+    .map((leader) => stores.filter((store) => store.group === leader.group).map(({ role }) => role))
+    .find((roles) => roles.length > replicas.length);
 }
 
 function storeOf({ stores }: NodeScene, { group }: Cast): StoreScene | undefined {

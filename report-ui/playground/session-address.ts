@@ -20,10 +20,12 @@ import {
 } from "./session.ts";
 
 /** Returns the settings of a session's address: `design=raft:lease&nodes=5&did=900000.off.node-1_950000.write.x`. */
-export function addressSettingsOf({ design, nodes, requests, acts }: Session): Record<string, string | undefined> {
+export function addressSettingsOf(session: Session): Record<string, string | undefined> {
+  const { design, nodes, shards, requests, acts } = session;
   return {
     design,
     nodes: nodes === newSession().nodes ? undefined : String(nodes),
+    shards: shards?.toString(),
     requests,
     did: acts.length > 0 ? acts.map(codeOf).join("_") : undefined,
     // Removes the setting of an older link.
@@ -43,7 +45,7 @@ function codeOf(act: Act): string {
 /** A session parsed from the valid part of a URL, and the first invalid setting, if any. */
 export interface ReadSession {
   readonly session: Session;
-  readonly invalid?: { readonly name: "design" | "nodes" | "did" | "until"; readonly value: string };
+  readonly invalid?: { readonly name: "design" | "nodes" | "shards" | "did" | "until"; readonly value: string };
 }
 
 export function sessionOf(settings: ScreenSettings): ReadSession {
@@ -51,6 +53,7 @@ export function sessionOf(settings: ScreenSettings): ReadSession {
   const {
     design = challenge === undefined ? newSession().design : FIRST_MODE[challenge],
     nodes,
+    shards,
     did,
     until,
   } = settings;
@@ -58,7 +61,10 @@ export function sessionOf(settings: ScreenSettings): ReadSession {
   if (!topologies.has(mode)) return { session: newSession(), invalid: { name: "design", value: design } };
   if (nodes !== undefined && !isWithin(nodes, MIN_NODES, MAX_NODES))
     return { session: newSession(mode), invalid: { name: "nodes", value: nodes } };
-  const session = newSession(mode, nodes === undefined ? undefined : Number(nodes), settings["requests"]);
+  const usual = newSession(mode, nodes === undefined ? undefined : Number(nodes), settings["requests"]);
+  if (shards !== undefined && !isWithin(shards, 1, MAX_NODES))
+    return { session: usual, invalid: { name: "shards", value: shards } };
+  const session = shards === undefined ? usual : { ...usual, shards: Number(shards) };
   if (until !== undefined && !isWithin(until, 1, MAX_UNTIL / SECOND))
     return { session, invalid: { name: "until", value: until } };
   const end = until === undefined ? MAX_UNTIL : Number(until) * SECOND;

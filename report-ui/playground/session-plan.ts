@@ -57,7 +57,7 @@ type Request = ClientStep & { readonly at: Duration };
  * @param reach the time up to which the requests of the client in the background are planned
  */
 export function planOfSession(session: Session, reach: Duration = session.until): Plan {
-  const { design, nodes, until } = session;
+  const { design, nodes, shards, until } = session;
   return {
     schema: PLAN_SCHEMA,
     scenario: "playground",
@@ -66,7 +66,7 @@ export function planOfSession(session: Session, reach: Duration = session.until)
     cluster: {
       replicas: nodes - 1,
       engine: familyOf(design) === "shared-disk" ? UNCACHED : ENGINE,
-      settings: SETTINGS,
+      settings: { ...SETTINGS, ...(shards !== undefined && { shards }) },
     },
     ...machines("ssd"),
     mount: MOUNT,

@@ -35,6 +35,8 @@ export type Act = Deed & { readonly at: Duration };
 export interface Session {
   readonly design: string;
   readonly nodes: number;
+  /** The number of shards of a sharded cluster, if not the usual one. */
+  readonly shards?: number;
   /** What the reader sends, if not writes and reads. */
   readonly requests?: "payments";
   /** In order of time. */

@@ -5,7 +5,7 @@ import { inEachLanguage } from "./languages.js";
 /** @typedef {import("./hazard-table.js").Tools} Tools */
 
 const WINDOW = { width: 1440, height: 900 };
-const MAX_WORDS = 210;
+const MAX_WORDS = 235;
 
 /**
  * Counts the words that are visible without scrolling, also in drawings. Numbers, file names and the key x are no words.
@@ -79,6 +79,11 @@ export async function watchFilms({ check, checkAccess, open, address }) {
   await page.click('.film-panel[data-topology="raft:local-reads"] h2 a');
   await page.waitForSelector(".live-stage .link.cut");
   check("a panel opens its run in the playground", !(await page.isVisible(".refusal[role=alert]")));
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto(`${address}#comparison`);
+  const [button, panel] = [page.locator(".hazards thead button"), page.locator(".film-panel")];
+  const tops = [(await button.first().boundingBox())?.y ?? NaN, (await panel.first().boundingBox())?.y ?? NaN];
+  check("at 390 px, the buttons of the hazards stand above the film", Number(tops[0]) < Number(tops[1]), tops);
   check("the films caused no errors or requests", problems.length === 0, problems);
   await page.close();
 }
@@ -104,11 +109,12 @@ async function useKeyboard({ check, page }) {
   const stops = () => page.locator(".hazards :is(a[href], button):not([tabindex='-1'])").count();
   await page.waitForSelector('.hazards [tabindex="0"]');
   await page.locator(".film-control button").focus();
-  await press("Tab", "ArrowLeft");
-  await stepAt(page, 4).waitFor();
+  await press("Tab", "ArrowRight");
+  await stepAt(page, 2).waitFor();
   await press("Tab", "ArrowRight", "ArrowRight", "Enter");
   await page.waitForSelector('.film[data-hazard="partition"]');
-  check("with reduced motion, a chosen film shows its end", await stepAt(page, 6).isVisible());
+  const isResting = await page.isVisible('[data-topology="wal-stream:async"] [data-note="write-missing"]');
+  check("with reduced motion, a chosen film rests on its harm", isResting);
   await press("ArrowDown", "ArrowDown", "ArrowRight");
   check("arrows move between the cells of the short table", (await focused()) === "D4", await focused());
   check("the short table is one stop for the tab key", (await stops()) === 1, await stops());

@@ -46,7 +46,8 @@ export async function doReaderTasks({ check, say, open, address }) {
 
   // Which design, and why?
   let reader = await start();
-  check("the first screen says what to build", (await page.textContent(".comparison-advice")) !== "");
+  const marked = await page.locator("tr:has(.hazards-pick)").getAttribute("data-topology");
+  check("the first screen says what to build", marked?.startsWith("raft") === true, marked);
   await reader.click(page.locator(".comparison-other"));
   const pick = page.locator('.pick[data-picked="wal-stream:standby"]');
   check("a pick names its condition", (await pick.textContent())?.startsWith(say("pick-if-manual")) === true);
@@ -121,6 +122,17 @@ export async function doReaderTasks({ check, say, open, address }) {
       row,
     );
   });
+
+  // Is the document's fourth problem real?
+  reader = await start();
+  await reader.click(page.locator('.comparison-head a[href="#document"]'));
+  await reader.click(page.locator('[data-section="caches-and-locks"] summary'));
+  await page.locator('[data-claim="SD-10"]').waitFor();
+  within("finds the verdicts on one of the document's problems", reader, 2);
+  await page.locator('.conclusion a[href$="claim=RA-2"]').click();
+  await page.locator(".claim.asked").waitFor();
+  const asked = await page.locator(".claim.asked").boundingBox();
+  check("a conclusion leads to its claim", asked !== null && asked.y >= 0 && asked.y < 800, asked);
 
   // Use a lesson in class.
   reader = await start();

@@ -1,5 +1,10 @@
 import { h } from "preact";
 import { expect, test } from "vitest";
+import { machinesOf } from "../../../evaluation/deployment.ts";
+import { figureOf } from "../../../evaluation/figures/figures.ts";
+import { roundValue } from "../../../messages/format-figure.ts";
+import { topologyNamed } from "../../../scenarios/catalogue.ts";
+import { familyOf } from "../../../topologies/definition/family.ts";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { ComparisonScreen } from "../../../report-ui/comparison/comparison-screen.tsx";
 import { HazardTable } from "../../../report-ui/comparison/hazard-table.tsx";
@@ -100,8 +105,40 @@ test("the first screen has a row and a panel for each design, in the chosen vers
     expect([designsOf(screen.all("tr")), designsOf(screen.all(".film-panel"))]).toEqual([designs, designs]);
     expect(screen.all("h1")[0]?.text).toBe(say("en", "film-title-crash"));
     expect(cellsOf(screen)).toHaveLength(designs.length * Object.keys(SCRIPTS).length);
-    expect([".hazards-address", ".hazards-pick", ".pick"].flatMap((name) => screen.all(name))).toEqual([]);
+    expect([".hazards-address", ".pick"].flatMap((name) => screen.all(name))).toEqual([]);
   }
+});
+
+test("each film rests on the frame of its worst harm, with the word of its cell", { tags: ["slow"] }, () => {
+  for (const version of VERSIONS) {
+    for (const [column, hazard] of Object.keys(SCRIPTS).entries()) {
+      const screen = firstScreen(undefined, `#comparison?hazard=${hazard}&version=${version}`);
+      for (const panel of screen.all(".film-panel")) {
+        const cell = cellsOf(rowOf(screen, panel.attributes.get("data-topology")))[column];
+        expect(panel.all(".film-outcome")[0].text).toBe(cell.all("span")[0].text);
+        const severity = cell.attributes.has("data-harm") ? cell.attributes.get("data-severity") : undefined;
+        expect(panel.all(".picture")[0].attributes.get("data-severity")).toBe(severity);
+      }
+    }
+  }
+});
+
+test("each design has its machines, its throughput and the purpose for which it is picked", { tags: ["slow"] }, () => {
+  const screen = firstScreen(undefined, "#comparison?version=repaired");
+  const picks = conditionalPicks(measurements);
+  const purposes = DOCUMENT_DESIGNS.map(({ repaired }) => picks.find(({ chosen }) => chosen.topology.id === repaired));
+  // The texts `short-table-purpose-FAMILY` state these conditions.
+  expect(purposes.map((pick) => pick?.id)).toEqual([undefined, "manual", "automatic", "scale"]);
+  for (const { repaired } of DOCUMENT_DESIGNS) {
+    const [row, topology] = [rowOf(screen, repaired), topologyNamed(repaired)];
+    const rate = roundValue(figureOf("highest-rate", topology, measurements).value, "per-second");
+    const figures = row.all(".hazards-figure").map(({ text }) => text);
+    expect(figures.slice(0, 2)).toEqual([String(machinesOf(topology, measurements.system)), rate]);
+    expect(row.all(".hazards-purpose")[0].text).toMatch(saying(`short-table-purpose-${familyOf(repaired)}`));
+  }
+  const { chosen, measurements: large } = purposes.at(-1);
+  const rate = roundValue(figureOf("highest-rate", chosen.topology, large).value, "per-second");
+  expect(screen.text).toMatch(saying("short-table-price-sharded", { machines: large.system.machines.count, rate }));
 });
 
 test("an unknown hazard or version opens the first film", { tags: ["slow"] }, () => {
@@ -117,12 +154,10 @@ test("one link leads to the table with all rows", { tags: ["slow"] }, () => {
 
 test("a sketched row that adds to its mode as-written leads to that mode", { tags: ["slow"] }, () => {
   const added = DOCUMENT_DESIGNS.filter(({ asWritten, sketched }) => asWritten !== sketched);
-  for (const hash of ["", ALL_ROWS]) {
-    const links = firstScreen(undefined, hash).all(".hazards-added")[0]!.all("a");
-    expect(links.map(({ attributes }) => parseRoute(attributes.get("href") ?? ""))).toMatchObject(
-      added.map(({ asWritten }) => ({ at: "playground", settings: { design: asWritten } })),
-    );
-  }
+  const links = firstScreen(undefined, ALL_ROWS).all(".hazards-added")[0]!.all("a");
+  expect(links.map(({ attributes }) => parseRoute(attributes.get("href") ?? ""))).toMatchObject(
+    added.map(({ asWritten }) => ({ at: "playground", settings: { design: asWritten } })),
+  );
 });
 
 test("the letter above a cell and the number before it make its address", () => {
@@ -156,9 +191,14 @@ test("one card is the default, unless its design broke a promise in the report",
   expect(defaultsIn()).toEqual(["raft:read-index"]);
   const broken = [{ ...single, topology: "raft:read-index" }, [violating(7, { kind: "lost-write" })]] as const;
   expect(defaultsIn(reportOf([broken]))).toEqual([]);
-  const adviceIn = (report?: SuiteReport) => firstScreen(report).all(".comparison-advice")[0]?.text;
+  const adviceIn = (report?: SuiteReport) => firstScreen(report, ALL_ROWS).all(".comparison-advice")[0]?.text;
   expect(adviceIn()).toBe(say("en", "pick-if-unsure", { design: fullName("raft:read-index", "en") }));
   expect(adviceIn(reportOf([broken]))).toBe("");
+  const markedIn = (report?: SuiteReport) =>
+    firstScreen(report)
+      .all("tr")
+      .flatMap((row) => row.all(".hazards-pick").map(() => row.attributes.get("data-topology")));
+  expect([markedIn(), markedIn(reportOf([broken]))]).toEqual([["raft:local-reads"], []]);
 });
 
 test("each figure of a card is also in its row or behind its link", { tags: ["slow"] }, () => {

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
+import { SECOND } from "../../../host/time.ts";
 import { languages, say } from "../../../messages/render.ts";
 import { stageScript } from "../../../report-ui/film/cast.ts";
 import type { Frame } from "../../../report-ui/film/frame.ts";
@@ -132,11 +133,37 @@ test("the playground reads the address of every script on every recorded mode", 
   for (const [design, cast] of Object.entries(FILMS.casts)) {
     for (const hazard of HAZARDS) {
       const { session, invalid } = openAddress(hazard, design);
-      expect([invalid, session.acts]).toEqual([undefined, stageScript(hazard, design, cast).session.acts]);
+      const { nodes, shards, acts } = stageScript(hazard, design, cast).session;
+      expect([invalid, session.nodes, session.shards, session.acts]).toEqual([undefined, nodes, shards, acts]);
     }
   }
   expect([scriptAddress("lag", "raft:lease"), scriptAddress("crash", "./mine.mjs")]).toEqual([undefined, undefined]);
 });
+
+test("every frame of a sharded cluster, and no other, has a second shard", () => {
+  for (const { design, frames } of PANELS)
+    expect(frames.map(({ otherShard }) => otherShard?.length)).toEqual(
+      frames.map(() => (design.startsWith("sharded") ? 3 : undefined)),
+    );
+});
+
+test.for(["sharded:as-written", "sharded:read-index"])(
+  "on %s, another shard takes writes while all machines of the script's shard are down",
+  { tags: ["slow"] },
+  async (design) => {
+    const cast = FILMS.casts[design]!;
+    const { session, ends } = stageScript("crash", design, cast);
+    const at = ends[1]!;
+    const acts = [
+      ...session.acts.filter((act) => act.at < at),
+      { kind: "off", host: cast.primary, at },
+      ...[..."abcdefghijklmnop"].map((key, place) => ({ kind: "write", key, at: at + place + 1 })),
+    ];
+    const { film } = await filmSession({ ...session, acts }, at + SECOND, new NodeDrain());
+    const served = film.index.operations.filter(({ key, outcome }) => key !== "x" && outcome === "ok");
+    expect(served.length).toBeGreaterThan(0);
+  },
+);
 
 /** Compares a frame with the records up to its step's end, without the code that has made the frame. */
 function expectAgreement(frame: Frame, records: readonly TraceRecord[]): void {
