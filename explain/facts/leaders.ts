@@ -1,3 +1,5 @@
+import { isEvent } from "../../runs/events.ts";
+import type { TraceRecord } from "../../sim/trace.ts";
 import { is, recordsIn, type StoryRecord } from "./events.ts";
 import { isOn, replicaOf, type Replica } from "./lineage.ts";
 import { isDown } from "./outages.ts";
@@ -50,6 +52,20 @@ export function resumesOldEpoch(takeover: StoryRecord, takeovers: readonly Story
     ({ index, data }) => index < takeover.index && Number(data.epoch) > Number(takeover.data.epoch),
   );
   return isOvertaken && resumesEpoch(takeover, takeovers);
+}
+
+/**
+ * Returns the epochs that have begun, the lowest first. Each node of WAL streaming has numbers of its own, so a failover
+ * may lead from epoch 1 to epoch 6. Stories and lessons show the ranks in this list instead.
+ */
+export function listEpochs(records: readonly TraceRecord[]): number[] {
+  const epochs = records.flatMap(({ data }) => (isEvent(data, "epoch-began") ? Number(data.epoch) : []));
+  return [...new Set(epochs)].sort((one, other) => one - other);
+}
+
+/** Counts from 1. An epoch that has not begun keeps its number. */
+export function rankEpoch(epoch: number, epochs: readonly number[] = []): number {
+  return epochs.indexOf(epoch) + 1 || epoch;
 }
 
 /** Two nodes that have led one epoch, in the order of their takeovers. */

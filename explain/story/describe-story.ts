@@ -3,6 +3,7 @@ import { OPERATOR, VERIFIER } from "../../runs/plans/machine-names.ts";
 import { isMessageId } from "../../messages/english.ts";
 import { shownValues } from "../../messages/shown-values.ts";
 import type { StoryRecord } from "../facts/events.ts";
+import { rankEpoch } from "../facts/leaders.ts";
 import { writtenBy } from "../facts/observations.ts";
 import { listOf, storyMessage } from "./clues.ts";
 import { nameWrite } from "./copies/record-write.ts";
@@ -21,6 +22,7 @@ const KEYS = ["x", "y", "z", "u", "v", "w"];
 
 /** The parameters that can name a client. Elsewhere, "writer-1" is the first value of the client "writer". */
 const OF_CLIENTS = /(^|\.)(host|client|from|to|peer|\w+Name)$/;
+const OF_EPOCHS = /(^|\.)epoch$/;
 /** The parameters that contain prose, quotations or fixed words. A word such as "a" in them must not be renamed as a key. */
 const OF_PROSE =
   /(^|\.)(op|code|role|fault|decision|outcome|error|reason|invariant|assertion|statement|details|place|task|line|panic|frames|exchange|returned|path|former)$/;
@@ -89,12 +91,13 @@ export function plainHost({ names = [] }: Pick<Story, "names">, host: string): s
  * only if a user's design recorded them, or if the story could not explain the broken promise.
  */
 export function plainMessage(story: Partial<Story>, { id, params }: Message): Message {
-  const { names = [], finding, explained } = story;
+  const { names = [], epochs, finding, explained } = story;
   const keepsReasons =
     params["event.decided"] === "decided-as-traced" || (finding !== undefined && explained === false);
   const plain = Object.entries(params).map(([param, value]) => {
     if (param === "event" && value === "decided-with-reasons" && !keepsReasons)
       return [param, params["event.decided"] ?? value] as const;
+    if (OF_EPOCHS.test(param) && typeof value === "number") return [param, rankEpoch(value, epochs)] as const;
     return [param, typeof value === "string" ? renamed(param, value, names) : value] as const;
   });
   return { id, params: Object.fromEntries(plain) };
@@ -158,10 +161,14 @@ export function legendOf(story: Story, omitted: readonly StoryStep[] = []): Mess
   const printed = [...steps.filter((step) => !omitted.includes(step)).map(({ message }) => message), ...facts, why];
   const shown = printed.flatMap(shownValues);
   const names = (story.names ?? []).filter(({ of, real }) => isNamedIn(shown, of, real));
-  const list = listOf(
-    names.map(({ plain, real, isOneOfSeveral }) =>
+  const notes = [
+    ...names.map(({ plain, real, isOneOfSeveral }) =>
       storyMessage(isOneOfSeveral === true ? "note-name-on-machine" : "note-name", { plain, real }),
     ),
-  );
-  return names.length === 0 ? undefined : storyMessage("note-names", {}, { list });
+    ...(story.epochs ?? [])
+      .map((real, place) => ({ real, rank: place + 1 }))
+      .filter(({ real, rank }) => real !== rank && shown.some(([name, text]) => OF_EPOCHS.test(name) && +text === real))
+      .map((params) => storyMessage("note-epoch", params)),
+  ];
+  return notes.length === 0 ? undefined : storyMessage("note-names", {}, { list: listOf(notes) });
 }

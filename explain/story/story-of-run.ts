@@ -14,7 +14,7 @@ import { familyOf } from "../../topologies/definition/family.ts";
 import { InsidesRecorder } from "../facts/insides-recorder.ts";
 import { is, type StoryTrace } from "../facts/events.ts";
 import { FieldHistory } from "../facts/field-history.ts";
-import { findSharedEpoch } from "../facts/leaders.ts";
+import { findSharedEpoch, listEpochs } from "../facts/leaders.ts";
 import { machinesOf } from "../facts/machines.ts";
 import {
   findAddedHarm,
@@ -27,7 +27,7 @@ import {
 } from "./topic.ts";
 import { recurrenceIn } from "./reruns/needed-faults.ts";
 import { listDrawnSettings } from "./setting-notes.ts";
-import type { Story } from "./story.ts";
+import { decisiveStep, type Story } from "./story.ts";
 import { tellFinding, tellIllustration, tellProtection } from "./tell.ts";
 import type { ToldRun } from "./told-run.ts";
 import { recallRerunsOf } from "../experiments/rerun-results.ts";
@@ -65,7 +65,13 @@ export async function storyOfRun(
 ): Promise<Story | undefined> {
   const run = toldRunOf(traced, runner);
   const story = await (chosen === HAZARD_TOPIC ? tellHazard(run, traced, runner) : tell(run, traced, chosen, runner));
-  return story && { ...addOwnFiles(run, story, hazardOf(traced.plan)?.id), names: plainNamesOf(story, run) };
+  if (story === undefined) return undefined;
+  const hazard = hazardOf(traced.plan)?.id;
+  const told = addOwnFiles(run, hazard === "manifest" ? nameOldManifest(run, story) : story, hazard);
+  // Whoever debugs another run, or a design of their own, needs the numbers that the messages and logs have.
+  const isOfCell = hazard !== undefined && !run.isOwn && (story.safe || story.harm !== undefined);
+  const ranks = isOfCell && { epochs: listEpochs(run.trace.records) };
+  return { ...told, ...ranks, names: plainNamesOf(story, run) };
 }
 
 /** Tells of the harm that the run's hazard added to lag, or else of how the hazard happened without further harm. */
@@ -196,6 +202,19 @@ function listRefusedFeatures({ trace, operations }: ToldRun): Pick<Story, "refus
     refusals.some(({ time, data }) => data.feature === feature && time <= lastServed),
   );
   return { refused, ...(wentOnServing && { wentOnServing }) };
+}
+
+/**
+ * The checkers blame each missing table on the compaction, which is the document's first problem. If a cached manifest
+ * has hidden the compaction, the run shows the timeline of its second problem.
+ */
+function nameOldManifest(run: ToldRun, story: Story): Story {
+  const at = run.trace.records[decisiveStep(story)?.record ?? -1];
+  if (story.cause?.kind !== "table-vanished" || at === undefined) return story;
+  const cached = storyMessage("manifest-cached", story.why.params);
+  if (prove({ ...run, fields: [], reported: undefined }, cached, at) === undefined) return story;
+  const facts = [cached, ...(story.facts ?? [])];
+  return { ...story, title: storyMessage("title-old-manifest"), claim: "SD-26", facts };
 }
 
 /**

@@ -171,6 +171,8 @@ export interface Story {
   /** Present if the servers went on answering after each of those refusals, which were then only probes. */
   readonly wentOnServing?: true;
   readonly names?: readonly PlainName[];
+  /** Present if people read the ranks of the epochs in this list instead of their numbers. */
+  readonly epochs?: readonly number[];
 }
 
 /** A setting that was drawn for a run. The name of an option of the engine begins with "engine.". */

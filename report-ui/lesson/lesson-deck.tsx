@@ -1,6 +1,8 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { severityOfData } from "../../report/severity.ts";
 import { Picture } from "../picture/picture.tsx";
+import { Words } from "../picture/words.ts";
+import { listEpochs } from "../../explain/facts/leaders.ts";
 import { Playback } from "../picture/playback.ts";
 import { usePage } from "../shell/page.ts";
 import { formatRoute } from "../shell/route.ts";
@@ -308,6 +310,10 @@ function SlidePicture({ slide }: { readonly slide: Slide }) {
   }, [playback, at, kind]);
   const moment = playback.moment.value;
   const marks = useMemo(() => marksOf(slide, language), [slide, language]);
+  const words = useMemo(
+    () => new Words(language, [], { epochs: listEpochs(film.index.run.records) }),
+    [film, language],
+  );
   const isQuiet = moment === at && !showsMessages(slide);
   return (
     <div
@@ -319,6 +325,7 @@ function SlidePicture({ slide }: { readonly slide: Slide }) {
         moment={moment}
         topology={run.topology}
         language={language}
+        words={words}
         hide={isQuiet ? [...hide, "messages"] : hide}
         show={show}
         zoom={zoom}

@@ -18,6 +18,7 @@ import type {
   TimerScene,
   ValueScene,
 } from "../../explain/picture/scene.ts";
+import { rankEpoch } from "../../explain/facts/leaders.ts";
 import { isWrite, resultOf } from "../../explain/picture/write-index.ts";
 import type { PlainName } from "../../explain/story/story.ts";
 import { isService, messageName } from "../../explain/wording/message-name.ts";
@@ -43,15 +44,25 @@ export function isInManifest({ state }: TableScene): boolean {
   return state === "live" || state === "merging" || state === "missing";
 }
 
+/** What a picture calls the things that a story or a lesson does not name. */
+interface Unnamed {
+  /** Whether each value was written before or after the story's write. */
+  readonly values?: ReadonlyMap<string | null | undefined, "earlier" | "later" | "some">;
+  /** The epochs to show by their ranks. */
+  readonly epochs?: readonly number[] | undefined;
+}
+
 /** The texts of a picture in one language. */
 export class Words {
   readonly language: Language;
   private readonly known = new Map<string, string>();
   private readonly names: readonly PlainName[];
+  private readonly unnamed: Unnamed;
 
-  constructor(language: Language, names: readonly PlainName[] = []) {
+  constructor(language: Language, names: readonly PlainName[] = [], unnamed: Unnamed = {}) {
     this.language = language;
     this.names = names;
+    this.unnamed = unnamed;
   }
 
   /** Returns what the story calls a client, a key or a value. */
@@ -101,20 +112,24 @@ export class Words {
   }
 
   value(value: string | null | undefined): string {
+    const when = this.unnamed.values?.get(value);
+    if (when !== undefined) return this.say(`told-value-${when}`, { key: this.say("told-value") });
     return typeof value === "string" ? this.name("value", value) : this.say("picture-nothing");
   }
 
-  pair({ key, value }: Pair): string {
-    return `${this.name("key", key)} = ${this.value(value)}`;
+  /** "x = 1", or "older x" if the value has no plain name. */
+  pair({ key, value }: Pair, equals = " = "): string {
+    const [plain, when] = [this.name("key", key), this.unnamed.values?.get(value)];
+    return when === undefined ? plain + equals + this.value(value) : this.say(`told-value-${when}`, { key: plain });
   }
 
-  shortPair({ key, value }: Pair): string {
-    return `${this.name("key", key)}=${this.value(value)}`;
+  shortPair(pair: Pair): string {
+    return this.pair(pair, "=");
   }
 
   /** "t2" or "e2". */
   shortTerm(term: number | undefined, isEpoch: boolean): string {
-    return term === undefined ? "" : `${isEpoch ? "e" : "t"}${term}`;
+    return term === undefined ? "" : isEpoch ? `e${rankEpoch(term, this.unnamed.epochs)}` : `t${term}`;
   }
 
   /** "side B: 3 of 5, 2 working". */
@@ -193,8 +208,8 @@ export class Words {
 
   term(store: StoreScene | undefined): string {
     if (store?.term === undefined) return "";
-    const isEpoch = EPOCH_ROLES.has(store.role);
-    return this.say(isEpoch ? "picture-epoch" : "picture-term", { term: store.term });
+    if (!EPOCH_ROLES.has(store.role)) return this.say("picture-term", { term: store.term });
+    return this.say("picture-epoch", { term: rankEpoch(store.term, this.unnamed.epochs) });
   }
 
   cell({ index, term, state, committed, acknowledged, replaces, pairs }: CellScene): string | undefined {
@@ -207,14 +222,14 @@ export class Words {
       ...(replaces ? [this.say("picture-replaces")] : []),
     ].join(", ");
     if (term === undefined) return this.say("picture-says-entry", { index, state: states });
-    return this.say("picture-says-entry-of-term", { index, term, state: states });
+    return this.say("picture-says-entry-of-term", { index, term: rankEpoch(term, this.unnamed.epochs), state: states });
   }
 
   /** "write x = 3 ✔", "read x → 1", "read x ✘ timeout". */
   operation(operation: OperationScene): string {
     const { op, call, key, value, reads, outcome, code } = operation;
     const input =
-      isWrite(operation) && resultOf(operation) !== null
+      isWrite(operation) && resultOf(operation) !== null && this.unnamed.values?.has(resultOf(operation)) !== true
         ? ` = ${this.value(resultOf(operation))}`
         : shownOperation(op).isAddition === true
           ? ` +${value}`

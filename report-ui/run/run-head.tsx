@@ -8,6 +8,7 @@ import { comparedBy } from "../../evaluation/saved/shipped.ts";
 import { buildHazardTable } from "../../report/hazard-table.ts";
 import { describeOnlyLag } from "../../report/hazard-text.ts";
 import { RUN_SCREENS, type RunScreen } from "../../explain/timeline/moment-code.ts";
+import { mainHarm, type DataOutcome, type Harm } from "../../runs/judge/data-outcome.ts";
 import { planSize } from "../../runs/shrink/items.ts";
 import { severityOfStory } from "../../report/severity.ts";
 import { capitalise, DataSentence, DataSign } from "../shell/data-words.tsx";
@@ -67,12 +68,12 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
           </nav>
         )}
       </div>
-      {screen === "story" && outcome !== undefined && told !== undefined && (
-        <p>
-          <span class="faint">{page.say("told-whole-run")}</span> <DataSentence data={outcome.data} />
+      {screen === "story" && (
+        <p class="run-summary">
+          <OnlyLag opened={opened} />
+          {outcome !== undefined && told !== undefined && <Summary data={outcome.data} harm={story?.harm?.harm} />}
         </p>
       )}
-      {screen === "story" && <OnlyLag opened={opened} />}
       {screen === "story" && <ClaimsShown opened={opened} />}
       <div class="run-name" data-design={familyOf(topology)}>
         <span>
@@ -114,7 +115,20 @@ function OnlyLag({ opened: { subject } }: { readonly opened: OpenedRun }) {
     return row?.cells.find(({ run }) => run?.scenario === scenario && run.seed === seed);
   }, [subject]);
   if (cell?.result !== "no-added-harm") return null;
-  return <p class="run-note">{capitalise(describeOnlyLag(cell, page.language.value))}</p>;
+  return <b>{capitalise(describeOnlyLag(cell, page.language.value))}</b>;
+}
+
+/** Sums up the whole run. If that sentence names another harm than the story's, the story's harm comes first. */
+function Summary({ data, harm }: { readonly data: DataOutcome; readonly harm: Harm | undefined }) {
+  const told = data.harms.find((each) => each.harm === harm && harm !== mainHarm(data)?.harm);
+  return (
+    <>
+      {told && <DataSentence data={{ ...data, state: told.allowed ? "allowed" : "broken", harms: [told] }} />}
+      <span>
+        <span class="faint">{usePage().say("told-whole-run")}</span> <DataSentence data={data} />
+      </span>
+    </>
+  );
 }
 
 /** Names the claims of the evaluated document for which this run is the evidence. */

@@ -1,12 +1,15 @@
 import { plainMessage } from "../../explain/story/describe-story.ts";
 import { isMessageId } from "../../messages/english.ts";
 import { nestedIn, render, type Language } from "../../messages/render.ts";
+import { shownValues } from "../../messages/shown-values.ts";
+import type { StoryRecord } from "../../explain/facts/events.ts";
+import { isTakeover, listEpochs } from "../../explain/facts/leaders.ts";
 import type { NodeScene } from "../../explain/picture/scene.ts";
 import type { StoryFilm } from "../../explain/picture/story-film.ts";
 import { tablesIn } from "../../explain/picture/story-tables.ts";
 import { endOf, isWrite, resultOf } from "../../explain/picture/write-index.ts";
 import { lifelinesAt } from "../../explain/story/copies/record-write.ts";
-import { decisiveStep, type PlainName, type Story, type StoryStep } from "../../explain/story/story.ts";
+import { decisiveStep, type Story, type StoryStep } from "../../explain/story/story.ts";
 import type { Mark } from "../picture/marks.ts";
 import { Words } from "../picture/words.ts";
 
@@ -15,17 +18,17 @@ import { Words } from "../picture/words.ts";
  * than the story's write.
  */
 export function wordsOf({ focus: { story, write, result }, index }: StoryFilm, language: Language): Words {
-  const words = new Words(language);
-  const { names = [] } = story;
-  const others = index.operations.filter(isWrite).map((each): PlainName => {
+  const { names = [], steps, epochs } = story;
+  // A number is plain enough, and a value that the steps show must keep its name.
+  const shown = new Set(steps.flatMap(({ message }) => shownValues(message).map(([, text]) => text)));
+  const values = index.operations.filter(isWrite).flatMap((each) => {
+    const real = resultOf(each) ?? "";
+    if (!/\D/.test(real) || shown.has(real) || names.some((name) => name.real === real)) return [];
     const told = write ?? (story.harm?.harm === "offline" && each !== result ? result : undefined);
-    const when = told === undefined ? "some" : each.invoked < told.invoked ? "earlier" : "later";
-    return { of: "value", real: resultOf(each) ?? "", plain: words.say(`told-value-${when}`) };
+    return [[real, told === undefined ? "some" : each.invoked < told.invoked ? "earlier" : "later"] as const];
   });
-  // A number is plain enough, and a value that the steps show under its real name must keep it.
-  const shown = new Set(story.steps.flatMap(({ message }) => Object.values(message.params)));
-  const isHidden = ({ real }: PlainName): boolean => /\D/.test(real) && !shown.has(real);
-  return new Words(language, [...names, ...others.filter(isHidden)]);
+  // The film may show another run of the story's plan, with other epochs.
+  return new Words(language, names, { values: new Map(values), epochs: epochs && listEpochs(index.run.records) });
 }
 
 /**
@@ -38,11 +41,19 @@ export function openingStep(film: StoryFilm): StoryStep | undefined {
   // caught up.
   return (
     steps.find((step) => leaderWithoutWrite(film, step) !== undefined) ??
+    steps.find((step) => showsTitle(film, step)) ??
     steps.find((step) => removesNeededFile(film, step)) ??
     steps.find(isReadArrival) ??
     steps.find((step) => beginsWaitOfRead(film.focus.story, step)) ??
     decisiveStep(film.focus)
   );
+}
+
+/** Whether a step is the moment that the title names, in a story whose marked step may be another. */
+function showsTitle({ focus: { story }, index }: StoryFilm, { record }: StoryStep): boolean {
+  const shown = index.run.records[record] as StoryRecord | undefined;
+  if (story.title.id === "story-title-old-manifest") return shown?.data.kind === "stale-attributes";
+  return story.title.id === "story-title-kept-taken-over" && shown !== undefined && isTakeover(shown);
 }
 
 /** Whether the disk removes the file on which a read fails. At the failure, it no longer shows why the file is gone. */
@@ -58,7 +69,7 @@ export function isAboutLease({ why }: Story): boolean {
 }
 
 /** Points at the leased file on the disk, and at the replica's use of it. */
-function markLease(film: StoryFilm, step: StoryStep, words: Words): Mark[] {
+function markLease(film: StoryFilm, step: StoryStep, words: Words, onReplica: string | undefined): Mark[] {
   const { host, file } = film.focus.story.why.params;
   const caption = words.say("told-leased", { host: String(host) });
   const onDisk = film
@@ -68,7 +79,7 @@ function markLease(film: StoryFilm, step: StoryStep, words: Words): Mark[] {
     );
   return [
     ...onDisk.map((on): Mark => ({ on, tone: "good", caption })),
-    { on: { host: String(host), table: Number.parseInt(String(file), 10) }, tone: "good" },
+    { on: { host: String(host), table: Number.parseInt(String(file), 10) }, tone: "good", caption: onReplica },
   ];
 }
 
@@ -131,7 +142,11 @@ export function marksOf(film: StoryFilm, step: StoryStep, words: Words): Mark[] 
   if (step.message.id === "story-copies-acknowledges") return markSyncedCopies(story, step, words);
   if (step.message.id === "story-copies-client-waits")
     return [{ on: { host }, tone, caption: words.say("story-copies-mark-waits", story.why.params) }];
-  if (step.protects && isAboutLease(story)) return markLease(film, step, words);
+  // Some titles have a short form, so that the first picture shows the same hazard as the title.
+  const title = `told-${story.title.id}`;
+  const short = isMessageId(title) && step === openingStep(film) ? words.say(title) : undefined;
+  if (step.protects && isAboutLease(story)) return markLease(film, step, words, short);
+  if (short !== undefined) return [{ on: { host }, tone: story.safe ? "good" : "wrong", caption: short }];
   if (removesNeededFile(film, step))
     return [
       { on: { host, file: String(path) }, tone: "wrong", caption: words.say("told-still-needed", story.why.params) },

@@ -72,6 +72,11 @@ export async function readHazardTable({ check, checkAccess, open, address }) {
     await page.click('.page-nav a[href^="#comparison"]');
     await page.waitForSelector(".hazards");
   }
+  await page.click('[data-address="D11"]');
+  const summed = await page.locator(".run-summary .data-sentence").first().getAttribute("data-harm");
+  check("a summary begins with its cell's harm, although another broke a promise", summed === "offline", summed);
+  await page.click('.page-nav a[href^="#comparison"]');
+  await page.waitForSelector(".hazards");
   check("the full table is still open after a story", (await rows.count()) > shown);
   check("the table caused no errors or requests", problems.length === 0, problems);
   await page.close();

@@ -57,6 +57,11 @@ export const FILE_PROOFS: Proofs = {
     const own = { host: t.text("host"), kind: "manifest-read", version: t.number("version") } as const;
     t.that(vanished(t).time - t.find(own, 0, t.at.index).time === t.number("held"));
   },
+  "story-manifest-cached": (t) => {
+    const table = String(Number.parseInt(t.text("file"), 10));
+    const installed = t.all({ kind: "version-installed" }).find(({ data }) => dropsTable(data, table));
+    t.find({ host: t.text("host"), kind: CACHED, path: /MANIFEST/ }, t.cite(installed).index, t.at.index);
+  },
   "explain-table-stale": (t) => {
     t.find({ host: t.text("host"), kind: "table-opened", file: t.text("file") }, 0, vanished(t).index);
   },

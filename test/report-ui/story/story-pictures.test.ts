@@ -15,6 +15,8 @@ import type { Story } from "../../../explain/story/story.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { keptCases } from "../../../scenarios/suites/kept-cases.ts";
 import { runPlan, topologyOf } from "../../../scenarios/definition/run-plan.ts";
+import { render } from "../../../messages/render.ts";
+import { documentSections } from "../../../scenarios/claims/sections.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { expectTrueProtection } from "../../explain/facts/true-copies.ts";
 import { showsHazard } from "../../explain/story/shows-hazard.ts";
@@ -80,8 +82,22 @@ test.each(eventful)("%s under %s: the cell, its story and its pictures agree", S
     .flatMap(({ nodes }) => nodes)
     .filter(({ host, power }) => power === "on" && host !== "object-store");
   expect(running.some(({ copies = [] }) => copies.length > 0)).toBe(running.length > 0);
+  const words = wordsOf(film, "en");
+  const drawn = scenes.flatMap((scene) => words.scene(scene)).join("\n");
+  const realValues = report.operations.flatMap(({ op, input }) => (op === "write" && /\D/.test(input) ? input : []));
+  expect(realValues.filter((value) => drawn.includes(`= ${value}`))).toEqual([]);
+  const epochs = [...drawn.matchAll(/epoch (\d+)/g)].map(([, epoch]) => Number(epoch));
+  expect(Math.max(0, ...epochs)).toBeLessThanOrEqual(story.epochs.length);
+  if (cell.hazard === "manifest") {
+    const captions = marksOf(film, openingStep(film), words).map(({ caption }) => caption);
+    expect([render(story.title), captions.join()]).toEqual(Array(2).fill(expect.stringContaining("manifest")));
+    const metadata = documentSections.find(({ id }) => id === "metadata");
+    expect([undefined, ...metadata.claims]).toContain(story.claim);
+  }
+  if (cell.hazard === "crash")
+    expect(film.at(openingStep(film).record).nodes.some(({ power }) => power !== "on")).toBe(true);
   if (harm === "offline") {
-    const [mark] = marksOf(film, openingStep(film), wordsOf(film, "en"));
+    const [mark] = marksOf(film, openingStep(film), words);
     expect(mark.caption).toMatch(
       pattern`${saying("told-cause-only-node")}|${saying("told-cause-no-successor")}|${saying("told-cause-successor-unused")}`,
     );

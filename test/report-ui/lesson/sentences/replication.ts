@@ -24,7 +24,7 @@ export const REPLICATION: Readonly<Record<string, Sentences>> = {
       "promoted: the new primary lacks the write": (slide) => {
         expect(slide.log("{promoted.host}")).toEqual("x=1");
         expect(slide.node("{promoted.host}").role).toEqual("primary");
-        expect(Number(slide.named("{promoted.epoch}"))).toBeGreaterThan(2);
+        expect(slide.events("became-primary")).toHaveLength(2);
       },
       "rewound: the old primary drops the write": (slide) => {
         expect(slide.node(CUT).role).toEqual("replica");
@@ -180,8 +180,6 @@ export const REPLICATION: Readonly<Record<string, Sentences>> = {
       "promoted: a person promotes a replica": (slide) => {
         expect(slide.roles).toEqual(["off", "primary", "replica"]);
         expect(slide.events("epoch-promised").at(-1)?.data["by"]).toEqual(expect.stringContaining("operator"));
-        // The second round has the epochs 4 to 6, and the second node gets the second of them.
-        expect(Number(slide.named("{promoted.epoch}"))).toBe(5);
       },
       "resumed: only the unconfirmed order is missing": (slide) => {
         expect(slide.log("{promoted.host}")).toEqual("order=tea order=soup");
