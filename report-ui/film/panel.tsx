@@ -38,11 +38,7 @@ export function Panel({ hazard, design, step, cell }: Props) {
   // The script reads too late to meet the lag that the seeded runs meet. "Safe" would contradict the cell below.
   const harmless = withSeverity(cell?.result === "no-added-harm" ? cell.result : "safe");
   const outcome = worst ?? (reached === film.length - 1 ? harmless : undefined);
-  const noteAt = (at: number): string => {
-    const { note, confirmed } = film[at] ?? frame;
-    const text = page.say(`film-note-${note}`, { confirmed });
-    return at === reached ? text : page.say("film-earlier", { step: at + 1, note: text });
-  };
+  const note = page.say(`film-note-${frame.note}`, { confirmed: frame.confirmed });
   const severity = frame.harm && withSeverity(frame.harm).severity;
   return (
     <section class="film-panel" data-topology={design} data-severity={worst?.severity} data-result={worst?.result}>
@@ -62,16 +58,9 @@ export function Panel({ hazard, design, step, cell }: Props) {
       <div class="picture" data-design={familyOf(design)} data-severity={severity}>
         <Drawing frame={frame} film={film} />
       </div>
-      <div class="film-notes">
-        <p class="film-note" data-severity={severity} data-note={frame.note}>
-          {noteAt(shown)}
-        </p>
-        {worst !== undefined && worst.at < shown && (
-          <p class="film-note is-earlier" data-severity={worst.severity}>
-            {noteAt(worst.at)}
-          </p>
-        )}
-      </div>
+      <p class="film-note" data-severity={severity} data-note={frame.note}>
+        {shown === reached ? note : page.say("film-earlier", { step: shown + 1, note })}
+      </p>
       {frame.otherShard !== undefined && (
         <p class="film-shard">
           {frame.otherShard.map((role, place) => (
