@@ -4,6 +4,7 @@ import { join, posix } from "node:path";
 import { contentHash } from "../../files/content-hash.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
 import { hashOnce } from "./hash-once.ts";
+import { suggestInstallScript } from "./install-script.ts";
 import { RealFile } from "./real-file.ts";
 import { isWithin } from "./resolve-path.ts";
 
@@ -75,6 +76,7 @@ export function translateErrors<Value>(option: string, read: () => Value): Value
   } catch (error) {
     const { code, path } = error as NodeJS.ErrnoException;
     if (code === undefined || path === undefined) throw error;
+    if (code === "ENOENT") suggestInstallScript(path);
     const where = { option, path };
     throw new MessageError(
       code === "ENOENT" ? text("folder-missing", where) : text("folder-unreadable", { ...where, code }),

@@ -1,10 +1,9 @@
-import { existsSync } from "node:fs";
-import { dirname, extname, join, relative } from "node:path";
+import { extname } from "node:path";
 import * as v from "valibot";
-import { foldersUp } from "../../files/folders-up.ts";
 import { isFile } from "../../files/real-files.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
 import type { ClusterConfig } from "../../topologies/definition/topology.ts";
+import { suggestInstallScript } from "../files/install-script.ts";
 import { ELF_MAGIC, readRange } from "../linux/elf/image.ts";
 import { parseShebang, SHEBANG_BYTES } from "../linux/elf/shebang.ts";
 import { chooseInterpreter, isInterpreter } from "../linux/languages/interpreters.ts";
@@ -51,7 +50,6 @@ function findFile(file: string | URL): string {
   const known = findKnownServer(name ?? "");
   if (known?.programs.includes(name ?? "") === true) throw new MessageError(explainMissing(known, name));
   if (isInterpreter(path)) throw new MessageError(text("linux-no-interpreter", { name: name ?? path }));
-  const script = join(foldersUp(dirname(path)).find((folder) => existsSync(folder)) ?? "", "install.sh");
-  if (isFile(script)) throw new MessageError(text("server-not-installed", { path, script: relative(".", script) }));
+  suggestInstallScript(path);
   throw new MessageError(text(extname(path) === ".py" ? "node-missing" : "wasi-missing", { path }));
 }

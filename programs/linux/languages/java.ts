@@ -5,6 +5,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { findOnPath, isFile } from "../../../files/real-files.ts";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
+import { suggestInstallScript } from "../../files/install-script.ts";
 import { OWN_FOLDER } from "../elf/program-files.ts";
 import { addClassArchive } from "./class-archive.ts";
 import { expandEntry, showEntry } from "./class-path.ts";
@@ -72,6 +73,7 @@ export function loadJava(command: string, first: readonly string[], use: Program
   const places = new Map<string, string>();
   for (const [entry, paths] of entries)
     if (paths.length > 0) places.set(entry, paths.map((path) => showEntry(path, layout)).join(":"));
+  if (places.size === 0) for (const entry of entries.keys()) suggestInstallScript(entry);
 
   function adapt(given: CommandLine): CommandLine {
     const whole = { ...given, args: [...first, ...given.args] };

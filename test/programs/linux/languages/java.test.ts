@@ -57,3 +57,11 @@ test("a damaged jar is named", () => {
   const jar = join(writeProject({ "store.jar": "cut off" }), "store.jar");
   expect(() => load(["-jar", jar])).toThrow(saying("linux-no-jar", { path: jar }));
 });
+
+test("missing jars and folders are answered with the script that installs them", () => {
+  const project = writeProject({ "install.sh": "" });
+  const installed = join(project, "installed");
+  expect(() => load(["-cp", `${installed}/*`, "Store"])).toThrow(saying("server-not-installed"));
+  expect(() => listHostFolders([{ path: installed }])).toThrow(saying("server-not-installed"));
+  expect(() => listHostFolders([{ path: join(project, "misspelt") }])).toThrow(saying("folder-missing"));
+});
