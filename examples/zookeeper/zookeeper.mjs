@@ -46,13 +46,13 @@ function leads(line) {
   return / - (LEADING|FOLLOWING|LOOKING)$/.test(line) ? line.endsWith("LEADING") : undefined;
 }
 
-export function createDesign(nodes, moreSettings = []) {
+export function createDesign(nodes, moreSettings = [], { classPath = CLASS_PATH, ...options } = {}) {
   return serverDesign("java", {
     nodes,
     port: 2181,
     gracefulStop: true,
     fileSystem: "ext4",
-    args: [...JAVA_OPTIONS, "-cp", CLASS_PATH, MAIN, "/etc/zoo.cfg"],
+    args: [...JAVA_OPTIONS, "-cp", classPath, MAIN, "/etc/zoo.cfg"],
     files: ({ index, ids }) => ({
       "/etc/zoo.cfg": [...SETTINGS, ...listPeers(ids), ...moreSettings].join("\n"),
       myid: `${index + 1}\n`,
@@ -61,5 +61,6 @@ export function createDesign(nodes, moreSettings = []) {
     leads,
     oneLeaderPerEpoch: nodes > 1,
     ...requests,
+    ...options,
   });
 }

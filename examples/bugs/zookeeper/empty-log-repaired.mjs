@@ -1,0 +1,3 @@
+import { zookeeper } from "./zookeeper.mjs";
+
+export default zookeeper("3.10.0");
