@@ -38,6 +38,14 @@ const configure = (id, mode) =>
     },
   });
 
+export function leads(line) {
+  const promoted = postgresProtocol.leads(line);
+  if (typeof promoted === "object") return promoted;
+  if (line.includes("initialized a new cluster")) return { epoch: 1 };
+  if (line.includes("the leader with the lock")) return true;
+  return /a secondary|entering standby mode|Demoting self/.test(line) ? false : undefined;
+}
+
 /**
  * @param {object} mode further settings of the whole cluster
  * @param {Partial<import("faultline/server").ServerOptions>} options
@@ -54,14 +62,7 @@ export const patroniWith = (mode, options) =>
     // Without it, initdb compares all time zones with that of the machine, which is a third of the calls of a first start.
     env: { TZ: "UTC" },
     fileSystem: "ext4",
-
-    leads(line) {
-      const promoted = postgresProtocol.leads(line);
-      if (typeof promoted === "object") return promoted;
-      if (line.includes("initialized a new cluster")) return { epoch: 1 };
-      if (line.includes("the leader with the lock")) return true;
-      return /a secondary|entering standby mode|Demoting self/.test(line) ? false : undefined;
-    },
+    leads,
 
     // Faults begin when a failover is possible: both standbys stream, and etcd knows the synchronous one.
     async setup({ id }, { postgres, http }) {
