@@ -1,0 +1,3 @@
+import { nats } from "./nats.mjs";
+
+export default nats("2.12.15", ["n0", "n1", "n2"], "ext4");
