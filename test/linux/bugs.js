@@ -14,6 +14,12 @@ const VARIANTS = "1";
 /** The package has only this folder, whose case the README replays. The others come from the checkout. */
 const PACKED = "redis";
 
+/** Steps that name the causes of these cases, and that the shortened story in a terminal must keep. */
+const STEPS = new Map([
+  ["etcd/failed-fsync.json", /fsync of member fails: EIO/],
+  ["nats/full-disk.json", /removes the directory \S+\/_meta_/],
+]);
+
 /** `FAULTLINE_BUGS=redis,etcd` chooses some of the folders. @param {import("./project.js").Project} project */
 export function checkBugs(project) {
   const source = join(import.meta.dirname, "../../examples/bugs");
@@ -47,6 +53,11 @@ function checkCase(project, folder, name) {
   const isShown = status === 1 && findings.some(({ kind }) => kind === shows.finding);
   const title = `${basename(folder)}/${name}`;
   check(`${title} shows its finding ${shows.finding}`, isShown, text.slice(-2000));
+  const step = STEPS.get(title);
+  if (step !== undefined) {
+    const story = project.faultline(["replay", file]).text;
+    check(`the story of ${title} names its cause`, step.test(story), story);
+  }
   const design = [file.replace(/\.json$/, "-repaired.mjs"), join(folder, "repaired.mjs")].find(existsSync);
   if (design === undefined) return;
   const repaired = project.faultline(["replay", file, "--design", design, "--variants", VARIANTS]);

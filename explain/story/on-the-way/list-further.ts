@@ -83,9 +83,13 @@ function listOwnCrashes(run: ToldRun, { start, end }: Way): Occurrence[] {
 /** A line of the log that is older than this at the first removal of a file does not announce it. */
 const MAX_ANNOUNCEMENT = 100 * MILLISECOND;
 
-/** Returns one occurrence for each outermost folder, however many calls its removal has taken. */
+/**
+ * Returns one occurrence for each outermost folder, however many calls its removal has taken. A folder counts if an
+ * earlier process wrote a change into it, or if it is from the healthy start and is removed right after a failed call.
+ */
 function listRemovedFolders(run: ToldRun, { end }: Way): Occurrence[] {
   const past = recordsIn(run, 0, end).slice(findBeginning(run));
+  const healthy = run.trace.records.slice(0, findBeginning(run));
   const removals = past.filter((record) => is(record, "directory-removed"));
   const isOutermost = ({ host, index, data }: StoryRecord): boolean =>
     !removals.some(
@@ -96,12 +100,20 @@ function listRemovedFolders(run: ToldRun, { end }: Way): Occurrence[] {
       ({ readOnly, outcome, invoked, completed }) =>
         !readOnly && outcome === "ok" && invoked <= time && time <= completed,
     );
-  return removals.filter(isOutermost).flatMap((removal) => {
+  const occurrences = removals.filter(isOutermost).flatMap((removal) => {
     const { host, data } = removal;
     const own = past.filter((each) => each.host === host && each.index < removal.index);
     const start = own.findLast((each) => is(each, "host-started"))?.index ?? 0;
-    const inside = own.filter((each) => leadsThrough(String(each.data.path), data.path));
-    if (!inside.some((each) => is(each, "file-written") && each.index < start && isForChange(each))) return [];
+    // A program may rename a folder first, so that a crash leaves no half of it.
+    const rename = own.findLast((each) => is(each, "file-renamed") && each.data.to === data.path);
+    const names = [data.path, String(rename?.data.path ?? data.path)];
+    const isInside = (each: StoryRecord): boolean => names.some((name) => leadsThrough(String(each.data.path), name));
+    const inside = own.filter(isInside);
+    const hadChange = inside.some((each) => is(each, "file-written") && each.index < start && isForChange(each));
+    const isAnswerToError =
+      own.some((each) => isFailure(each) && !isProbe(run, each) && removal.time - each.time <= MAX_ANNOUNCEMENT) &&
+      healthy.some((each) => each.host === host && is(each, "file-written") && isInside(each));
+    if (!hadChange && !isAnswerToError) return [];
     const first = inside.find((each) => is(each, "file-unlinked") && each.index > start) ?? removal;
     const line = own.findLast(
       (each) =>
@@ -110,13 +122,22 @@ function listRemovedFolders(run: ToldRun, { end }: Way): Occurrence[] {
         each.time <= removal.time &&
         first.time - each.time <= MAX_ANNOUNCEMENT,
     );
-    const message = storyMessage("folder-removed", { host, path: showPath(run, data.path) });
+    const message = storyMessage(hadChange ? "folder-removed" : "folder-removed-after-error", {
+      host,
+      path: showPath(run, data.path),
+    });
     return {
       records: [removal],
       clues: [{ record: removal, weight: Weight.ESSENTIAL, message, observed: removal }],
       effects: clueAt(line, Weight.ESSENTIAL),
     };
   });
+  // All nodes may do the same, so only the first and the last removal keep their places in a shortened story.
+  return occurrences.map((each, at) =>
+    at === 0 || at === occurrences.length - 1
+      ? { ...each, clues: each.clues.map((clue) => ({ ...clue, weight: Weight.FIRST })) }
+      : each,
+  );
 }
 
 /** Returns an occurrence for each way in which the calls on a file have failed in the life of a process. */

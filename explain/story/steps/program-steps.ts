@@ -84,6 +84,19 @@ export function listHangs(run: ToldRun, { time }: Finding): StoryRecord[] {
     .flatMap(({ host, index }) => later.filter((record) => record.host === host && record.index >= index));
 }
 
+/** A program may hang on what its previous process left, if that ended by itself after a disk's error. Returns both events. */
+export function listEndsBeforeHangs(past: readonly StoryRecord[], hangs: readonly StoryRecord[]): StoryRecord[] {
+  return [...new Set(hangs.map(({ host }) => host))].flatMap((host) => {
+    const own = past.filter((record) => record.host === host);
+    const start = own.findLastIndex((record) => is(record, "host-started"));
+    const earlier = own.slice(0, Math.max(0, start));
+    const life = earlier.slice(earlier.findLastIndex((record) => is(record, "host-started")) + 1);
+    const failure = life.findLast((record) => record.data.injected === true || is(record, "sync-failed"));
+    const end = life.find((record) => is(record, "program-ended"));
+    return failure === undefined || end === undefined ? [] : [failure, end];
+  });
+}
+
 /**
  * Returns what programs did on the way to the marked step.
  *

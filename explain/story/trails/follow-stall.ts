@@ -7,7 +7,7 @@ import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { beginsWith, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { fieldOf, type FieldChange } from "../../facts/field-history.ts";
 import { isDown } from "../../facts/outages.ts";
-import { listHangs } from "../steps/program-steps.ts";
+import { listEndsBeforeHangs, listHangs } from "../steps/program-steps.ts";
 import { latestKinds } from "../steps/state-events.ts";
 import { describeAbsence } from "../steps/state-steps.ts";
 import { lastRecord, type ToldRun } from "../told-run.ts";
@@ -138,6 +138,7 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
           ? finding.message
           : storyMessage("with-states", { stateTime: at.time }, { finding: finding.message, states }),
     },
+    ...listEndsBeforeHangs(past, hangs).map((record) => ({ record, weight: Weight.FIRST })),
     ...hangs.map((record) => ({ record, weight: Weight.ESSENTIAL })),
     ...clueAt(refusal?.record, Weight.ESSENTIAL, refusal && timesOf(refusal)),
     ...loops.map(({ record, message }) => ({ record, weight: Weight.ESSENTIAL, message })),

@@ -40,3 +40,11 @@ test("a file that a sentence calls by its new name has the step of its rename", 
   expect(story.facts.flatMap(listParts).map(({ params }) => params["path"])).toContain("/data/stream/a/b/log.repair");
   expect(partsOf(story).map(({ id }) => id)).toContain("event-file-renamed");
 });
+
+test("a folder that is renamed before its removal is still the one that had the change", async () => {
+  const story = await tellRecovery(`
+    fs.renameSync("/data/stream", "/data/.stream");
+    fs.rmSync("/data/.stream", { recursive: true });`);
+  const removed = partsOf(story).filter(({ id }) => id === "story-folder-removed");
+  expect(removed.map(({ params }) => params["path"])).toEqual(["/data/.stream"]);
+});
