@@ -106,7 +106,7 @@ function listRemovedFolders(run: ToldRun, { end }: Way): Occurrence[] {
     const start = own.findLast((each) => is(each, "host-started"))?.index ?? 0;
     // A program may rename a folder first, so that a crash leaves no half of it.
     const rename = own.findLast((each) => is(each, "file-renamed") && each.data.to === data.path);
-    const names = [data.path, String(rename?.data.path ?? data.path)];
+    const names = [data.path, rename?.data.path ?? data.path];
     const isInside = (each: StoryRecord): boolean => names.some((name) => leadsThrough(String(each.data.path), name));
     const inside = own.filter(isInside);
     const hadChange = inside.some((each) => is(each, "file-written") && each.index < start && isForChange(each));
