@@ -8,6 +8,7 @@ import { contentionOf } from "./contention/scenario.ts";
 import { denseFaultsOf } from "./dense-faults/scenario.ts";
 import type { DesignSurvey, SurveyedDesign } from "./survey/design-survey.ts";
 import { faultChainsOf } from "./fault-chains/scenario.ts";
+import { fitColumn } from "./hazards/real-program.ts";
 import { interruptedReactionsOf } from "./failures/interrupted-reactions.ts";
 import { COMMON_FAULTS, MILLISECOND, SECOND, type Scenario } from "./kit.ts";
 import { operatorActionsOf } from "./operator-actions/scenario.ts";
@@ -76,11 +77,16 @@ const FIT_OF_ENTRY: ReadonlyMap<Scenario, FitScenario> = new Map(
 /** The entries of the catalogue, for a typical design. Pass one to {@link fitScenario} before drawing a plan. */
 export const fittedScenarios: readonly Scenario[] = [...FIT_OF_ENTRY.keys()];
 
+/** Adapts a scenario that is not among {@link fittedScenarios}. */
+export function fitWithoutSurvey(scenario: Scenario, design: Topology): Scenario {
+  return fitToDesign(fitColumn(scenario, design), design);
+}
+
 /** Adapts a scenario to a design that has been surveyed. Only those of {@link fittedScenarios} use the survey. */
 export function fitToSurvey(scenario: Scenario, design: Topology, survey: DesignSurvey): Scenario {
   const fit = FIT_OF_ENTRY.get(scenario);
   // Other scenarios are replayed without a survey, so it must not influence their plans.
-  if (fit === undefined) return fitToDesign(scenario, design);
+  if (fit === undefined) return fitWithoutSurvey(scenario, design);
   return fitToDesign(withSyncedFirstStart(fit(design, survey), design), design, survey.opensEngine);
 }
 
@@ -90,6 +96,6 @@ export async function fitScenario(
   design: Topology,
   survey: () => Promise<DesignSurvey>,
 ): Promise<Scenario> {
-  if (!FIT_OF_ENTRY.has(scenario)) return fitToDesign(scenario, design);
+  if (!FIT_OF_ENTRY.has(scenario)) return fitWithoutSurvey(scenario, design);
   return fitToSurvey(scenario, design, await survey());
 }

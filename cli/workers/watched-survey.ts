@@ -7,14 +7,13 @@ import { isSlowProgram } from "../../runs/program-run.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { surveyDesign, type DesignSurvey } from "../../scenarios/survey/design-survey.ts";
 import { calmPlan } from "../../scenarios/survey/survey-plan.ts";
-import { fittedScenarios, fitToSurvey } from "../../scenarios/fitted.ts";
+import { fittedScenarios, fitToSurvey, fitWithoutSurvey } from "../../scenarios/fitted.ts";
 import { MessageError, text } from "../../terminal/usage-error.ts";
 import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { interruption } from "../shell/interruption.ts";
 import type { SeedJob, SeedResult } from "./worker-messages.ts";
 import { WorkerPool } from "./worker-pool.ts";
-import { fitToDesign } from "../../runs/fit-to-design.ts";
 
 /**
  * Surveys a design. Nothing could end an endless loop on this thread, so a user's design runs each plan on a watched
@@ -78,7 +77,7 @@ function hasFailedCalmly(design: Topology, { verdict, faults }: SeedResult): boo
  * every seed, so that a replay shows why.
  */
 export async function fitWatched(scenario: Scenario, topology: string): Promise<Scenario> {
-  if (!fittedScenarios.includes(scenario)) return fitToDesign(scenario, findTopology(topology));
+  if (!fittedScenarios.includes(scenario)) return fitWithoutSurvey(scenario, findTopology(topology));
   const survey = await surveyWatched(topology);
   if (!("unfinished" in survey)) return fitToSurvey(scenario, findTopology(topology), survey);
   return { ...scenario, plan: () => ({ ...survey.unfinished, chanceSeed: survey.unfinished.seed }) };

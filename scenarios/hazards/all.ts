@@ -16,6 +16,8 @@ export interface Hazard {
   readonly letter: string;
   /** The nodes whose reads the hazard's column in the table judges. */
   readonly reads: "replica" | "primary";
+  /** Whether the hazard occurs only if a node replaces or removes a file. Default false. */
+  readonly replacesFiles?: boolean;
   /** The scenario whose runs fill the hazard's column in the table. */
   readonly column: Scenario;
   /**
@@ -32,11 +34,12 @@ const LISTED = [
     id: "compaction",
     letter: "A",
     reads: "replica",
+    replacesFiles: true,
     column: compactionHazard,
     hunt: compactionHazard,
     illustrations: { "shared-disk:careful": pausedReplica },
   },
-  { id: "manifest", letter: "B", reads: "replica", column: manifestHazard, hunt: manifestHazard },
+  { id: "manifest", letter: "B", reads: "replica", replacesFiles: true, column: manifestHazard, hunt: manifestHazard },
   { id: "lag", letter: "F", reads: "replica", column: lagHazard },
   {
     id: "partition",

@@ -1,0 +1,104 @@
+/** Adapts the columns of the table to real programs. The plans were written for models, whose limits they can shrink. */
+import { sparingOwnSettings } from "../../runs/fit-to-design.ts";
+import { chooseSmallestSettings } from "../../runs/plans/drawn-settings.ts";
+import { toleratesKind } from "../../topologies/definition/fault-model.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import { withSyncedFirstStart } from "../definition/synced-first-start.ts";
+import { MILLISECOND, reader, SECOND, writer } from "../kit.ts";
+import type { ClientStep, DrawnPlan, Duration, PlannedFault, Scenario } from "../kit.ts";
+import { listSafeActions } from "../operator-actions/scenario.ts";
+import { HAZARDS } from "./all.ts";
+import { KEYS, type Streams } from "./busy-cluster.ts";
+
+/** Servers go on setting themselves up after their first answer. The files that they then replace are no compaction. */
+const SETTLING: Duration = SECOND;
+/** A real compaction often waits for a timer and works in the background, so clients go on for at least this long. */
+const MIN_SPAN: Duration = 2 * SECOND;
+/** The first action comes when there is something to compact, and while the replica of "manifest" is away. */
+const FIRST_ACTION: Duration = 100 * MILLISECOND;
+const ACTION_INTERVAL: Duration = 300 * MILLISECOND;
+
+/** Returns the same scenario unless it is a column of the table, and the design runs a real program. */
+export function fitColumn(scenario: Scenario, design: Topology): Scenario {
+  const hazard = HAZARDS.find(({ column }) => column === scenario);
+  if (hazard === undefined || realProgramOf(design) === undefined) return scenario;
+  const plan: Scenario["plan"] = (random, seed) => {
+    const drawn = scenario.plan(random, seed);
+    const { faults = [] } = drawn;
+    const cluster = sparingOwnSettings(drawn.cluster, design);
+    if (hazard.reads === "primary") {
+      const replicas = design.place(cluster).nodes.length - 1;
+      return postpone({ ...drawn, cluster, faults: dropMissingReplicas(faults, replicas) }, prolongLoss);
+    }
+    const lagging = { ...drawn, cluster, faults: faults.map((fault) => fitReplicaFault(fault, design)) };
+    return postpone(hazard.replacesFiles === true ? provokeCompactions(lagging, design, random) : lagging);
+  };
+  // The plan has already spared the design's settings. Sparing them again would undo the small limits.
+  return withSyncedFirstStart({ ...scenario, tunesBuiltInDesigns: false, plan }, design);
+}
+
+/** A fault for a replica that does not exist would strike the primary, which would then miss its own fault. */
+function dropMissingReplicas(faults: readonly PlannedFault[], replicas: number): PlannedFault[] {
+  const surplus = faults.filter(({ on }) => on.role === "replica").slice(replicas);
+  return faults.filter((planned) => !surplus.includes(planned));
+}
+
+/**
+ * The plans shorten the timeouts of models, but a real cluster keeps its own, and may need ten seconds to fail over. So the
+ * time counts double after the first second, in which the primary is lost.
+ */
+function prolongLoss(time: Duration): Duration {
+  return time + Math.max(0, time - SECOND);
+}
+
+/**
+ * Lets the clients and the faults begin when the servers have settled.
+ *
+ * @param stretch changes each time before it is postponed
+ */
+function postpone(plan: DrawnPlan, stretch = (time: Duration): Duration => time): DrawnPlan {
+  const { clients, faults = [], healing } = plan;
+  const move = (time: Duration): Duration => SETTLING + stretch(time);
+  const moveStep = (step: ClientStep, place: number): ClientStep =>
+    step.at === undefined && place > 0 ? step : { ...step, at: move(step.at ?? 0) };
+  return {
+    ...plan,
+    clients: clients.map((client) => ({ ...client, steps: client.steps.map(moveStep) })),
+    faults: faults.map(({ at, lasts, ...rest }) => ({ ...rest, at: move(at), lasts: move(at + lasts) - move(at) })),
+    ...(healing && { healing: { ...healing, after: move(healing.after) } }),
+  };
+}
+
+function fitReplicaFault(planned: PlannedFault, { faultModel }: Topology): PlannedFault {
+  const { fault } = planned;
+  // A program applies a change in no simulated time, so a read over the same slow link would never overtake the change.
+  if (fault.kind === "slow-link") return { ...planned, fault: { ...fault, to: "servers" } };
+  // A crash beyond the fault model would be withheld, and no replica would have to catch up.
+  const isWithheld = (fault.kind === "wipe" || fault.kind === "power-loss") && !toleratesKind(faultModel, fault.kind);
+  return isWithheld ? { ...planned, fault: { kind: "kill" } } : planned;
+}
+
+/** Chooses the adapter's smallest limits, writes more data, and performs each action on the primary and on a replica. */
+function provokeCompactions(plan: DrawnPlan, design: Topology, random: Streams): DrawnPlan {
+  const { values, drawn } = chooseSmallestSettings(design);
+  const actions = listSafeActions(design)
+    .flatMap((action) => (["primary", "replica"] as const).map((role) => ({ action, role })))
+    .map(({ action, role }, place): PlannedFault => {
+      const at = FIRST_ACTION + place * ACTION_INTERVAL;
+      return { at, lasts: 0, duringWrite: false, on: { role, choice: 0 }, fault: { kind: "operator", action } };
+    });
+  const span = MIN_SPAN + actions.length * ACTION_INTERVAL;
+  const paced = (steps: number) => ({ keys: KEYS, steps, pause: [0, Math.floor((2 * span) / steps)] }) as const;
+  return {
+    ...plan,
+    cluster: { ...plan.cluster, settings: { ...plan.cluster.settings, ...values } },
+    ...(drawn.length > 0 && { drawnSettings: drawn }),
+    clients: [
+      ...plan.clients,
+      writer("filler", random("filler"), { ...paced(40), bytes: [1000, 2000], deleteOneIn: 0 }),
+      reader("late-reader", random("late-reader"), paced(40)),
+    ],
+    faults: [...(plan.faults ?? []), ...actions].sort((a, b) => a.at - b.at),
+  };
+}
