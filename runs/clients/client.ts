@@ -67,10 +67,12 @@ export async function runClient(
   const observed = known?.observing(client) ?? client;
   let calmSteps = 0;
   let earlierStrikes = 0;
+  let hasSucceeded = false;
   for (const step of plan.steps) {
     calmSteps = step.at === undefined && surroundings.isCalm() ? calmSteps + 1 : 0;
     if (calmSteps > surroundings.calmSteps) continue;
     if (step.untilCleanup === true && surroundings.hasCleanedUp()) continue;
+    if (step.untilSuccess === true && hasSucceeded) continue;
     if (step.at !== undefined) {
       await surroundings.until(step.at);
       earlierStrikes = surroundings.countStrikes();
@@ -83,7 +85,7 @@ export async function runClient(
     const resolved = known === undefined ? aimed : { ...aimed, operation: known.resolve(step.operation) };
     const { caller, custom } = surroundings;
     if (custom === undefined || step.operation.op !== "custom")
-      await carryOut(host, observed, resolved, caller, surroundings);
+      hasSucceeded = (await carryOut(host, observed, resolved, caller, surroundings)) === undefined;
     else await custom.runStep(host, step.operation, performerOf(host, client, resolved, caller, surroundings));
     if (step.aim?.node === "recovered") await surroundings.endWait();
   }

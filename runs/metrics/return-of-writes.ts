@@ -8,21 +8,28 @@ import type { MeasuredRun, MetricGroup } from "./metric.ts";
  */
 const IN_A_ROW = 10;
 
-/** Measures how long a fault stops the writes of a load. */
+/** Measures how long a fault stops the writes of a load, or of clients that repeat a write until it succeeds. */
 export const returnOfWrites: MetricGroup = {
   metrics: [
     // From the first fault until the last write that it held up succeeded. 0 if every write succeeded quickly at its
     // first attempt. Without a value, writes did not work again before the load ended.
     { name: "write-return-time", unit: "ns", better: "lower" },
   ],
-  measure({ load, operations, all, strikes: [strike] }: MeasuredRun, add) {
-    if (load === undefined || strike === undefined) return;
+  measure({ load, repeatsUntilSuccess = false, operations, all, strikes: [strike] }: MeasuredRun, add) {
+    if (strike === undefined || (load === undefined && !repeatsUntilSuccess)) return;
     const writes = operations.filter(({ readOnly, invoked }) => !readOnly && invoked >= strike.from);
     const retried = new Set(all.filter(({ outcome }) => outcome !== "ok").flatMap(({ request }) => request ?? []));
-    const returned = returnOf(writes, retried, strike.from, load);
+    const returned = load === undefined ? findLastSuccess(writes) : returnOf(writes, retried, strike.from, load);
     if (returned !== undefined) add("write-return-time", returned - strike.from);
   },
 };
+
+/** Returns when the last client had its write acknowledged; undefined if one never had. */
+function findLastSuccess(writes: readonly RecordedOperation[]): number | undefined {
+  const lastWrites = [...new Map(writes.map((write) => [write.process, write])).values()];
+  if (lastWrites.length === 0 || lastWrites.some(({ outcome }) => outcome !== "ok")) return undefined;
+  return Math.max(...lastWrites.map(({ completed }) => completed));
+}
 
 /**
  * @param writes those from the fault on, in the order in which they were due

@@ -57,6 +57,7 @@ const step = v.strictObject({
   at: v.exactOptional(duration),
   untilCleanup: v.exactOptional(v.boolean()),
   untilFault: v.exactOptional(v.boolean()),
+  untilSuccess: v.exactOptional(v.boolean()),
   aim: v.exactOptional(
     v.strictObject({
       node: v.picklist(["primary", "next-primary", "recovered"]),

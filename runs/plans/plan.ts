@@ -81,6 +81,8 @@ export interface ClientStep {
    * Leaves the step out if a fault has been injected since the client began its last step with an `at`. Default false.
    */
   readonly untilFault?: boolean;
+  /** Leaves the step out if the client's last built-in operation has succeeded. Default false. */
+  readonly untilSuccess?: boolean;
   /** What it waits for after its pause. Default nothing: the client looks for the primary by itself. */
   readonly aim?: StepAim;
   readonly operation: PlannedOperation;
