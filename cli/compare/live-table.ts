@@ -25,8 +25,8 @@ interface CellTally {
   readonly subject: EntrySubject;
   readonly data: DataTally;
   seeds: number;
-  /** Counts only the machines, because the table needs no other metric and is drawn after every run. */
-  readonly machines: MetricsTally;
+  /** Counts only the metrics that the table needs, because it is drawn after every run. */
+  readonly metrics: MetricsTally;
   lastWrites?: LastWrites;
   staleAfterFaults?: StaleAfterFaults | undefined;
 }
@@ -55,7 +55,7 @@ export class LiveTable {
       const column = HAZARDS.findIndex((hazard) => hazard.column.name === subject.scenario);
       const cell = this.table.rows.find(({ topology }) => topology === subject.topology)?.cells[column];
       if (cell === undefined || subject.case !== null) return [];
-      return [{ address: cell.address, subject, data: new DataTally(), machines: new MetricsTally(), seeds: 0 }];
+      return [{ address: cell.address, subject, data: new DataTally(), metrics: new MetricsTally(), seeds: 0 }];
     });
     this.drawn = out.interactive ? [] : undefined;
   }
@@ -70,9 +70,9 @@ export class LiveTable {
     if (tally === undefined) return;
     tally.data.add(seed, fingerprint, data ?? UNJUDGED);
     tally.seeds++;
-    tally.machines.add(
+    tally.metrics.add(
       seed,
-      metrics.filter(({ name }) => name === "machines"),
+      metrics.filter(({ name }) => name === "machines" || name === "files-replaced"),
     );
     if (lastWrites !== undefined) tally.lastWrites = lastWrites;
     tally.staleAfterFaults = addStaleAfterFaults(tally.staleAfterFaults, staleAfterFaults);
@@ -140,7 +140,7 @@ export class LiveTable {
 function toEntry({
   subject,
   seeds,
-  machines: { metrics },
+  metrics: { metrics },
   lastWrites,
   staleAfterFaults,
   data: { summary },

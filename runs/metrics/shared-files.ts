@@ -26,6 +26,8 @@ export const sharedFiles: MetricGroup = {
     // During a read of a replica.
     { name: "file-changes-in-reads", unit: "count", better: "lower" },
     { name: "reader-file-changes", unit: "count", better: "lower" },
+    // Only of a real program: renames and removals between the first read and the last, on nodes that have not restarted.
+    { name: "files-replaced", unit: "count", better: undefined },
     // Reads that found a write which was not in the replica's files yet.
     { name: "reads-before-flush", unit: "count", better: undefined },
     // How often readers opened a table that a version on the disk no longer used: before its deletion began, which is
@@ -46,6 +48,7 @@ export const sharedFiles: MetricGroup = {
   measure(run, add) {
     const readers = new Set(run.observed.flatMap(({ host, data }) => (isEvent(data, "manifest-read") ? [host] : [])));
     changesOf(run, readers, add);
+    if (run.cleanupTimes !== undefined) add("files-replaced", countAmongReads(run.cleanupTimes, run));
     add("reads-before-flush", readsBeforeFlush(run));
     if (readers.size > 0) opensOf(run.observed, readers, add);
   },
@@ -60,6 +63,12 @@ function changesOf({ observed, operations }: MeasuredRun, readers: ReadonlySet<s
   add("file-changes", changes.length);
   add("file-changes-in-reads", under.length);
   add("reader-file-changes", changes.filter(({ host }) => readers.has(host)).length);
+}
+
+function countAmongReads(times: readonly number[], { operations }: MeasuredRun): number {
+  const reads = operations.filter(({ readOnly }) => readOnly);
+  const [first = Infinity, last = 0] = [reads[0]?.invoked, reads.at(-1)?.invoked];
+  return times.filter((time) => first <= time && time <= last).length;
 }
 
 /** Counts reads that found a write which was not in the files of their version: it came from a log, or from memory. */

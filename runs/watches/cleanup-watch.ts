@@ -10,11 +10,13 @@ export interface Cleanup {
 }
 
 /**
- * Notices when an upgraded node replaces or removes a file, as after a snapshot. Until then, the node may have no file in
- * the new build's format. The calls of a start do not count, because many servers then replace a lock file or a manifest.
+ * Notices when a node replaces or removes a file, as after a snapshot. Until then, an upgraded node may have no file in
+ * the new build's format. The calls of its start do not count, because many servers then replace a lock file or a manifest.
  */
 export class CleanupWatch {
   readonly cleanups: Cleanup[] = [];
+  /** The true times of the cleanups of any build, on nodes that have never restarted, because a recovery is no compaction. */
+  readonly times: number[] = [];
   private readonly builds: ReadonlyMap<string, NodeBuilds>;
   private readonly machines: ReadonlyMap<string, Machine>;
 
@@ -32,8 +34,10 @@ export class CleanupWatch {
 
   noteCall(step: CallStep, host: string, time: number): void {
     if (step.edge !== "ends" || !isCleanup(step)) return;
+    const current = this.machines.get(host)?.incarnation;
+    if (current === 1) this.times.push(time);
     const incarnation = this.builds.get(host)?.lastServed.new;
-    const servesWithNewBuild = incarnation !== undefined && incarnation === this.machines.get(host)?.incarnation;
+    const servesWithNewBuild = incarnation !== undefined && incarnation === current;
     if (servesWithNewBuild) this.cleanups.push({ host, time });
   }
 }
