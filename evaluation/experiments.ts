@@ -9,6 +9,7 @@
 
 import { failureExperiment } from "./failures.ts";
 import { atRest, replicaAge, throughput, underLoad } from "./performance.ts";
+import { withRealPrograms } from "./real-outage.ts";
 import { FAILURE_KINDS, type FailureKind } from "./system.ts";
 import type { Experiment, Runs, Conditions } from "./experiment.ts";
 
@@ -30,6 +31,7 @@ export const EXPERIMENTS: Readonly<Record<ExperimentId, Experiment>> = {
   replicaRate: throughput("replica"),
   age: replicaAge,
   ...(FAILURES as Record<FailureKind, Experiment>),
+  machine: withRealPrograms(failureExperiment("machine")),
 };
 
 /**

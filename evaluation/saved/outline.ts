@@ -9,6 +9,7 @@ import { FAULT_KINDS } from "../../topologies/definition/fault-model.ts";
 import type { ModePromise } from "../../topologies/definition/promises.ts";
 import { SERVICES } from "../../topologies/definition/placement.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import { clusterOf, placementOf } from "../deployment.ts";
 import type { System } from "../system.ts";
 
@@ -20,6 +21,7 @@ export const outlineSchema = v.object({
   needsOperator: v.boolean(),
   services: v.exactOptional(v.array(v.picklist(SERVICES))),
   leaderless: v.exactOptional(v.boolean()),
+  isRealProgram: v.exactOptional(v.boolean()),
   /** The machines, and the copies of each shard, on the system that the design was measured on. */
   nodes: v.array(v.object({ name: v.string(), mounts: v.array(v.picklist(["local", "shared"])) })),
   sharedDisk: v.nullable(v.string()),
@@ -38,6 +40,7 @@ export function outlineOf(topology: Topology, system: System): Outline {
     needsOperator: topology.onCall !== undefined,
     ...(topology.services !== undefined && { services: [...topology.services] }),
     ...(topology.leaderless === true && { leaderless: true }),
+    ...(realProgramOf(topology) !== undefined && { isRealProgram: true }),
     nodes: nodes.map(({ name, mounts }) => ({ name, mounts: [...mounts] })),
     sharedDisk: sharedDisk ?? null,
     copies: topology.copies?.(clusterOf(topology, system)) ?? null,

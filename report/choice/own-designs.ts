@@ -13,14 +13,14 @@ type Report = Pick<SuiteReport, "entries">;
 
 /**
  * A user's design. The choice relies on promises, so it excludes a design whose runs break its promises or do not test
- * them, and a design without measurements.
+ * them, and a design without measurements. A real program has only its outage, which is too little for a choice.
  */
 export type OwnDesign = {
   readonly id: string;
   /** The runs whose figures are missing, because they have exhausted their budget. */
   readonly exhausted?: readonly ExhaustedRun[];
 } & (
-  | { readonly is: "broken" | "untested" | "unmeasured" }
+  | { readonly is: "broken" | "untested" | "unmeasured" | "real" }
   | { readonly is: "considered"; readonly topology: Topology }
 );
 
@@ -31,6 +31,7 @@ export function ownDesignsIn(report: Report | undefined, measurements: Measureme
     const isTested = entries.some(({ data }) => data?.state === "safe" || data?.state === "allowed");
     if (!isTested || entries.some(hasUnjudgedRuns)) return { id, is: "untested" };
     const outline = measurements.designs?.find((each) => each.id === id);
+    if (outline?.isRealProgram === true) return { id, is: "real" };
     const topology = outline && outlinedDesign(outline);
     const runs = measurements.exhausted?.filter(({ design }) => design === id) ?? [];
     const exhausted = runs.length === 0 ? {} : { exhausted: runs };

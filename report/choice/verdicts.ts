@@ -20,7 +20,7 @@ export function ownStandingText(choice: Choice, design: OwnDesign, language: Lan
 }
 
 function standingOf(choice: Choice, { id, is }: OwnDesign, language: Language): string[] {
-  if (is === "broken" || is === "untested") return [say(language, `standing-${is}`)];
+  if (is === "broken" || is === "untested" || is === "real") return [say(language, `standing-${is}`)];
   if (choice.tooLarge.some((topology) => topology.id === id))
     return [say(language, "standing-misses", { reason: say(language, "standing-too-large") })];
   const own = [...choice.fitting, ...choice.others].find(({ topology }) => topology.id === id);

@@ -66,7 +66,7 @@ export function designRows(measurements: Measurements, ids = FIGURE_IDS): Design
   return [...designs].flatMap((design) => {
     const outline = measurements.designs?.find(({ id }) => id === design);
     const topology = outline === undefined ? known(design) : outlinedDesign(outline);
-    return topology === undefined ? [] : [rowOf(topology, measurements, ids)];
+    return topology === undefined ? [] : [rowOf(topology, measurements, ids, outline?.isRealProgram)];
   });
 }
 
@@ -78,11 +78,17 @@ export function rowsFor(designs: readonly string[], measured: readonly DesignRow
   return designs.map((design) => measured.find((row) => row.design === design) ?? { design, ...empty });
 }
 
-function rowOf(topology: Topology, measurements: Measurements, ids: readonly FigureId[]): DesignRow {
+function rowOf(
+  topology: Topology,
+  measurements: Measurements,
+  ids: readonly FigureId[],
+  isRealProgram = false,
+): DesignRow {
   const { system } = measurements;
   const cells = new Map<FigureId, Figure | Gap>(
     ids.map((id) => [id, figureOf(id, topology, measurements) ?? gapOf(id, topology, measurements)]),
   );
+  if (isRealProgram) for (const id of ids) if (id !== "writes-back") cells.set(id, "inapplicable");
   for (const kind of FAILURE_KINDS) if (!canStrike(kind, topology, system)) cells.set(rtoOf(kind), "inapplicable");
   if (!canStrike("replica", topology, system)) for (const id of FIGURE_GROUPS.replicas) cells.set(id, "inapplicable");
   for (const [rate, latencies] of Object.entries(LATENCIES)) {
