@@ -54,23 +54,29 @@ export async function measureOwn(
   const beside = extent === "all" && found !== undefined && found.size !== "burst" ? found : withShipped(found);
   const { system } = beside;
   const size = beside.size === "full" ? "full" : "quick";
-  const designs = request.designs.filter((topology) => {
-    if (realProgramOf(topology) !== undefined) {
-      err.write(`${err.say("wasi-not-measured", { design: topology.id })}\n`);
-      return false;
-    }
+  const measurable = request.designs.filter((topology) => {
     const missing = missingOperations(EXPERIMENTS.rest.plan({ system, topology, size, seed: 1 }), topology);
     if (missing.length > 0)
       err.write(`${err.say("own-cannot-measure", { design: topology.id, operations: err.list(missing) })}\n`);
     return missing.length === 0;
   });
+  const programs = measurable.filter((topology) => realProgramOf(topology) !== undefined);
+  const models = measurable.filter((topology) => !programs.includes(topology));
   const title = extent === "all" ? { title: err.say("console-takes-minutes") } : {};
   let saved = openMeasurements(path, system, size, err);
-  const measure = async ({ only, seeds }: Pick<MeasuringRequest, "only" | "seeds">): Promise<void> => {
+  const measure = async (
+    { only, seeds }: Pick<MeasuringRequest, "only" | "seeds">,
+    designs = models,
+  ): Promise<void> => {
     saved = { ...(await measureInto(path, saved, { ...request, designs, only, seeds, ...title }, context)), size };
   };
+  // Of a real program, only the outage can be measured.
+  await measure(
+    { only: programs.map(({ id }) => ({ design: id, experiment: "machine" })), seeds: undefined },
+    programs,
+  );
   // Runs at full size take hours, so run only one seed.
   if (extent === "all") await measure({ seeds: size === "full" ? 1 : undefined });
-  else await measureForChoice("all", () => chooseDesign([...MAIN_DESIGNS, ...designs], withShipped(saved)), measure);
+  else await measureForChoice("all", () => chooseDesign([...MAIN_DESIGNS, ...models], withShipped(saved)), measure);
   return saved;
 }

@@ -45,7 +45,7 @@ export function versionOf(mode: string): Version | undefined {
 const compared: readonly string[] = Object.values(COMPARED_MODES).flat();
 const others = [...primaryCrash.expectations].filter(([topology]) => !compared.includes(topology));
 
-const SEEDS_PER_CELL = 5;
+export const SEEDS_PER_CELL = 5;
 /** The number of seeds for a mode that is not in the table and has no expected violation. */
 const FEW_SEEDS = 3;
 
