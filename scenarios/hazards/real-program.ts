@@ -29,7 +29,10 @@ export function fitColumn(scenario: Scenario, design: Topology): Scenario {
     const cluster = sparingOwnSettings(drawn.cluster, design);
     if (hazard.reads === "primary") {
       const replicas = design.place(cluster).nodes.length - 1;
-      return postpone({ ...drawn, cluster, faults: dropMissingReplicas(faults, replicas) }, prolongLoss);
+      const losing = { ...drawn, cluster, faults: dropMissingReplicas(faults, replicas) };
+      // A fixed primary has no failover to wait for. A longer loss of its shared disk would only delay its recovery.
+      const hasFixedPrimary = design.failover === false && design.leaderless !== true;
+      return hasFixedPrimary ? postpone(losing) : postpone(losing, prolongLoss);
     }
     const lagging = { ...drawn, cluster, faults: faults.map((fault) => fitReplicaFault(fault, design)) };
     return postpone(hazard.replacesFiles === true ? provokeCompactions(lagging, design, random) : lagging);
