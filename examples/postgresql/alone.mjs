@@ -14,9 +14,7 @@ export const options = {
   gracefulStop: { signal: "SIGINT" },
 };
 
-export default serverDesign(POSTGRES, {
-  ...options,
-  nodes: 1,
-  // A run is too short for PostgreSQL to begin a checkpoint by itself.
-  actions: { checkpoint: (id, { ask }) => ask(id, ({ postgres }) => postgres`checkpoint`) },
-});
+// A run is too short for PostgreSQL to begin a checkpoint by itself.
+export const actions = { checkpoint: (id, { ask }) => ask(id, ({ postgres }) => postgres`checkpoint`) };
+
+export default serverDesign(POSTGRES, { ...options, nodes: 1, actions });
