@@ -178,6 +178,12 @@ export const SECOND_TIER = [
     checksPlatform: true,
   },
   {
+    // With this prefix, .ci/run installs the servers.
+    name: "linux-full-rows",
+    covers: "the manual's table of RocksDB, PostgreSQL, etcd and Redis Cluster beside their models",
+    commands: ["npm run renew -- --check real-rows"],
+  },
+  {
     name: "crash-full",
     covers: "crashes of the engine in all its workloads, and in random ones",
     commands: ["faultline crash"],

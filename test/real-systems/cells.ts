@@ -19,7 +19,7 @@ const COLUMNS = [
   { column: "D", scenario: "primary-crash", fault: "crash" },
 ] as const;
 
-/** The harms that only one side shows, in alphabetical order. docs/benchmarks.md must give the cause of each. */
+/** The harms that only one side shows, in alphabetical order. docs/designs.md must give the cause of each. */
 const DIFFERENCES: Record<string, { readonly onlyReal?: Harm[]; readonly onlySimulated?: Harm[] }> = {
   // PostgreSQL's former primary restarts as a primary. It then also shows the commit that no standby has received.
   D4: { onlyReal: ["stale-reads"] },

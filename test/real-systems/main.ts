@@ -1,4 +1,4 @@
-/** Compares cells of the table of hazards with real PostgreSQL and etcd, by the method of docs/benchmarks.md. */
+/** Compares cells of the table of hazards with real PostgreSQL and etcd, by the method of docs/designs.md. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

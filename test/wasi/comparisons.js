@@ -24,7 +24,7 @@ export const COLUMNS = {
  * @property {readonly string[]} [columns] the letters of the columns to compare; by default all
  * @property {{ design: string, seeds: number }} [races] for columns A and B, if their harms show only in some runs
  * @property {Record<string, readonly string[]>} [differences] by column, the harms that only one side may show.
- *   docs/benchmarks.md must give the cause of each.
+ *   The example's README must give the cause of each.
  */
 
 /** @typedef {readonly RealRow[]} RealRows */

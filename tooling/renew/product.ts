@@ -15,6 +15,7 @@ export { NodeDrain } from "../../host/nodejs/drain.ts";
 export { recordFilms } from "../../report-ui/film/record-films.ts";
 export { GENERATED_PAGES } from "../../report/document/pages.ts";
 export { listHarmedCells, rerunCell } from "./cell-reruns.ts";
+export { compareRealRows } from "./compare-real-rows.ts";
 export { digestClaims, type ClaimDigests } from "./claim-digests.ts";
 export { renewSeeds } from "./seeds.ts";
 export { collectUnsupported } from "./unsupported-tables.ts";

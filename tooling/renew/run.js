@@ -11,6 +11,7 @@ import { films } from "./films.js";
 import { compiledGuides, guides } from "./guides.js";
 import { pictures } from "./pictures.js";
 import { readme } from "./readme.js";
+import { realRows } from "./real-rows.js";
 import { snapshots } from "./snapshots.js";
 import { start } from "./start.js";
 import { digestOfFiles, readState, RenewError, updateState } from "./step.js";
@@ -32,6 +33,7 @@ const STEPS = new Map(
     pictures,
     snapshots,
     "compiled-guides": compiledGuides,
+    "real-rows": realRows,
   }),
 );
 

@@ -137,14 +137,14 @@ export function updateState(change) {
  * Runs the command line, which first bundles the sources if they have changed.
  *
  * @param {readonly string[]} words
- * @param {{ readonly prints?: boolean, readonly cwd?: string }} [options] with `prints`, it prints its output instead of
- *   returning it; errors are always printed
+ * @param {{ readonly prints?: boolean, readonly cwd?: string, readonly env?: NodeJS.ProcessEnv }} [options] with `prints`,
+ *   it prints its output instead of returning it; errors are always printed
  */
-export function faultline(words, { prints = false, cwd = ROOT } = {}) {
+export function faultline(words, { prints = false, cwd = ROOT, env = {} } = {}) {
   const { status, stdout } = spawnSync(process.execPath, [join(ROOT, "cli/faultline.js"), ...words], {
     cwd,
     encoding: "utf8",
-    env: { ...process.env, NO_COLOR: "1", FORCE_COLOR: undefined },
+    env: { ...process.env, ...env, NO_COLOR: "1", FORCE_COLOR: undefined },
     maxBuffer: Infinity,
     stdio: ["ignore", prints ? "inherit" : "pipe", "inherit"],
   });
