@@ -8,7 +8,7 @@ import { compareWithTable } from "../wasi/comparisons.js";
 export async function checkRocksDb(project) {
   await followSteps("examples/rocksdb/README.md", project);
   const design = "./rocksdb/shared-disk.mjs";
-  // In the compaction race, a read fails in only about one run of twenty.
+  // In the compaction race, a read fails in only about one run of three.
   const races = { design, seeds: 60 };
   const differences = { E: ["failed-reads"] };
   await compareWithTable(project, 1, [{ row: 2, mode: "shared-disk:as-written", design, races, differences }]);
@@ -20,7 +20,7 @@ export async function checkRedis(project) {
   cpSync(join(project, "node_modules/faultline/examples/jepsen"), join(project, "jepsen"), { recursive: true });
   cpSync(join(import.meta.dirname, "redis-table"), join(project, "redis-table"), { recursive: true });
   const design = "./redis-table/sentinel.mjs";
-  // In the compaction race, a read is stale in only about one run of sixteen.
+  // In the compaction race, a read is stale in only a few runs.
   const races = { design: "./redis-table/replica-reads.mjs", seeds: 40 };
   await compareWithTable(project, 1, [{ row: 4, mode: "wal-stream:async", design, races }]);
 }
