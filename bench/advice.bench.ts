@@ -64,12 +64,21 @@ function measure({ choice }: Question, folder: string, workers: string): { choic
   const { status, stderr, seconds } = timeCommand(".", words, folder);
   if (status !== 0) refuse(`compare ended with ${status} in ${folder}\n${stderr}`);
   const systems = join(folder, "out/systems");
-  const saved = readdirSync(systems, { withFileTypes: true }).find((entry) => entry.isDirectory())?.name ?? "";
-  return { choice: chooseDesign(MAIN_DESIGNS, readMeasurements(join(systems, saved, "figures.json"))), seconds };
+  // The command saves a folder for each number of copies that it has tried. The questions' systems have the fewest.
+  const [usual, ...otherCopies] = readdirSync(systems, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => readMeasurements(join(systems, name, "figures.json")))
+    .sort((a, b) => a.system.machines.copies - b.system.machines.copies);
+  if (usual === undefined) refuse(`compare saved no figures in ${folder}`);
+  return { choice: chooseDesign(MAIN_DESIGNS, { ...usual, otherCopies }), seconds };
 }
 
 function nameAnswer({ fitting: [chosen], standings }: Choice): string {
   return chosen?.topology.id ?? (standings.every(isRuledOut) ? "no design" : "no answer");
+}
+
+function nameCopies({ fitting: [chosen], system }: Choice): string {
+  return chosen === undefined || chosen.system === system ? "" : ` with ${chosen.system.machines.copies} copies`;
 }
 
 const options = readOptions(USAGE, {
@@ -91,7 +100,9 @@ for (const [place, question] of drawQuestions(options.seed, count).entries()) {
   tally.unsureOfOthers += Number(isUnsure && !agrees);
   tally.seconds += seconds;
   console.log(`${agrees ? "✔" : "✘"} ${place + 1} ${question.address}`);
-  console.log(`    page: ${instant}${isUnsure ? " (unsure)" : ""}; measured: ${measured}; ${Math.round(seconds)} s`);
+  console.log(
+    `    page: ${instant}${nameCopies(question.choice)}${isUnsure ? " (unsure)" : ""}; measured: ${measured}${nameCopies(choice)}; ${Math.round(seconds)} s`,
+  );
 }
 const others = count - tally.agreeing;
 console.log(

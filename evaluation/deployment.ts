@@ -94,6 +94,12 @@ export function copiesOf(topology: Topology, system: System): number {
   return Math.max(1, Math.min(own, replicasOf(topology, system) + 1));
 }
 
+/** Returns how much of the data one machine of a design stores. */
+export function bytesPerMachine(topology: Topology, system: System): number {
+  const share = isSharded(topology) ? copiesOf(topology, system) / machinesOf(topology, system) : 1;
+  return system.load.keys * system.load.bytes * share;
+}
+
 /** Whether several machines of a design work on the same copy of the data. */
 export function sharesStorage(topology: Topology, system: System): boolean {
   return replicasOf(topology, system) >= (usesObjectStore(topology) ? 1 : copiesOf(topology, system));

@@ -15,7 +15,7 @@ const { load, objectStore, prices, repair, replication } = DEFAULT_SYSTEM;
  * Optional fields are missing in measurements of versions 1 and 2. Their defaults describe how those were made: for
  * example, each design had its own timeout, and in version 1 all machines held a copy, and some failures never struck.
  * Version 3 gained the fields of the object store later, and no built-in design of earlier files used one.
- * It also gained `needs.failures` later.
+ * It also gained `needs.failures` and `machines.storage` later.
  */
 const stored = v.strictObject({
   machines: v.pipe(
@@ -25,6 +25,7 @@ const stored = v.strictObject({
       shards: v.optional(positive, 3),
       zones: v.optional(positive, 1),
       cores: positive,
+      storage: v.optional(positive, DEFAULT_SYSTEM.machines.storage),
       requestCost: v.optional(natural, 25_000),
     }),
     v.transform(({ count, copies = count, ...rest }) => ({ count, copies, ...rest })),

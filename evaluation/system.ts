@@ -23,6 +23,8 @@ export interface System {
      */
     readonly zones: number;
     readonly cores: number;
+    /** The bytes of data that one machine can hold, with room left for logs and compactions. */
+    readonly storage: number;
   };
   /** Processor time. No design can change these constants, but designs differ in how often they pay each. */
   readonly costs: {
@@ -186,7 +188,7 @@ export const MINUTES_A_YEAR = 8_766 * 60;
  * prices in dollars in the region us-east-1.
  */
 export const DEFAULT_SYSTEM: System = {
-  machines: { count: 3, copies: 3, shards: 3, zones: 1, cores: 2 },
+  machines: { count: 3, copies: 3, shards: 3, zones: 1, cores: 2, storage: 4_000_000_000_000 },
   costs: { request: 15 * MICROSECOND, message: 5 * MICROSECOND, engine: MICROSECOND },
   disk: {
     sync: { p50: 30 * MICROSECOND, p99: 200 * MICROSECOND },
@@ -254,8 +256,14 @@ export const DEFAULT_SYSTEM: System = {
  * Resets the fields that do not affect runs to their defaults. Other needs, prices or failure rates need no new runs.
  */
 export function measuredPart(system: System): System {
-  const { needs, failuresAYear, prices, replication } = DEFAULT_SYSTEM;
-  return { ...system, needs, failuresAYear, prices, replication: { ...replication, lag: system.replication.lag } };
+  const { needs, failuresAYear, prices } = DEFAULT_SYSTEM;
+  const machines = { ...system.machines, storage: DEFAULT_SYSTEM.machines.storage };
+  const replication = { ...DEFAULT_SYSTEM.replication, lag: system.replication.lag };
+  return { ...system, machines, needs, failuresAYear, prices, replication };
+}
+
+export function withCopies(system: System, copies: number): System {
+  return { ...system, machines: { ...system.machines, copies } };
 }
 
 /** Whether designs are put through the same runs on two systems. */

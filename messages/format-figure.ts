@@ -27,6 +27,13 @@ export function roundValue(value: number, unit: Unit, language: Language = "en")
   return unit === "ns" ? roundDuration(value, language) : twoDigits(value);
 }
 
+/** Formats a size in decimal units (kB, MB), in which vendors specify disks and links. */
+export function formatDecimalBytes(bytes: number, digits = twoDigits): string {
+  const units = ["B", "kB", "MB", "GB", "TB"];
+  const power = units.findLastIndex((_, each) => each === 0 || bytes >= 1_000 ** each);
+  return `${digits(bytes / 1_000 ** power)} ${units[power]}`;
+}
+
 function withUnit(value: number, unit: Exclude<FigureUnit, "ns">, digits: (value: number) => string): string {
   switch (unit) {
     case "count":

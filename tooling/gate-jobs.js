@@ -24,6 +24,7 @@ const LONG_TESTS = [
   "test/evaluation/experiments.test.ts",
   "test/evaluation/performance.test.ts",
   "test/report-ui/challenges/prospects.test.ts",
+  "test/report-ui/decision/advice-properties.test.ts",
   "test/report-ui/lesson/sentences.test.ts",
   "test/report-ui/picture/picture.test.ts",
   "test/report-ui/story/story-pictures.test.ts",

@@ -2,11 +2,12 @@ import type { Choice } from "../../evaluation/choice/choose.ts";
 import { missedBy, type Candidate, type NeedJudgement } from "../../evaluation/choice/judgements.ts";
 import type { FittingSystem } from "../../evaluation/choice/larger-standard-system.ts";
 import { untestedRemedies, type Remedy } from "../../evaluation/choice/remedies.ts";
+import { findRunsOf } from "../../evaluation/choice/other-copies.ts";
 import { namesWithin, valueOfField, valueText, type Field } from "../../evaluation/choice/system-fields.ts";
 import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { answerText, type AnswerText } from "../../report/choice/answer.ts";
-import { factsOf, flawText, reasonText } from "../../report/choice/reason.ts";
+import { ANSWER_PARTS, answerText, type AnswerText } from "../../report/choice/answer.ts";
+import { factsOf, flawText, nameWithCopies, reasonText } from "../../report/choice/reason.ts";
 import { remedyText, seedsBehind, standardSystemText } from "../../report/choice/recommendation.ts";
 import { familyOf, isOwnDesign } from "../../topologies/definition/family.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
@@ -76,17 +77,16 @@ function printItem(out: Terminal, indent: string, text: string): void {
 
 function printLabelled(
   out: Terminal,
-  part: "reason" | "routing" | "risk" | "remedy",
+  part: (typeof ANSWER_PARTS)[number] | "remedy",
   sentence: string | undefined,
 ): void {
   if (sentence !== undefined) printItem(out, "", `${out.bold(out.say(`answer-${part}`))}${out.colon}${sentence}`);
 }
 
-function printAnswer(out: Terminal, { headline, reason, routing, risk }: AnswerText, isPartial: boolean): void {
+function printAnswer(out: Terminal, text: AnswerText, isPartial: boolean): void {
+  const { headline } = text;
   printWrapped(out, isPartial ? out.say("choice-so-far", { headline }) : headline, "", out.bold);
-  printLabelled(out, "reason", reason);
-  printLabelled(out, "routing", routing);
-  printLabelled(out, "risk", risk);
+  for (const part of ANSWER_PARTS) printLabelled(out, part, text[part]);
 }
 
 function printRemedies(out: Terminal, { choice, remedies, standard, partial, quick }: Answer): void {
@@ -150,20 +150,24 @@ export function printObstacles(out: Terminal, { standings }: Choice): void {
   out.write("\n");
 }
 
-function printFacts(out: Terminal, candidate: Candidate): void {
+function nameOf(out: Terminal, candidate: Candidate, { system }: Choice): string {
+  return nameWithCopies(out.bold(candidate.topology.id), candidate, system, out.language);
+}
+
+function printFacts(out: Terminal, candidate: Candidate, choice: Choice): void {
   const facts = factsOf(candidate, out.language).join(out.say("list-semicolon"));
-  printItem(out, "  ", `${out.bold(candidate.topology.id)}${out.colon}${facts}`);
+  printItem(out, "  ", `${nameOf(out, candidate, choice)}${out.colon}${facts}`);
 }
 
 /** Prints what the best mode of each design achieves, and its most important flaw unless it is the chosen one. */
-function printFitting(out: Terminal, fitting: readonly Candidate[], { fitting: [chosen], standings }: Choice): void {
+function printFitting(out: Terminal, fitting: readonly Candidate[], choice: Choice): void {
   if (fitting.length > 0) out.write(`\n${out.say("choice-fitting")}\n`);
   const ids = fitting.map(({ topology }) => topology.id);
   const further = ids.filter((id) => !isOwnDesign(id) && id !== ids.find((other) => familyOf(other) === familyOf(id)));
   for (const candidate of fitting.filter(({ topology }) => !further.includes(topology.id))) {
-    printFacts(out, candidate);
-    const flaw = standings.find((each) => each.candidate === candidate)?.flaws[0];
-    if (flaw === undefined || candidate === chosen) continue;
+    printFacts(out, candidate, choice);
+    const flaw = choice.standings.find((each) => each.candidate === candidate)?.flaws[0];
+    if (flaw === undefined || candidate === choice.fitting[0]) continue;
     printItem(
       out,
       "    ",
@@ -179,11 +183,11 @@ function printMisses(out: Terminal, others: readonly Candidate[], answer: Answer
 }
 
 /** Prints the most important need that a design misses, and the run that shows it. */
-function printMiss(out: Terminal, candidate: Candidate, { replay }: Answer): void {
+function printMiss(out: Terminal, candidate: Candidate, { choice, replay }: Answer): void {
   const [main, ...also] = missedBy(candidate);
   if (main === undefined) return;
   const reads = candidate.readsFrom === "replica" ? ` (${out.say("choice-fact-replicas")})` : "";
-  printItem(out, "  ", `${out.bold(candidate.topology.id)}${reads}${out.colon}${reasonText(main, out.language)}`);
+  printItem(out, "  ", `${nameOf(out, candidate, choice)}${reads}${out.colon}${reasonText(main, out.language)}`);
   if (also.length > 0) {
     printItem(
       out,
@@ -204,7 +208,7 @@ function printConfidence(out: Terminal, { choice, measurements }: Answer): void 
   const all = [...choice.fitting, ...choice.others];
   // Too few seeds are among the risks.
   if (chosen !== undefined && seeds >= MIN_SEEDS) {
-    const failures = measurements.batches.filter(
+    const failures = findRunsOf(chosen, measurements).batches.filter(
       ({ design, values }) => design === chosen.topology.id && "down" in values,
     );
     const failureSeeds = Math.min(seeds, ...failures.map((batch) => batch.seeds.length));

@@ -128,7 +128,8 @@ async function choiceAt({ field, setting }: Sweep, value: number, context: Sweep
     ...plain.batches.filter(({ design }) => ids.has(design)),
     ...own.batches.filter(({ design }) => !ids.has(design)),
   ];
-  return chooseDesign(designs, { ...own, batches }, { unstated: unstatedNeeds(context.defaults) });
+  const otherCopies = [plain, own].flatMap((each) => each.otherCopies ?? []);
+  return chooseDesign(designs, { ...own, batches, otherCopies }, { unstated: unstatedNeeds(context.defaults) });
 }
 
 /** Returns the initial values of a sweep: evenly spaced, or geometrically if the range spans a factor of 5 or more. */
@@ -154,12 +155,17 @@ function between({ from, to, field }: Sweep, low: number, high: number): number 
 const ids = ({ choice }: Point): string[] => choice.fitting.map(({ topology }) => topology.id);
 /** A point can have no measurements, for example because a design rejects that value of its setting. */
 const isMeasured = ({ choice }: Point): boolean => choice.fitting.length + choice.others.length > 0;
-const answerOf = (point: Point): string => ids(point).join(" ");
+const answerOf = (point: Point): string => [...ids(point), otherCopiesAt(point)].join(" ");
+const otherCopiesAt = ({ choice: { fitting, system } }: Point): number | undefined =>
+  fitting[0]?.system === system ? undefined : fitting[0]?.system.machines.copies;
 
 function printSweep(out: Terminal, { field }: Sweep, points: readonly Point[]): void {
   const shown = (value: number): string => valueText(field, value);
-  const chosen = (point: Point): string =>
-    ids(point)[0] ?? out.say(isMeasured(point) ? "sweep-none" : "sweep-unmeasured");
+  const chosen = (point: Point): string => {
+    const [[design], copies] = [ids(point), otherCopiesAt(point)];
+    if (design === undefined) return out.say(isMeasured(point) ? "sweep-none" : "sweep-unmeasured");
+    return copies === undefined ? design : out.say("choice-with-copies", { design, copies });
+  };
   out.write(`${out.say("sweep-head", { name: field.path })}\n`);
   for (const point of points) {
     const [, ...others] = ids(point);

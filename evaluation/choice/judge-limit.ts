@@ -4,6 +4,9 @@ import { robustnessOf } from "../figures/robustness.ts";
 import type { Measurements } from "../saved/measurements.ts";
 import type { LimitJudgement, Need } from "./judgements.ts";
 
+/** A design must be able to carry this many times the load, which is an average. */
+export const HEADROOM = 1.5;
+
 /** A design, with the measurements by whose system it is judged. */
 export interface JudgedDesign {
   readonly topology: Topology;
@@ -22,6 +25,7 @@ export function judgeLimit(
   const robustness = robustnessOf(figure, limit, topology, measurements);
   const side = robustness.side === "within" ? "met" : "missed";
   if (unstated.includes(need)) return { need, is: side, figure, limit, proven: false };
-  const isOpen = robustness.dependsOn === "seeds" || robustness.dependsOn === "costs";
+  // Lower costs excuse no miss. Otherwise a design that was rejected would return once the others are rejected too.
+  const isOpen = robustness.dependsOn === "seeds" || (robustness.dependsOn === "costs" && side === "met");
   return { need, is: isOpen ? "unsure" : side, figure, limit, robustness, proven: false };
 }

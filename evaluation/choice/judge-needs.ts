@@ -19,13 +19,13 @@ import {
   readPromiseOf,
   type Reader,
 } from "./guarantees.ts";
-import { judgeLimit, type JudgedDesign } from "./judge-limit.ts";
+import { HEADROOM, judgeLimit, type JudgedDesign } from "./judge-limit.ts";
 import { findMeasuredLoad, judgeLatency, judgeThroughput, qualifyCost } from "./judge-other-load.ts";
 import {
   doubtsOf,
-  isClearlyBeyond,
   missedBy,
   NEEDS,
+  shortfallOf,
   type Candidate,
   type FailuresJudgement,
   type LimitJudgement,
@@ -35,10 +35,8 @@ import {
 } from "./judgements.ts";
 import type { KnownFigures } from "./known-figures.ts";
 import { isSameLoad } from "./load-ratios.ts";
+import { judgeStorage } from "./obstacles.ts";
 import { harmOfFailures } from "./several-failures.ts";
-
-/** A design must be able to carry this many times the load, which is an average. */
-const HEADROOM = 1.5;
 
 type Route = Pick<Candidate, "readsFrom" | "judgements" | "untested">;
 
@@ -79,7 +77,8 @@ export class NeedsJudge implements JudgedDesign {
   /** Returns undefined unless every figure that a need depends on has been measured. */
   candidate(): Candidate | undefined {
     const { topology, failures, unstated } = this;
-    const { load, needs } = this.measurements.system;
+    const { system } = this.measurements;
+    const { load, needs } = system;
     const measuredLoad = findMeasuredLoad(this);
     const [cost, primary] = [this.figure("monthly-cost"), this.route("primary")];
     const ofFailures = this.judgeFailures();
@@ -87,7 +86,13 @@ export class NeedsJudge implements JudgedDesign {
     const budget = needs.budget === 0 ? [] : [this.judgeCost(cost)];
     const completed = (route: Route): Route => ({
       ...route,
-      judgements: [...ofFailures, ...this.judgeSeveralFailures(), ...route.judgements, ...budget]
+      judgements: [
+        ...ofFailures,
+        ...this.judgeSeveralFailures(),
+        ...judgeStorage(topology, system),
+        ...route.judgements,
+        ...budget,
+      ]
         .map((each): NeedJudgement =>
           each.is === "missed" && unstated.includes(each.need) ? { ...each, is: "waived" } : each,
         )
@@ -95,25 +100,22 @@ export class NeedsJudge implements JudgedDesign {
     });
     // Break ties by the missing throughput. Otherwise the report could say that a design is too slow, although reading
     // from replicas would be faster. That comes before the doubts, because an overloaded primary has no latency to doubt.
-    const shortfall = (route: Route): number =>
-      missedBy(route).reduce((sum, each) => sum + (each.need === "rate" ? 1 - each.figure.value / each.limit : 0), 0);
-    const excess = (route: Route): number => doubtsOf(route).filter(isClearlyBeyond).length;
     const [route] = [primary, this.route("replica")]
       .flatMap((each) => (each === undefined ? [] : [completed(each)]))
       .sort(
         (a, b) =>
           missedBy(a).length - missedBy(b).length ||
-          shortfall(a) - shortfall(b) ||
-          excess(a) - excess(b) ||
+          shortfallOf(a) - shortfallOf(b) ||
           doubtsOf(a).length - doubtsOf(b).length,
       ) as [Route];
     const reader = judgedReaderOf(topology, route.readsFrom);
     const guarantees = guaranteesOf(topology, failures, this.figure(rtoOf("machine")), reader);
-    const needsAge = consistencyOf(this.measurements.system) === "bounded" && !unstated.includes("consistency");
+    const needsAge = consistencyOf(system) === "bounded" && !unstated.includes("consistency");
     const assumesClocks = guarantees.assumesClocks || (needsAge && boundsAgeByClock(topology, reader));
     return {
       ...route,
       topology,
+      system,
       guarantees: { ...guarantees, assumesClocks },
       cost,
       ...(isSameLoad(load, measuredLoad) ? {} : { measuredLoad }),

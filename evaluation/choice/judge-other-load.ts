@@ -3,7 +3,7 @@
 import type { Figure } from "../figures/figures.ts";
 import type { Factor } from "../saved/measurements.ts";
 import { judgeLimit, type JudgedDesign } from "./judge-limit.ts";
-import { isClearlyBeyond, type LimitJudgement } from "./judgements.ts";
+import type { LimitJudgement } from "./judgements.ts";
 import { around, isHeavier, isSameLoad, type Load, type RateExperiment } from "./load-ratios.ts";
 
 /** Nearer to its throughput, a design lacks the room for peaks anyway, and its queues grow without a bound. */
@@ -29,7 +29,9 @@ export function judgeThroughput(design: JudgedDesign, rate: Figure, limit: numbe
       : { ...judgeLimit(design, "rate", rate, limit / factor), limit };
   if (load.reads === findMeasuredLoad(design).reads) return judgeTimes(1);
   const { value, low, high } = findRateFactor(design, rate);
-  const judgement = judgeRange(judgeTimes(value), judgeTimes(high), judgeTimes(low));
+  // The error of an estimate does not excuse a design that probably carries less than the load itself.
+  const best = value * rate.value < load.rate ? value : high;
+  const judgement = judgeRange(judgeTimes(value), judgeTimes(best), judgeTimes(low));
   return { ...judgement, figure: multiplied(rate, value), estimated: "scaled" };
 }
 
@@ -53,7 +55,9 @@ export function judgeLatency(
   if (isSameLoad(load, measuredLoad)) return judgeTimes(1);
   const idleShare = (used: number): number => 1 - Math.min(MAX_UTILIZATION, used / rate.value);
   const growth = (idleShare(measuredLoad.rate) / idleShare(load.rate / findRateFactor(design, rate).value)) ** 2;
-  const [best, worst] = [around(Math.min(1, growth)).low, around(Math.max(1, growth)).high];
+  // More of the same load never shortens a latency, so it must not excuse a design that misses its limit as measured.
+  const best = growth >= 1 && load.reads === measuredLoad.reads ? 1 : around(Math.min(1, growth)).low;
+  const worst = around(Math.max(1, growth)).high;
   return { ...judgeRange(judgeTimes(1), judgeTimes(best), judgeTimes(worst)), estimated: "other-load" };
 }
 
@@ -66,12 +70,11 @@ export function qualifyCost(design: JudgedDesign, judgement: LimitJudgement): Li
 }
 
 /**
- * Judges an estimate by the ends of its range. If they rank the design differently, the better end counts. Otherwise
+ * Judges an estimate by the ends of its range. If only one of them misses the limit, the better end counts. Otherwise
  * the error of an estimate could make a more complex design the choice.
  */
 function judgeRange(likely: LimitJudgement, best: LimitJudgement, worst: LimitJudgement): LimitJudgement {
-  const severityOf = (each: LimitJudgement): number => (each.is === "missed" ? 2 : Number(isClearlyBeyond(each)));
-  return severityOf(best) === severityOf(worst) ? likely : { ...best, is: "unsure", isUndecided: true };
+  return best.is !== "missed" && worst.is === "missed" ? { ...best, is: "unsure", isUndecided: true } : likely;
 }
 
 function multiplied(figure: Figure, factor: number): Figure {

@@ -5,17 +5,18 @@ import type { Topology } from "../../topologies/definition/topology.ts";
 import type { ExperimentId } from "../experiments.ts";
 import type { Figure } from "../figures/figures.ts";
 import type { Robustness } from "../figures/robustness.ts";
-import type { Consistency, FailureKind } from "../system.ts";
+import type { Consistency, FailureKind, System } from "../system.ts";
 import type { Guarantees, Reader, ReadPromise } from "./guarantees.ts";
 import type { Load } from "./load-ratios.ts";
 import type { Harm } from "./several-failures.ts";
 
-/** The needs of a system: first the guarantees, then the limits. `rate` is that of its load. */
+/** The needs of a system: first the guarantees, then the limits. `storage` and `rate` follow from its load. */
 export const NEEDS = [
   "lost",
   "consistency",
   "writesBackWithin",
   "failures",
+  "storage",
   "rate",
   "minutesAYear",
   "writeP99",
@@ -48,7 +49,7 @@ interface Judged {
 
 /** How a figure of a design compares with its limit. */
 export interface LimitJudgement extends Judged {
-  readonly need: Exclude<Need, "consistency" | "failures">;
+  readonly need: Exclude<Need, "consistency" | "failures" | "storage">;
   readonly figure: Figure;
   readonly limit: number;
   /** For downtime: the minutes a year that are due to `failure`. */
@@ -96,11 +97,23 @@ export interface FailuresJudgement extends Judged {
   readonly harm: Harm | undefined;
 }
 
-export type NeedJudgement = LimitJudgement | PromiseJudgement | FailuresJudgement;
+/** Whether a machine can hold its part of the data. Only a system whose data exceeds one machine has it. */
+export interface StorageJudgement extends Judged {
+  readonly need: "storage";
+  readonly bytes: number;
+  readonly limit: number;
+}
+
+export type NeedJudgement = LimitJudgement | PromiseJudgement | FailuresJudgement | StorageJudgement;
+
+/** A design on the user's machines. Its system may have another number of copies than the user's. */
+export interface Deployed {
+  readonly topology: Topology;
+  readonly system: System;
+}
 
 /** A design with everything that a choice depends on. */
-export interface Candidate {
-  readonly topology: Topology;
+export interface Candidate extends Deployed {
   readonly guarantees: Guarantees;
   /** "replica" if reading from replicas meets more needs than reading from the primary, or leaves fewer in doubt. */
   readonly readsFrom: Reader;
@@ -130,11 +143,15 @@ export function isBeyond({ robustness }: LimitJudgement): boolean {
   return robustness?.side === "beyond";
 }
 
-/** Whether a figure is beyond its limit by more than the scatter of its seeds. */
-export function isClearlyBeyond(judgement: LimitJudgement): boolean {
-  return isBeyond(judgement) && judgement.robustness?.dependsOn !== "seeds";
+/** Returns the share of the needed throughput that a design lacks; 0 if it lacks none. */
+export function shortfallOf({ judgements }: Pick<Candidate, "judgements">): number {
+  const rate = judgementOf({ judgements }, "rate");
+  return rate === undefined ? 0 : Math.max(0, 1 - rate.figure.value / rate.limit);
 }
 
-export function judgementOf({ judgements }: Candidate, need: LimitJudgement["need"]): LimitJudgement | undefined {
+export function judgementOf(
+  { judgements }: Pick<Candidate, "judgements">,
+  need: LimitJudgement["need"],
+): LimitJudgement | undefined {
   return judgements.find((judgement): judgement is LimitJudgement => judgement.need === need);
 }

@@ -13,7 +13,8 @@ export class KnownFigures {
 
   /** Does the same as {@link figureOf}. */
   figure(id: FigureId, topology: Topology, measurements: Measurements): Figure | undefined {
-    const key = JSON.stringify([id, topology.id, influences(id, measurements.system)]);
+    const { system } = measurements;
+    const key = JSON.stringify([id, topology.id, system.machines.copies, influences(id, system)]);
     if (!this.figures.has(key)) this.figures.set(key, figureOf(id, topology, measurements));
     return this.figures.get(key);
   }

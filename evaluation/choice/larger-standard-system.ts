@@ -24,7 +24,8 @@ export function findLargerStandardSystem({ standings, tooLarge, system, unstated
   );
   for (const name of names) {
     const loaded = withLoad(SHIPPED[name], load);
-    const asked = { ...loaded, system: { ...loaded.system, needs, prices, failuresAYear } };
+    const machines = { ...loaded.system.machines, storage: system.machines.storage };
+    const asked = { ...loaded, system: { ...loaded.system, machines, needs, prices, failuresAYear } };
     const [chosen] = chooseDesign(designs, asked, { unstated }).fitting;
     if (chosen !== undefined && !doubtsOf(chosen).some(isBeyond)) return { name, chosen };
   }
@@ -40,7 +41,7 @@ function isLarger(standard: System, own: System): boolean {
     ...own,
     machines: { ...standard.machines, cores: own.machines.cores },
     roundTrip: { ...own.roundTrip, "node-node": standard.roundTrip["node-node"] },
-    load: { ...own.load, rate: standard.load.rate, reads: standard.load.reads },
+    load: { ...own.load, rate: standard.load.rate, reads: standard.load.reads, keys: standard.load.keys },
   };
   return (
     standard.machines.count > own.machines.count &&

@@ -4,7 +4,15 @@ import { SECOND } from "../../host/time.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { requestCostOf } from "../costs.ts";
-import { copiesOf, exposureOf, isSharded, machinesOf, readsAtAnyNode, replicasOf } from "../deployment.ts";
+import {
+  bytesPerMachine,
+  copiesOf,
+  exposureOf,
+  isSharded,
+  machinesOf,
+  readsAtAnyNode,
+  replicasOf,
+} from "../deployment.ts";
 import { consistencyOf, type System } from "../system.ts";
 import {
   acknowledgesInOneZone,
@@ -14,7 +22,8 @@ import {
   promisesConsistency,
   effortStepOf,
 } from "./guarantees.ts";
-import type { Need } from "./judgements.ts";
+import { HEADROOM } from "./judge-limit.ts";
+import type { Need, StorageJudgement } from "./judgements.ts";
 import { harmOfFailures } from "./several-failures.ts";
 
 const NEED_OF = {
@@ -43,7 +52,11 @@ export interface Obstacle {
 }
 
 /** Returns why a design cannot meet the needs of a system, whatever its runs show. */
-export function obstaclesOf(topology: Topology, system: System, unstated: readonly Need[]): Obstacle[] {
+export function obstaclesOf(
+  topology: Topology,
+  system: System,
+  unstated: readonly Need[],
+): (Obstacle | StorageJudgement)[] {
   const { needs, repair, machines, objectStore, roundTrip, load, prices } = system;
   const failures = exposureOf(topology, system);
   const [step, copies, durability] = [
@@ -82,16 +95,34 @@ export function obstaclesOf(topology: Topology, system: System, unstated: readon
     "slow-store": waitsForStore && load.reads < 1 && objectStore.write.p50 > needs.writeP99,
     machines: needs.budget > 0 && machinesOf(topology, system) * prices.machineMonth > needs.budget,
   };
-  return (Object.keys(found) as Obstacle["kind"][])
+  const obstacles = (Object.keys(found) as Obstacle["kind"][])
     .filter((kind) => found[kind])
-    .map((kind) => ({ kind, need: NEED_OF[kind], is: unstated.includes(NEED_OF[kind]) ? "waived" : "missed" }));
+    .map((kind): Obstacle => ({
+      kind,
+      need: NEED_OF[kind],
+      is: unstated.includes(NEED_OF[kind]) ? "waived" : "missed",
+    }));
+  return [...judgeStorage(topology, system).filter(({ is }) => is === "missed"), ...obstacles];
+}
+
+/** Judges the size of the data, unless one machine can hold all of it. */
+export function judgeStorage(topology: Topology, system: System): StorageJudgement[] {
+  const limit = system.machines.storage;
+  if (system.load.keys * system.load.bytes <= limit) return [];
+  const bytes = bytesPerMachine(topology, system);
+  return [{ need: "storage", is: bytes <= limit ? "met" : "missed", bytes, limit, proven: false }];
+}
+
+/** Returns how many machines the requests alone keep busy at a peak of the load. */
+export function countBusyMachines(system: System): number {
+  return (HEADROOM * system.load.rate * requestCostOf(system)) / SECOND / system.machines.cores;
 }
 
 /** Whether the requests alone take more processor time than the primary or its replicas have, with either routing. */
 function exceedsProcessors(design: Topology, system: System): boolean {
   if (isSharded(design) || readsAtAnyNode(design)) return false;
-  const { load, machines } = system;
-  const busyMachines = (load.rate * requestCostOf(system)) / SECOND / machines.cores;
+  const { load } = system;
+  const busyMachines = countBusyMachines(system);
   const replicas = replicasOf(design, system);
   if (replicas < 2) return busyMachines > 1;
   return busyMachines * (1 - load.reads) > 1 || busyMachines * load.reads > replicas;

@@ -3,16 +3,49 @@
  * cannot measure.
  */
 
+import { restoreTimeOf } from "../object-store.ts";
 import { designsIn, type Batch, type LoadEstimate, type Measurements } from "../saved/measurements.ts";
-import { lighterRunsOf } from "../saved/shipped.ts";
+import { outlinedDesign } from "../saved/outline.ts";
+import { lighterRunsOf, shippedCopiesOf } from "../saved/shipped.ts";
+import { MAIN_DESIGNS } from "../standard-systems.ts";
+import type { System } from "../system.ts";
 import { isSameLoad, ratesOf, type Load } from "./load-ratios.ts";
 import { estimateRateFactor } from "./share-of-reads.ts";
 
-/**
- * Returns the measurements for a system with another load. Lost writes are scaled with the rate of writes. All other
- * values stay, and `estimates` tells the choice how this load differs from that of the runs.
- */
+/** Returns the measurements for a system with another load, together with the shipped ones for other numbers of copies. */
 export function withLoad(measurements: Measurements, load: Load): Measurements {
+  const own = withKeys(withRates(measurements, load), measurements.system.load.keys, load.keys);
+  const otherCopies = shippedCopiesOf(measurements.system).map((each) => withRates(each, load));
+  return otherCopies.length === 0 ? own : { ...own, otherCopies };
+}
+
+/** Corrects the outages that include a download from the object store, which takes longer with more keys. */
+function withKeys(measurements: Measurements, measuredKeys: number, keys: number): Measurements {
+  if (keys === measuredKeys) return measurements;
+  const { system, batches, designs = [] } = measurements;
+  const [before, after] = [measuredKeys, keys].map((each) => ({ ...system, load: { ...system.load, keys: each } })) as [
+    System,
+    System,
+  ];
+  const topologies = [...MAIN_DESIGNS, ...designs.map(outlinedDesign)];
+  const correct = (batch: Batch): Batch => {
+    const topology = topologies.find(({ id }) => id === batch.design);
+    if (batch.experiment !== "disk" || topology === undefined) return batch;
+    const longer = restoreTimeOf(topology, after) - restoreTimeOf(topology, before);
+    const { down = [], person, assumed } = batch.values;
+    const corrected = down.map((time, at) =>
+      time !== null && (person?.[at] === 1 || assumed?.[at] === 1) ? time + longer : time,
+    );
+    return { ...batch, values: { ...batch.values, down: corrected } };
+  };
+  return { ...measurements, system: after, batches: batches.map(correct) };
+}
+
+/**
+ * Scales the lost writes with the rate of writes. All other values stay, and `estimates` tells the choice how this load
+ * differs from that of the runs.
+ */
+function withRates(measurements: Measurements, load: Load): Measurements {
   const { system } = measurements;
   if (isSameLoad(load, system.load)) return measurements;
   const lighter = lighterRunsOf(measurements);

@@ -1,8 +1,8 @@
 /** Finds the property of a system that keeps every design from meeting its needs. */
 
 import { MINUTE, type Duration } from "../../host/time.ts";
-import { isRuledOut, type Choice } from "./choose.ts";
-import { judgementOf, type Need } from "./judgements.ts";
+import { findMostCopies, isRuledOut, type Choice } from "./choose.ts";
+import type { Need } from "./judgements.ts";
 
 /** The message `physical-KIND` explains it. */
 export interface PhysicalLimit {
@@ -10,7 +10,6 @@ export interface PhysicalLimit {
     | "own-sync"
     | "round-trip"
     | "disk-read"
-    | "processors"
     | "only-disk"
     | "only-machine"
     | "majority"
@@ -44,7 +43,7 @@ function listSuspects(choice: Choice): Suspect[] {
   const [toPrimary, toReplica, sync] = [roundTrip["client-primary"], roundTrip["node-node"], disk.sync.p99];
   const isAlone = machines.count === 1;
   const zoneMinutes = (failuresAYear.zone * repair.zone) / MINUTE;
-  const carried = choice.others.flatMap((candidate) => judgementOf(candidate, "rate")?.figure.value ?? []);
+  const copies = findMostCopies(choice);
   return [
     {
       kind: "own-sync",
@@ -65,12 +64,6 @@ function listSuspects(choice: Choice): Suspect[] {
       times: { roundTrip: toPrimary, read: disk.read.p99, limit: needs.readP99 },
     },
     {
-      kind: "processors",
-      needs: ["rate"],
-      applies: carried.length > 0,
-      counts: { cores: machines.count * machines.cores, most: Math.max(0, ...carried), load: load.rate },
-    },
-    {
       kind: "only-disk",
       needs: ["lost", "writeP99"],
       applies: isAlone && needs.lost === 0 && needs.lostTime < objectStore.write.p50,
@@ -85,8 +78,8 @@ function listSuspects(choice: Choice): Suspect[] {
       kind: "majority",
       // A design on an object store needs no majority, but its writes are either slow or not yet uploaded.
       needs: ["failures", "lost", "writeP99"],
-      applies: needs.failures > 1 && machines.copies <= 2 * needs.failures,
-      counts: { failures: needs.failures, needed: 2 * needs.failures + 1, copies: machines.copies },
+      applies: needs.failures > 1 && copies <= 2 * needs.failures,
+      counts: { failures: needs.failures, needed: 2 * needs.failures + 1, copies },
     },
     {
       kind: "detection",

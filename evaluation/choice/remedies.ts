@@ -6,16 +6,18 @@
 import { MINUTE } from "../../host/time.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
-import { exposureOf, isSharded, lossBoundOf } from "../deployment.ts";
+import { exposureOf, isSharded, lossBoundOf, replicasOf } from "../deployment.ts";
 import { FACTOR_THAT_MATTERS } from "../figures/figures.ts";
 import { noMeasurements, type Measurements } from "../saved/measurements.ts";
 import { CONSISTENCIES, DEFAULT_SYSTEM, type System } from "../system.ts";
 import { failoverTimeoutOf } from "../timeouts.ts";
-import { chooseDesign, isRuledOut, type Choice } from "./choose.ts";
-import { durabilityOf, judgedReaderOf, promisesConsistency, effortStepOf } from "./guarantees.ts";
+import { chooseDesign, findMostCopies, isRuledOut, type Choice } from "./choose.ts";
+import { durabilityOf, judgedReaderOf, promisesConsistency, effortStepOf, readPromiseOf } from "./guarantees.ts";
+import { HEADROOM } from "./judge-limit.ts";
 import { isGuarantee, judgementOf, missedBy, type Candidate, type NeedJudgement, type Need } from "./judgements.ts";
 import { KnownFigures } from "./known-figures.ts";
-import { obstaclesOf } from "./obstacles.ts";
+import { countBusyMachines, obstaclesOf } from "./obstacles.ts";
+import { listCopyCounts } from "./other-copies.ts";
 import { harmOfFailures } from "./several-failures.ts";
 import { fieldAt, valueOfField, withValue, type Field } from "./system-fields.ts";
 
@@ -34,6 +36,7 @@ export interface Remedy {
     | "third-both"
     | "odd-copies"
     | "more-copies"
+    | "more-replicas"
     | "more-machines";
   readonly changes: readonly SystemChange[];
   readonly design: Topology;
@@ -68,7 +71,7 @@ export function looserNeeds(
     field.path === "needs.failures" ? system.needs.failures / value : value / valueOfField(system, field);
   const options = others.flatMap((candidate) => {
     const missed = missedBy(candidate);
-    const each = missed.map((judgement) => loosened(judgement, candidate, system));
+    const each = missed.map((judgement) => loosened(judgement, candidate));
     if (each.some(({ length }) => length === 0)) return [];
     const changes = each.flat();
     const guarantees = missed.filter(isGuarantee).length;
@@ -100,10 +103,10 @@ export function looserNeeds(
 }
 
 /**
- * Returns the relaxed needs that a design would meet; an empty list if its throughput is too low or it can lose all
- * data.
+ * Returns the relaxed needs that a design would meet; an empty list if its throughput or its storage is too small, or
+ * if it can lose all data.
  */
-function loosened(judgement: NeedJudgement, { topology, readsFrom }: Candidate, system: System): SystemChange[] {
+function loosened(judgement: NeedJudgement, { topology, readsFrom, system }: Candidate): SystemChange[] {
   const { needs, replication } = system;
   if (judgement.need === "failures") {
     let value = judgement.wanted;
@@ -118,6 +121,7 @@ function loosened(judgement: NeedJudgement, { topology, readsFrom }: Candidate, 
     const ofAge = age === needs.readAge ? [] : [{ field: fieldAt("needs.readAge"), value: age }];
     return [{ field: fieldAt("needs.consistency"), value }, ...ofAge];
   }
+  if (judgement.need === "storage") return [];
   const { need, figure } = judgement;
   if (need === "rate" || figure.value === Infinity) return [];
   if (judgement.inOneZone === true) return [{ field: fieldAt("needs.lostTime"), value: replication.lag }];
@@ -145,12 +149,12 @@ function rounded({ kind, min, max }: Field, value: number): number {
  * runs of the named design to tell whether that helps: see {@link helps}.
  */
 export function largerSystem(choice: Choice): Remedy | undefined {
-  const { fitting, others, standings, system } = choice;
+  const { fitting, standings, system } = choice;
   const [chosen] = fitting;
   if (fitting.some(recoversAlone)) return undefined;
   const { count, copies, zones } = system.machines;
   const { failures } = system.needs;
-  if (count === 1 || (failures > 1 && copies <= 2 * failures))
+  if (count === 1 || (failures > 1 && findMostCopies(choice) <= 2 * failures))
     return chosen === undefined ? moreCopies(choice) : undefined;
   // A design on an object store needs no majority, so further machines would not help it.
   const hindered = standings.find(
@@ -175,22 +179,54 @@ export function largerSystem(choice: Choice): Remedy | undefined {
     const kind = count < 3 ? (needsSites ? "third-both" : "third-machine") : needsSites ? ofSites : "odd-copies";
     return { kind, changes, design: hindered.topology };
   }
-  const sharded = others.find(
-    (each) => isSharded(each.topology) && missedBy(each).every(({ need }) => need === "rate"),
-  );
-  const rate = sharded && judgementOf(sharded, "rate");
-  if (chosen !== undefined || sharded === undefined || rate === undefined) return undefined;
-  const more = Math.ceil((count * rate.limit) / rate.figure.value / zones) * zones;
+  return chosen === undefined ? (moreReplicas(choice) ?? moreShards(choice)) : undefined;
+}
+
+/** Proposes machines for further replicas, if a design lacks only throughput, and if writes are a small part of its work. */
+function moreReplicas({ others, system }: Choice): Remedy | undefined {
+  const [remedy] = others.flatMap((candidate): Remedy[] => {
+    const { topology: design, readsFrom } = candidate;
+    const rate = judgementOf(candidate, "rate");
+    if (rate === undefined || readsFrom !== "replica" || missedBy(candidate).some((each) => each !== rate)) return [];
+    const perReplica = rate.figure.value / replicasOf(design, candidate.system);
+    const peak = HEADROOM * system.load.rate;
+    // The primary must confirm each linearizable read, so it soon limits the throughput, as it does with many writes.
+    const isLimitedByPrimary =
+      readPromiseOf(design, "replica") === "linearizable" || 2 * peak * (1 - system.load.reads) > perReplica;
+    const copies = listCopyCounts(Infinity).find(
+      (each) => each > system.machines.count && (each - 1) * perReplica >= peak,
+    );
+    if (isSharded(design) || isLimitedByPrimary || copies === undefined) return [];
+    return [{ kind: "more-replicas", changes: changesOf(system, { count: copies, copies }), design }];
+  });
+  return remedy;
+}
+
+/** Proposes more machines for a sharded cluster that lacks only throughput or storage. Both grow with its machines. */
+function moreShards({ standings, system }: Choice): Remedy | undefined {
+  const sharded = standings.find(({ topology }) => isSharded(topology));
+  const missed = sharded?.flaws.filter(({ is }) => is === "missed") ?? [];
+  const factors = missed.map((flaw) => {
+    if ("bytes" in flaw) return flaw.bytes / flaw.limit;
+    return "figure" in flaw && flaw.need === "rate" ? flaw.limit / flaw.figure.value : Infinity;
+  });
+  if (sharded === undefined || missed.length === 0) return undefined;
+  const { count, copies, shards, zones } = sharded.system.machines;
+  const more = Math.ceil((count * Math.max(...factors)) / zones) * zones;
   if (more > fieldAt("machines.count").max) return undefined;
-  const shards = Math.max(more, system.machines.shards);
-  return { kind: "more-machines", changes: changesOf(system, { count: more, shards }), design: sharded.topology };
+  const changes = changesOf(system, { count: more, copies, shards: Math.max(more, shards) });
+  return { kind: "more-machines", changes, design: sharded.topology };
 }
 
 /** Proposes so many copies that a majority of them remains after the failures that the system must survive. */
 function moreCopies({ standings, others, tooLarge, system, unstated }: Choice): Remedy | undefined {
   const { count, zones } = system.machines;
   const copies = 2 * system.needs.failures + 1;
-  const machines = Math.max(count, copies);
+  // If the requests alone would keep these machines busy, it takes shards, in which each copy handles every write again.
+  const busy = Math.ceil(countBusyMachines(system));
+  const isBusy = busy > Math.max(count, copies);
+  const machines = isBusy ? busy * copies : Math.max(count, copies);
+  if (machines > fieldAt("machines.count").max) return undefined;
   const shards = Math.max(machines, system.machines.shards);
   const changes = changesOf(system, { count: machines, copies, shards, zones: zones === 2 ? 3 : zones });
   // More copies make no design faster or cheaper.
@@ -202,7 +238,7 @@ function moreCopies({ standings, others, tooLarge, system, unstated }: Choice): 
   const found = chooseDesign(designs, noMeasurements(changed, "quick"), { unstated }).standings.find(
     (each) => !isRuledOut(each) && ["automatic", "shards"].includes(effortStepOf(each.topology, changed)),
   );
-  return found && { kind: "more-copies", changes, design: found.topology };
+  return found && { kind: isBusy ? "more-machines" : "more-copies", changes, design: found.topology };
 }
 
 function changesOf(system: System, machines: Partial<System["machines"]>): SystemChange[] {
@@ -214,12 +250,15 @@ function changesOf(system: System, machines: Partial<System["machines"]>): Syste
 /**
  * Proposes a larger system without running it, if every design is ruled out and nothing known speaks against the
  * change.
+ *
+ * @param known a system on which a design is known to fit. Only a smaller one is worth proposing then.
  */
-export function untestedRemedies(choice: Choice): Remedy[] {
+export function untestedRemedies(choice: Choice, known?: System): Remedy[] {
   const { standings, system, unstated } = choice;
   const remedy = standings.every(isRuledOut) ? largerSystem(choice) : undefined;
   if (remedy === undefined) return [];
   const changed = withChanges(system, remedy.changes);
+  if (known !== undefined && changed.machines.count >= known.machines.count) return [];
   const candidate = standings.find(({ topology }) => topology === remedy.design)?.candidate;
   const rto = candidate && judgementOf(candidate, "writesBackWithin");
   // More machines end the wait for a repair, but they make no failover faster.
@@ -232,7 +271,7 @@ export function untestedRemedies(choice: Choice): Remedy[] {
 
 /** Whether the runs on the changed system confirm a remedy. The second argument is the choice for that system. */
 export function helps({ kind }: Remedy, { fitting: [first] }: Choice): boolean {
-  return first !== undefined && (kind === "more-machines" || recoversAlone(first));
+  return first !== undefined && (kind === "more-machines" || kind === "more-replicas" || recoversAlone(first));
 }
 
 function recoversAlone(candidate: Candidate): boolean {

@@ -1,7 +1,7 @@
-/** Estimates how throughput changes with the share of reads, from runs with several shares in one rack. */
+/** Estimates how throughput changes with the share of reads, from runs with several shares. */
 
 import { seedsOf, type Factor, type Measurements } from "../saved/measurements.ts";
-import { BY_SHARE_OF_READS } from "../saved/shipped.ts";
+import { BY_SHARE_OF_READS, MORE_COPIES } from "../saved/shipped.ts";
 import { MAIN_DESIGNS, STANDARD_SYSTEMS } from "../standard-systems.ts";
 import { isMeasuredAlike } from "../system.ts";
 import { around, type RateExperiment } from "./load-ratios.ts";
@@ -16,14 +16,21 @@ interface Point {
 export function estimateRateFactor(
   design: string,
   experiment: RateExperiment,
-  { system }: Measurements,
+  measurements: Measurements,
   [measured, asked]: readonly [measured: number, asked: number],
 ): Factor {
   if (asked === measured) return { value: 1, low: 1, high: 1 };
-  const factorOf = (id: string): number[] => {
-    const points = pointsOf(id, experiment);
+  const { system } = measurements;
+  // Each further copy makes writes more costly and lets replicas answer more reads, so each number has its own runs.
+  const ofCopies = MORE_COPIES.includes(measurements)
+    ? MORE_COPIES.filter((each) => each.system.machines.copies === system.machines.copies)
+    : [];
+  const factorOf = (id: string, runs = BY_SHARE_OF_READS): number[] => {
+    const points = pointsOf(id, experiment, runs);
     return points.length === 0 ? [] : [timeAt(points, measured) / timeAt(points, asked)];
   };
+  const [withSameCopies] = factorOf(design, ofCopies);
+  if (withSameCopies !== undefined) return around(withSameCopies);
   const [own] = factorOf(design);
   const isStandard = Object.values(STANDARD_SYSTEMS).some((standard) => isMeasuredAlike(standard, system));
   if (own !== undefined && isStandard) return around(own);
@@ -34,8 +41,8 @@ export function estimateRateFactor(
 }
 
 /** Returns the measured points by ascending share; none unless they include the lowest and the highest share. */
-function pointsOf(design: string, experiment: RateExperiment): Point[] {
-  const points = BY_SHARE_OF_READS.map((measurements): Point | undefined => {
+function pointsOf(design: string, experiment: RateExperiment, runs: readonly Measurements[]): Point[] {
+  const points = runs.map((measurements): Point | undefined => {
     const { reads } = measurements.system.load;
     // Without reads, it makes no difference who would answer them.
     const seeds = seedsOf(measurements, { design, experiment: reads === 0 ? "rate" : experiment });

@@ -22,7 +22,8 @@ const UNITS: readonly (readonly [name: string, size: number])[] = [
 type Quantity = "count" | "share" | "bytes" | "rate" | "bandwidth";
 
 const COUNTS = { "": 1, k: 1e3, K: 1e3, M: 1e6, G: 1e9 };
-const BYTES = { B: 1, byte: 1, bytes: 1, kB: 1e3, KB: 1e3, MB: 1e6, GB: 1e9, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30 };
+const DECIMAL_BYTES = { B: 1, byte: 1, bytes: 1, kB: 1e3, KB: 1e3, MB: 1e6, GB: 1e9, TB: 1e12 };
+const BYTES = { ...DECIMAL_BYTES, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, TiB: 2 ** 40 };
 const BITS = { kbit: 1e3 / 8, Mbit: 1e6 / 8, Gbit: 1e9 / 8, Mb: 1e6 / 8, Gb: 1e9 / 8 };
 
 const perSecond = (units: Readonly<Record<string, number>>): Record<string, number> =>
@@ -69,6 +70,7 @@ export const SYSTEM_FIELDS: readonly Field[] = [
   ...fields("whole", 1, 100_000, "machines.shards"),
   ...fields("whole", 1, 9, "machines.zones"),
   ...fields("whole", 1, 256, "machines.cores"),
+  ...fields("whole", 1_000_000, 1_000_000_000_000_000, "machines.storage"),
   ...fields("duration", 1, SECOND, "costs.request", "costs.message", "costs.engine"),
   ...fields("duration", MICROSECOND, 10 * SECOND, ...latencies("disk.sync", "disk.read")),
   ...fields("duration", MICROSECOND, 10 * SECOND, ...latencies("sharedDisk.sync", "sharedDisk.read")),
@@ -114,6 +116,9 @@ export const SYSTEM_FIELDS: readonly Field[] = [
  */
 export const REQUEST_COST: Field = { path: "machines.requestCost", kind: "duration", min: MICROSECOND, max: SECOND };
 
+/** Not a field of a {@link System}: the bytes of all values, by which the report page sets `load.keys`. */
+export const DATA_SIZE: Field = { path: "load.size", kind: "whole", min: 1_000_000, max: 250_000_000_000_000 };
+
 export function fieldAt(path: string): Field {
   return SYSTEM_FIELDS.find((field) => field.path === path) as Field;
 }
@@ -132,6 +137,7 @@ interface Tree {
 /** Returns the value of a field. */
 export function valueOfField(system: System, { path, kind }: Field): number {
   if (kind === "consistency") return CONSISTENCIES.indexOf(system.needs.consistency);
+  if (path === DATA_SIZE.path) return system.load.keys * system.load.bytes;
   const found = path.split(".").reduce<Tree[string]>((tree, name) => (tree as Tree)[name] ?? NaN, system as never);
   return found as number;
 }
@@ -147,6 +153,7 @@ export function differingNeeds(one: System, other: System): Field[] {
 
 /** Returns the system with another value of a field. */
 export function withValue(system: System, { path, kind }: Field, value: number): System {
+  if (path === DATA_SIZE.path) return withValue(system, fieldAt("load.keys"), Math.ceil(value / system.load.bytes));
   const stored = kind === "consistency" ? valueText({ kind }, value) : value;
   const change = (tree: Tree, [name = "", ...rest]: readonly string[]): Tree => ({
     ...tree,
@@ -157,6 +164,8 @@ export function withValue(system: System, { path, kind }: Field, value: number):
 
 /** The numbers that are more than a count. */
 const QUANTITIES: Readonly<Record<string, Quantity>> = {
+  "machines.storage": "bytes",
+  [DATA_SIZE.path]: "bytes",
   "sharedDisk.iops": "rate",
   "objectStore.bandwidth": "bandwidth",
   "objectStore.errors": "share",

@@ -3,7 +3,7 @@
 import { MINUTE, SECOND, type Duration } from "../../host/time.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
-import { copiesOf, isSharded, machinesOf } from "../deployment.ts";
+import { bytesPerMachine, copiesOf, isSharded, machinesOf } from "../deployment.ts";
 import { restoreBandwidthOf } from "../object-store.ts";
 import type { System } from "../system.ts";
 
@@ -26,10 +26,10 @@ export interface Rebuild {
 
 /** Returns undefined if a design has only one copy of the data, so that only a backup can replace it. */
 export function rebuildOf(topology: Topology, system: System): Rebuild | undefined {
-  const { load, replication, repair, failuresAYear } = system;
+  const { replication, repair, failuresAYear } = system;
   const [copies, machines] = [copiesOf(topology, system), machinesOf(topology, system)];
   if (copies < 2) return undefined;
-  const bytes = load.keys * load.bytes * (isSharded(topology) ? copies / machines : 1);
+  const bytes = bytesPerMachine(topology, system);
   const bandwidth = usesObjectStore(topology) ? restoreBandwidthOf(topology, system) : replication.bandwidth;
   const time = Math.ceil((bytes / bandwidth) * SECOND);
   const degraded = repair.machine + time;

@@ -32,6 +32,8 @@ export interface Measurements {
   readonly exhausted?: readonly ExhaustedRun[] | undefined;
   /** For each design, if the system has been given another load since the runs. No file contains it. */
   readonly estimates?: ReadonlyMap<string, LoadEstimate>;
+  /** Runs on the same machines with other numbers of copies, which the choice may take instead. No file contains them. */
+  readonly otherCopies?: readonly Measurements[];
 }
 
 /** The load of a design's runs, and the factors by which the system's share of reads changes their throughputs. */

@@ -42,12 +42,17 @@ export function packedText({ system, batches }: Measurements): string {
 /** @param content that of a file which {@link packedText} has written @throws v.ValiError */
 export function unpack(content: unknown): Measurements {
   const { system, designs } = content as Packed;
-  const batches = designs.flatMap(({ design, build, date, series }) =>
+  const batches = unpackBatches(designs);
+  return parseMeasurements({ format: "faultline-measurements", schema: 3, system, size: "quick", batches });
+}
+
+/** Returns the batches of packed designs, without checking them. */
+export function unpackBatches(designs: unknown): Batch[] {
+  return (designs as Packed["designs"]).flatMap(({ design, build, date, series }) =>
     Object.entries(series).map(([name, values]) => {
       const [experiment, variation] = name.split(" ");
       const seeds = (Object.values(values)[0] ?? []).map((_, place) => place + 1);
       return { design, experiment, ...(variation === undefined ? {} : { variation }), build, date, seeds, values };
     }),
-  );
-  return parseMeasurements({ format: "faultline-measurements", schema: 3, system, size: "quick", batches });
+  ) as Batch[];
 }

@@ -3,16 +3,17 @@ import { usesObjectStore } from "../../topologies/definition/uses-object-store.t
 import { chooseDesign } from "../choice/choose.ts";
 import { isSharded, machinesOf } from "../deployment.ts";
 import { MAIN_DESIGNS, STANDARD_SYSTEMS, type StandardSystem } from "../standard-systems.ts";
-import { isMeasuredAlike, type System } from "../system.ts";
+import { isMeasuredAlike, withCopies, type System } from "../system.ts";
 import { hasSystemLoad, seriesOf } from "../wanted-runs.ts";
 import twoMachines from "./many-reads-2-machines.json" with { type: "json" };
 import fiveMachines from "./many-reads-5-machines.json" with { type: "json" };
 import manyReads from "./many-reads.json" with { type: "json" };
 import { findExhausted, isSameSeries, seedsOf, type Batch, type Measurements, type Series } from "./measurements.ts";
+import moreCopies from "./more-copies.json" with { type: "json" };
 import groupOfTwelve from "./one-group-12-machines.json" with { type: "json" };
 import groupOfSix from "./one-group-6-machines.json" with { type: "json" };
 import oneRack from "./one-rack.json" with { type: "json" };
-import { unpack } from "./packed.ts";
+import { unpack, unpackBatches } from "./packed.ts";
 import reads0 from "./reads-0.json" with { type: "json" };
 import reads25 from "./reads-25.json" with { type: "json" };
 import reads75 from "./reads-75.json" with { type: "json" };
@@ -74,6 +75,23 @@ export const BY_SHARE_OF_READS: readonly Measurements[] = [
   MANY_READS["many-reads"],
   unpack(reads99),
 ];
+
+/**
+ * Runs on "twelve-machines" with more than three copies, by ascending copies and share of reads. They have the light load
+ * of "three-zones". With another share of reads than the usual one, they have only throughputs.
+ */
+export const MORE_COPIES: readonly Measurements[] = Object.entries(moreCopies).map(([name, designs]) => {
+  const [, copies, , percent] = name.split("-");
+  const load = { ...zones.system.load, reads: Number(percent) / 100 };
+  const system = { ...withCopies(twelveSharded.system, Number(copies)), load };
+  return { ...twelveSharded, system, batches: unpackBatches(designs) };
+});
+
+/** Returns the shipped runs on the machines of a system with other numbers of copies. */
+export function shippedCopiesOf(system: System): Measurements[] {
+  if (!isMeasuredAlike(system, twelveSharded.system)) return [];
+  return MORE_COPIES.filter((each) => each.system.load.reads === system.load.reads);
+}
 
 /** Returns the system on which the runs of a series were made. Only a plan for that system repeats one of them. */
 export function systemOfRuns({ system, batches }: Measurements, series: Series): System {

@@ -1,7 +1,9 @@
 import type { Choice } from "../../evaluation/choice/choose.ts";
 import { NEEDS, type Candidate, type Need, type NeedJudgement } from "../../evaluation/choice/judgements.ts";
+import { findRunsOf } from "../../evaluation/choice/other-copies.ts";
 import { costDependsOnLoad } from "../../evaluation/figures/cost.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { shippedCopiesOf } from "../../evaluation/saved/shipped.ts";
 import { achievedText, reasonText } from "../../report/choice/reason.ts";
 import { machinesText } from "../../report/designs/conditions.ts";
 import { playablePlan } from "../../report/designs/figure-runs.ts";
@@ -15,6 +17,7 @@ const HEADS = {
   consistency: "head-measured-primary-reads",
   writesBackWithin: "choice-need-writesBackWithin",
   failures: "head-failures",
+  storage: "head-storage",
   rate: "head-measured-highest-rate",
   minutesAYear: "head-measured-minutes-a-year",
   writeP99: "head-measured-write-p99-under-load",
@@ -62,7 +65,10 @@ export function Candidates({
               <tr key={candidate.topology.id} class="candidate" data-topology={candidate.topology.id}>
                 <th scope="row">
                   {fullName(candidate.topology.id, language)}
-                  <small>{machinesText(candidate.topology, system, language)}</small>
+                  <small>{machinesText(candidate.topology, candidate.system, language)}</small>
+                  {candidate.system.machines.copies !== system.machines.copies && (
+                    <small>{page.say("cell-copies", { copies: candidate.system.machines.copies })}</small>
+                  )}
                   {candidate.readsFrom === "replica" && <small>{page.say("choice-fact-replicas")}</small>}
                   {candidate.guarantees.assumesClocks && <small>{page.say("choice-fact-clocks")}</small>}
                 </th>
@@ -146,11 +152,8 @@ function NeedCell({
 }
 
 /** Returns the address of the run that shows a judgement, if the page can repeat it. */
-function runAddress(
-  { topology }: Candidate,
-  { witness }: NeedJudgement,
-  measurements: Measurements,
-): string | undefined {
-  const plan = witness && playablePlan(topology, witness, measurements);
+function runAddress(candidate: Candidate, { witness }: NeedJudgement, measurements: Measurements): string | undefined {
+  const runs = findRunsOf(candidate, { ...measurements, otherCopies: shippedCopiesOf(measurements.system) });
+  const plan = witness && playablePlan(candidate.topology, witness, runs);
   return plan && planAddress(plan);
 }

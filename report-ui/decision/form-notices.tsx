@@ -7,6 +7,7 @@ import { changeText, idOfField, idOfNotice, limitText } from "./needs-form.tsx";
 import {
   currentSettings,
   invalidNeeds,
+  isSize,
   NEED_FIELDS,
   NEED_NAMES,
   possibleMeanings,
@@ -88,6 +89,11 @@ function InvalidNeed({
 function rangeText(page: Page, name: NeedName): string {
   const field = NEED_FIELDS[name];
   if (name === "share") return page.say("needs-write-share");
+  if (isSize(name))
+    return page.say("needs-write-size", {
+      least: limitText(page, name, field.min),
+      most: limitText(page, name, field.max),
+    });
   const textOf = (value: number): string => (field.kind === "duration" ? valueText(field, value) : formatCount(value));
   return page.say(`needs-write-${field.kind}`, { least: textOf(field.min), most: textOf(field.max) });
 }

@@ -1,7 +1,8 @@
+import { Fragment } from "preact";
 import { findLargerStandardSystem } from "../../evaluation/choice/larger-standard-system.ts";
 import { looserNeeds, untestedRemedies, withChanges } from "../../evaluation/choice/remedies.ts";
 import { fullName } from "../../messages/design-names.ts";
-import { answerText } from "../../report/choice/answer.ts";
+import { ANSWER_PARTS, answerText } from "../../report/choice/answer.ts";
 import { estimateText } from "../../report/choice/estimate.ts";
 import { standardSystemText, untestedText } from "../../report/choice/recommendation.ts";
 import { ownStandingText } from "../../report/choice/verdicts.ts";
@@ -26,10 +27,11 @@ export function NeedsScreen({ report }: { readonly report: SuiteReport | undefin
   const { systems, system, measured, asked, known, own, choice } = useChoice(report);
   const nameOf = (id: string): string => fullName(id, language);
   const chosen = choice.fitting[0]?.topology.id;
-  const { headline, reason, routing, risk, details } = answerText(choice, language, nameOf);
+  const answer = answerText(choice, language, nameOf);
+  const { headline, details } = answer;
   const standard = findLargerStandardSystem(choice);
-  const [untested] = standard === undefined ? untestedRemedies(choice) : [];
-  const isEstimated = asked.estimates !== undefined;
+  const [untested] = untestedRemedies(choice, standard?.chosen.system);
+  const isEstimated = asked.estimates !== undefined || choice.fitting[0]?.measuredLoad !== undefined;
   const remedies = [
     ...(untested === undefined ? [] : [untestedText(untested, nameOf(untested.design.id), language)]),
     ...looserNeeds(choice, asked, known).map(({ changes, design }) =>
@@ -50,9 +52,12 @@ export function NeedsScreen({ report }: { readonly report: SuiteReport | undefin
         <h2>{choice.unmeasured.length === 0 ? headline : page.say("headline-so-far", { headline })}</h2>
         {chosen !== undefined && <BrokenWarning report={report} design={chosen} />}
         <dl>
-          <AnswerPart part="reason" sentence={reason} />
-          <AnswerPart part="routing" sentence={routing} />
-          <AnswerPart part="risk" sentence={risk} />
+          {ANSWER_PARTS.filter((part) => answer[part] !== undefined).map((part) => (
+            <Fragment key={part}>
+              <dt>{page.say(`answer-${part}`)}</dt>
+              <dd class={`answer-${part}`}>{answer[part]}</dd>
+            </Fragment>
+          ))}
           {chosen === undefined && (
             <>
               <dt>{page.say("answer-remedy")}</dt>
@@ -94,22 +99,5 @@ export function NeedsScreen({ report }: { readonly report: SuiteReport | undefin
       <Candidates choice={choice} measurements={measured} />
       <a href={formatRoute({ at: "figures", settings: { system } })}>{page.say("needs-figures")}</a>
     </article>
-  );
-}
-
-function AnswerPart({
-  part,
-  sentence,
-}: {
-  readonly part: "reason" | "routing" | "risk";
-  readonly sentence: string | undefined;
-}) {
-  const page = usePage();
-  if (sentence === undefined) return null;
-  return (
-    <>
-      <dt>{page.say(`answer-${part}`)}</dt>
-      <dd class={`answer-${part}`}>{sentence}</dd>
-    </>
   );
 }

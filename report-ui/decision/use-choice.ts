@@ -18,7 +18,7 @@ export function useChoice(report: SuiteReport | undefined) {
   const system = chosenSystem(systems, settings);
   const measured = systems.all.get(system) as Measurements;
   const { load } = withNeeds(measured.system, currentSettings(settings));
-  const known = useMemo(() => new KnownFigures(), [measured, load.rate, load.reads]);
+  const known = useMemo(() => new KnownFigures(), [measured, load.rate, load.reads, load.keys]);
   const own = useMemo(() => ownDesignsIn(report, measured), [report, measured]);
   return { systems, system, measured, known, own, ...chooseForForm(measured, settings, own, known) };
 }

@@ -7,17 +7,22 @@ import {
   type Choice,
   type Standing,
 } from "../../evaluation/choice/choose.ts";
-import { doubtsOf, isClearlyBeyond, judgementOf, type Candidate } from "../../evaluation/choice/judgements.ts";
+import { doubtsOf, judgementOf, shortfallOf, type Candidate, type Need } from "../../evaluation/choice/judgements.ts";
+import { findLargerStandardSystem } from "../../evaluation/choice/larger-standard-system.ts";
+import { listUntriedCopies } from "../../evaluation/choice/other-copies.ts";
 import { findPhysicalLimit, type PhysicalLimit } from "../../evaluation/choice/physical-limits.ts";
-import { machinesOf, readsAtAnyNode, replicasOf } from "../../evaluation/deployment.ts";
-import { FACTOR_THAT_MATTERS } from "../../evaluation/figures/figures.ts";
+import { untestedRemedies } from "../../evaluation/choice/remedies.ts";
+import { isSharded, machinesOf, readsAtAnyNode, replicasOf } from "../../evaluation/deployment.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { latencyPriceText } from "./latency-price.ts";
-import { flawText, shortReasonText } from "./reason.ts";
+import { flawText, nameWithCopies, shortReasonText } from "./reason.ts";
 import { nextStepText } from "./recommendation.ts";
-import { risksOf } from "./risks.ts";
+import { clientsText, describeRebuild, risksOf } from "./risks.ts";
 import { alternativeTexts } from "./verdicts.ts";
+
+/** The labelled parts of an answer, in the order in which they are shown. The message `answer-PART` is the label. */
+export const ANSWER_PARTS = ["reason", "routing", "risk", "rebuild", "clients", "untried"] as const;
 
 export interface AnswerText {
   /** Names the design to choose, or says that there is none. */
@@ -25,9 +30,15 @@ export interface AnswerText {
   /** Undefined if too little has been measured for an answer. */
   readonly reason: string | undefined;
   /** Where to send reads. Undefined if the design or the load leaves nothing to choose. */
-  readonly routing: string | undefined;
+  readonly routing?: string | undefined;
   /** The gravest risk of the chosen design. */
-  readonly risk: string | undefined;
+  readonly risk?: string | undefined;
+  /** How long it takes to replace a lost disk, if that takes long. */
+  readonly rebuild?: string | undefined;
+  /** Where the clients are assumed to be, if that matters. */
+  readonly clients?: string | undefined;
+  /** Says that another number of copies has no runs, although it could spare the shards or let a design fit. */
+  readonly untried?: string | undefined;
   /** The further risks and reasons, which are shown only on request. */
   readonly details: readonly string[];
 }
@@ -39,9 +50,11 @@ export function answerText(choice: Choice, language: Language, nameOf: NameOf = 
   const [chosen] = fitting;
   if (chosen === undefined) return explainNoChoice(choice, language, nameOf);
   const [risk, ...furtherRisks] = risksOf(choice, language, nameOf);
-  const [used, count] = [machinesOf(chosen.topology, system), system.machines.count];
+  const [used, count] = [machinesOf(chosen.topology, chosen.system), system.machines.count];
+  const rebuild = describeRebuild(chosen, language);
   const details = [
     ...furtherRisks,
+    rebuild?.isLong === false ? rebuild.text : "",
     shortfallAtRealCosts(choice) === undefined ? "" : say(language, "answer-set-costs"),
     latencyPriceText(choice, language, nameOf),
     ...alternativeTexts(choice, language, nameOf),
@@ -49,32 +62,48 @@ export function answerText(choice: Choice, language: Language, nameOf: NameOf = 
     used < count ? say(language, "choice-some-machines", { used, count }) : "",
   ];
   return {
-    headline: say(language, "headline-plain", { design: nameOf(chosen.topology.id) }),
+    headline: say(language, "headline-plain", {
+      design: nameWithCopies(nameOf(chosen.topology.id), chosen, system, language),
+    }),
     reason: becauseText(chosen, choice, language, nameOf),
-    routing: routingText(chosen, choice, language),
+    routing: routingText(chosen, language),
     risk,
+    rebuild: rebuild?.isLong === true ? rebuild.text : undefined,
+    clients: clientsText(chosen, language),
+    untried: isSharded(chosen.topology) ? untriedText(choice, language, nameOf) : undefined,
     details: details.filter((sentence) => sentence !== ""),
   };
 }
 
-/** Says why the design was chosen over simpler designs. */
+/** Says why the design was chosen over simpler designs, and why it has another number of copies than the system. */
 function becauseText(chosen: Candidate, choice: Choice, language: Language, nameOf: NameOf): string {
-  const [doubts, rival] = [doubtsOf(chosen), rivalOf(choice)];
-  const withinLimits = doubts.length > 0 ? "choice-because-unsure" : "choice-because";
-  const because = say(language, doubts.some(isClearlyBeyond) ? "choice-because-may" : withinLimits);
+  const simplest = say(language, doubtsOf(chosen).length > 0 ? "choice-because-unsure" : "choice-because");
+  const flaw = choice.standings.find(({ candidate }) => candidate === chosen)?.flawOfUsualCopies;
+  const { copies } = choice.system.machines;
+  const because =
+    flaw === undefined
+      ? simplest
+      : say(language, "answer-usual-copies", { because: simplest, copies, reason: shortReasonText(flaw, language) });
+  const rival = rivalOf(choice);
   if (rival === undefined) return because;
   const { need, is } = rival.flaw;
   const shortfall = shortReasonText(rival.flaw, language);
   return say(language, is === "unsure" && need === "lost" ? "answer-simpler-may" : "answer-simpler", {
     because,
-    design: nameOf(rival.topology.id),
+    design: nameWithCopies(nameOf(rival.topology.id), rival, choice.system, language),
     need: say(language, `choice-need-${need}`),
     reason: is === "waived" ? say(language, "choice-by-default", { reason: shortfall, need }) : shortfall,
   });
 }
 
-function routingText(chosen: Candidate, { system }: Choice, language: Language): string | undefined {
-  const { topology: design, readsFrom } = chosen;
+function untriedText(choice: Choice, language: Language, nameOf: NameOf): string | undefined {
+  const [untried] = listUntriedCopies(choice);
+  const design = untried && nameWithCopies(nameOf(untried.topology.id), untried, choice.system, language);
+  return design && say(language, "choice-untried", { design });
+}
+
+function routingText(chosen: Candidate, language: Language): string | undefined {
+  const { topology: design, system, readsFrom } = chosen;
   const rate = judgementOf(chosen, "rate")?.figure;
   if (rate === undefined || system.load.reads === 0 || replicasOf(design, system) === 0 || readsAtAnyNode(design))
     return undefined;
@@ -82,18 +111,47 @@ function routingText(chosen: Candidate, { system }: Choice, language: Language):
 }
 
 function explainNoChoice(choice: Choice, language: Language, nameOf: NameOf): AnswerText {
-  const bare = { reason: undefined, routing: undefined, risk: undefined, details: [] };
-  if (!choice.standings.every(isRuledOut)) return { ...bare, headline: say(language, "choice-nothing") };
+  if (!choice.standings.every(isRuledOut))
+    return { headline: say(language, "choice-nothing"), reason: undefined, details: [] };
   const [limit, closest] = [findPhysicalLimit(choice), findClosest(choice)];
-  const reasons = limit === undefined ? [] : [physicalLimitText(limit, language)];
-  if (limit?.kind === "round-trip" && choice.system.machines.zones > 1)
+  const lack = closest && findLackOfCapacity(choice, closest);
+  const flaw = lack ?? closest?.flaws[0];
+  const reasons = limit === undefined || lack !== undefined ? [] : [physicalLimitText(limit, language)];
+  if (reasons.length > 0 && limit?.kind === "round-trip" && choice.system.machines.zones > 1)
     reasons.push(say(language, "answer-too-far-hint"));
-  else if (closest?.flaws[0] !== undefined) {
-    const reason = flawText(closest.flaws[0], language);
-    reasons.push(say(language, "answer-closest", { design: nameOf(closest.topology.id), reason }));
+  else if (closest !== undefined && flaw !== undefined) {
+    const design = nameWithCopies(nameOf(closest.topology.id), closest, choice.system, language);
+    reasons.push(say(language, "answer-closest", { design, reason: flawText(flaw, language) }));
   }
   const [reason, ...details] = reasons;
-  return { ...bare, headline: say(language, "choice-none"), reason, details };
+  const headline = closest && lack ? capacityText(choice, closest, lack, language) : say(language, "choice-none");
+  return { headline, reason, untried: untriedText(choice, language, nameOf), details };
+}
+
+type Flaw = Standing["flaws"][number];
+
+/** Returns the storage or throughput that the closest design lacks, if all designs lack it, or if it lacks nothing else. */
+function findLackOfCapacity({ standings }: Choice, closest: Standing): Flaw | undefined {
+  const isCause = (need: Need): boolean =>
+    listMissed(closest).join() === need || standings.every((each) => listMissed(each).includes(need));
+  return closest.flaws.find(({ need }) => (need === "storage" || need === "rate") && isCause(need));
+}
+
+/** Says that the load or the data is too much for the machines, and what helps. */
+function capacityText(choice: Choice, closest: Standing, lack: Flaw, language: Language): string {
+  if (lack.need === "storage") return say(language, "choice-no-storage");
+  const carriesLoad = "figure" in lack && lack.figure.value >= choice.system.load.rate;
+  // More machines do not help if another need, such as the budget, rules out the designs that could use them.
+  const canGrow =
+    listMissed(closest).length > 1 ||
+    untestedRemedies(choice).length > 0 ||
+    findLargerStandardSystem(choice) !== undefined;
+  const help = say(language, canGrow ? "choice-add-machines" : "choice-lower-load");
+  return say(language, carriesLoad ? "choice-no-room" : "choice-overloaded", { help });
+}
+
+function listMissed({ flaws }: Standing): Need[] {
+  return flaws.flatMap(({ is, need }) => (is === "missed" ? need : []));
 }
 
 function physicalLimitText({ kind, times = {}, counts = {} }: PhysicalLimit, language: Language): string {
@@ -111,15 +169,11 @@ function findClosest({ standings }: Choice): Standing | undefined {
     ({ candidate }) => candidate !== undefined && judgementOf(candidate, "lost")?.figure.value !== Infinity,
   );
   const [first = standings[0]] = keeping;
-  if (first?.flaws[0]?.need !== "rate") return first;
-  const missedIn = ({ flaws }: Standing): string =>
-    flaws.flatMap(({ is, need }) => (is === "missed" ? need : [])).join();
+  const slow = keeping.filter((each) => listMissed(each).join() === "rate");
+  const peers =
+    slow.length > 0 ? slow : keeping.filter((each) => first && listMissed(each).join() === listMissed(first).join());
   // The needed throughput depends on the routing of reads, so compare the shares of it that the designs reach.
-  const shareOf = ({ candidate }: Standing): number => {
-    const rate = candidate && judgementOf(candidate, "rate");
-    return rate === undefined ? 0 : rate.figure.value / rate.limit;
-  };
-  return keeping
-    .filter((each) => missedIn(each) === missedIn(first))
-    .reduce((best, each) => (shareOf(each) > FACTOR_THAT_MATTERS * shareOf(best) ? each : best), first);
+  const shareOf = ({ candidate }: Standing): number => (candidate === undefined ? 0 : 1 - shortfallOf(candidate));
+  const bytesOf = ({ flaws }: Standing): number => flaws.find((flaw) => "bytes" in flaw)?.bytes ?? 0;
+  return peers.toSorted((a, b) => bytesOf(a) - bytesOf(b) || shareOf(b) - shareOf(a))[0] ?? first;
 }

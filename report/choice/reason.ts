@@ -3,14 +3,30 @@
 import {
   judgementOf,
   type Candidate,
+  type Deployed,
   type LimitJudgement,
   type NeedJudgement,
 } from "../../evaluation/choice/judgements.ts";
 import type { Obstacle } from "../../evaluation/choice/obstacles.ts";
 import { parseVariation } from "../../evaluation/costs.ts";
+import { copiesOf, isSharded } from "../../evaluation/deployment.ts";
+import type { System } from "../../evaluation/system.ts";
 import { settingText } from "../designs/figure-text.ts";
-import { roundValue } from "../../messages/format-figure.ts";
+import { formatDecimalBytes, roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
+
+/** Adds the number of copies to the name of a design if it is not the usual one, or if the design leaves machines unused. */
+export function nameWithCopies(
+  name: string,
+  { topology, system }: Deployed,
+  usual: System,
+  language: Language,
+): string {
+  const copies = copiesOf(topology, system);
+  const leavesMachines = !isSharded(topology) && copies === system.machines.copies && copies < system.machines.count;
+  const isNamed = leavesMachines || system.machines.copies !== usual.machines.copies;
+  return isNamed ? say(language, "choice-with-copies", { design: name, copies }) : name;
+}
 
 /** Says which need a design misses or may miss, and by how much. */
 export function reasonText(judgement: NeedJudgement | Obstacle, language: Language): string {
@@ -24,6 +40,10 @@ export function reasonText(judgement: NeedJudgement | Obstacle, language: Langua
   }
   if (judgement.need === "failures")
     return judgement.harm === undefined ? "" : say(language, `obstacle-${judgement.harm}`);
+  if (judgement.need === "storage") {
+    const { bytes, limit } = judgement;
+    return say(language, "choice-miss-storage", { value: formatDecimalBytes(bytes), limit: formatDecimalBytes(limit) });
+  }
   const reason = limitText(judgement, language);
   if (judgement.estimated !== undefined) return say(language, `choice-estimated-${judgement.estimated}`, { reason });
   const { variation, varied, dependsOn } = judgement.robustness ?? {};
@@ -86,6 +106,7 @@ export function achievedText(judgement: NeedJudgement, language: Language): stri
     return say(language, `promised-${judgement.promised}`).replace("|", say(language, "list-comma"));
   if (judgement.need === "failures")
     return say(language, `failures-${judgement.harm ?? "survived"}`, { count: judgement.wanted });
+  if (judgement.need === "storage") return formatDecimalBytes(judgement.bytes);
   const { need, is, figure, failure, bound, mayKeepSome } = judgement;
   if (need === "lost" && figure.value === Infinity)
     return say(language, mayKeepSome === true ? "hazard-cell-lost-writes" : "measured-everything");

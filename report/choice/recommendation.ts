@@ -6,11 +6,12 @@ import { doubtsOf, judgementOf, type Candidate } from "../../evaluation/choice/j
 import type { FittingSystem } from "../../evaluation/choice/larger-standard-system.ts";
 import type { Remedy } from "../../evaluation/choice/remedies.ts";
 import { valueText } from "../../evaluation/choice/system-fields.ts";
+import { STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
 import { familyOf } from "../../topologies/definition/family.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import type { MessageId } from "../../messages/english.ts";
 import { say, type Language } from "../../messages/render.ts";
-import { flawText } from "./reason.ts";
+import { flawText, nameWithCopies } from "./reason.ts";
 
 export function listOf(items: readonly string[], language: Language): string {
   const [some, last = ""] = [items.slice(0, -1).join(say(language, "list-comma")), items.at(-1)];
@@ -110,8 +111,9 @@ function durabilityIn(candidate: Candidate): (typeof SHOWN_DURABILITIES)[number]
 /** Says that a larger system may let a design fit, and that no run has shown it. */
 export function untestedText({ kind, changes }: Remedy, design: string, language: Language): string {
   if (kind === "looser-needs") return "";
-  const copies = changes.find(({ field }) => field.path === "machines.copies")?.value ?? 0;
-  return say(language, "remedy-untested", { change: say(language, `remedy-change-${kind}`, { copies }), design });
+  const valueOf = (path: string): number => changes.find(({ field }) => field.path === path)?.value ?? 0;
+  const params = { copies: valueOf("machines.copies"), count: valueOf("machines.count") };
+  return say(language, "remedy-untested", { change: say(language, `remedy-change-${kind}`, params), design });
 }
 
 /** Says that a design fits on a larger standard system. */
@@ -122,7 +124,7 @@ export function standardSystemText(
 ): string {
   return say(language, doubtsOf(chosen).length === 0 ? "remedy-standard" : "remedy-standard-unsure", {
     system: say(language, `needs-system-${name}`),
-    design: nameOf(chosen.topology.id),
+    design: nameWithCopies(nameOf(chosen.topology.id), chosen, STANDARD_SYSTEMS[name], language),
   });
 }
 

@@ -4,19 +4,23 @@ import { doubtOf, shortfallAtRealCosts, type Choice, type Doubt } from "../../ev
 import { boundsAgeByClock } from "../../evaluation/choice/guarantees.ts";
 import { doubtsOf, judgementOf, type Candidate, type LimitJudgement } from "../../evaluation/choice/judgements.ts";
 import { parseVariation, REAL_COST_FACTOR } from "../../evaluation/costs.ts";
-import { copiesOf, lossBoundOf, machinesOf } from "../../evaluation/deployment.ts";
+import { copiesOf, isSharded, lossBoundOf, machinesOf } from "../../evaluation/deployment.ts";
 import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
 import { rebuildOf } from "../../evaluation/figures/rebuild.ts";
 import { restoreBandwidthOf, restoreTimeOf } from "../../evaluation/object-store.ts";
 import { consistencyOf, DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
 import { failoverTimeoutOf } from "../../evaluation/timeouts.ts";
-import { roundFigure, roundValue } from "../../messages/format-figure.ts";
+import { MINUTE } from "../../host/time.ts";
+import { formatDecimalBytes, roundFigure, roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { settingText } from "../designs/figure-text.ts";
 import { flawText, reasonText } from "./reason.ts";
 import { listOf, seedsBehind } from "./recommendation.ts";
+
+/** A rebuild of this length is shown with the answer, and a shorter one only on request. */
+const LONG_REBUILD = 15 * MINUTE;
 
 /**
  * Lists the risks of the chosen design. The answer shows only the first, so the order is: harm that is known to
@@ -110,9 +114,8 @@ function constantText({ robustness }: LimitJudgement, language: Language): strin
 }
 
 /** Lists what the choice assumes, and what no run has tested. */
-function caveatsOf(first: Candidate, choice: Choice, language: Language): string[] {
-  const { system, unstated } = choice;
-  const { judgements, guarantees, readsFrom } = first;
+function caveatsOf(first: Candidate, { unstated }: Choice, language: Language): string[] {
+  const { system, judgements, guarantees, readsFrom } = first;
   // These needs get no caveat. Data loss is a risk of its own, and of the two limits on outages, at most one is
   // mentioned.
   const unsaid = ["lost", "minutesAYear", ...(unstated.includes("minutesAYear") ? [] : ["writesBackWithin"])];
@@ -149,44 +152,56 @@ function caveatsOf(first: Candidate, choice: Choice, language: Language): string
     ...(copiesOf(first.topology, system) === 2 && guarantees.failover === "person"
       ? [say(language, "choice-alone")]
       : []),
-    ...objectStoreTexts(first, choice, language),
-    ...rebuildText(first, system, language),
+    ...objectStoreTexts(first, language),
     ...(system.machines.zones === 1 && system.machines.count > 1 ? [say(language, "choice-one-zone")] : []),
   ];
 }
 
-/** Formats a size in decimal units (kB, MB), in which vendors specify disks and links. */
-function decimalBytes(bytes: number): string {
-  const units = ["B", "kB", "MB", "GB", "TB"];
-  const power = units.findLastIndex((_, each) => each === 0 || bytes >= 1_000 ** each);
-  return `${roundValue(bytes / 1_000 ** power, "count")} ${units[power]}`;
-}
-
-/** Says what a design on an object store relies on, and how long it takes to restore the only node of a design. */
-function objectStoreTexts({ topology, guarantees }: Candidate, { system }: Choice, language: Language): string[] {
+/** Says what a design on an object store relies on. */
+function objectStoreTexts({ topology, guarantees }: Candidate, language: Language): string[] {
   if (!usesObjectStore(topology)) return [];
-  const restore = {
-    bytes: decimalBytes(system.load.keys * system.load.bytes),
-    bandwidth: decimalBytes(restoreBandwidthOf(topology, system)),
-    time: roundValue(restoreTimeOf(topology, system), "ns", language),
-  };
   return [
     say(language, "choice-needs-store"),
     ...(guarantees.durability === "keeps-writes" ? [] : [say(language, "choice-store-reachable")]),
-    ...(machinesOf(topology, system) === 1 ? [say(language, "choice-restore", restore)] : []),
   ];
 }
 
-function rebuildText({ topology }: Candidate, system: System, language: Language): string[] {
+/** Says how long it takes to rebuild a lost replica, or to restore the only node of a design from the object store. */
+export function describeRebuild(
+  { topology, system }: Candidate,
+  language: Language,
+): { readonly text: string; readonly isLong: boolean } | undefined {
+  if (usesObjectStore(topology) && machinesOf(topology, system) === 1) {
+    const time = restoreTimeOf(topology, system);
+    const text = say(language, "choice-restore", {
+      bytes: formatDecimalBytes(system.load.keys * system.load.bytes),
+      bandwidth: formatDecimalBytes(restoreBandwidthOf(topology, system)),
+      time: roundValue(time, "ns", language),
+    });
+    return { text, isLong: time >= LONG_REBUILD };
+  }
   const rebuild = rebuildOf(topology, system);
   // If the user has left the data size at its default, the rebuild time says nothing about the user's system.
-  if (rebuild === undefined || system.load.keys === DEFAULT_SYSTEM.load.keys) return [];
-  const params = {
-    bytes: decimalBytes(rebuild.bytes),
-    bandwidth: decimalBytes(rebuild.bandwidth),
-    time: roundValue(rebuild.time, "ns"),
-    repair: roundValue(system.repair.machine, "ns"),
+  if (rebuild === undefined || system.load.keys === DEFAULT_SYSTEM.load.keys) return undefined;
+  const text = say(language, "choice-rebuild", {
+    bytes: formatDecimalBytes(rebuild.bytes),
+    bandwidth: formatDecimalBytes(rebuild.bandwidth),
+    time: roundValue(rebuild.time, "ns", language),
+    repair: roundValue(system.repair.machine, "ns", language),
     risk: roundFigure(rebuild.secondFailure, "share"),
-  };
-  return [say(language, "choice-rebuild", params)];
+  });
+  return { text, isLong: rebuild.time >= LONG_REBUILD };
+}
+
+/** Says where the runs have their clients, if the system has another zone in which real clients could be. */
+export function clientsText(chosen: Candidate, language: Language): string | undefined {
+  const { machines, roundTrip } = chosen.system;
+  const farther = roundTrip["node-node"] - roundTrip["client-primary"];
+  if (machines.zones === 1 || farther <= 0) return undefined;
+  if (isSharded(chosen.topology)) return say(language, "clients-in-one-zone");
+  const write = judgementOf(chosen, "writeP99");
+  const exceedsLimit = write !== undefined && write.is !== "waived" && write.figure.value + farther > write.limit;
+  return say(language, exceedsLimit ? "clients-beside-primary-only" : "clients-beside-primary", {
+    time: roundValue(farther, "ns", language),
+  });
 }

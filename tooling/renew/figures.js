@@ -26,10 +26,23 @@ const ON_ALL_MACHINES = [
 const MANY_READS = { reads: 0.95 };
 /** Designs that differ in how they answer reads. */
 const FOR_MANY_READS = ["wal-stream:async", "raft:read-index", "raft:stale-reads"];
+/** The designs whose replicas answer reads without the primary, so that each further replica can carry more reads. */
+const FOR_MANY_COPIES = ON_ALL_MACHINES.filter((id) => id.startsWith("wal-stream:") || id === "raft:stale-reads");
+/** The experiments with more copies, by the percentage of reads. Half of the operations are reads in all other experiments. */
+const WITH_MORE_COPIES = {
+  0: "rate",
+  50: "rate,replicaRate,load,replicaLoad,age,process,machine,replica,disk,diskFull,diskStall,link,zone",
+  75: "replicaRate",
+  90: "replicaRate",
+  95: "replicaRate",
+  99: "rate,replicaRate",
+};
+const MORE_COPIES_FILE = "evaluation/saved/more-copies.json";
 
 /**
  * @typedef {object} Shipped
  * @property {string} name that of the file, and of a standard system
+ * @property {boolean} [isPart] whether it is instead an entry of MORE_COPIES_FILE, which has no systems, to stay small
  * @property {object} [system] the content of a system file, if it is none
  * @property {readonly string[][]} lists the designs to measure; an empty list stands for the main designs
  * @property {string} [only] the experiments; by default all
@@ -90,6 +103,22 @@ const SHIPPED = [
     only: "replicaRate",
     vary: ["--vary", "each"],
   })),
+  // Every Raft design needs five copies for two failures at once, and seven for three.
+  ...[5, 7, 9, 12].flatMap((copies) =>
+    Object.entries(WITH_MORE_COPIES).map(([percent, only]) => ({
+      name: `copies-${copies}-reads-${percent}`,
+      isPart: true,
+      system: { ...inThreeZones(12, copies), load: { reads: Number(percent) / 100 } },
+      lists: [
+        FOR_MANY_COPIES,
+        ...(copies <= 7 ? [["raft:read-index", "raft:lease"]] : []),
+        ...(copies <= 7 && percent === "50" ? [["sharded:read-index"]] : []),
+      ],
+      only,
+      seeds: ["--seeds", "1"],
+      ...(copies === 5 && percent === "99" && { sample: ["wal-stream:async"] }),
+    })),
+  ),
 ];
 
 /**
@@ -102,9 +131,26 @@ function inThreeZones(count, copies) {
   return { machines: { count, copies, shards: count, zones: 3 }, roundTrip: { "node-node": "1.2ms" } };
 }
 
-/** @param {Shipped} shipped */
-function pathOf({ name }) {
-  return `evaluation/saved/${name}.json`;
+/**
+ * Returns the packed measurements of a file, or of an entry of a file.
+ *
+ * @param {Shipped} shipped
+ * @param {object} system the system of an entry
+ */
+function readPacked({ name, isPart }, system) {
+  if (isPart !== true) return JSON.parse(readText(`evaluation/saved/${name}.json`));
+  return { system, designs: JSON.parse(readText(MORE_COPIES_FILE))[name] ?? [] };
+}
+
+/**
+ * @param {Shipped} shipped
+ * @param {string} packed
+ */
+function writePacked({ name, isPart }, packed) {
+  if (isPart !== true) return replaceFile(`evaluation/saved/${name}.json`, packed);
+  const parts = { ...JSON.parse(readText(MORE_COPIES_FILE)), [name]: JSON.parse(packed).designs };
+  const lines = Object.entries(parts).map(([part, designs]) => `"${part}":${JSON.stringify(designs)}`);
+  return replaceFile(MORE_COPIES_FILE, `{\n${lines.join(",\n")}\n}\n`);
 }
 
 /**
@@ -132,10 +178,13 @@ export const figures = {
   async renew() {
     const { build, FAILURE_KINDS, packedText, readMeasurements, unpack } = await loadProduct();
     const renewed = [];
+    const parts = JSON.parse(readText(MORE_COPIES_FILE));
     for (const each of SHIPPED) {
+      // The runs with more copies take minutes. They use the same code as those with three copies, which come first.
+      if (each.name in parts && renewed.length === 0) continue;
       const file = join(WORK, `${each.name}-${build}.json`);
       for (const designs of each.lists) measure(each, file, ["--seeds", "1", ...designs]);
-      const shipped = unpack(JSON.parse(readText(pathOf(each))));
+      const shipped = unpack(readPacked(each, readMeasurements(file).system));
       const outdated = outdatedExperiments(shipped, readMeasurements(file), FAILURE_KINDS);
       for (const { design, experiments, hasFailures } of outdated) {
         measure({ ...each, only: experiments.join() }, file, [...(each.seeds ?? []), design]);
@@ -151,7 +200,7 @@ export const figures = {
         );
       if (outdated.length === 0) continue;
       const batches = mergeBatches(shipped, fresh, outdated);
-      replaceFile(pathOf(each), packedText({ ...fresh, batches }));
+      writePacked(each, packedText({ ...fresh, batches }));
       renewed.push(`${each.name} (${[...new Set(outdated.map(({ design }) => design))].join(", ")})`);
     }
     return renewed;
@@ -165,7 +214,8 @@ export const figures = {
       const file = join(WORK, `${name}-sample.json`);
       rmSync(file, { force: true });
       measure(each, file, ["--seeds", "1", ...sample]);
-      const [shipped, repeated] = [unpack(JSON.parse(readText(pathOf(each)))), readMeasurements(file)];
+      const repeated = readMeasurements(file);
+      const shipped = unpack(readPacked(each, repeated.system));
       const { equal, compared, wrong } = differences(shipped, repeated);
       if (!isDeepStrictEqual(shipped.system, repeated.system)) wrong.push("the system has changed");
       console.log(`${name}: ${equal} of ${compared} values are exactly the same, ${wrong.length} no longer hold`);

@@ -120,6 +120,14 @@ describe("faultline compare --system", () => {
     expect(await within("1ms")).not.toContain("machines.zones 3");
   });
 
+  test("tries other numbers of copies on the user's machines, unless the file states the number", async () => {
+    const on = (machines: string): Promise<string> =>
+      compare(systemFile("seven.json5", `{ machines: { ${machines} }, needs: { lost: 0, failures: 2 } }`));
+    const design = say("en", "choice-with-copies", { design: "raft:read-index", copies: 5 });
+    expect(await on("count: 7")).toMatch(choosing(design));
+    expect(await on("count: 7, copies: 3")).toMatch(saying("choice-untried", { design }));
+  });
+
   test("recommends nothing for good before everything is measured", async () => {
     const file = systemFile("cut.json5", `{ roundTrip: { "node-node": "20ms" }, needs: { lost: 0 } }`);
     const early = await compare(file, undefined, "en", 1);
@@ -133,7 +141,7 @@ describe("faultline compare --system", () => {
     for (const field of SYSTEM_FIELDS) {
       const changed = withValue(DEFAULT_SYSTEM, field, valueOfField(DEFAULT_SYSTEM, field) + 1);
       expect(isMeasuredAlike(changed, DEFAULT_SYSTEM), field.path).toBe(
-        /^(?:needs|prices|failuresAYear|replication.bandwidth)/.test(field.path),
+        /^(?:needs|prices|failuresAYear|replication.bandwidth|machines.storage)/.test(field.path),
       );
     }
   });

@@ -146,10 +146,10 @@ describe("a choice", () => {
     },
   );
 
-  test("neither rules out nor recommends a design that would meet a limit with lower costs", () => {
+  test("rules out a design that would meet a limit only with lower costs, and names it for that case", () => {
     const slow = { rate: { rate: 5_000 }, "rate request-halved": { rate: 7_000 }, replicaRate: { rate: 1 } };
     const choice = choose({ [RAFT]: slow, [SUPERVISED]: {} });
-    expect(choice.ids).toEqual([SUPERVISED, RAFT]);
+    expect(choice.ids).toEqual([SUPERVISED]);
     expect(doubtOf(choice)?.instead?.topology.id).toBe(RAFT);
   });
 
@@ -166,7 +166,7 @@ describe("a choice", () => {
 
   test("asks for runs with other costs only where they could change it", () => {
     const choice = choose({ [RAFT]: {}, [ASYNC]: {} });
-    expect([...choice.fitting, ...choice.others].flatMap(missingRuns)).toEqual([
+    expect(choice.fitting.flatMap(missingRuns)).toEqual([
       { design: RAFT, experiment: "load", variation: "all-doubled" },
     ]);
     expect(missingRuns(choose({ [RAFT]: {} }, {}, { unstated: ["writeP99"] }).fitting[0])).toEqual([]);
@@ -251,7 +251,7 @@ describe("a choice", () => {
   test("does not give up on replicas that nearly carry the load because their latency is in doubt", () => {
     const close = { rate: { rate: 3_000 }, replicaRate: { rate: 6_500 }, replicaLoad: { writeP99: 9.5 * MILLISECOND } };
     const [candidate] = chooseDesign([named(RAFT)], measured({ [RAFT]: close }, DEFAULT_SYSTEM, 1)).others;
-    expect(missingRuns(candidate)).toContainEqual({ design: RAFT, experiment: "replicaRate", variation: "all-halved" });
+    expect(candidate.readsFrom).toBe("replica");
   });
 
   test("relies on replicas for reads only if the others could stand in for a lost one", () => {

@@ -79,6 +79,14 @@ describe("an estimate for another load", { tags: ["slow"] }, () => {
     });
   });
 
+  test("includes the download of more data in the outage of a node that is restored from an object store", () => {
+    const outageWith = (keys: number) =>
+      judgementOf(candidateIn(choose({ keys }), "object-store:backup"), "writesBackWithin");
+    const [small, large] = [outageWith(RACK.system.load.keys), outageWith(1e10)];
+    expect(large).toMatchObject({ failure: "disk" });
+    expect(large.figure.value - large.restore).toBeCloseTo(small.figure.value - small.restore, -10);
+  });
+
   test("needs no shards on twelve machines if the load is light, and knows the latency of every design", () => {
     const light = choose({ rate: 4_000 }, "twelve-machines");
     expect(choose({}, "twelve-machines").fitting[0]?.topology.id).toBe("sharded:read-index");

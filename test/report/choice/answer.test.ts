@@ -66,9 +66,9 @@ test("if nothing fits, the closest design is not one that can lose all its data"
 
 test("if no design carries the load, the closest is the one that carries the most", () => {
   const rack = SHIPPED["one-rack"];
-  const { reason, details } = answerFor(withLoad(rack, { ...rack.system.load, rate: 200_000 }));
-  expect(reason).toMatch(saying("physical-processors", { cores: "6", load: "200,000" }));
-  expect(details[0]).toMatch(saying("answer-closest", { design: "sharded:read-index" }));
+  const { headline, reason } = answerFor(withLoad(rack, { ...rack.system.load, rate: 200_000 }));
+  expect(headline).toBe(say("en", "choice-overloaded", { help: say("en", "choice-add-machines") }));
+  expect(reason).toMatch(saying("answer-closest", { design: "sharded:read-index" }));
 });
 
 test(

@@ -4,6 +4,7 @@ import { withLoad } from "../../../evaluation/choice/other-load.ts";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { DEFAULT_SYSTEM, type System } from "../../../evaluation/system.ts";
 import { MINUTE } from "../../../host/time.ts";
+import { answerText } from "../../../report/choice/answer.ts";
 import { risksOf } from "../../../report/choice/risks.ts";
 import { measured, named, type Changes } from "../../evaluation/support/measured.ts";
 import { saying } from "../../support/saying.ts";
@@ -29,10 +30,15 @@ test("an asynchronous primary that is replaced automatically may acknowledge wri
   expect(warned).toEqual(["wal-stream:async:supervised"]);
 });
 
-test("rebuilding a replica is a risk only if the reader has said how much data there is", () => {
-  const large = { ...DEFAULT_SYSTEM, load: { ...DEFAULT_SYSTEM.load, keys: 1e9 } };
-  expect(risks("raft:read-index", {}, large)).toMatch(saying("choice-rebuild"));
-  expect(risks("raft:read-index", {})).not.toMatch(saying("choice-rebuild"));
+test("a long rebuild is shown with the answer, and a short one on request if the reader has said how much data there is", () => {
+  const answerWith = (keys: number) => {
+    const system = { ...DEFAULT_SYSTEM, load: { ...DEFAULT_SYSTEM.load, keys } };
+    return answerText(chooseDesign([named("raft:read-index")], measured({ "raft:read-index": {} }, system)), "en");
+  };
+  const [usual, small, large] = [DEFAULT_SYSTEM.load.keys, 1e7, 1e10].map(answerWith);
+  expect(Object.values(usual).join()).not.toMatch(saying("choice-rebuild"));
+  expect([small.rebuild, small.details.join()]).toEqual([undefined, expect.stringMatching(saying("choice-rebuild"))]);
+  expect(large.rebuild).toMatch(saying("choice-rebuild", { bytes: "2.6 TB" }));
 });
 
 test("a machine that runs alone is a risk only if one can", () => {
