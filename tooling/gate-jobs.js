@@ -132,7 +132,7 @@ export const FIRST_TIER = [
   {
     name: "page",
     commands: [
-      "npm run renew -- --check start reruns films readme pictures",
+      "npm run renew -- --check start reruns films pictures",
       `npm run test:browser -- ${START}`,
       `node test/browser/labels.js --every ${PARTS.labels} --from ${chooseNumber(PARTS.labels)}`,
     ],

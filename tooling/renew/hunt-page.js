@@ -1,4 +1,4 @@
-/** Runs the hunt whose page the READMEs and the home page of the site show. */
+/** Runs the hunt whose page the guide to hunting and the home page of the site show. */
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

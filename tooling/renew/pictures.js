@@ -1,4 +1,4 @@
-/** The pictures of both READMEs, which are screenshots of the page without a report and of the page of a hunt. */
+/** The films of both READMEs and the picture of a hunt, which are screenshots of the page without a report and of a hunt's page. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -74,14 +74,10 @@ async function shootFilm(page) {
   ]);
 }
 
-/** Both languages show the same hunt. @type {string | undefined} */
-let huntAddress;
-
-/** Opens the page of a hunt, in a window so narrow that its text can still be read in a README. @param {Page} page */
+/** Opens the page of a hunt, in a window so narrow that its text can still be read in the manual. @param {Page} page */
 async function openHunt(page) {
-  huntAddress ??= writeHuntPage();
   await page.setViewportSize({ width: 960, height: 900 });
-  await page.goto(huntAddress);
+  await page.goto(writeHuntPage());
   await page.waitForSelector(".diagram-number");
 }
 
@@ -149,12 +145,10 @@ function runFfmpeg(screenshots, timing, filter, format) {
 
 /** `read` returns the text that is compared. */
 const PICTURES = [
-  { name: "film", open: openFilm, shoot: shootFilm, read: readFilm },
-  { name: "hunt", open: openHunt, shoot: shootHunt, read: readHunt },
-].flatMap(({ name, ...steps }) => [
-  { path: `docs/pictures/${name}.png`, locale: "en-GB", ...steps },
-  { path: `docs/pictures/${name}.zh-CN.png`, locale: "zh-CN", ...steps },
-]);
+  { path: "docs/pictures/film.png", locale: "en-GB", open: openFilm, shoot: shootFilm, read: readFilm },
+  { path: "docs/pictures/film.zh-CN.png", locale: "zh-CN", open: openFilm, shoot: shootFilm, read: readFilm },
+  { path: "docs/pictures/hunt.png", locale: "en-GB", open: openHunt, shoot: shootHunt, read: readHunt },
+];
 
 /**
  * Reads the page's words. Pixels cannot be compared, because they depend on the machine's fonts, and so may the labels of

@@ -10,7 +10,6 @@ import { figures } from "./figures.js";
 import { films } from "./films.js";
 import { compiledGuides, guides } from "./guides.js";
 import { pictures } from "./pictures.js";
-import { readme } from "./readme.js";
 import { realRows } from "./real-rows.js";
 import { snapshots } from "./snapshots.js";
 import { start } from "./start.js";
@@ -29,7 +28,6 @@ const STEPS = new Map(
     start,
     reruns,
     films,
-    readme,
     pictures,
     snapshots,
     "compiled-guides": compiledGuides,
