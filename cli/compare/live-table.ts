@@ -4,6 +4,7 @@ import { addStaleAfterFaults, type StaleAfterFaults } from "../../report/stale-a
 import type { EntryRun, EntrySubject } from "../../report/entry-record.ts";
 import {
   buildHazardTable,
+  CELL_METRICS,
   cellsOf,
   type HazardEntry,
   type HazardRow,
@@ -72,7 +73,7 @@ export class LiveTable {
     tally.seeds++;
     tally.metrics.add(
       seed,
-      metrics.filter(({ name }) => name === "machines" || name === "files-replaced"),
+      metrics.filter(({ name }) => CELL_METRICS.has(name)),
     );
     if (lastWrites !== undefined) tally.lastWrites = lastWrites;
     tally.staleAfterFaults = addStaleAfterFaults(tally.staleAfterFaults, staleAfterFaults);

@@ -56,8 +56,8 @@ export interface MeasuredRun {
   readonly counters: WorldCounters;
   /** The load; undefined if the plan lists the steps of its clients. */
   readonly load?: FullLoad | undefined;
-  /** The true times at which a real program replaced or removed a file before any restart; undefined for a model. */
-  readonly cleanupTimes?: readonly number[] | undefined;
+  /** Undefined for a model. `cleanupTimes` are the true times at which a node replaced or removed a file before any restart. */
+  readonly realProgram?: { readonly cleanupTimes: readonly number[] } | undefined;
   /** Whether clients repeat their last operation until it succeeds. Default false. */
   readonly repeatsUntilSuccess?: boolean;
   /** True time at the end, in nanoseconds. */

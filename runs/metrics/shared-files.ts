@@ -48,7 +48,7 @@ export const sharedFiles: MetricGroup = {
   measure(run, add) {
     const readers = new Set(run.observed.flatMap(({ host, data }) => (isEvent(data, "manifest-read") ? [host] : [])));
     changesOf(run, readers, add);
-    if (run.cleanupTimes !== undefined) add("files-replaced", countAmongReads(run.cleanupTimes, run));
+    if (run.realProgram !== undefined) add("files-replaced", countAmongReads(run.realProgram.cleanupTimes, run));
     add("reads-before-flush", readsBeforeFlush(run));
     if (readers.size > 0) opensOf(run.observed, readers, add);
   },

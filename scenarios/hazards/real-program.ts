@@ -2,6 +2,7 @@
 import { sparingOwnSettings } from "../../runs/fit-to-design.ts";
 import { chooseSmallestSettings } from "../../runs/plans/drawn-settings.ts";
 import { toleratesKind } from "../../topologies/definition/fault-model.ts";
+import type { Placement } from "../../topologies/definition/placement.ts";
 import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { withSyncedFirstStart } from "../definition/synced-first-start.ts";
@@ -27,14 +28,14 @@ export function fitColumn(scenario: Scenario, design: Topology): Scenario {
     const drawn = scenario.plan(random, seed);
     const { faults = [] } = drawn;
     const cluster = sparingOwnSettings(drawn.cluster, design);
+    const placement = design.place(cluster);
     if (hazard.reads === "primary") {
-      const replicas = design.place(cluster).nodes.length - 1;
-      const losing = { ...drawn, cluster, faults: dropMissingReplicas(faults, replicas) };
+      const losing = { ...drawn, cluster, faults: dropMissingReplicas(faults, placement.nodes.length - 1) };
       // A fixed primary has no failover to wait for. A longer loss of its shared disk would only delay its recovery.
       const hasFixedPrimary = design.failover === false && design.leaderless !== true;
       return hasFixedPrimary ? postpone(losing) : postpone(losing, prolongLoss);
     }
-    const lagging = { ...drawn, cluster, faults: faults.map((fault) => fitReplicaFault(fault, design)) };
+    const lagging = { ...drawn, cluster, faults: faults.map((fault) => fitReplicaFault(fault, design, placement)) };
     return postpone(hazard.replacesFiles === true ? provokeCompactions(lagging, design, random) : lagging);
   };
   // The plan has already spared the design's settings. Sparing them again would undo the small limits.
@@ -73,10 +74,15 @@ function postpone(plan: DrawnPlan, stretch = (time: Duration): Duration => time)
   };
 }
 
-function fitReplicaFault(planned: PlannedFault, { faultModel }: Topology): PlannedFault {
-  const { fault } = planned;
+function fitReplicaFault(planned: PlannedFault, { faultModel }: Topology, placement: Placement): PlannedFault {
+  const { fault, on } = planned;
   // A program applies a change in no simulated time, so a read over the same slow link would never overtake the change.
-  if (fault.kind === "slow-link") return { ...planned, fault: { ...fault, to: "servers" } };
+  if (fault.kind === "slow-link") {
+    // "servers" delays only what a host sends. A replica gets its changes from any node, unless it reads a shared disk.
+    const isSentTo = on.role === "replica" && placement.sharedDisk === undefined;
+    const senders = isSentTo ? ({ role: "node", choice: 0, count: placement.nodes.length } as const) : on;
+    return { ...planned, on: senders, fault: { ...fault, to: "servers" } };
+  }
   // A crash beyond the fault model would be withheld, and no replica would have to catch up.
   const isWithheld = (fault.kind === "wipe" || fault.kind === "power-loss") && !toleratesKind(faultModel, fault.kind);
   return isWithheld ? { ...planned, fault: { kind: "kill" } } : planned;

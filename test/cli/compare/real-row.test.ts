@@ -21,7 +21,20 @@ const STORE = storeSource()
     } $&`,
   );
 
-async function startWith(options: string): Promise<{ code: number; report: SuiteReport; row: HazardRow }> {
+/** The first node sends each write on to the second, and does not wait for it. */
+const REPLICATING = STORE.replace(
+  "const answer =",
+  `if (process.env.ID === "n0")
+    require("node:http").request("http://n1:80" + key, { method: "PUT" }).on("error", () => {}).end(value); $&`,
+).replace(
+  "const key =",
+  'if (request.method === "GET" && process.env.REFUSES) return response.writeHead(503).end(); $&',
+);
+
+async function startWith(
+  options: string,
+  store = STORE,
+): Promise<{ code: number; report: SuiteReport; row: HazardRow }> {
   const adapter = `
     import { serverDesign } from "faultline/server";
     export default serverDesign(new URL("./store.cjs", import.meta.url), {
@@ -36,7 +49,7 @@ async function startWith(options: string): Promise<{ code: number; report: Suite
       clients: "first",
       ${options}
     });`;
-  const folder = folderWith({ "design.mjs": adapter, "store.cjs": STORE });
+  const folder = folderWith({ "design.mjs": adapter, "store.cjs": store });
   const words = `start ${join(folder, "design.mjs")} --seeds 2 --workers 1 --out ${join(folder, "out")} --json`;
   const { code, out } = await faultline(words);
   const report = JSON.parse(out) as SuiteReport;
@@ -72,4 +85,18 @@ test.each([
   ],
 ])("%s of the adapter makes the compaction occur", { timeout: 120_000 }, async (_, options) => {
   expect(resultsOf((await startWith(options)).row)).toMatchObject({ compaction: "safe", manifest: "safe" });
+});
+
+test.each([
+  ["stale-reads", "answers with what it has", ""],
+  ["untested", "refuses reads", "yes"],
+])("the column of lag says %s if an asynchronous replica %s", { timeout: 120_000 }, async (result, _, refuses) => {
+  const options = `
+    env: ({ id }) => ({ ID: id, REFUSES: id === "n1" ? "${refuses}" : "" }),
+    promises: ["values-written"],
+    async read({ key }, { http }) {
+      const { status, text } = await http("GET", "/" + key);
+      return status === 503 ? { unavailable: "a standby" } : { ok: true, value: status === 200 ? text : null };
+    }`;
+  expect(resultsOf((await startWith(options, REPLICATING)).row)).toMatchObject({ lag: result });
 });
