@@ -241,7 +241,7 @@ function suggestName(given: string, known: readonly string[]): Sentence {
 const required = (id: MessageId): string => id;
 const method = v.function(required("topology-function"));
 
-const duration = v.pipe(v.number(), v.finite(), v.minValue(0));
+const duration = v.pipe(v.number(required("topology-duration")), v.finite(), v.minValue(0));
 const syncMode = v.picklist(["async", "semi", "full"]);
 const LEVELS: readonly string[] = [...CONSISTENCY_MODELS, ...CONSISTENCY_ALIASES.keys()];
 const oneOf = (...values: readonly string[]): v.GenericSchema => v.optional(v.picklist(values));

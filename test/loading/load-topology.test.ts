@@ -116,6 +116,12 @@ test.each([
     saying("scenario-missing", { place: "promises.0.within" }),
   ],
   [
+    "a duration with a unit",
+    "unit.mjs",
+    `export default { ...${VALID}, promises: [{ property: "progress", within: "2s" }] };`,
+    saying("topology-duration", { place: "promises.0.within" }),
+  ],
+  [
     "a fault that would never be injected",
     "fault.mjs",
     `export default { ...${VALID}, faultModel: { within: new Map([["power-los", "any"]]) } };`,
