@@ -1,10 +1,10 @@
 /** Decides with which other numbers of copies a design is worth measuring, and finds those runs again. */
 
 import { isOwnDesign } from "../../topologies/definition/family.ts";
-import { copiesOf, isSharded } from "../deployment.ts";
+import { copiesOf } from "../deployment.ts";
 import { designsIn, type Measurements } from "../saved/measurements.ts";
 import { withCopies, type System } from "../system.ts";
-import { compareRanks, compareStandings, isRuledOut, type Choice, type Standing } from "./choose.ts";
+import { compareRanks, compareStandings, isRuledOut, mayMend, type Choice, type Standing } from "./choose.ts";
 import type { Deployed } from "./judgements.ts";
 import { obstaclesOf } from "./obstacles.ts";
 import { fieldAt } from "./system-fields.ts";
@@ -34,7 +34,7 @@ export function listUntriedCopies({ standings, system, unstated }: Choice): Depl
       };
       return systems
         .filter((other) => copiesOf(topology, other) !== copiesOf(topology, system))
-        .filter((other) => mayMend(standing, other) && mayWin(other))
+        .filter((other) => isWorthTrying(standing, other) && mayMend(standing, other) && mayWin(other))
         .map((other) => ({ topology, system: other }));
     });
 }
@@ -46,12 +46,10 @@ export function findRunsOf({ topology, system }: Deployed, { otherCopies = [], .
   return otherCopies.find(isOfDesign) ?? usual;
 }
 
-/** Whether a number of copies that has not been tried could mend all that a design misses. */
-function mayMend({ topology, system, flaws, triedCopies }: Standing, { machines: { copies } }: System): boolean {
+function isWorthTrying({ system, flaws, triedCopies }: Standing, { machines: { copies } }: System): boolean {
   if (triedCopies.includes(copies)) return false;
-  if (copies < system.machines.copies) return true;
-  // Replicas stop adding throughput once the primary is the limit. In shards, every machine already answers reads.
-  const gainsThroughput = !isSharded(topology) && triedCopies.every((tried) => tried <= system.machines.copies);
-  const counted = obstaclesOf(topology, system, []).map(({ need }) => need);
-  return flaws.every(({ is, need }) => is !== "missed" || (need === "rate" ? gainsThroughput : counted.includes(need)));
+  // Replicas stop adding throughput once the primary is the limit.
+  const hasPeaked = triedCopies.some((tried) => tried > system.machines.copies);
+  const lacksThroughput = flaws.some(({ is, need }) => is === "missed" && need === "rate");
+  return copies < system.machines.copies || !(hasPeaked && lacksThroughput);
 }
