@@ -61,7 +61,7 @@ test("the parts of the document follow in its order, each with its claims and th
     const counted = parts[place]
       .all(".document-verdicts")[0]
       .all("span")
-      .flatMap(({ attributes, text }) => Array(Number(/\d+/.exec(text)[0])).fill(attributes.get("class")));
+      .flatMap(({ attributes, text }) => Array<string>(Number(/\d+/.exec(text)[0])).fill(attributes.get("class")));
     expect(counted.sort()).toEqual(items.map(({ verdict }) => `claim-${verdict}`).sort());
   }
 });

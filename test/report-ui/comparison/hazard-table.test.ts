@@ -136,7 +136,7 @@ test("each design has its machines, its throughput and the purpose for which it 
     expect(figures.slice(0, 2)).toEqual([String(machinesOf(topology, measurements.system)), rate]);
     expect(row.all(".hazards-purpose")[0].text).toMatch(saying(`short-table-purpose-${familyOf(repaired)}`));
   }
-  const { chosen, measurements: large } = purposes.at(-1);
+  const { chosen, measurements: large } = purposes.at(-1)!;
   const rate = roundValue(figureOf("highest-rate", chosen.topology, large).value, "per-second");
   expect(screen.text).toMatch(saying("short-table-price-sharded", { machines: large.system.machines.count, rate }));
 });

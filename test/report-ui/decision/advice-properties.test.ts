@@ -43,14 +43,16 @@ const loads = fc.oneof(
 );
 
 /** A need is mostly left out or loose, or hardly any design would fit. */
-const needs = Object.entries({ ...STEPS, reads: OFFERED.reads }).map(([name, values]) => [
-  name,
-  fc.oneof(
-    { weight: 3, arbitrary: fc.constant("") },
-    { weight: 3, arbitrary: fc.constant(name === "reads" ? "any" : values[0]) },
-    { weight: 1, arbitrary: fc.constantFrom<string>(...values) },
-  ),
-]);
+const needs = Object.entries({ ...STEPS, reads: OFFERED.reads }).map(
+  ([name, values]): [string, fc.Arbitrary<string>] => [
+    name,
+    fc.oneof(
+      { weight: 3, arbitrary: fc.constant("") },
+      { weight: 3, arbitrary: fc.constant(name === "reads" ? "any" : values[0]) },
+      { weight: 1, arbitrary: fc.constantFrom<string>(...values) },
+    ),
+  ],
+);
 
 const questions = fc.noBias(
   fc.record({

@@ -157,7 +157,7 @@ test.for(["sharded:as-written", "sharded:read-index"])(
     const acts = [
       ...session.acts.filter((act) => act.at < at),
       { kind: "off", host: cast.primary, at },
-      ...[..."abcdefghijklmnop"].map((key, place) => ({ kind: "write", key, at: at + place + 1 })),
+      ..."abcdefghijklmnop".split("").map((key, place) => ({ kind: "write", key, at: at + place + 1 })),
     ];
     const { film } = await filmSession({ ...session, acts }, at + SECOND, new NodeDrain());
     const served = film.index.operations.filter(({ key, outcome }) => key !== "x" && outcome === "ok");

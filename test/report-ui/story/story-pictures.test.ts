@@ -84,7 +84,9 @@ test.each(eventful)("%s under %s: the cell, its story and its pictures agree", S
   expect(running.some(({ copies = [] }) => copies.length > 0)).toBe(running.length > 0);
   const words = wordsOf(film, "en");
   const drawn = scenes.flatMap((scene) => words.scene(scene)).join("\n");
-  const realValues = report.operations.flatMap(({ op, input }) => (op === "write" && /\D/.test(input) ? input : []));
+  const realValues = report.operations.flatMap(({ op, input }) =>
+    op === "write" && typeof input === "string" && /\D/.test(input) ? input : [],
+  );
   expect(realValues.filter((value) => drawn.includes(`= ${value}`))).toEqual([]);
   const epochs = [...drawn.matchAll(/epoch (\d+)/g)].map(([, epoch]) => Number(epoch));
   expect(Math.max(0, ...epochs)).toBeLessThanOrEqual(story.epochs.length);
