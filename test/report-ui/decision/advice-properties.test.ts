@@ -162,6 +162,8 @@ test.each([
   [{ system: "twelve-machines", load: "4000", failures: "2" }, "raft:read-index", 5],
   // Raft's reads are as slow with five copies as with three, although one seed cannot prove it.
   [{ system: "twelve-machines", load: "1200", rto: "10s", read: "2ms" }, "wal-stream:semi:supervised", 3],
+  // With any number of copies, a write waits for another zone.
+  [{ system: "twelve-machines", load: "170", age: "1s", write: "1ms" }, undefined, undefined],
   [{ system: "twelve-machines", load: "4000", data: "10 TB" }, "sharded:read-index", 3],
 ] as const)("the answer to %o is %s with %s copies", (question, design, copies) => {
   const [chosen] = choose(question).fitting;
