@@ -111,11 +111,11 @@ test("a hunt says to build a program again before its repair is checked", async 
 
 test("the need and the story of a finding cost a slow program few runs, and a replay repeats none of its reruns", async () => {
   const { outcome, totals, total } = await huntStore(UNSYNCED, 20);
-  expect(outcome.findings[0].story.faults.needed).toBeGreaterThan(1);
+  expect(outcome.findings[0].story.faults).toMatchObject({ needed: 1, complete: true });
   expect(outcome.findings[0].need).toEqual({ needs: "power-loss" });
   // One run uses ext4, two try kills in place of the power loss, and one is their control. One run judges the plan, one
-  // records it, one spares the file, and one leaves out a fault.
-  expect(total - totals.at(-1)).toBe(8);
+  // records it, one spares the file, and two leave out one of the two faults each.
+  expect(total - totals.at(-1)).toBe(9);
   // A replay runs on two threads, so a file counts its runs.
   const source = `
     import { appendFileSync } from "node:fs";
