@@ -137,6 +137,7 @@ export { resolveSettings, SettingError } from "./definition/settings.ts";
 export type { DeclaredSettings, Setting, SettingValue, SettingValues } from "./definition/settings.ts";
 export { StoredValueError, type StoredKind } from "./operations/stored-values.ts";
 export * from "./clients/client-interface.ts";
+export * from "./definition/placement.ts";
 export * from "./definition/step-invariant.ts";
 export * from "./definition/topology.ts";
 export type * from "./definition/compiled-program.ts";
