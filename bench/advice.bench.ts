@@ -91,7 +91,8 @@ if (!Number.isSafeInteger(count) || count < 1) refuse(`--questions must be a who
 
 const tally = { agreeing: 0, unsure: 0, unsureOfOthers: 0, seconds: 0 };
 for (const [place, question] of drawQuestions(options.seed, count).entries()) {
-  const folder = join("out/advice", `${options.seed}-of-${count}`, String(place + 1));
+  // Which questions are kept depends on the page's answers, so after a change another question may have this place.
+  const folder = join("out/advice", question.address.replaceAll(/\W+/g, "-").slice(1));
   const { choice, seconds } = measure(question, folder, options.workers);
   const [instant, measured] = [nameAnswer(question.choice), nameAnswer(choice)];
   const [agrees, isUnsure] = [instant === measured, findUndecided(question.choice) !== undefined];
