@@ -22,8 +22,8 @@ export interface Excerpt {
 /** A longer sentence quotes a program or a checker, and must not take the room of all other steps. */
 const MAX_SENTENCE_LINES = 6;
 
-/** With fewer steps, the story of a cluster would have only its operations, without a fault or a takeover. */
-const MIN_CLUSTER_STEPS = 7;
+/** With fewer steps, a story would have only its operations, without the fault or the takeover between them. */
+const MIN_STEPS = { ofCluster: 7, withFault: 5 } as const;
 
 const DETAILS = ["whole", "cut", "important"] as const;
 
@@ -45,7 +45,7 @@ export function fitStory(story: Story, fits: (excerpt: Excerpt) => boolean, isBr
   if (!fits(excerpt)) excerpt = { ...excerpt, sentenceLines: MAX_SENTENCE_LINES };
   excerpt = dropFacts(excerpt, fits);
   for (const step of steps.filter((each) => each !== decisiveStep(story)).reverse()) {
-    if (fits(excerpt) || (story.isOfCluster === true && excerpt.steps.length <= MIN_CLUSTER_STEPS)) break;
+    if (fits(excerpt) || excerpt.steps.length <= findMinSteps(story)) break;
     excerpt = { ...excerpt, steps: excerpt.steps.filter((each) => each !== step) };
   }
   if (excerpt.steps.length === 1 && steps.length > 1 && showsRace(story, excerpt)) {
@@ -69,6 +69,12 @@ export function fitStory(story: Story, fits: (excerpt: Excerpt) => boolean, isBr
     if (fits(longer)) excerpt = longer;
   }
   return excerpt;
+}
+
+function findMinSteps({ isOfCluster, finding, faults, interleaving }: Story): number {
+  if (isOfCluster === true) return MIN_STEPS.ofCluster;
+  const needsFault = finding !== undefined && (faults?.shown ?? 0) > 0 && interleaving?.isDecisive !== true;
+  return needsFault ? MIN_STEPS.withFault : 0;
 }
 
 /**

@@ -3,6 +3,7 @@ import { storyMessage } from "../../explain/story/clues.ts";
 import type { Interleaving } from "../../explain/story/statements/interleave.ts";
 import type { Story, StoryStep } from "../../explain/story/story.ts";
 import { say } from "../../messages/render.ts";
+import { fitStory } from "../../terminal/fit-story.ts";
 import { printStory } from "../../terminal/print-story.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 import { saying } from "../support/saying.ts";
@@ -35,6 +36,13 @@ test("a story that is too long keeps its most important steps under their own nu
   expect([...text.matchAll(/^ +(\d) .* rank/gm)].map(([, number]) => number)).toEqual(["1", "4", "5"]);
   expect(text).toMatch(saying("story-note-omitted-steps", { count: 2, all: 5 }));
   expect(text).toContain(`${say("en", "story-why")}: the cause`);
+});
+
+test("the story of a finding that needs a fault keeps five steps, even if they do not fit", () => {
+  const steps = [1, 5, 4, 3, 2, 0].map((rank) => createStep(rank));
+  const faults = { needed: 1, shown: 1, complete: true, alikeWithout: false };
+  const story = { finding: "lost-write", steps, faults } as Partial<Story> as Story;
+  expect(fitStory(story, () => false, true).steps.map(({ rank }) => rank)).toEqual([0, 1, 2, 3, 4]);
 });
 
 test("a story without room for a client's notes says how many it leaves out", () => {
