@@ -117,6 +117,7 @@ export function notesOf(story: Story, isBrief = false): Message[] {
   return [
     ...(story.shrunkFrom ? [storyMessage("note-shrunk", story.shrunkFrom)] : []),
     ...describeSharedEpoch(story),
+    ...(story.lossBound === undefined ? [] : [storyMessage("note-loss-bound", { bound: story.lossBound })]),
     ...(copies && showsOtherValue ? [plainMessage(story, storyMessage("note-followed", nameWrite(copies)))] : []),
     ...(alikeWithout ? [storyMessage("note-alike")] : needed === 0 ? [storyMessage(calm)] : []),
     ...(story.faults?.needlessHazard === true ? [storyMessage("note-needless-hazard")] : []),

@@ -103,6 +103,8 @@ export interface Story {
   readonly finding: FindingKind | undefined;
   /** The name of its finding, if that is not its kind. */
   readonly name?: FindingName;
+  /** Present if its finding breaks the promise "loss-bounded": the bound of that promise. */
+  readonly lossBound?: number;
   /** The harm to data that it shows. One that the mode allows comes without a finding. */
   readonly harm: JudgedHarm | undefined;
   /** Whether it shows how a run protected its data. Without this, `finding` or `harm`, it shows its scenario. */

@@ -60,7 +60,9 @@ export async function tellFinding(
 }
 
 function nameFinding(finding: Finding, judged: JudgedHarm | undefined, isBroken: boolean) {
+  const { bound } = finding.message.params;
   return {
+    ...(finding.promise === "loss-bounded" && typeof bound === "number" && { lossBound: bound }),
     ...(finding.build && { build: finding.build }),
     finding: isBroken ? finding.kind : undefined,
     ...(finding.name && { name: finding.name }),

@@ -94,7 +94,7 @@ describe("a design that may lose its last 300 ms", () => {
         id: "finding-loss-beyond-bound",
         params: { key: "k0", fault: "kill", bound: BOUND },
       });
-      expect(story?.explained).toBe(true);
+      expect(story).toMatchObject({ explained: true, lossBound: BOUND });
     },
   );
 
