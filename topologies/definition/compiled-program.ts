@@ -46,6 +46,8 @@ export interface CompiledProgram {
   readonly shortensValues?: boolean;
   /** Whether its adapter could say which node leads, and does not. Default false. */
   readonly lacksLeads?: boolean;
+  /** Whether its adapter declares no promises, so that it gets the default ones. Default false. */
+  readonly hasDefaultPromises?: boolean;
   /** Whether plans may let its adapter keep connections. Default false. */
   readonly keepsConnections?: boolean;
   /** Whether it reads the operations as lines of JSON, so that its adapter has no methods. Default false. */
@@ -200,6 +202,8 @@ export interface ProgramRun {
   watchFaults(hasStruck: () => boolean): void;
   /** Returns what the program has reported about its assertions so far. */
   summarizeAssertions?(): AssertionsOfRun;
+  /** Says for each operation with enough calls before the first fault whether most of them gave a result. */
+  judgeResults?(): ReadonlyMap<string, boolean>;
   /** Called at the end of a recorded run. Traces where the programs wait that have long failed to listen or to answer. */
   traceHangs?(isRunning: (node: string) => boolean): void;
   /** Returns, as plain data, what outlives the restarts of nodes besides their disks; undefined if the program has shown a bug. */

@@ -131,6 +131,10 @@ export class ServerCluster extends ProgramCluster {
     for (const name of meaningfulErrors) this.adapterCheck.meaningfulErrors.add(name);
   }
 
+  judgeResults(): ReadonlyMap<string, boolean> {
+    return this.unknownOutcomes.judge();
+  }
+
   traceHangs(isRunning: (node: string) => boolean): void {
     for (const [name, node] of this.latestNodes) if (isRunning(name)) node.traceHang();
   }

@@ -18,9 +18,20 @@ export class UnknownOutcomes {
     count.example = call.describe();
   }
 
+  /** Says for each operation whether most of its calls gave a result. Those with too few calls to tell are left out. */
+  judge(): Map<string, boolean> {
+    const judged = new Map<string, boolean>();
+    for (const [op, { all, unknown }] of this.counts) {
+      const isClear = unknown < MANY.share * all;
+      if ((isClear ? all : unknown) >= MANY.count) judged.set(op, isClear);
+    }
+    return judged;
+  }
+
   warn(program: string): void {
-    for (const [op, { all, unknown, example }] of this.counts)
-      if (unknown >= MANY.count && unknown >= MANY.share * all)
+    const judged = this.judge();
+    for (const [op, { example }] of this.counts)
+      if (judged.get(op) === false)
         warnings.add({ kind: "unknown-outcomes", where: program, key: op, known: [example] });
   }
 }

@@ -5,6 +5,7 @@ import { tellFinding } from "../../../../explain/story/tell.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import type { ServerOptions } from "../../../../programs/server/index.ts";
 import { parseCase } from "../../../../runs/plans/case.ts";
+import { findMissedGoals } from "../../../../runs/results/tested.ts";
 import { textOf } from "../../../explain/story/told.ts";
 import { pattern, saying } from "../../../support/saying.ts";
 import { acknowledge, runServer, type Handler } from "./fake-server.ts";
@@ -150,12 +151,14 @@ test(
   },
 );
 
-test("many unknown outcomes without a fault get a warning with an example", async () => {
-  const { warned, refusal } = await runServer(({ method, key, serve }) =>
+test("many unknown outcomes without a fault get a warning with an example, and limit the verdict", async () => {
+  const { warned, refusal, report } = await runServer(({ method, key, serve }) =>
     method === "PUT" && isOfClient(key) ? serve().replace(/^\d+/, "202") : undefined,
   );
   expect(refusal).toBeUndefined();
   expect(warned).toEqual([expect.stringMatching(/^unknown-outcomes write PUT .* → 202/)]);
+  expect(findMissedGoals(report.tested, "results")).toEqual(["write"]);
+  expect(findMissedGoals((await runServer(correct)).report.tested, "results")).toEqual([]);
 });
 
 test.each(["~trial-1", "~trial-2", "c"])("a handler's panic at the key %s is a finding with its stack", async (at) => {
