@@ -24,6 +24,7 @@ const TIME_MARGIN = 1.3;
 /** The items allow at least 300 ms for a failover, so a user can gain little below this time. */
 const LONG_FAILOVER = SECOND;
 const TIMEOUT_SETTINGS = "--election-timeout (etcd), down-after-milliseconds (Redis Sentinel), tickTime (ZooKeeper)";
+const PROMISES_PAGE = "docs/writing-a-design.md#promises";
 /** A program in these folders comes from a package of the system, so the user does not build it. */
 const OF_PACKAGE = /^\/usr\/(s?bin|lib\w*|share)\//;
 
@@ -56,6 +57,7 @@ export function listAdvice(outcome: HuntOutcome, isComplete: boolean): HuntAdvic
   const harms = listHarmReplays(outcome);
   return [
     adviseCheck(outcome),
+    adviseOnPromises(outcome),
     ...(isComplete ? adviseOnCases(outcome) : []),
     ...adviseReplays(outcome),
     { message: checkedMessage("hunt-next-harm"), lines: isComplete ? harms : harms.slice(0, 1) },
@@ -79,6 +81,14 @@ function adviseCheck({ request, findings }: HuntOutcome): HuntAdvice {
         : checkedMessage("hunt-next-build", { file: basename(built) }),
     lines: listCases(findings).length === 0 ? [] : [`npx faultline run --cases ${shellWord(request.cases)}`],
   };
+}
+
+/** Many servers lose recent writes or serve old values by design, and a new user would take that for a bug. */
+function adviseOnPromises({ request, findings }: HuntOutcome): HuntAdvice {
+  const isOfDefault =
+    realProgramOf(request.design)?.hasDefaultPromises === true &&
+    findings.some(({ finding }) => finding.promise === "durable" || finding.promise === "linearizable");
+  return { message: checkedMessage("hunt-next-promises"), lines: isOfDefault ? [PROMISES_PAGE] : [] };
 }
 
 function adviseOnCases({ request, findings, hasEndedAtFinding }: HuntOutcome): HuntAdvice[] {

@@ -242,6 +242,7 @@ export function createProgramDesign(
       ],
       others: describeOthers(others),
       hasClientProgram: ofClients.length > 0,
+      hasDefaultPromises: fields.promises === undefined,
       upgrade: others.upgradeFrom && { canRollBack },
       gracefulStop,
       shortTransfers,

@@ -101,9 +101,10 @@ test.each([
   },
 );
 
-test("a hunt says to build a program again before its repair is checked", async () => {
+test("a hunt says to build a program again before its repair is checked, and that its promises are the defaults", async () => {
   const out = textTerminal();
   printHunt(out, (await huntStore(UNSYNCED, 20)).outcome, true);
+  expect(out.text).toMatch(saying("hunt-next-promises"));
   const build = saying("hunt-next-build", { file: "store.wasm" });
   expect(out.text).toMatch(pattern`${build}\s+npx faultline run --cases[^]*${saying("hunt-next-replay-built")}`);
   expect(out.text).not.toContain("--against HEAD");
