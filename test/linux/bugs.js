@@ -48,7 +48,7 @@ export function checkBugs(project) {
 function checkQuotedReplay(project, page) {
   const text = readFileSync(join(import.meta.dirname, "../..", page), "utf8");
   const [, words = "", excerpt = ""] = /^\$ npx faultline replay (.+)\n([^`]+)/m.exec(text) ?? [];
-  const story = project.faultline(["replay", ...`node_modules/faultline/${words}`.split(" ")]).text;
+  const story = project.faultline(["replay", ...`node_modules/faultline/${words}`.split(" ")]).stdout;
   check(`${page} quotes the story of its case`, excerpt !== "" && findMissingLine(excerpt, story) === undefined, story);
 }
 
