@@ -7,7 +7,7 @@ import type { NodePlacement, Placement } from "../topologies/definition/placemen
 import type { ClusterConfig, ClusterSettings, Topology } from "../topologies/definition/topology.ts";
 import { usesObjectStore } from "../topologies/definition/uses-object-store.ts";
 import { CHECKPOINT_BYTES } from "./object-store.ts";
-import { leadersOf, membersOf, type Member } from "./sites/sites.ts";
+import { leaderSitesOf, placedMembersOf, type Member } from "./sites/sites.ts";
 import { FAILURE_KINDS, type FailureKind, type System } from "./system.ts";
 import { timeoutSettingsOf } from "./timeouts.ts";
 import { windowSettingsOf } from "./windows.ts";
@@ -49,7 +49,7 @@ export function shardsOf(topology: Topology, system: System): number {
 /** Returns the machines that a design can use, in the order of its nodes, and in the roles that it gives them. */
 function usedMembersOf(topology: Topology, system: System): Member[] {
   const { count, copies } = system.machines;
-  const offered = membersOf(system, isSharded(topology) ? count : copies);
+  const offered = placedMembersOf(system, isSharded(topology) ? count : copies);
   const having = (wanted: Member["role"]): Member[] => offered.filter(({ role }) => role === wanted);
   const { witnesses, standbys } = memberUseOf(topology);
   return [
@@ -86,7 +86,7 @@ function memberSettingsOf(topology: Topology, system: System, replicas: number):
   const names = nodeNames({ replicas, engine: {} });
   const votersAt = (site: string): string[] =>
     names.filter((_, place) => members[place]?.site === site && members[place].role === "voter");
-  const leaders = leadersOf(system).map((site) => votersAt(site).join(","));
+  const leaders = leaderSitesOf(system).map((site) => votersAt(site).join(","));
   return {
     ...(countOf("standby") > 0 ? { standbys: countOf("standby") } : {}),
     ...(countOf("witness") > 0 ? { witnesses: countOf("witness") } : {}),

@@ -31,7 +31,7 @@ import {
   shardsOf,
 } from "./deployment.ts";
 import { restoreTimeOf } from "./object-store.ts";
-import { leadersOf, roundTripBetween, type Member } from "./sites/sites.ts";
+import { leaderSitesOf, roundTripBetween, type Member } from "./sites/sites.ts";
 import type { FailureKind, System } from "./system.ts";
 import { failoverTimeoutOf, type Setting } from "./timeouts.ts";
 import {
@@ -272,7 +272,7 @@ function lagOf(conditions: Conditions, outage: Outage): Duration {
 function tripToSurvivorOf(conditions: Conditions, outage: Outage): Duration {
   const { sites, roundTrip } = conditions.system;
   if (sites === undefined) return roundTrip["node-node"];
-  const [leader = ""] = leadersOf(conditions.system);
+  const [leader = ""] = leaderSitesOf(conditions.system);
   const copies = listSurvivors(conditions, outage).filter(({ role }) => role !== "witness");
   return Math.min(roundTrip["node-node"], ...copies.map(({ site }) => roundTripBetween(sites, leader, site)));
 }

@@ -13,7 +13,7 @@ import type { Topology } from "../topologies/definition/topology.ts";
 import { hasOwnDisk, nodesOf, placementOf } from "./deployment.ts";
 import { quantileOf, retryOf, type Conditions, type Experiment, type SeedValues } from "./experiment.ts";
 import { failureValuesOf, planFailure, planLag, repairOf, SHARED_DISK, type Outage } from "./failures.ts";
-import { leadersOf, machinesAt, sitesOf } from "./sites/sites.ts";
+import { leaderSitesOf, machinesAt, sitesOf } from "./sites/sites.ts";
 import type { FailureKind, System } from "./system.ts";
 import { failoverTimeoutOf } from "./timeouts.ts";
 
@@ -99,7 +99,7 @@ export const siteLoss: Experiment = {
 export function siteLossPlan(conditions: Conditions, loss: SiteLoss): Plan {
   const { topology, system } = conditions;
   const timeout = failoverTimeoutOf(topology, system)?.value ?? 0;
-  const losesLeader = loss.sites.includes(leadersOf(system)[0] ?? "");
+  const losesLeader = loss.sites.includes(leaderSitesOf(system)[0] ?? "");
   const moving = losesLeader ? Math.max(AFTERWARDS.timeouts * timeout, AFTERWARDS.least) : 0;
   const afterwards = Math.max(moving, 2 * retryOf(topology, system));
   const plan = planFailure(conditions, { ...outageOf(loss), afterwards }, (at, end) =>

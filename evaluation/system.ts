@@ -1,6 +1,6 @@
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND, type Duration } from "../host/time.ts";
 import { S3_STANDARD } from "../runs/services/object-store.ts";
-import { leadersOf } from "./sites/sites.ts";
+import { leaderSitesOf } from "./sites/sites.ts";
 
 /** How long an operation takes: half of all take at most `p50`, and one in a hundred takes more than `p99`. */
 export interface Latency {
@@ -294,7 +294,7 @@ export function measuredPart(system: System): System & { readonly leaders?: read
   const machines = { ...system.machines, storage: DEFAULT_SYSTEM.machines.storage };
   const replication = { ...DEFAULT_SYSTEM.replication, lag: system.replication.lag };
   // The needs may decide which site has the leader, and which sites the runs lose.
-  const leaders = system.sites && { leaders: leadersOf(system) };
+  const leaders = system.sites && { leaders: leaderSitesOf(system) };
   const of = system.needs.siteLoss?.of;
   const siteLoss = of && { siteLoss: { of } };
   return { ...system, ...leaders, machines, needs: { ...needs, ...siteLoss }, failuresAYear, prices, replication };

@@ -1,7 +1,7 @@
 /** Finds the property of a system that keeps every design from meeting its needs. */
 
 import { MINUTE, type Duration } from "../../host/time.ts";
-import { lossesOf, membersOf, siteLossNeedsOf, sitesOf, tripsFromLeader } from "../sites/sites.ts";
+import { lossesOf, placedMembersOf, siteLossNeedsOf, sitesOf, tripsFromLeader } from "../sites/sites.ts";
 import type { System } from "../system.ts";
 import { findMostCopies, isRuledOut, type Choice } from "./choose.ts";
 import type { Need } from "./judgements.ts";
@@ -42,7 +42,7 @@ export function findPhysicalLimit(choice: Choice): PhysicalLimit | undefined {
 
 /** Returns the round trip from the leader to the nearest copy that outlives it in each failure that may lose no write. */
 function tripToSafeCopy(system: System): Duration {
-  const [leader, ...others] = membersOf(system, system.machines.count).filter(({ role }) => role !== "witness");
+  const [leader, ...others] = placedMembersOf(system, system.machines.count).filter(({ role }) => role !== "witness");
   if (leader === undefined) return 0;
   const { lost, lostTime } = siteLossNeedsOf(system);
   const losses = lost === 0 && lostTime === 0 ? lossesOf(system).filter((sites) => sites.includes(leader.site)) : [];

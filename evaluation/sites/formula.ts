@@ -2,7 +2,7 @@
 
 import { SECOND, type Duration } from "../../host/time.ts";
 import type { System } from "../system.ts";
-import { leadersOf, roundTripBetween, sitesOf, tripsFromLeader, type Member } from "./sites.ts";
+import { isVoter, leaderSitesOf, roundTripBetween, sitesOf, tripsFromLeader, type Member } from "./sites.ts";
 
 /** How a design uses the machines of a system. */
 export interface Arrangement {
@@ -50,7 +50,6 @@ export interface Estimate {
 const ROUND_IN_PROGRESS = 0.4;
 
 const votes = ({ role }: Member): boolean => role !== "standby";
-const isVoter = ({ role }: Member): boolean => role === "voter";
 const holdsData = ({ role }: Member): boolean => role !== "witness";
 
 /**
@@ -89,7 +88,7 @@ export function estimateSites(
 /** A standby leads only if no voter remains. */
 function findLeader(system: System, members: readonly Member[]): Member | undefined {
   const voters = members.filter(isVoter);
-  const preferred = leadersOf(system).flatMap((name) => voters.filter(({ site }) => site === name));
+  const preferred = leaderSitesOf(system).flatMap((name) => voters.filter(({ site }) => site === name));
   return preferred[0] ?? voters[0] ?? members.find(holdsData);
 }
 

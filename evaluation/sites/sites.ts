@@ -12,6 +12,10 @@ export interface Member {
   readonly role: MemberRole;
 }
 
+export function isVoter({ role }: Member): boolean {
+  return role === "voter";
+}
+
 export function machinesAt({ machines, standbys, witnesses }: Omit<Site, "roundTrips">): number {
   return machines + standbys + witnesses;
 }
@@ -43,7 +47,7 @@ export function longestRoundTripOf({ sites = [], roundTrip }: System): Duration 
 /** Returns the longest round trip that an election may need. A distant standby takes no part in one. */
 export function electionRoundTripOf(system: System): Duration {
   if (system.sites === undefined) return system.roundTrip["node-node"];
-  const voting = membersOf(system, system.machines.count).filter(({ role }) => role !== "standby");
+  const voting = placedMembersOf(system, system.machines.count).filter(({ role }) => role !== "standby");
   return longestRoundTrip(system.sites, voting);
 }
 
@@ -51,7 +55,7 @@ export function electionRoundTripOf(system: System): Duration {
 export function sitesOf(system: System): readonly Site[] {
   const sites = system.sites ?? zonesOf(system);
   if (sites.some(({ clients }) => clients > 0)) return sites;
-  const [leader] = leadersOf(system);
+  const [leader] = leaderSitesOf(system);
   return sites.map((site) => (site.name === leader ? { ...site, clients: 1 } : site));
 }
 
@@ -78,10 +82,10 @@ function zonesOf({ machines: { count, zones }, roundTrip }: System): Site[] {
 
 /**
  * Returns the members of a group: its voters, then its standbys, then its witnesses. The sites take turns in the order
- * of {@link leadersOf}, so the first member is the preferred leader, and fewer members are still spread evenly.
+ * of {@link leaderSitesOf}, so the first member is the preferred leader, and fewer members are still spread evenly.
  */
-export function membersOf(system: System, count = system.machines.copies): Member[] {
-  return placeMembers(system.sites ?? zonesOf(system), leadersOf(system)).slice(0, count);
+export function placedMembersOf(system: System, count = system.machines.copies): Member[] {
+  return placeMembers(system.sites ?? zonesOf(system), leaderSitesOf(system)).slice(0, count);
 }
 
 function placeMembers(sites: readonly Site[], leaders: readonly string[]): Member[] {
@@ -102,7 +106,7 @@ export function tripsFromLeader(sites: readonly Site[], leader: string, members:
 }
 
 /** Returns all sites that can have the leader: those that the system prefers, and then the others, the best first. */
-export function leadersOf(system: System): string[] {
+export function leaderSitesOf(system: System): string[] {
   if (system.sites === undefined) return zonesOf(system).flatMap(({ name, machines }) => (machines > 0 ? [name] : []));
   return [...new Set([...(system.leader ?? []), ...rankLeaders(system)])];
 }

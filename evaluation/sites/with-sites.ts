@@ -1,6 +1,13 @@
 import { DEFAULT_SYSTEM, type Site, type System } from "../system.ts";
 import { usualTimeoutOf } from "../timeouts.ts";
-import { formOneGroup, leadersOf, longestRoundTrip, machinesAt, membersOf, roundTripBetween } from "./sites.ts";
+import {
+  formOneGroup,
+  leaderSitesOf,
+  longestRoundTrip,
+  machinesAt,
+  placedMembersOf,
+  roundTripBetween,
+} from "./sites.ts";
 
 /** In a larger cluster, more voters would only slow each write down. */
 const MAX_USUAL_VOTERS = 9;
@@ -22,12 +29,12 @@ export function withSites(system: System, sites: readonly Site[], copies = usual
   const count = used.reduce((sum, site) => sum + machinesAt(site), 0);
   const shards = machines.shards === machines.count ? count : machines.shards;
   const placed = { ...system, sites, machines: { ...machines, count, copies, shards, zones: used.length } };
-  const [leader = ""] = leadersOf(placed);
+  const [leader = ""] = leaderSitesOf(placed);
   const within = roundTripBetween(sites, leader, leader);
   const toLeader = sites.filter(({ clients }) => clients > 0).map(({ name }) => roundTripBetween(sites, name, leader));
   const roundTrip = {
     "client-primary": toLeader.length === 0 ? within : Math.max(...toLeader),
-    "node-node": longestRoundTrip(sites, membersOf(placed, count)),
+    "node-node": longestRoundTrip(sites, placedMembersOf(placed, count)),
     "within-zone": within,
   };
   const detection = timeouts.detection === usualTimeoutOf(system) ? usualTimeoutOf(placed) : timeouts.detection;

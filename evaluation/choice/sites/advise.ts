@@ -3,7 +3,7 @@
 import type { Duration } from "../../../host/time.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
 import { noMeasurements, seedsOf, type Measurements, type Series } from "../../saved/measurements.ts";
-import { leadersOf } from "../../sites/sites.ts";
+import { leaderSitesOf } from "../../sites/sites.ts";
 import { CONSISTENCIES, DEFAULT_SYSTEM, type System } from "../../system.ts";
 import { isOverloaded, seriesOf } from "../../wanted-runs.ts";
 import { chooseDesign, isRuledOut, type Choice, type Standing } from "../choose.ts";
@@ -102,7 +102,7 @@ function isSound({ candidate, flaws }: Standing): boolean {
 }
 
 function rateLeaders({ topology, system, readsFrom }: Candidate, unstated: readonly Need[]): LeaderSite[] {
-  const rated = leadersOf(system).map((site) => {
+  const rated = leaderSitesOf(system).map((site) => {
     const changed = withSiteChanges(system, [{ kind: "leader", site }]);
     const clients = estimateLatencies(topology, changed, readsFrom);
     const flaws = estimateStanding(topology, changed, unstated)?.flaws ?? [];

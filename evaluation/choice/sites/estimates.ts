@@ -13,7 +13,7 @@ import { repairOf } from "../../failures.ts";
 import { restoreTimeOf } from "../../object-store.ts";
 import { findExhausted, seedsOf, type Batch, type Measurements } from "../../saved/measurements.ts";
 import { SHIPPED } from "../../saved/shipped.ts";
-import { leadersOf, sitesOf } from "../../sites/sites.ts";
+import { leaderSitesOf, sitesOf } from "../../sites/sites.ts";
 import { MAIN_DESIGNS } from "../../standard-systems.ts";
 import type { FailureKind, System } from "../../system.ts";
 import { seriesOf } from "../../wanted-runs.ts";
@@ -25,6 +25,9 @@ import { FORMULA, withoutEstimates } from "./estimated.ts";
 import { countWritesIn, estimateLostTime, estimateOutage, timeoutOf } from "./harm.ts";
 import { estimateLatencies, slowestOf } from "./latency.ts";
 import { aftermathOf } from "./losses.ts";
+
+/** These failures strike a disk or its server. If that disk is shared, every node suffers. */
+const OF_STORAGE: ReadonlySet<FailureKind> = new Set(["disk", "sharedDisk", "diskFull", "diskStall", "storageServer"]);
 
 /** Adds an estimate for each series that has no runs. Only the main designs have the saved figures that it needs. */
 export function withEstimates(designs: readonly Topology[], given: Measurements): Measurements {
@@ -60,7 +63,9 @@ function estimateRate(topology: Topology, system: System, experiment: RateExperi
   const speedOf = (each: System): number => {
     const work = requestCostOf(each) + each.costs.engine;
     // The leaders of shards spread over all machines, or over those at the preferred site.
-    const preferred = each.sites?.find(({ name }) => name === leadersOf(each)[0] && !spreadsLeaders(topology, each));
+    const preferred = each.sites?.find(
+      ({ name }) => name === leaderSitesOf(each)[0] && !spreadsLeaders(topology, each),
+    );
     const leading = preferred?.machines ?? machinesOf(topology, each);
     const serving = experiment === "replicaRate" ? countReaders(topology, each) : isSharded(topology) ? leading : 1;
     return (serving * each.machines.cores) / work;
@@ -96,7 +101,7 @@ function estimateAge(topology: Topology, system: System): Duration {
 function estimateFailure(topology: Topology, system: System, kind: FailureKind): SeedValues {
   const arrangement = arrangementOf(topology, system);
   const [leader, replica] = arrangement.members;
-  const isOfSharedDisk = storageOf(topology, system) === "shared-disk" && /disk|storage/i.test(kind);
+  const isOfSharedDisk = storageOf(topology, system) === "shared-disk" && OF_STORAGE.has(kind);
   const struck = kind === "replica" ? replica : kind === "zone" || isOfSharedDisk ? leader?.site : leader;
   const aftermath = aftermathOf(topology, system, arrangement, struck === undefined ? [] : [struck]);
   const isDestroyed = kind === "disk" || kind === "sharedDisk";

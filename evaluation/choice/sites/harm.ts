@@ -3,7 +3,7 @@
 import { SECOND, type Duration } from "../../../host/time.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
 import { lossBoundOf } from "../../deployment.ts";
-import { leadersOf, roundTripBetween, sitesOf } from "../../sites/sites.ts";
+import { leaderSitesOf, roundTripBetween, sitesOf } from "../../sites/sites.ts";
 import type { System } from "../../system.ts";
 import { failoverTimeoutOf } from "../../timeouts.ts";
 import type { Aftermath } from "./losses.ts";
@@ -29,7 +29,7 @@ export function timeoutOf(topology: Topology, system: System): Duration {
 /** Returns the time span of the writes that are lost; Infinity for all data. */
 export function estimateLostTime(topology: Topology, system: System, { loses, remaining }: Aftermath): Duration {
   if (loses !== "last-writes") return loses === "nothing" ? 0 : Infinity;
-  const [leader = ""] = leadersOf(system);
+  const [leader = ""] = leaderSitesOf(system);
   const copies = remaining.filter(({ role }) => role !== "witness");
   const trip = Math.min(...copies.map(({ site }) => roundTripBetween(sitesOf(system), leader, site)));
   return lossBoundOf(topology) ?? Math.round(system.replication.lag + trip / 2);

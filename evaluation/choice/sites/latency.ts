@@ -4,7 +4,7 @@ import type { Duration } from "../../../host/time.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
 import { linkOf } from "../../hardware.ts";
 import { estimateSites, type Arrangement, type SiteLatency } from "../../sites/formula.ts";
-import { leadersOf, sitesOf } from "../../sites/sites.ts";
+import { leaderSitesOf, sitesOf } from "../../sites/sites.ts";
 import type { Latency, System } from "../../system.ts";
 import { durabilityOf, readPromiseOf, type Reader } from "../guarantees.ts";
 import { arrangementOf, spreadsLeaders, storageOf } from "./arrangement.ts";
@@ -23,7 +23,7 @@ export function estimateLatencies(topology: Topology, system: System, reader: Re
   if (!spreadsLeaders(topology, system)) return ofFirst;
   // The clients stay where they are, and each of them uses shards whose leaders are at every site.
   const sites = sitesOf(system);
-  const all = leadersOf(system).flatMap((site) =>
+  const all = leaderSitesOf(system).flatMap((site) =>
     estimateWithLeader(topology, { ...system, sites, leader: [site] }, reader),
   );
   return ofFirst.map(({ site, share }) => {

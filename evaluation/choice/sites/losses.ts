@@ -3,7 +3,7 @@
 import type { Topology } from "../../../topologies/definition/topology.ts";
 import { usesObjectStore } from "../../../topologies/definition/uses-object-store.ts";
 import { estimateSites, type Arrangement, type Estimate } from "../../sites/formula.ts";
-import { lossesOf, type Member } from "../../sites/sites.ts";
+import { isVoter, lossesOf, type Member } from "../../sites/sites.ts";
 import type { System } from "../../system.ts";
 import { durabilityOf } from "../guarantees.ts";
 import { arrangementOf, electsLeader, spreadsLeaders, storageOf } from "./arrangement.ts";
@@ -29,8 +29,6 @@ export interface Aftermath extends Pick<Estimate, "service" | "losesLeader" | "r
   /** What is gone at worst, if the disks are destroyed too. */
   readonly loses: "nothing" | "last-writes" | "everything";
 }
-
-const isVoter = ({ role }: Member): boolean => role === "voter";
 
 /** @param lost the names of whole sites, or members of the arrangement */
 export function aftermathOf(

@@ -1,7 +1,7 @@
 /** The changes to the sites of a system that are worth trying if no design fits. */
 
 import type { Duration } from "../../../host/time.ts";
-import { leadersOf, longestRoundTrip, machinesAt, membersOf } from "../../sites/sites.ts";
+import { leaderSitesOf, longestRoundTrip, machinesAt, placedMembersOf } from "../../sites/sites.ts";
 import { withSites } from "../../sites/with-sites.ts";
 import type { Site, System } from "../../system.ts";
 
@@ -28,7 +28,7 @@ const EDITS: Readonly<Record<SiteChange["kind"], (site: Site) => Partial<Site>>>
 export function listSiteChanges(system: System): SiteChange[][] {
   const { sites = [] } = system;
   const namesOf = (has: (site: Site) => boolean): string[] => sites.filter(has).map(({ name }) => name);
-  const [leader, ...leaders] = leadersOf(system);
+  const [leader, ...leaders] = leaderSitesOf(system);
   // The distance of a new site is a guess, which needs two sites to go by.
   const anywhere = [...namesOf(() => true), ...(system.machines.zones > 1 ? [undefined] : [])];
   const at = (kind: SiteChange["kind"], places: readonly (string | undefined)[]): SiteChange[] =>
@@ -62,7 +62,7 @@ export function listSiteChanges(system: System): SiteChange[][] {
 
 /** A new site is assumed to be as far from each other site as the farthest machines are from each other. */
 export function newSiteDistanceOf(system: System): Duration {
-  return longestRoundTrip(system.sites ?? [], membersOf(system, system.machines.count));
+  return longestRoundTrip(system.sites ?? [], placedMembersOf(system, system.machines.count));
 }
 
 export function withSiteChanges(system: System, changes: readonly SiteChange[]): System {

@@ -6,7 +6,7 @@ import { latencyBySite, measuredSiteLosses, type MeasuredSiteLoss } from "../../
 import { figureOf } from "../../figures/figures.ts";
 import type { Measurements } from "../../saved/measurements.ts";
 import { listSiteLosses } from "../../site-loss.ts";
-import { leadersOf, lossesOf } from "../../sites/sites.ts";
+import { leaderSitesOf, lossesOf } from "../../sites/sites.ts";
 import type { Latency, System } from "../../system.ts";
 import { readPromiseOf, type Reader } from "../guarantees.ts";
 import { arrangementOf } from "./arrangement.ts";
@@ -57,7 +57,7 @@ export function describeService(
   const mayBeOld = reader === "replica" && readPromiseOf(topology, reader) !== "linearizable";
   return {
     design: topology.id,
-    leader: leadersOf(measurements.system)[0] ?? "",
+    leader: leaderSitesOf(measurements.system)[0] ?? "",
     readAge: mayBeOld ? figureOf("replica-age", topology, measurements)?.value : undefined,
     clients: listClients(topology, withoutEstimates(measurements), reader),
   };

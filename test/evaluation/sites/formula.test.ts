@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { readSystem } from "../../../evaluation/choice/read-system.ts";
 import { estimateSites, type Arrangement, type Estimate } from "../../../evaluation/sites/formula.ts";
-import { leadersOf, lossesOf, membersOf, siteLossNeedsOf, sitesOf } from "../../../evaluation/sites/sites.ts";
+import { leaderSitesOf, lossesOf, placedMembersOf, siteLossNeedsOf, sitesOf } from "../../../evaluation/sites/sites.ts";
 import { STANDARD_SYSTEMS } from "../../../evaluation/standard-systems.ts";
 import { isMeasuredAlike, type System } from "../../../evaluation/system.ts";
 import { MILLISECOND, MINUTE } from "../../../host/time.ts";
@@ -13,7 +13,11 @@ function systemOf(file: object): System {
 }
 
 function estimate(system: System, lost: readonly string[] = [], changes: Partial<Arrangement> = {}): Estimate {
-  return estimateSites(system, { members: membersOf(system), waitsFor: "majority", reads: "leader", ...changes }, lost);
+  return estimateSites(
+    system,
+    { members: placedMembersOf(system), waitsFor: "majority", reads: "leader", ...changes },
+    lost,
+  );
 }
 
 /** Returns the whole milliseconds of an operation at each site. */
@@ -82,7 +86,7 @@ describe("after the loss of a site", () => {
       keepsWrites: false,
       service: { leader: "spare" },
     });
-    const members = membersOf(system);
+    const members = placedMembersOf(system);
     const withoutLeader = estimateSites(
       system,
       { members, waitsFor: "majority", reads: "leader" },
@@ -108,14 +112,14 @@ describe("after the loss of a site", () => {
 
 describe("the best site for the leader", () => {
   test("has the quickest writes on average", () => {
-    expect(leadersOf(systemOf({ sites: REGIONS }))).toEqual(["carolina", "finland", "taiwan"]);
-    expect(leadersOf(systemOf({ sites: REGIONS, leader: "taiwan" }))).toEqual(["taiwan", "carolina", "finland"]);
+    expect(leaderSitesOf(systemOf({ sites: REGIONS }))).toEqual(["carolina", "finland", "taiwan"]);
+    expect(leaderSitesOf(systemOf({ sites: REGIONS, leader: "taiwan" }))).toEqual(["taiwan", "carolina", "finland"]);
   });
 
   test("gives way to one from which all clients meet the need, and that takes other runs", () => {
     const sites = { ...TWO_TWO_ONE, east: { ...TWO_TWO_ONE.east, clients: 9 }, west: { machines: 1, clients: 1 } };
     const needing = (writeP99: string): System => systemOf({ sites, needs: { writeP99 } });
-    expect(["100ms", "80ms"].map((limit) => leadersOf(needing(limit))[0])).toEqual(["east", "central"]);
+    expect(["100ms", "80ms"].map((limit) => leaderSitesOf(needing(limit))[0])).toEqual(["east", "central"]);
     expect(isMeasuredAlike(needing("100ms"), needing("200ms"))).toBe(true);
     expect(isMeasuredAlike(needing("100ms"), needing("80ms"))).toBe(false);
   });

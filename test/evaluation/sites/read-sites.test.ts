@@ -4,7 +4,7 @@ import * as v from "valibot";
 import { describe, expect, test } from "vitest";
 import { listChangeable, readSystem, readWith } from "../../../evaluation/choice/read-system.ts";
 import { fieldAt } from "../../../evaluation/choice/system-fields.ts";
-import { membersOf } from "../../../evaluation/sites/sites.ts";
+import { placedMembersOf } from "../../../evaluation/sites/sites.ts";
 import { systemSchema } from "../../../evaluation/system-schema.ts";
 import { isMeasuredAlike } from "../../../evaluation/system.ts";
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
@@ -35,7 +35,7 @@ describe("a system file with sites", () => {
     expect(trips).toEqual(["1 30 60", "30 1 40", "60 40 1"]);
     expect(system.machines).toMatchObject({ count: 5, copies: 5, shards: 5, zones: 3 });
     expect(system.needs.siteLoss).toEqual({ lostTime: MINUTE, of: [["west"], ["east", "central"]] });
-    const members = membersOf(system).map(({ site, role }) => `${site} ${role}`);
+    const members = placedMembersOf(system).map(({ site, role }) => `${site} ${role}`);
     expect(members).toEqual(["central voter", "east voter", "east voter", "central standby", "west witness"]);
     expect(defaults).not.toContain(fieldAt("machines.copies"));
   });
@@ -56,7 +56,7 @@ describe("a system file with sites", () => {
   test("spreads a few copies over a large cluster", () => {
     const { system } = readSystem({ sites: sitesWith(3, { machines: 8 }), roundTrip: APART });
     expect(system.machines).toMatchObject({ count: 24, copies: 3, shards: 24 });
-    expect(membersOf(system).map(({ site }) => site)).toEqual(["s0", "s1", "s2"]);
+    expect(placedMembersOf(system).map(({ site }) => site)).toEqual(["s0", "s1", "s2"]);
   });
 
   test("gets a timeout for its farthest voter, but not for a standby, unless it states one", () => {
