@@ -1,5 +1,6 @@
 /** The constants of processor time, and how they are varied to see whether a figure depends on them. */
 
+import { DEFAULT_OPTIONS, type CpuCosts } from "../engine/base/options.ts";
 import { MICROSECOND, type Duration } from "../host/time.ts";
 import { DEFAULT_SYSTEM, type System } from "./system.ts";
 
@@ -54,6 +55,13 @@ export function variedSystem(system: System, variation: Variation | undefined): 
 /** Returns the least processor time of a request: its handling and its two messages. */
 export function requestCostOf({ costs }: Pick<System, "costs">): Duration {
   return costs.request + 2 * costs.message;
+}
+
+/** Returns what the engine must charge on an unchanged processor to take the time of `costs.engine`. */
+export function engineCostsOf({ costs }: Pick<System, "costs">): CpuCosts {
+  const { write, read, byte, tableEntry } = DEFAULT_OPTIONS.cpuCosts;
+  const factor = costs.engine / NOMINAL_COSTS.engine;
+  return { write: factor * write, read: factor * read, byte: factor * byte, tableEntry: factor * tableEntry };
 }
 
 /** Returns the constants in their usual proportion for which {@link requestCostOf} is the given time. */

@@ -3,9 +3,10 @@ import type { Load } from "../runs/load/load.ts";
 import { Distribution } from "../runs/metrics/distribution.ts";
 import type { RunMetrics } from "../runs/metrics/measure-run.ts";
 import { PLAN_SCHEMA, type Plan } from "../runs/plans/plan.ts";
+import { familyOf } from "../topologies/definition/family.ts";
 import type { ClusterSettings, Topology } from "../topologies/definition/topology.ts";
 import { usesObjectStore } from "../topologies/definition/uses-object-store.ts";
-import { requestCostOf } from "./costs.ts";
+import { engineCostsOf, NOMINAL_COSTS, requestCostOf } from "./costs.ts";
 import { clusterOf } from "./deployment.ts";
 import { hardwareOf, linkOf, objectStoreOf, type Reduction } from "./hardware.ts";
 import { storageTimeOf } from "./object-store.ts";
@@ -87,7 +88,12 @@ export function planOf(
 ): Plan {
   const scale = scaleOf(system, size);
   const cluster = clusterOf(topology, system);
-  const hardware = hardwareOf(system, reduction);
+  // The processor would apply `costs.engine` also to the times that a user's design states with `host.cpu`. So such a
+  // design gets that cost through the options of its engine.
+  const isBuiltIn = familyOf(topology.id) !== "other";
+  const costs = isBuiltIn ? system.costs : { ...system.costs, engine: NOMINAL_COSTS.engine };
+  const hardware = hardwareOf({ ...system, costs }, reduction);
+  const engine = { ...engineOf(topology, system, scale), ...(!isBuiltIn && { cpuCosts: engineCostsOf(system) }) };
   // In a saturated cluster, the true shares decide which copies the reads keep busy.
   const shares = load.inFlight === undefined ? measuredSharesOf(system) : sitesOf(system).map(({ clients }) => clients);
   const whole = {
@@ -105,7 +111,7 @@ export function planOf(
     scenario: name,
     topology: topology.id,
     seed,
-    cluster: { ...cluster, engine: engineOf(topology, system, scale), settings: { ...cluster.settings, ...settings } },
+    cluster: { ...cluster, engine, settings: { ...cluster.settings, ...settings } },
     ...hardware,
     ...(usesObjectStore(topology) ? { objectStore: objectStoreOf(system, reduction) } : {}),
     // The server has as much memory as a node.

@@ -112,3 +112,13 @@ describe("throughput", () => {
     },
   );
 });
+
+test("the engine of a user's design takes the system's time, and its own work the time that it states", () => {
+  const topology = completeTopology({
+    operations: ["read", "write"],
+    serve: () => () => Promise.resolve({ ok: true }),
+  });
+  const { processors, cluster } = EXPERIMENTS.rest.plan({ system: RACK, topology, size: "quick", seed: 1 });
+  expect(processors?.costPerMille).toBe(1_000);
+  expect(cluster.engine.cpuCosts?.write).toBe(RACK.costs.engine);
+});
