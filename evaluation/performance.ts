@@ -87,6 +87,11 @@ const CHECKS = [
  * seeds.
  */
 const CONFIRMING_SHARE = 0.9;
+/**
+ * A run at full speed spans about a tenth of a second, so the seeds of one design differ by a fifth. If a rate reaches
+ * this `share` of the estimate, a run with more operations, by the factor `length`, decides whether it is really lower.
+ */
+const DOUBTFUL = { share: 0.75, length: 4 } as const;
 
 /** The timeouts with which throughput is measured. */
 const PATIENT: System["timeouts"] = { detection: 3 * SECOND, election: 0, lease: 30 * SECOND };
@@ -188,25 +193,35 @@ function* checkAtFullSpeed(estimate: SeedValues, conditions: Conditions, readFro
   const expected = Math.min(offered, estimate["rate"] ?? 0);
   let before = 0;
   for (const { times, minGrowth } of CHECKS) {
-    const rate = rateOf(
-      yield fullSpeedPlan(conditions, readFrom, times * clusterInFlightOf(conditions)),
-      conditions,
-      UNREDUCED,
-    );
+    const inFlight = times * clusterInFlightOf(conditions);
+    const rate = rateOf(yield fullSpeedPlan(conditions, readFrom, inFlight), conditions, UNREDUCED);
     if (rate >= CONFIRMING_SHARE * expected) break;
-    if (rate <= minGrowth * before) return { ...estimate, rate: Math.max(rate, before) };
+    if (rate <= minGrowth * before) {
+      const best = Math.max(rate, before);
+      if (best < DOUBTFUL.share * expected) return { ...estimate, rate: best };
+      const longer = rateOf(
+        yield fullSpeedPlan(conditions, readFrom, inFlight, DOUBTFUL.length),
+        conditions,
+        UNREDUCED,
+      );
+      return longer >= CONFIRMING_SHARE * expected ? estimate : { ...estimate, rate: Math.max(longer, best) };
+    }
     before = rate;
   }
   return estimate;
 }
 
-/** Returns a plan that keeps a number of requests in progress on the system's own machines. */
-export function fullSpeedPlan(conditions: Conditions, readFrom: ReadFrom, inFlight: number): Plan {
+/**
+ * Returns a plan that keeps a number of requests in progress on the system's own machines.
+ *
+ * @param length multiplies the number of operations
+ */
+export function fullSpeedPlan(conditions: Conditions, readFrom: ReadFrom, inFlight: number, length = 1): Plan {
   // A run shorter than that of the estimate would have colder caches.
   const load = saturatingLoad(
     conditions,
     inFlight,
-    scaleOf(conditions.system, conditions.size).operations + 4 * inFlight,
+    length * (scaleOf(conditions.system, conditions.size).operations + 4 * inFlight),
   );
   const plan = saturatingPlan(conditions, { ...load, readFrom }, UNREDUCED);
   // At full speed, the flushes of a scale model's small write buffer would be the limit.
