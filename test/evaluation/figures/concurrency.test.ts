@@ -14,6 +14,10 @@ test("distance raises the requests in progress only for a design whose writes wa
   expect(acrossRegions("raft:read-index", 71 * MILLISECOND)).toBeGreaterThan(10_000);
 });
 
+test("a design whose writes wait for uploads needs the requests of two of them", () => {
+  expect(acrossRegions("object-store:writer", 200 * MILLISECOND)).toBe(2 * 8_000);
+});
+
 test("every machine that accepts writes needs requests of its own", () => {
   expect(acrossRegions("sharded:read-index", MILLISECOND)).toBe(3 * 512);
 });
