@@ -106,7 +106,7 @@ describe("a system", () => {
   });
 
   test("pays for a costlier request once, and not with each message", async () => {
-    const costs = { ...SMALL.costs, request: 150 * MICROSECOND };
+    const costs = { ...SMALL.costs, request: 10 * SMALL.costs.request };
     const shareOf = async (system: System): Promise<number> =>
       Number((await measure("rate", "wal-stream:semi", system))["rate"]) /
       Number((await measure("rate", "single", system))["rate"]);
