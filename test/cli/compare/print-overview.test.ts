@@ -41,6 +41,16 @@ test("the overview has eight rows and names the option for the others", () => {
   expect([main, all].map((text) => text.includes("start --all"))).toEqual([true, false]);
 });
 
+test.each([80, 100])(
+  "with the results of all seeds, the overview and its title fit 30 lines of %i columns",
+  (width) => {
+    const out = textTerminal("en", false, width);
+    printOverview(out, reportOf([[single, [holding(1)]]]), comparedBy({}), "out");
+    // This report takes its cells from the shipped results, and the line that says so stands for the title.
+    expect(out.text.trimEnd().split("\n").length).toBeLessThanOrEqual(30);
+  },
+);
+
 test("the command for all rows names the folder, so that it finds the report", () => {
   const out = textTerminal("en", false);
   printOverview(out, reportOf([[single, [holding(1)]]]), comparedBy({}), "elsewhere");
