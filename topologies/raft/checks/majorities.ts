@@ -5,6 +5,7 @@ import type { Configuration } from "../core/configuration.ts";
 import type { CoreInspection } from "../core/inspection.ts";
 import { hostOf } from "../group/members.ts";
 import type { RaftNodeState } from "../node.ts";
+import { majorityOf } from "./core-invariant.ts";
 
 /**
  * Determines which hosts a cluster depends on. Nodes may know different configurations while the membership changes.
@@ -17,7 +18,7 @@ export function electorates(nodes: ReadonlyMap<string, NodeState>): string[][] {
 }
 
 /**
- * Returns every minimal set of hosts that has a majority in each configuration. A host counts only if it still runs the
+ * Returns the minimal sets of hosts that have a majority in each configuration. A host counts only if it still runs the
  * member that the configuration names: after losing its disk it is a different member. Hosts with damaged disks do not
  * count, since the damage may be found at any time.
  */
@@ -29,7 +30,7 @@ export function majorities(
   return commonMajorities(config, [nodes], damaged);
 }
 
-/** Returns every minimal set of hosts that has a majority in each of several groups that share the hosts. */
+/** Returns the minimal sets of hosts that have a majority in each of several groups that share the hosts. */
 export function commonMajorities(
   config: ClusterConfig,
   groups: readonly ReadonlyMap<string, NodeState>[],
@@ -38,20 +39,18 @@ export function commonMajorities(
   const known = groups.flatMap((nodes) => votersOf(nodes).map((voters) => ({ nodes, voters })));
   const all = nodeNames(config);
   const { full } = membersOf(config);
-  if (known.length === 0) return subsets(full, (hosts) => hosts.length > full.length / 2);
+  if (known.length === 0) return findMinimalSets(full, [majorityAmong(full)]);
   const hosts = all.filter((host) => known.some(({ voters }) => voters.some((voter) => hostOf(voter) === host)));
-  const enough = (chosen: readonly string[]): boolean =>
-    known.every(({ nodes, voters }) => {
-      const counted = voters.filter((voter) => {
-        const host = hostOf(voter);
-        return chosen.includes(host) && coreOf(nodes.get(host))?.id === voter && !damaged.has(host);
-      });
-      return counted.length > voters.length / 2;
-    });
-  const found = subsets(hosts, enough);
-  // More disks are lost than the cluster tolerates, so no set would be sufficient: fall back to a majority of all
-  // hosts.
-  return found.length > 0 ? found : subsets(hosts, (chosen) => chosen.length > hosts.length / 2);
+  const quorums = known.map(({ nodes, voters }) => ({
+    hosts: voters
+      .filter((voter) => coreOf(nodes.get(hostOf(voter)))?.id === voter)
+      .map(hostOf)
+      .filter((host) => hosts.includes(host) && !damaged.has(host)),
+    needed: majorityOf(voters),
+  }));
+  // If more disks are lost than the cluster tolerates, no set is sufficient: fall back to a majority of all hosts.
+  const isPossible = quorums.every((quorum) => quorum.hosts.length >= quorum.needed);
+  return findMinimalSets(hosts, isPossible ? quorums : [majorityAmong(hosts)]);
 }
 
 /** Returns the voters of every configuration that is or may still come into effect, without duplicates. */
@@ -77,24 +76,47 @@ function coreOf(state: NodeState | undefined): CoreInspection | undefined {
   return (state as RaftNodeState | undefined)?.core;
 }
 
-/** Returns the minimal sufficient subsets: none contains another. Smaller ones come first. */
-function subsets(hosts: readonly string[], isEnough: (chosen: readonly string[]) => boolean): string[][] {
-  const found: string[][] = [];
-  for (let size = 1; size <= hosts.length; size++) {
-    for (const chosen of chosenOf(hosts, size)) {
-      if (isEnough(chosen) && !found.some((smaller) => smaller.every((host) => chosen.includes(host)))) {
-        found.push(chosen);
-      }
-    }
-  }
-  return found;
+/** A sufficient set has at least `needed` of these hosts. */
+interface Quorum {
+  readonly hosts: readonly string[];
+  readonly needed: number;
 }
 
-function chosenOf(hosts: readonly string[], size: number, from = 0, chosen: readonly string[] = []): string[][] {
-  if (chosen.length === size) return [[...chosen]];
-  const found: string[][] = [];
-  for (let at = from; at < hosts.length; at++) {
-    found.push(...chosenOf(hosts, size, at + 1, [...chosen, hosts[at] as string]));
-  }
-  return found;
+function majorityAmong(hosts: readonly string[]): Quorum {
+  return { hosts, needed: majorityOf(hosts) };
+}
+
+/**
+ * The number of sufficient sets that are examined. That is all of them for up to 13 hosts. Their number doubles with each
+ * further host, and a run needs only one.
+ */
+const MAX_EXAMINED = 4_096;
+
+/** Returns sufficient sets from which no host can be left out: the smaller ones first, then in the order of the hosts. */
+function findMinimalSets(hosts: readonly string[], quorums: readonly Quorum[]): string[][] {
+  /** How many more hosts each quorum can do without. */
+  const margins = quorums.map((quorum) => ({ hosts: quorum.hosts, spare: quorum.hosts.length - quorum.needed }));
+  const marginsOf = hosts.map((host) => margins.filter((margin) => margin.hosts.includes(host)));
+  const isNeeded = (place: number): boolean => marginsOf[place]?.some(({ spare }) => spare === 0) === true;
+  const found: (readonly number[])[] = [];
+  let examined = 0;
+  // Each host is first left out if possible, so the very first set is a minimal one.
+  const decide = (place: number, kept: readonly number[]): void => {
+    const own = marginsOf[place];
+    if (own === undefined) {
+      examined++;
+      if (kept.every(isNeeded)) found.push(kept);
+      return;
+    }
+    if (!isNeeded(place)) {
+      for (const margin of own) margin.spare--;
+      decide(place + 1, kept);
+      for (const margin of own) margin.spare++;
+    }
+    if (own.length > 0 && examined < MAX_EXAMINED) decide(place + 1, [...kept, place]);
+  };
+  decide(0, []);
+  // The search finds sets of the same size in the opposite of the hosts' order.
+  found.reverse().sort((one, other) => one.length - other.length);
+  return found.map((places) => places.map((place) => hosts[place] as string));
 }

@@ -2,7 +2,7 @@ import { commonMajorities, electorates as electoratesOf } from "../../raft/check
 import type { ClusterConfig, NodeState } from "../../definition/topology.ts";
 import { groupsIn } from "./group-views.ts";
 
-/** Every smallest set of hosts that has a majority in every group. */
+/** The minimal sets of hosts that have a majority in every group. */
 export function cores(
   config: ClusterConfig,
   nodes: ReadonlyMap<string, NodeState>,

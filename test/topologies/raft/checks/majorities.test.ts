@@ -1,7 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { electorates, majorities } from "../../../../topologies/raft/checks/majorities.ts";
+import { SECOND } from "../../../../host/time.ts";
+import { commonMajorities, electorates, majorities } from "../../../../topologies/raft/checks/majorities.ts";
+import { raftReadIndex } from "../../../../topologies/raft/raft.ts";
 import type { RaftNodeState } from "../../../../topologies/raft/node.ts";
 import type { NodeState } from "../../../../topologies/definition/topology.ts";
+import { clientDoing, planOf, read, runOn, write } from "../../../runs/support/scripted.ts";
 
 const CONFIG = { replicas: 4, engine: {} };
 
@@ -79,6 +82,45 @@ describe("a core is a minimal set of hosts with a majority of the voters that st
   test("even if some nodes have not learned of a later configuration", () => {
     const behind: Known = { committed: [3, A, B, C, D] };
     expect(majorities(CONFIG, nodes({ [A]: { committed: [9, A] }, [B]: behind, [C]: behind }), NONE)).toEqual([[A]]);
+  });
+
+  test("with the smaller sets first, which saved plans rely on", () => {
+    const group = (...hosts: string[]) =>
+      nodes(Object.fromEntries(hosts.map((host) => [host, { committed: [7, ...hosts] } as const])));
+    expect(commonMajorities(CONFIG, [group(A, C, D), group(B, C, D)], NONE)).toEqual([
+      [C, D],
+      [A, B, C],
+      [A, B, D],
+    ]);
+  });
+});
+
+describe("a large cluster", () => {
+  const coresOf = (size: number): string[][] => majorities({ ...CONFIG, replicas: size - 1 }, new Map(), NONE);
+
+  test("has all its majorities as cores, up to 13 nodes", () => {
+    expect(new Set(coresOf(13).map(String)).size).toBe(1_716);
+  });
+
+  test.each([21, 101])("of %i nodes gets only some of them, each a bare majority", (size) => {
+    const cores = coresOf(size);
+    expect(new Set(cores.map((core) => new Set(core).size))).toEqual(new Set([(size + 1) / 2]));
+    // Generated plans choose one of 60.
+    expect(cores.length).toBeGreaterThanOrEqual(60);
+    expect(cores.length).toBeLessThanOrEqual(4_096);
+  });
+
+  test("of 21 nodes is healed, and takes less than ten times the events of 5", { tags: ["slow"] }, async () => {
+    const clients = [clientDoing("client", [write("k", "1"), read("k")])];
+    const runWith = (size: number) =>
+      runOn(
+        raftReadIndex,
+        planOf(clients, { cluster: { ...CONFIG, replicas: size - 1 }, healing: { after: SECOND, core: 7 } }),
+      );
+    const [small, large] = [await runWith(5), await runWith(21)];
+    expect([small.verdict, large.verdict]).toEqual(["holds", "holds"]);
+    expect(large.healedAt).toBeDefined();
+    expect(large.events).toBeLessThan(10 * small.events);
   });
 });
 
