@@ -12,7 +12,8 @@ import {
   type RequestOptions,
   type Service,
 } from "./network.ts";
-import { partOf } from "./slab.ts";
+import { shortLived } from "./short-lived.ts";
+import { partOf, Slab } from "./slab.ts";
 import { MILLISECOND } from "./time.ts";
 import { warnings } from "./warnings.ts";
 import { withoutStack } from "./without-stack.ts";
@@ -26,6 +27,25 @@ export type RequestHost = Pick<LocalHost, "clock" | "spawn" | "fatal">;
 /** The part of the network that requests need. */
 export type RequestTransport = Pick<Network, "listen" | "connect">;
 
+/** A connection that may offer shorter ways, which save a copy and two promises for each message. */
+export interface RequestConnection extends Connection {
+  /** Like `send`, but keeps the bytes instead of a copy, and returns no promise if there is nothing to wait for. */
+  sendOwned?(message: Uint8Array): Promise<void> | undefined;
+
+  /**
+   * @param handle while the call waits, it may pass messages to this function instead of returning them. If the function
+   *   ends the connection, the call returns undefined
+   */
+  receive(handle?: (message: Uint8Array) => void): Promise<Uint8Array | undefined>;
+}
+
+/** Learns when a request arrives and when it is answered. */
+export interface AnswerWatch {
+  /** Returns a number that identifies the request until it is answered. */
+  noteArrival(): number;
+  noteAnswer(request: number): void;
+}
+
 /**
  * Implements requests and replies on top of connections, for simulated and real networks. There is one connection per
  * peer. It carries many requests at a time, each with its own deadline.
@@ -35,7 +55,7 @@ export class Requests {
   private readonly transport: RequestTransport;
   /** One for each peer. There are few, and comparing them takes less time than to build a text as the key of a map. */
   private channels: readonly Channel[] = [];
-  private readonly frames = new FrameBuffer();
+  private readonly frames: FrameSender;
   /** The last deadline below a millisecond with which a channel to each peer was opened. */
   private shortDeadlines: Map<string, number> | undefined;
 
@@ -43,11 +63,12 @@ export class Requests {
   constructor(node: RequestHost, transport: RequestTransport) {
     this.node = node;
     this.transport = transport;
+    this.frames = new FrameSender(node);
   }
 
   /** @throws NetworkError EADDRINUSE */
-  serve(port: number, handler: RequestHandler): Service {
-    const service = new RequestService(this.node, this.transport.listen(port), handler, this.frames);
+  serve(port: number, handler: RequestHandler, watch?: AnswerWatch): Service {
+    const service = new RequestService(this.node, this.transport.listen(port), handler, this.frames, watch);
     service.start();
     return service;
   }
@@ -113,7 +134,7 @@ class Channel {
   private readonly node: RequestHost;
   private readonly transport: RequestTransport;
   private readonly peer: string;
-  private readonly frames: FrameBuffer;
+  private readonly frames: FrameSender;
   private readonly onRetire: () => void;
   /**
    * In the order in which they were made. Most replies arrive in this order too, so a search ends at the first entry.
@@ -125,7 +146,7 @@ class Channel {
   private retired = false;
 
   /** @param onRetire called when the channel accepts no more requests */
-  constructor(node: RequestHost, transport: RequestTransport, to: Endpoint, frames: FrameBuffer, onRetire: () => void) {
+  constructor(node: RequestHost, transport: RequestTransport, to: Endpoint, frames: FrameSender, onRetire: () => void) {
     this.node = node;
     this.transport = transport;
     this.to = to;
@@ -149,7 +170,7 @@ class Channel {
       entry.timer = this.node.clock.timer(deadline, () => {
         this.expire(entry);
       });
-      if (connection !== undefined) this.transmit(connection, id, payload);
+      if (connection !== undefined) this.frames.send(connection, id, payload);
     });
   }
 
@@ -166,7 +187,7 @@ class Channel {
   }
 
   private async run(): Promise<void> {
-    let connection: Connection;
+    let connection: RequestConnection;
     try {
       connection = await this.transport.connect(this.to);
     } catch (error) {
@@ -180,26 +201,20 @@ class Channel {
     }
     this.connection = connection;
     for (const { id, payload } of this.pending) {
-      if (payload !== undefined) this.transmit(connection, id, payload);
+      if (payload !== undefined) this.frames.send(connection, id, payload);
     }
+    const settle = (message: Uint8Array): void => this.settle(message);
     try {
       for (;;) {
-        const message = await connection.receive();
+        const message = await connection.receive(settle);
         if (message === undefined) break;
-        this.settle(message);
+        settle(message);
       }
     } catch (error) {
       if (!isNetworkError(error)) throw error;
     }
     connection.close();
     this.end("ECONNRESET");
-  }
-
-  private transmit(connection: Connection, id: number, payload: Uint8Array): void {
-    // If sending fails, the connection has failed. The loop that receives replies sees that too, and reports it.
-    connection.send(this.frames.encode(id, payload)).catch((error: unknown) => {
-      if (!isNetworkError(error)) this.node.fatal(error);
-    });
   }
 
   private settle(message: Uint8Array): void {
@@ -253,15 +268,23 @@ class RequestService implements Service {
   private readonly node: RequestHost;
   private readonly listener: Listener;
   private readonly handler: RequestHandler;
-  private readonly frames: FrameBuffer;
+  private readonly frames: FrameSender;
+  private readonly watch: AnswerWatch | undefined;
   private readonly connections = new Set<Connection>();
   private closed = false;
 
-  constructor(node: RequestHost, listener: Listener, handler: RequestHandler, frames: FrameBuffer) {
+  constructor(
+    node: RequestHost,
+    listener: Listener,
+    handler: RequestHandler,
+    frames: FrameSender,
+    watch?: AnswerWatch,
+  ) {
     this.node = node;
     this.listener = listener;
     this.handler = handler;
     this.frames = frames;
+    this.watch = watch;
     this.local = listener.local;
   }
 
@@ -296,20 +319,20 @@ class RequestService implements Service {
     }
   }
 
-  private async read(connection: Connection): Promise<void> {
+  private async read(connection: RequestConnection): Promise<void> {
+    const crash = (error: unknown): void => this.node.fatal(error);
+    const begin = (message: Uint8Array): void => {
+      // Do not await the answer, so that several requests can be in progress. Do not start a task for it either, since
+      // each task costs an event.
+      if (message.length >= HEADER) this.answer(connection, message).catch(crash);
+      else connection.reset();
+    };
     try {
       for (;;) {
-        const message = await connection.receive();
+        const message = await connection.receive(begin);
         if (message === undefined) break;
-        if (message.length < HEADER) {
-          connection.reset();
-          break;
-        }
-        // Do not await the answer, so that several requests can be in progress. Do not start a task for it either,
-        // since each task costs an event.
-        this.answer(connection, message).catch((error: unknown) => {
-          this.node.fatal(error);
-        });
+        begin(message);
+        if (message.length < HEADER) break;
       }
     } catch (error) {
       if (!isNetworkError(error)) throw error;
@@ -319,37 +342,34 @@ class RequestService implements Service {
   }
 
   private async answer(connection: Connection, message: Uint8Array): Promise<void> {
+    const request = this.watch?.noteArrival() ?? 0;
     const reply = await this.handler(partOf(message, HEADER), connection.peer);
-    if (!this.connections.has(connection)) return;
-    connection.send(this.frames.encode(frameId(message), reply)).catch((error: unknown) => {
-      // After a network error, the client is gone, so nobody needs the reply.
-      if (!isNetworkError(error)) this.node.fatal(error);
-    });
+    this.watch?.noteAnswer(request);
+    if (this.connections.has(connection)) this.frames.send(connection, frameId(message), reply);
   }
 }
 
-const LARGEST_KEPT = 65_536;
+/** Sends the requests and replies of one node. */
+class FrameSender {
+  private readonly slab = new Slab();
+  private readonly onError: (error: unknown) => void;
 
-/**
- * Builds the frames of one node in a single reused buffer. This is safe because send() copies them before it returns.
- */
-class FrameBuffer {
-  private buffer = new Uint8Array(1024);
+  constructor(node: RequestHost) {
+    // After a network error, the connection has failed. The loop that receives from it sees that too, and handles it.
+    this.onError = shortLived((error) => {
+      if (!isNetworkError(error)) node.fatal(error);
+    });
+  }
 
-  /** @returns a view that the next call overwrites */
-  encode(id: number, payload: Uint8Array): Uint8Array {
-    const length = HEADER + payload.length;
-    let { buffer } = this;
-    if (length > buffer.length) {
-      buffer = new Uint8Array(Math.max(length, Math.min(2 * buffer.length, LARGEST_KEPT)));
-      if (buffer.length <= LARGEST_KEPT) this.buffer = buffer;
-    }
-    buffer[0] = id;
-    buffer[1] = id >>> 8;
-    buffer[2] = id >>> 16;
-    buffer[3] = id >>> 24;
-    buffer.set(payload, HEADER);
-    return buffer.subarray(0, length);
+  send(connection: RequestConnection, id: number, payload: Uint8Array): void {
+    const frame = this.slab.take(HEADER + payload.length);
+    frame[0] = id;
+    frame[1] = id >>> 8;
+    frame[2] = id >>> 16;
+    frame[3] = id >>> 24;
+    frame.set(payload, HEADER);
+    const sent = connection.sendOwned === undefined ? connection.send(frame) : connection.sendOwned(frame);
+    sent?.catch(this.onError);
   }
 }
 

@@ -21,6 +21,10 @@ export class IncomingStream {
   private early: Map<number, Segment> | undefined;
   private unread: Unread[] = [];
   private discarding = false;
+  /** What the latest waiting call was given to handle messages at once. */
+  private handler: ((message: Uint8Array) => void) | undefined;
+  /** Whether that handler is running. Its call does not count as waiting then, so nothing wakes it. */
+  private isHandling = false;
   /** True when the peer's FIN and everything before it have been received. */
   finished = false;
 
@@ -48,7 +52,8 @@ export class IncomingStream {
     return next.bytes;
   }
 
-  wait(): Promise<Uint8Array | undefined> {
+  wait(handler?: (message: Uint8Array) => void): Promise<Uint8Array | undefined> {
+    this.handler = handler;
     return this.receivers.wait();
   }
 
@@ -61,6 +66,7 @@ export class IncomingStream {
       this.early.set(segment.sequence, segment);
       return;
     }
+    if (segment.kind === "data" && this.canHandleAtOnce) return this.handleAtOnce(segment);
     let readable = this.advance(segment);
     for (;;) {
       const next = this.early?.get(this.expected);
@@ -75,7 +81,7 @@ export class IncomingStream {
   discard(): void {
     this.discarding = true;
     for (const { bytes } of this.unread.splice(0)) this.connection.other.outgoing.read(bytes.length);
-    this.receivers.wakeAll(undefined);
+    if (!this.isHandling) this.receivers.wakeAll(undefined);
   }
 
   /** Drops all unread messages. */
@@ -86,19 +92,49 @@ export class IncomingStream {
 
   /** @param reason creates an error for each waiting call */
   failAll(reason: () => Error): void {
-    this.receivers.failAll(reason);
+    if (!this.isHandling) this.receivers.failAll(reason);
+  }
+
+  /** Whether a running node waits with a handler, and no further message becomes readable with the next one. */
+  private get canHandleAtOnce(): boolean {
+    const { incarnation } = this.connection;
+    const isAlone = this.early === undefined || this.early.size === 0;
+    const isAwaited = this.handler !== undefined && this.receivers.length === 1;
+    return isAwaited && isAlone && incarnation.alive && !incarnation.paused;
+  }
+
+  /** Has the same effect as if the waiting call returned the message, and the node handled it and waited again. */
+  private handleAtOnce(segment: Segment): void {
+    const { connection, receivers } = this;
+    this.pass(segment);
+    const bytes = this.takeBytes(segment);
+    connection.other.outgoing.read(bytes.length);
+    receivers.enterFirst();
+    this.isHandling = true;
+    this.handler?.(bytes);
+    this.isHandling = false;
+    if (!connection.isOpen) receivers.hand(undefined);
+  }
+
+  /** Moves on to the segment after this one, which must be the next in order. */
+  private pass({ stream, sequence }: Segment): void {
+    const { kernel } = this;
+    kernel.assert(stream === this.connection.other.outgoing, "a connection delivers only what its peer has sent");
+    kernel.assert(sequence === this.expected && !this.finished, "a connection delivers in order, up to its FIN");
+    this.expected = sequence + 1;
+  }
+
+  private takeBytes(segment: Segment): Uint8Array {
+    this.kernel.assert(segment.content !== undefined, "a connection delivers each message only once");
+    this.connection.host.handleMessage();
+    return segment.takeBytes();
   }
 
   /** Handles the next segment in order. @returns whether the node has something new to read */
   private advance(segment: Segment): boolean {
     const { kernel } = this;
     const sender = this.connection.other.outgoing;
-    kernel.assert(segment.stream === sender, "a connection delivers only what its peer has sent");
-    kernel.assert(
-      segment.sequence === this.expected && !this.finished,
-      "a connection delivers in order, up to its FIN",
-    );
-    this.expected = segment.sequence + 1;
+    this.pass(segment);
     if (segment.kind === "ack") {
       this.connection.established();
       return false;
@@ -108,9 +144,7 @@ export class IncomingStream {
       this.finished = true;
       return true;
     }
-    kernel.assert(segment.content !== undefined, "a connection delivers each message only once");
-    const bytes = segment.takeBytes();
-    this.connection.host.handleMessage();
+    const bytes = this.takeBytes(segment);
     if (this.discarding) {
       sender.read(bytes.length);
       return false;

@@ -17,6 +17,7 @@ import { never, type Incarnation } from "../incarnation.ts";
 import { Handshake } from "./handshake.ts";
 import type { HeldPorts } from "./held-ports.ts";
 import type { HostStack } from "./host-stack.ts";
+import { OpenRequests } from "./open-requests.ts";
 
 /** The network as seen by one incarnation. After the incarnation has ended, its calls have no effect. */
 export class NodeNetwork implements Network {
@@ -25,8 +26,7 @@ export class NodeNetwork implements Network {
   private readonly host: HostStack;
   private readonly incarnation: Incarnation;
   private readonly requests: Requests;
-  /** When each request that the node has not answered yet arrived, in order. */
-  private readonly open = new Set<{ readonly since: number }>();
+  private readonly open: OpenRequests;
 
   constructor(host: HostStack, incarnation: Incarnation, node: RequestHost) {
     this.hostName = host.name;
@@ -34,6 +34,7 @@ export class NodeNetwork implements Network {
     this.host = host;
     this.incarnation = incarnation;
     this.requests = new Requests(node, this);
+    this.open = new OpenRequests(host.kernel);
     host.retireConnection = shortLived((connection) => this.requests.retire(connection));
   }
 
@@ -82,21 +83,14 @@ export class NodeNetwork implements Network {
   }
 
   serve(port: number, handler: RequestHandler): Service {
-    const service = this.requests.serve(port, (request, from) => {
-      const arrived = { since: this.host.kernel.now };
-      const answered = (): void => void this.open.delete(arrived);
-      this.open.add(arrived);
-      const reply = handler(request, from);
-      reply.then(answered, answered);
-      return reply;
-    });
+    const service = this.requests.serve(port, handler, this.open);
     this.host.fabric.names?.listening(this.hostName, service.local.port, true);
     return service;
   }
 
   /** Returns how many requests the node has received before a moment and not answered. */
   unanswered(before: number): number {
-    return [...this.open].filter(({ since }) => since < before).length;
+    return this.open.countOlder(before);
   }
 
   request(to: Endpoint, request: Uint8Array, options: RequestOptions): Promise<Uint8Array> {

@@ -49,6 +49,11 @@ export class Waiters<T> {
     });
   }
 
+  /** Makes the task of the first waiting call the current one, and lets the call go on waiting. */
+  enterFirst(): void {
+    this.kernel.enter(this.list[0]?.task);
+  }
+
   /** Passes a value to the first waiting call in a separate event, so that each event resumes at most one task. */
   wake(value: T): void {
     const waiter = this.list.shift();

@@ -367,6 +367,41 @@ describe("requests", () => {
     expect(codes).toEqual(["ECONNRESET", "ECONNREFUSED", "fulfilled"]);
   });
 
+  it("reach the handler of a paused server only when it resumes", async () => {
+    const world = new World();
+    const handledAt: number[] = [];
+    const machine = server(world, (request) => {
+      handledAt.push(world.now);
+      return Promise.resolve(request);
+    });
+    client(world, async (host) => {
+      await host.net.request(SERVER, bytesOf(1), { deadline: SECOND });
+      await host.clock.sleep(100 * MILLISECOND);
+      await host.net.request(SERVER, bytesOf(2), { deadline: SECOND });
+    });
+    world.at(50 * MILLISECOND, () => machine.pause());
+    world.at(500 * MILLISECOND, () => machine.resume());
+    await world.run();
+    expect(handledAt.map((time) => time >= 500 * MILLISECOND)).toEqual([false, true]);
+  });
+
+  it("fail with ECONNRESET if their handler closes the service at once", async () => {
+    const world = new World();
+    world.host("server", async (host) => {
+      const service = host.net.serve(80, (request) => {
+        if (request[0] === 2) service.close();
+        return Promise.resolve(request);
+      });
+      await Promise.resolve();
+    });
+    const outcomes: unknown[] = [];
+    client(world, async (host) => {
+      for (const n of [1, 2]) outcomes.push(await codeOf(host.net.request(SERVER, bytesOf(n), { deadline: SECOND })));
+    });
+    expect((await world.run()).crashes).toEqual([]);
+    expect(outcomes).toEqual(["fulfilled", "ECONNRESET"]);
+  });
+
   it("on a lossy network get the right replies, and are never handled twice", { tags: ["slow"] }, async () => {
     let handledInAll = 0;
     for (let seed = 0; seed < 20; seed++) {
