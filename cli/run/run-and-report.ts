@@ -12,6 +12,8 @@ import { ExitCode, exitCodeOf } from "../shell/exit-code.ts";
 import { OtherRunError } from "./other-run.ts";
 import { checkOutput, OutputError } from "../../files/output-file.ts";
 import { Progress } from "../shell/progress.ts";
+import { tuneForModels } from "../shell/v8-options.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { nameConclusion } from "../reporters/conclusion.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
 import type { RunTitle } from "../reporters/reporter.ts";
@@ -22,7 +24,7 @@ import { parseRunOptions } from "./run-options.ts";
 import { RunFile } from "./saved-run.ts";
 import { tellFirstFailure } from "./tell-first-failure.ts";
 import { withWatchedRunner } from "../workers/watched-runner.ts";
-import { seedsToRun, type SuiteRequest } from "./suite-request.ts";
+import { seedsToRun, subjectsOf, type SuiteRequest } from "./suite-request.ts";
 import { SuiteRun, type SuiteRunOptions } from "./suite-runner.ts";
 import { labelled, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { wordsOf } from "../../terminal/usage-error.ts";
@@ -96,6 +98,10 @@ export async function runSuite(
   file?: RunFile,
   started?: SeedThread,
 ): Promise<SuiteReport> {
+  const { time, bail } = request.options;
+  const isBuiltInSuite =
+    request.suite !== undefined && !subjectsOf(request).some(({ topology }) => isOwnDesign(topology));
+  if (isBuiltInSuite) tuneForModels();
   const before =
     file?.saved?.report.entries.reduce((sum, entry) => sum + (entry.case === null ? entry.counts.seeds : 0), 0) ?? 0;
   const progress = reporters.drawing
@@ -106,6 +112,7 @@ export async function runSuite(
     interrupted,
     started,
     saved: file?.saved,
+    dividesDesigns: isBuiltInSuite && file === undefined && time === null && !bail,
     onResult: (result, unexpected) => {
       reporters.result(result, unexpected);
       progress?.advance(result.verdict === "violated", unexpected);

@@ -12,7 +12,7 @@ export function setV8Options(options: string, newest = NEWEST_WITH_OPTIONS, olde
   if (major >= oldest && major <= newest) setFlagsFromString(options);
 }
 
-/** Adapts V8 to a hunt of a model, which makes hundreds of short runs. Call this before its threads start. */
+/** Adapts V8 to a hunt or a suite of models, which makes hundreds of short runs. Call this before its threads start. */
 export function tuneForModels(): void {
   // V8 would discard the code of rare faults, and the shapes of their objects, before they strike again.
   setV8Options("--no-flush-bytecode --retain-maps-for-n-gc=100");
