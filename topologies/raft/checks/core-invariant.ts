@@ -31,15 +31,20 @@ export function eachCore(
     name,
     watch() {
       const seen = new Map<string, CoreInspection>();
+      let passed: Cores = [];
       return {
         check(cores) {
-          for (const core of cores) {
+          for (let place = 0; place < cores.length; place++) {
+            const core = cores[place] as CoreInspection;
+            // A step changes one core at most, so the others need not even be looked up.
+            if (passed[place] === core) continue;
             const before = seen.get(core.id);
             if (before === core) continue;
             const wrong = checkCore(core, before);
             if (wrong !== undefined) return wrong;
             seen.set(core.id, core);
           }
+          passed = cores;
           return undefined;
         },
       };
