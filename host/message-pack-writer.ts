@@ -67,18 +67,27 @@ export class MessagePackWriter {
   }
 
   private writeMap(fields: Fields, depth: number): void {
-    const names = Object.keys(fields);
-    // Looking up each field by its name is slow here, because the objects have many shapes.
-    const values = Object.values(fields);
+    // The number of fields is known only at the end. Nearly always, it fits into this byte.
+    const start = this.used;
+    this.writeByte(0x80);
     let count = 0;
-    for (const value of values) if (value !== undefined) count++;
-    this.writeLength(count, 0x80, 16, 0xde);
-    for (let at = 0; at < values.length; at++) {
-      const value = values[at];
+    // The objects have many shapes, and only in such a loop does V8 read their fields without looking up each name.
+    // oxlint-disable-next-line determinism/syntax -- The next line skips inherited names.
+    for (const name in fields) {
+      const value = Object.prototype.hasOwnProperty.call(fields, name) ? fields[name] : undefined;
       if (value === undefined) continue;
-      this.writeText(names[at] as string);
+      count++;
+      this.writeText(name);
       this.write(value, depth + 1);
     }
+    if (count < 16) {
+      this.buffer[start] = 0x80 | count;
+      return;
+    }
+    const written = this.buffer.slice(start + 1, this.used);
+    this.used = start;
+    this.writeLength(count, 0x80, 16, 0xde);
+    this.append(written);
   }
 
   private writeBytes(bytes: Uint8Array): void {
@@ -86,16 +95,21 @@ export class MessagePackWriter {
     if (length < 0x100) this.writeTyped(0xc4, length, 1);
     else if (length < 0x1_0000) this.writeTyped(0xc5, length, 2);
     else this.writeTyped(0xc6, length, 4);
-    this.reserve(length);
+    this.append(bytes);
+  }
+
+  private append(bytes: Uint8Array): void {
+    this.reserve(bytes.length);
     this.buffer.set(bytes, this.used);
-    this.used += length;
+    this.used += bytes.length;
   }
 
   private writeText(text: string): void {
     const { length } = text;
     this.reserve(5 + length);
     const before = this.used;
-    this.writeTextLength(length);
+    if (length < 32) this.buffer[this.used++] = 0xa0 | length;
+    else this.writeTextLength(length);
     if (putAscii(text, this.buffer, this.used)) {
       this.used += length;
       return;

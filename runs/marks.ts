@@ -23,21 +23,24 @@ export const MARKS: readonly Mark[] = [
 export const MARKED_KINDS: readonly string[] = [...new Set(MARKS.map(({ event }) => event.kind))];
 
 const NAMES: ReadonlySet<string> = new Set(MARKS.map(({ name }) => name));
-/** Marks that follow from events of other kinds. */
-const DERIVED = MARKS.filter(({ event }) => event.kind !== MARK_REACHED);
+const BY_KIND: ReadonlyMap<string, readonly Mark[]> = new Map(
+  MARKED_KINDS.map((kind) => [kind, MARKS.filter(({ event }) => event.kind === kind)]),
+);
 
 /** Returns the names of the marks that a run reached, in the order of {@link MARKS}. */
 export function marksReached(records: readonly { readonly data: TraceEvent }[]): string[] {
   const reached = new Set<string>();
   for (const { data } of records) {
     if (isEvent(data, MARK_REACHED)) reached.add(data.mark);
-    else for (const { name, event } of DERIVED) if (!reached.has(name) && hasFieldsOf(data, event)) reached.add(name);
+    else {
+      for (const { name, event } of BY_KIND.get(data.kind) ?? [])
+        if (!reached.has(name) && hasFieldsOf(data, event)) reached.add(name);
+    }
   }
   return [...NAMES].filter((name) => reached.has(name));
 }
 
 function hasFieldsOf(event: TraceEvent, wanted: TraceEvent): boolean {
-  if (event.kind !== wanted.kind) return false;
   return Object.entries(wanted).every(([field, value]) => event[field] === value);
 }
 

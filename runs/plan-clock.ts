@@ -38,6 +38,7 @@ export class PlanClock {
 
   /** Runs an action outside all nodes. */
   at(delay: Duration, action: () => void): void {
+    if (!this.canJump) return this.simulation.at(delay, action);
     let isDone = false;
     const once = (): void => {
       if (isDone) return;

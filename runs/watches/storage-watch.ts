@@ -1,3 +1,4 @@
+import type { DiskCounters } from "../../sim/fs/disk-counters.ts";
 import { filesByPath } from "../../sim/fs/path-of.ts";
 import { readFileStart } from "../../sim/fs/read-file-start.ts";
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
@@ -16,6 +17,7 @@ export class StorageWatch implements DisksOfRun {
   /** Only a real program is watched for this. */
   hasSynced = false;
   private readonly cluster: Cluster;
+  private readonly disks: readonly { readonly counters: DiskCounters }[];
   private readonly watchesSyncs: boolean;
   private syncs = 0;
   private calls = 0;
@@ -26,6 +28,7 @@ export class StorageWatch implements DisksOfRun {
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
+    this.disks = [...cluster.disks.values()];
     this.watchesSyncs = realProgramOf(cluster.topology) !== undefined;
     this.watchedNodes = listWatchedNodes(cluster);
     this.emptyNodes = new Map(this.watchedNodes.map((node) => [node, 0]));
@@ -33,11 +36,11 @@ export class StorageWatch implements DisksOfRun {
 
   /** Call after each step with the host that ran. Writes before a node is ready hold no client data, so are ignored. */
   stepped(host: string | undefined): void {
-    if (this.emptyNodes.size > 0) this.noteWritesOfNodes();
+    if (this.emptyNodes.size > 0) this.noteWritesOfNodes(host);
     if (this.watchesSyncs && !this.hasSynced) this.noteSyncs(host);
     if (this.hasWritten) return;
     let calls = this.cluster.serviceWrites;
-    for (const { counters } of this.cluster.disks.values()) calls += counters.writes + counters.syncs;
+    for (const { counters } of this.disks) calls += counters.writes + counters.syncs;
     if (calls === this.calls) return;
     this.calls = calls;
     this.hasWritten = this.mayBeServing(host);
@@ -75,18 +78,23 @@ export class StorageWatch implements DisksOfRun {
 
   private noteSyncs(host: string | undefined): void {
     let syncs = 0;
-    for (const { counters } of this.cluster.disks.values()) syncs += counters.syncs;
+    for (const { counters } of this.disks) syncs += counters.syncs;
     this.hasSynced = syncs > this.syncs && this.mayBeServing(host);
     this.syncs = syncs;
   }
 
-  private noteWritesOfNodes(): void {
-    for (const [node, before] of this.emptyNodes) {
-      const writes = this.cluster.localDisks.get(node)?.counters.writes ?? 0;
-      if (writes === before) continue;
-      if (this.cluster.sample().get(node)?.ready === true) this.emptyNodes.delete(node);
-      else this.emptyNodes.set(node, writes);
-    }
+  /** A step of one host cannot write to the disk of another. */
+  private noteWritesOfNodes(host: string | undefined): void {
+    if (host !== undefined) this.noteWrites(host);
+    else for (const node of this.emptyNodes.keys()) this.noteWrites(node);
+  }
+
+  private noteWrites(node: string): void {
+    const before = this.emptyNodes.get(node);
+    const writes = this.cluster.localDisks.get(node)?.counters.writes ?? 0;
+    if (before === undefined || writes === before) return;
+    if (this.cluster.sample().get(node)?.ready === true) this.emptyNodes.delete(node);
+    else this.emptyNodes.set(node, writes);
   }
 }
 

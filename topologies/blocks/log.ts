@@ -13,6 +13,7 @@ import { checkHost, createAwaitCheck, misuseError } from "./misuse.ts";
 export const LOG_DIRECTORY = "/durable-log";
 /** The letter of the reserved key under which an entry stores its further fields. */
 export const FIELDS_LETTER = "e";
+const FIELDS_KEY = spaceKey(FIELDS_LETTER, "");
 const SEGMENT_BYTES = 1 << 20;
 
 const awaitedLog = createAwaitCheck("openLog");
@@ -78,7 +79,7 @@ async function recoverLog<Entry extends KeyEntry>(host: Host): Promise<DurableLo
   // Record each entry as a write to a database in which a key has the value of its last entry. The explanation of a
   // failed run can then trace a key through the log.
   function record(entry: KeyEntry, sequence: number, synced: boolean): void {
-    for (const { key, value } of host.recorder === undefined ? [] : changesOf(entry))
+    for (const { key, value } of changesOf(entry))
       host.recorder?.stored({ kind: "key-stored", database, sequence, synced }, key, value);
   }
 
@@ -131,7 +132,7 @@ async function recoverLog<Entry extends KeyEntry>(host: Host): Promise<DurableLo
       witness(first - 1, stored);
       // The next append need not wait for this write, so that both can share a sync.
       const { written } = await order.run(() => {
-        for (const [at, entry] of added.entries()) record(entry, first + at, false);
+        if (host.recorder !== undefined) for (const [at, entry] of added.entries()) record(entry, first + at, false);
         return Promise.resolve({ written: log.append(stored) });
       });
       await written;
@@ -149,7 +150,7 @@ async function recoverLog<Entry extends KeyEntry>(host: Host): Promise<DurableLo
       const restored = [...keys].map((key) => ({ key, value: kept.read(key) }));
       await order.run(async () => {
         await log.truncateAfter(length);
-        for (const entry of restored) record(entry, length, true);
+        if (host.recorder !== undefined) for (const entry of restored) record(entry, length, true);
       });
     },
     async dropPrefix(length) {
@@ -209,7 +210,7 @@ function changesOf({ key, value }: KeyEntry): StoredChange[] {
 function encodeEntry(codec: Codec, entry: KeyEntry): Uint8Array {
   const changes = entry.key === "" ? [] : changesOf(entry);
   const rest = changes[0]?.value === undefined ? entry : { ...entry, value: undefined };
-  return encodeStoredChanges([{ key: spaceKey(FIELDS_LETTER, ""), value: codec.encode(rest) }, ...changes]);
+  return encodeStoredChanges([{ key: FIELDS_KEY, value: codec.encode(rest) }, ...changes]);
 }
 
 export function decodeKeyEntry(codec: Codec, payload: Uint8Array): KeyEntry {

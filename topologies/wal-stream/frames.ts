@@ -75,12 +75,17 @@ export class FrameWriter extends ByteWriter {
   }
 }
 
+/** Whether the bytes begin like a frame. They may still be damaged. */
+export function isFrame(bytes: Uint8Array): boolean {
+  return bytes.length >= 5 && getFixed32(bytes, 0) === MAGIC;
+}
+
 /**
  * @returns a frame whose payload is a part of `bytes`
  * @throws FrameError
  */
 export function decodeFrame(bytes: Uint8Array): Frame {
-  if (bytes.length < 5 || getFixed32(bytes, 0) !== MAGIC) {
+  if (!isFrame(bytes)) {
     throw new FrameError("foreign", `${bytes.length} bytes that are not a WAL streaming frame`);
   }
   const version = bytes[4] as number;

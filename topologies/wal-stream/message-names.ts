@@ -1,9 +1,11 @@
 import { entryRange, typedName, type MessageName, type SentMessage } from "../../host/message-name.ts";
-import { FrameError } from "./frames.ts";
+import { FrameError, isFrame } from "./frames.ts";
 import { decodeMessage, isHeartbeat, type StreamMessage } from "./stream-protocol.ts";
 
 /** Names the frames between a primary and its replicas. */
 export function nameStreamMessage({ bytes }: SentMessage): MessageName | undefined {
+  // Most other messages would cost an error each.
+  if (!isFrame(bytes)) return undefined;
   try {
     return streamName(decodeMessage(bytes).message);
   } catch (error) {
