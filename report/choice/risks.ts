@@ -34,6 +34,8 @@ export function risksOf(choice: Choice, language: Language, nameOf = (id: string
   const [loss, seeds] = [judgementOf(chosen, "lost"), seedsBehind(choice)];
   const deciding = doubtOf(choice);
   const dependence = deciding === undefined ? [] : [dependenceText(deciding, language, nameOf)];
+  const fewSeeds = seeds > 0 && seeds < MIN_SEEDS ? [say(language, "choice-sure-few", { seeds })] : [];
+  const usual = [...caveatsOf(chosen, choice, language), ...failoverTexts(chosen, language)];
   return [
     ...(loss?.is === "waived" ? [say(language, "choice-loses", { reason: flawText(loss, language) })] : []),
     ...priceTexts(chosen, language),
@@ -42,9 +44,10 @@ export function risksOf(choice: Choice, language: Language, nameOf = (id: string
     ...doubtsOf(chosen)
       .filter((each) => each !== deciding?.judgement && each.isUndecided !== true)
       .map((each) => say(language, "standing-may-miss", { reason: reasonText(each, language) })),
-    ...(seeds > 0 && seeds < MIN_SEEDS ? [say(language, "choice-sure-few", { seeds })] : []),
-    ...caveatsOf(chosen, choice, language),
-    ...failoverTexts(chosen, language),
+    // At sites, a seed confirms the formula's answer. It must not make that answer look less sure than before.
+    ...(choice.system.sites === undefined
+      ? [...fewSeeds, ...usual]
+      : [...usual, ...untestedCostTexts(chosen, language), ...fewSeeds]),
   ];
 }
 
@@ -115,7 +118,6 @@ function caveatsOf(first: Candidate, { unstated }: Choice, language: Language): 
   // These needs get no caveat. Data loss is a risk of its own, and of the two limits on outages, at most one is
   // mentioned.
   const unsaid = ["lost", "minutesAYear", ...(unstated.includes("minutesAYear") ? [] : ["writesBackWithin"])];
-  const untested = judgements.filter((each) => "figure" in each && each.robustness?.dependsOn === "untested");
   const wanted = consistencyOf(system);
   const mustAsk = guarantees.reads !== "linearizable" && wanted !== "any";
   // A design that confirms fresh reads with the primary was judged by reads at the primary, which need not ask.
@@ -132,16 +134,7 @@ function caveatsOf(first: Candidate, { unstated }: Choice, language: Language): 
           reason: reasonText(each, language),
         }),
       ),
-    ...(untested.length === 0
-      ? []
-      : [
-          say(language, "choice-untested", {
-            needs: listOf(
-              untested.map(({ need }) => say(language, `choice-need-${need}`)),
-              language,
-            ),
-          }),
-        ]),
+    ...(system.sites === undefined ? untestedCostTexts(first, language) : []),
     ...first.untested.map((need) => say(language, "choice-too-few", { need: say(language, `choice-need-${need}`) })),
     ...(system.needs.failures > 1 ? [say(language, "choice-failures-counted", { count: system.needs.failures })] : []),
     ...(mustAsk && !isConfirmed && wanted !== "linearizable" ? [say(language, `choice-ask-${wanted}`)] : []),
@@ -155,6 +148,12 @@ function caveatsOf(first: Candidate, { unstated }: Choice, language: Language): 
       ? [say(language, system.sites ? "choice-one-site" : "choice-one-zone")]
       : []),
   ];
+}
+
+function untestedCostTexts({ judgements }: Candidate, language: Language): string[] {
+  const untested = judgements.filter((each) => "figure" in each && each.robustness?.dependsOn === "untested");
+  const needs = untested.map(({ need }) => say(language, `choice-need-${need}`));
+  return needs.length === 0 ? [] : [say(language, "choice-untested", { needs: listOf(needs, language) })];
 }
 
 /** Says what a design on an object store relies on. */
