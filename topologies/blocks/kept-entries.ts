@@ -1,3 +1,5 @@
+import { partitionPoint } from "../../host/partition-point.ts";
+
 const RESIZING_METHODS = ["push", "pop", "shift", "unshift", "splice"] as const;
 
 interface KeptEntry {
@@ -37,7 +39,8 @@ export class KeptEntries<Entry extends KeptEntry> {
 
   /** Returns the value that the kept entries up to an index give a key. */
   read(key: string, length = this.length): string | null {
-    const last = this.indexesByKey.get(key)?.findLast((index) => index <= length);
+    const indexes = this.indexesByKey.get(key) ?? [];
+    const last = indexes[partitionPoint(indexes, (index) => index <= length) - 1];
     return this.entryAt(last ?? 0)?.value ?? null;
   }
 
@@ -55,9 +58,15 @@ export class KeptEntries<Entry extends KeptEntry> {
   }
 
   dropPrefix(length: number): void {
-    const rest = this.entries.slice(length - this.dropped);
-    this.reset(length, this.epochAt(length) ?? 0);
-    for (const entry of rest) this.add(entry);
+    this.lastDroppedEpoch = this.epochAt(length) ?? 0;
+    const removed = Array.prototype.splice.call(this.entries, 0, length - this.dropped) as Entry[];
+    this.dropped = length;
+    for (const key of new Set(removed.map((entry) => entry.key))) {
+      const indexes = this.indexesByKey.get(key) ?? [];
+      const count = partitionPoint(indexes, (index) => index <= length);
+      if (count === indexes.length) this.indexesByKey.delete(key);
+      else indexes.splice(0, count);
+    }
   }
 
   reset(length: number, epoch: number): void {
