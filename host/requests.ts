@@ -136,10 +136,8 @@ class Channel {
   private readonly peer: string;
   private readonly frames: FrameSender;
   private readonly onRetire: () => void;
-  /**
-   * In the order in which they were made. Most replies arrive in this order too, so a search ends at the first entry.
-   */
-  private readonly pending: PendingRequest[] = [];
+  /** By id, in the order in which they were made. */
+  private readonly pending = new Map<number, PendingRequest>();
   private connection: Connection | undefined;
   private nextId = 1;
   private heard = 0;
@@ -166,7 +164,7 @@ class Channel {
     const copy = connection === undefined ? new Uint8Array(payload) : undefined;
     return new Promise((resolve, reject) => {
       const entry: PendingRequest = { id, payload: copy, heardBefore: this.heard, timer: undefined, resolve, reject };
-      this.pending.push(entry);
+      this.pending.set(id, entry);
       entry.timer = this.node.clock.timer(deadline, () => {
         this.expire(entry);
       });
@@ -176,7 +174,7 @@ class Channel {
 
   /** Whether requests are in progress on this connection. The last of them closes a retired channel. */
   isBusyOn(connection: Connection): boolean {
-    return this.connection === connection && this.pending.length > 0;
+    return this.connection === connection && this.pending.size > 0;
   }
 
   /** Stops accepting requests. */
@@ -195,12 +193,12 @@ class Channel {
       this.end(error.code);
       return;
     }
-    if (this.retired && this.pending.length === 0) {
+    if (this.retired && this.pending.size === 0) {
       connection.reset();
       return;
     }
     this.connection = connection;
-    for (const { id, payload } of this.pending) {
+    for (const { id, payload } of this.pending.values()) {
       if (payload !== undefined) this.frames.send(connection, id, payload);
     }
     const settle = (message: Uint8Array): void => this.settle(message);
@@ -224,38 +222,32 @@ class Channel {
       this.connection?.reset();
       return;
     }
-    const entry = this.take(frameId(message));
+    const entry = this.pending.get(frameId(message));
     // The deadline has already passed.
     if (entry === undefined) return;
+    this.pending.delete(entry.id);
     entry.timer?.cancel();
     entry.resolve(partOf(message, HEADER));
-    if (this.retired && this.pending.length === 0) this.connection?.close();
-  }
-
-  /** Removes a pending request. */
-  private take(id: number): PendingRequest | undefined {
-    const { pending } = this;
-    let place = 0;
-    while (place < pending.length && (pending[place] as PendingRequest).id !== id) place++;
-    return place === 0 ? pending.shift() : pending.splice(place, 1)[0];
+    if (this.retired && this.pending.size === 0) this.connection?.close();
   }
 
   private expire(entry: PendingRequest): void {
-    this.take(entry.id);
+    this.pending.delete(entry.id);
     entry.reject(this.error("ETIMEDOUT"));
     // Nothing arrived on this connection since the request was made, so open a new one for later requests. The peer may
     // be back long before the old connection's next retransmission. Requests with longer deadlines may still succeed on
     // the old connection, so they stay.
     if (entry.heardBefore === this.heard) this.retire();
-    if (this.retired && this.pending.length === 0) this.connection?.reset();
+    if (this.retired && this.pending.size === 0) this.connection?.reset();
   }
 
   private end(code: NetworkErrorCode): void {
     this.retire();
-    for (const entry of this.pending.splice(0)) {
+    for (const entry of this.pending.values()) {
       entry.timer?.cancel();
       entry.reject(this.error(code));
     }
+    this.pending.clear();
   }
 
   private error(code: NetworkErrorCode): NetworkError {

@@ -64,7 +64,7 @@ export class Waiters<T> {
   }
 
   wakeAll(value: T): void {
-    while (this.list.length > 0) this.wake(value);
+    for (const { task, resolve } of this.list.splice(0)) this.later(task, () => resolve(value));
   }
 
   /** @param reason creates an error for each waiting call */
