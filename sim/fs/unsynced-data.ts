@@ -262,9 +262,14 @@ class PageIndex {
     if (entry.length !== TRUNCATION) {
       const last = Math.floor((entry.position + entry.length - 1) / PAGE_BYTES);
       for (let page = first; page <= last; page++) {
-        const touching = this.pages.get(page);
-        if (touching === undefined) this.pages.set(page, [entry]);
-        else touching.push(entry);
+        const touching = this.pages.get(page) ?? [];
+        // A program that rewrites a page without a sync would otherwise make each read slower than the one before.
+        const hidden = touching.findIndex(
+          ({ position, length }) => position === entry.position && length === entry.length,
+        );
+        if (hidden >= 0) touching.splice(hidden, 1);
+        touching.push(entry);
+        this.pages.set(page, touching);
       }
       return;
     }
