@@ -12,7 +12,7 @@ import { ExitCode, exitCodeOf } from "../shell/exit-code.ts";
 import { OtherRunError } from "./other-run.ts";
 import { checkOutput, OutputError } from "../../files/output-file.ts";
 import { Progress } from "../shell/progress.ts";
-import { tuneForModels } from "../shell/v8-options.ts";
+import { tuneForSuites } from "../shell/v8-options.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { nameConclusion } from "../reporters/conclusion.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
@@ -101,7 +101,7 @@ export async function runSuite(
   const { time, bail } = request.options;
   const isBuiltInSuite =
     request.suite !== undefined && !subjectsOf(request).some(({ topology }) => isOwnDesign(topology));
-  if (isBuiltInSuite) tuneForModels();
+  if (isBuiltInSuite) tuneForSuites();
   const before =
     file?.saved?.report.entries.reduce((sum, entry) => sum + (entry.case === null ? entry.counts.seeds : 0), 0) ?? 0;
   const progress = reporters.drawing
