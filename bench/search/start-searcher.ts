@@ -1,7 +1,7 @@
 import { fork } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { build, type Plugin } from "vite";
 import { applyReplacements, type Replacement } from "../flaws/designs.ts";
@@ -21,23 +21,18 @@ export interface Searcher {
 
 const BENCH = resolve("bench");
 
-/** The imports of `searcher.ts` that version 1.3.0 has in another place. */
-const FORMER_PATHS: Readonly<Record<string, string>> = { "hunt/plan-runner.ts": "cases/plan-runner.ts" };
-
-function findSource(checkout: string, file: string): string {
-  const path = join(checkout, file);
-  return existsSync(path) ? path : join(checkout, FORMER_PATHS[file] ?? file);
-}
+/** The command line sets the same option of V8. */
+export const NODE_OPTIONS = ["--max-inlined-bytecode-size-cumulative=300"];
 
 /** Takes all sources outside `bench/` from a checkout, and changes one of them in memory. */
-function takeSources(checkout: string, change: SourceChange | undefined): Plugin {
+export function takeSources(checkout: string, change?: SourceChange): Plugin {
   return {
     name: "take-sources",
     enforce: "pre",
     resolveId(source, importer) {
       if (importer?.startsWith(BENCH) !== true || !source.startsWith(".")) return undefined;
       const path = resolve(dirname(importer), source);
-      return path.startsWith(BENCH) ? path : findSource(checkout, relative(".", path));
+      return path.startsWith(BENCH) ? path : join(checkout, relative(".", path));
     },
     transform(code, id) {
       const isChanged = change !== undefined && id === join(checkout, change.file);
@@ -66,8 +61,7 @@ export async function startSearcher(checkout: string, change?: SourceChange): Pr
       rolldownOptions: { output: { entryFileNames: file, codeSplitting: false, topLevelVar: false } },
     },
   });
-  // The command line sets the same option of V8.
-  const child = fork(join(outDir, file), { execArgv: ["--max-inlined-bytecode-size-cumulative=300"] });
+  const child = fork(join(outDir, file), { execArgv: NODE_OPTIONS });
   child.on("exit", (status) => {
     rmSync(join(outDir, file), { force: true });
     if (status !== 0) process.exit(status ?? 1);

@@ -13,7 +13,7 @@ from time import monotonic as now
 from disk import RecordFile
 from network import Network
 
-MISTAKE = int(os.environ.get("MISTAKE") or 0)
+MISTAKES = {int(number) for number in (os.environ.get("MISTAKE") or "0").split(",")}
 
 HEARTBEAT = 0.1
 SUSPECT_AFTER = 0.4  # Each node adds a heartbeat for each node before it, so that two seldom compete.
@@ -59,7 +59,7 @@ class Log:
 
     def snapshot(self):
         snapshot = {"position": self.commit, "epoch": self.epoch_at(self.commit), "data": self.data}
-        if MISTAKE != 4:
+        if 4 not in MISTAKES:
             snapshot["sessions"] = self.sessions
         return snapshot
 
@@ -215,7 +215,7 @@ class Node:
         if self.role == "primary":
             print("no longer the primary")
         self.role, self.primary = "backup", None
-        if MISTAKE != 3:
+        if 3 not in MISTAKES:
             self.waiting.clear()  # Another primary may fill these positions with other entries.
 
     def enter(self, epoch):
@@ -279,7 +279,7 @@ class Node:
         self.prepare(entries)
 
     def read(self, request):
-        if self.log.commit < self.inherited and MISTAKE != 1:
+        if self.log.commit < self.inherited and 1 not in MISTAKES:
             return self.early_reads.append(request)  # The former primary may have acknowledged those entries.
         # The value is current only if a backup still follows us after this moment.
         self.prepare([])
@@ -290,7 +290,7 @@ class Node:
             return
         self.heard = now()
         self.commit_to(message["last"])
-        while self.reads and (self.reads[0][0] <= message["round"] or MISTAKE == 5):
+        while self.reads and (self.reads[0][0] <= message["round"] or 5 in MISTAKES):
             self.answer(*self.reads.pop(0)[1:])
         early_reads, self.early_reads = self.early_reads, []
         for request in early_reads:
@@ -305,7 +305,7 @@ class Node:
     def common_position(self, join):
         """How far the backup's log is certainly ours. One epoch puts only one entry at a position."""
         if self.log.base <= join["last"] <= self.log.last:
-            if self.log.epoch_at(join["last"]) == join["last_epoch"] or MISTAKE == 2:
+            if self.log.epoch_at(join["last"]) == join["last_epoch"] or 2 in MISTAKES:
                 return join["last"]
         return join["commit"]
 
@@ -338,7 +338,7 @@ class Node:
         self.role = "backup"
         if self.synced == self.epoch and message["after"] + len(message["entries"]) <= self.log.last:
             return  # A late copy must not cut off what we have acknowledged since.
-        if MISTAKE == 6:
+        if 6 in MISTAKES:
             self.mark_synced()
         self.take_log(message["snapshot"], message["after"], message["entries"])
         self.mark_synced()  # This raises our rank, which only the whole log justifies.

@@ -4,7 +4,8 @@ import { createHash, randomUUID } from "node:crypto";
 import { open, readFile, rename } from "node:fs/promises";
 import http from "node:http";
 
-const MISTAKE = Number(process.env.MISTAKE ?? 0);
+const MISTAKES = (process.env.MISTAKE ?? "").split(",").map(Number);
+const has = (mistake) => MISTAKES.includes(mistake);
 const [self, master, replicaList, folder, ...sizes] = process.argv.slice(2);
 const [compactAfter, keptEntries] = sizes.map(Number);
 const replicas = replicaList.split(",");
@@ -70,7 +71,7 @@ const encode = (record) => `${checksum(JSON.stringify(record))}${JSON.stringify(
 const snapshot = () => ({
   number: state.number,
   data: [...state.data],
-  results: MISTAKE === 5 ? [] : [...state.results],
+  results: has(5) ? [] : [...state.results],
 });
 
 /** Lets a record of the journal take effect in memory. */
@@ -78,7 +79,7 @@ function absorb(record) {
   config = record.config ?? config;
   if (record.snapshot) {
     const { number, data, results } = record.snapshot;
-    state = { number, data: new Map(MISTAKE === 2 ? [...state.data, ...data] : data), results: new Map(results) };
+    state = { number, data: new Map(has(2) ? [...state.data, ...data] : data), results: new Map(results) };
     [log, floor] = [[], number];
   }
   if (record.truncate !== undefined) log.length = record.truncate - floor;
@@ -188,7 +189,7 @@ const announce = () => console.log(`${config.chain[0] === self ? "head" : "not h
 /** Takes over a newer configuration. A node outside the chain drops what it does not know to be committed. */
 async function adopt(next) {
   if (next.version <= config.version) return;
-  const drops = !next.chain.includes(self) && MISTAKE !== 4;
+  const drops = !next.chain.includes(self) && !has(4);
   // No acknowledgement may commit further entries while the truncation is written.
   if (drops) log.length = state.number - floor;
   await persist({ config: next, ...(drops && { truncate: state.number }) });
@@ -202,7 +203,7 @@ async function renewLeases() {
     const askedAt = now();
     const reply = await call(master, "heartbeat", { id: self, caughtUpIn });
     await learn(reply.config);
-    if (reply.lease) leaseEnd = (MISTAKE === 1 ? now() : askedAt) + LEASE;
+    if (reply.lease) leaseEnd = (has(1) ? now() : askedAt) + LEASE;
     changed();
     await sleep(HEARTBEAT);
   }
@@ -241,7 +242,7 @@ const replicaHandlers = {
     let version;
     const refusal = await exclusive(async () => {
       await adopt(theirs);
-      if (theirs.version < config.version && MISTAKE !== 6) return { config };
+      if (theirs.version < config.version && !has(6)) return { config };
       version = config.version;
       const fresh = entries.slice(Math.max(0, last() - from));
       if (from > last() && !copy) return { last: last() };
@@ -303,7 +304,7 @@ function nextConfig(id, caughtUp) {
   // Only members are sure to have all data, so the last ones stay even if they are silent.
   if (alive.length === 0) return undefined;
   if (alive.length < chain.length || (joiner && !isAlive(joiner))) return { chain: alive, joiner: null };
-  const isReady = MISTAKE === 3 ? caughtUp > 0 : caughtUp === config.version;
+  const isReady = has(3) ? caughtUp > 0 : caughtUp === config.version;
   if (id === joiner && isReady) return { chain: [...chain, id], joiner: null };
   return joiner || chain.includes(id) ? undefined : { chain, joiner: id };
 }

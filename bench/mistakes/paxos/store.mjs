@@ -2,13 +2,14 @@
 // Paxos: it collects promises and the latest state from a majority, and has a majority accept the next state.
 //
 // Usage: node store.mjs <own id> <all ids, with commas> <folder> <log bytes before a compaction> <grace in ms>
-// The variable MISTAKE (1 to 6) switches on one planted mistake; see mistakes.json.
+// The variable MISTAKE, such as 1 or 2,5, switches on planted mistakes; see mistakes.json.
 import { createHash, randomBytes } from "node:crypto";
 import { open, readFile, rename, rm } from "node:fs/promises";
 import http from "node:http";
 import net from "node:net";
 
-const MISTAKE = Number(process.env.MISTAKE || 0);
+const MISTAKES = (process.env.MISTAKE ?? "").split(",").map(Number);
+const has = (mistake) => MISTAKES.includes(mistake);
 const [SELF, members, FOLDER, compactAfter, grace] = process.argv.slice(2);
 const NODES = members.split(",");
 const PEERS = NODES.filter((id) => id !== SELF);
@@ -158,7 +159,7 @@ async function recover() {
     // A damaged line belongs to the last batch, which was never acknowledged.
     if (line.slice(0, 8) !== checksum(salt, line.slice(9))) break;
     const change = JSON.parse(line.slice(9));
-    if (MISTAKE === 6 && change.kind === "promise") continue;
+    if (has(6) && change.kind === "promise") continue;
     applyRecord(change);
   }
   // What was read may be only in the page cache, or end in a torn line. A fresh file settles both.
@@ -279,7 +280,7 @@ function send(node, request) {
 
 /** Each phase has a tag of its own, so that a late reply cannot count for a later phase. */
 function tagFor({ type, key }) {
-  if (MISTAKE === 4 && type === "prepare") return `prepare ${key}`;
+  if (has(4) && type === "prepare") return `prepare ${key}`;
   return uniqueId();
 }
 
@@ -350,7 +351,7 @@ const operations = {
 /** An attempt that seemed to fail may have reached one acceptor, from which another round has carried it on. */
 function nextState(state, request, id) {
   const last = state.applied[SELF];
-  if (MISTAKE !== 1 && last?.id === id) return { state, result: last.result };
+  if (!has(1) && last?.id === id) return { state, result: last.result };
   const { value, result } = operations[request.op](state.value, request);
   if (value === undefined) return { state, result };
   return { state: { value, applied: { ...state.applied, [SELF]: { id, result } } }, result };
@@ -367,7 +368,7 @@ async function coordinate(request, deadline) {
     if (round) {
       const { state, result } = nextState(round.state, request, id);
       const changes = state !== round.state;
-      if (MISTAKE === 3 && !changes && !mayHaveHappened) return { status: 200, body: result };
+      if (has(3) && !changes && !mayHaveHappened) return { status: 200, body: result };
       mayHaveHappened ||= changes;
       // An unchanged state is proposed too: so far, perhaps only one acceptor has it.
       if (await propose(request.key, round.ballot, state)) return { status: 200, body: result };
@@ -401,7 +402,7 @@ async function copyKey(peer, key) {
   const copy = await ask(peer, { type: "peek", key });
   if (!copy) return false;
   if (copy.accepted === 0) return true;
-  if (MISTAKE === 5) record({ kind: "accept", key, ballot: copy.accepted, state: copy.state });
+  if (has(5)) record({ kind: "accept", key, ballot: copy.accepted, state: copy.state });
   else handlers.accept({ key, ballot: copy.accepted, state: copy.state });
   return true;
 }
@@ -433,7 +434,7 @@ async function catchUpWith(peer) {
 const isExpired = (register) => register?.state.value === null && now() - register.changedAt > TOMBSTONE_GRACE;
 
 /** Every node must hold the tombstone first: an older value on any of them would win against a missing register. */
-const PURGE_QUORUM = MISTAKE === 2 ? MAJORITY : NODES.length;
+const PURGE_QUORUM = has(2) ? MAJORITY : NODES.length;
 
 async function purge(key) {
   if (!isExpired(registers.get(key))) return;

@@ -4,7 +4,8 @@ import { createHash } from "node:crypto";
 import { open, readFile, rename } from "node:fs/promises";
 import http from "node:http";
 
-const MISTAKE = Number(process.env.MISTAKE ?? 0);
+const MISTAKES = (process.env.MISTAKE ?? "").split(",").map(Number);
+const has = (mistake) => MISTAKES.includes(mistake);
 const [self, nodeList, folder, ...sizes] = process.argv.slice(2);
 const [snapshotAfter, keptEntries] = sizes.map(Number);
 const nodes = nodeList.split(",");
@@ -73,15 +74,15 @@ const exclusive = (work) => (queue = queue.then(work).catch(stop));
 
 const checksum = (text) => createHash("md5").update(text).digest("hex").slice(0, 8);
 const encode = (record) => `${checksum(JSON.stringify(record))}${JSON.stringify(record)}\n`;
-const snapshot = () => ({ zxid: state.zxid, data: [...state.data], ...(MISTAKE !== 5 && { members: state.members }) });
+const snapshot = () => ({ zxid: state.zxid, data: [...state.data], ...(!has(5) && { members: state.members }) });
 
 /** Lets a record of the journal take effect in memory. */
 function absorb(record) {
   accepted = record.accepted ?? accepted;
   current = record.current ?? current;
   if (record.snapshot) {
-    log = MISTAKE === 3 ? log.filter((entry) => entry.zxid <= state.zxid) : [];
-    if (MISTAKE !== 3) floor = record.snapshot.zxid;
+    log = has(3) ? log.filter((entry) => entry.zxid <= state.zxid) : [];
+    if (!has(3)) floor = record.snapshot.zxid;
     state = { members: FOUNDERS, ...record.snapshot, data: new Map(record.snapshot.data) };
   }
   if (record.truncate !== undefined) log = log.filter((entry) => entry.zxid <= record.truncate);
@@ -222,7 +223,7 @@ function reached(term, field, own, counted = members()) {
 }
 
 function advance(term) {
-  const zxid = reached(term, "acked", lastZxid(), MISTAKE === 6 ? nodes : members());
+  const zxid = reached(term, "acked", lastZxid(), has(6) ? nodes : members());
   if (zxid >= 0) term.isEstablished = true;
   commit(zxid);
   if (term.isEstablished && !mayLead()) stepDown();
@@ -311,8 +312,8 @@ const handlers = {
       return { ok: true, last: lastZxid() };
     }),
   sync: fromLeader(async ({ epoch, snapshot: image, truncate, entries }) => {
-    if (MISTAKE === 1 && current < epoch) await persist({ current: epoch });
-    if (truncate !== undefined) await (MISTAKE === 2 ? absorb : persist)({ truncate });
+    if (has(1) && current < epoch) await persist({ current: epoch });
+    if (truncate !== undefined) await (has(2) ? absorb : persist)({ truncate });
     if (image || entries.length > 0) await persist({ snapshot: image, entries });
     if (current < epoch) await persist({ current: epoch });
   }),
@@ -352,7 +353,7 @@ const handlers = {
     await exclusive(() => (term.isLeaving = true));
     const isReady = () => term.links.get(id).acked === lastZxid() && state.zxid === lastZxid();
     if ((await until(isReady, SILENCE)) && leading === term) {
-      if (MISTAKE !== 4) stepDown();
+      if (!has(4)) stepDown();
       await call(id, "take-over", { released: term.epoch });
       await until(() => leading !== term, SILENCE);
     }
