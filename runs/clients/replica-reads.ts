@@ -19,6 +19,8 @@ export interface ReplicaComparisonOptions<Read> {
   readonly running: () => readonly string[];
   readonly within: Duration;
   readonly pause: Duration;
+  /** Whether the nodes must still agree. Otherwise the comparison ends without a result. Default: always. */
+  readonly isDue?: () => boolean;
   /** Carries out a read as a part of the history. */
   readonly record: (read: Read, target: ReadTarget) => Promise<RecordedOperation>;
 }
@@ -42,7 +44,7 @@ interface Results {
 export async function compareByReads<Read extends { readonly operation: PlannedOperation }>(
   { clock }: Host,
   client: ClusterClient,
-  { reads, size, core, running, within, pause, record }: ReplicaComparisonOptions<Read>,
+  { reads, size, core, running, within, pause, isDue, record }: ReplicaComparisonOptions<Read>,
 ): Promise<ReplicaReads> {
   const targets: ReadTarget[] = [
     { role: "primary", choice: 0 },
@@ -79,6 +81,7 @@ export async function compareByReads<Read extends { readonly operation: PlannedO
       return !isWhole || differenceIn(read.operation, answers) !== undefined;
     });
     if (open.length === 0) return { compared };
+    if (isDue?.() === false) return { compared: false };
     // A request that was sent in time may have been lost while its node started, so only a later one shows silence.
     const hasErrors = open.some(({ errors }) => errors.length > 0);
     if ((hasErrors ? asked : clock.monotonic()) - since > within) break;

@@ -43,6 +43,8 @@ export interface VerifierSurroundings extends OperationRecorder {
   /** Whether what a node lacks is lost, although no change succeeds. Another node may only not have applied it yet. */
   readonly speaksForCluster: (node: string) => boolean;
   readonly findLeaders: () => Leaders | undefined;
+  /** Whether exactly one node is known to lead, and none has taken over since a true time. */
+  readonly hasLedSince: (time: number) => boolean;
   /** Ends all network partitions, inside and outside the core. */
   readonly reconnect: () => void;
   /**

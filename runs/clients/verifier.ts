@@ -2,7 +2,7 @@
 import type { Host } from "../../host/host.ts";
 import type { ClusterClient } from "../../topologies/clients/client-interface.ts";
 import { carryOut } from "./client.ts";
-import { converge } from "./convergence.ts";
+import { compareBeforeChange, converge } from "./convergence.ts";
 import { readEverything, readRemains } from "./final-reads.ts";
 import { awaitNodes } from "./silent-nodes.ts";
 import { RETRY, type Verification, type VerifierSurroundings } from "./verification.ts";
@@ -21,6 +21,7 @@ export async function verify(
   const { clock } = host;
   await surroundings.untilHealed();
   const core = surroundings.healed() ?? [];
+  const early = await compareBeforeChange(host, client, core, surroundings);
   const since = clock.monotonic();
   const healedFrom = surroundings.log.operations.length;
   for (let probe = 1; ; probe++) {
@@ -34,6 +35,7 @@ export async function verify(
     await clock.sleep(RETRY);
   }
   result.recovered = clock.monotonic() - since;
+  if (early !== undefined) result.reads = early;
   // Wait before reading: a node that missed a failover must hear of it first.
   if (!(await converge(host, client, core, surroundings, result)))
     return readRemains(host, client, surroundings, result);

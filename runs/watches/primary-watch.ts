@@ -27,15 +27,18 @@ export class PrimaryWatch {
   private readonly cluster: Cluster;
   private readonly clock: PlanClock;
   private waiting: Waiting[] = [];
+  /** The true time of the latest takeover. */
+  private takenOverAt: number | undefined;
 
   constructor(cluster: Cluster, clock: PlanClock) {
     this.clock = clock;
     this.cluster = cluster;
   }
 
-  /** Call with the kind of each event that a node traces. */
-  noteEvent(kind: string, node: string): void {
+  /** Call with the kind and the true time of each event that a node traces. */
+  noteEvent(kind: string, node: string, time: number): void {
     if (!PROMOTIONS.has(kind)) return;
+    this.takenOverAt = time;
     const all = this.waiting;
     const isFirstInLine = (each: Waiting): boolean => all.find(({ line }) => line === each.line) === each;
     const due = all.filter((each) => each.line === undefined || isFirstInLine(each));
@@ -63,6 +66,15 @@ export class PrimaryWatch {
     });
     this.waiting = this.waiting.filter((other) => other !== step);
     return step.promoted;
+  }
+
+  /** See `VerifierSurroundings.hasLedSince`. */
+  hasLedSince(time: number): boolean {
+    const { cluster, takenOverAt } = this;
+    const { failover, leaderless } = cluster.topology;
+    const leaders = [...cluster.inspect().values()].filter(({ role }) => role === "primary" || role === "leader");
+    if (leaders.length !== 1 || leaders[0]?.ready !== true) return false;
+    return takenOverAt === undefined ? failover !== true && leaderless !== true : takenOverAt <= time;
   }
 
   private listPrimaries(): readonly string[] {

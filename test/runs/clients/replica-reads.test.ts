@@ -44,6 +44,29 @@ function lazy({ lag = 0, repeats = true, ...more }: Partial<Design> & { lag?: Du
   });
 }
 
+/** After each change, the first node sends the others all that it has of the keys `a` and `b`, once. */
+function woken({ takesOver = false } = {}): Topology {
+  return lazy({
+    async serve(host, config) {
+      const database = await openDatabase({ host, fs: host.fs("local"), directory: "/db", options: config.engine });
+      const executor = new OperationExecutor(host, database, "/db");
+      const caller = new NodeCaller(host, 100 * MILLISECOND);
+      const replicas = host.name === "node-1" ? nodeNames(config).slice(1) : [];
+      if (takesOver && replicas.length > 0) host.trace({ kind: "became-leader" });
+      return async (operation) => {
+        const reply = await executor.execute(operation);
+        for (const replica of isReadOnly(operation) ? [] : replicas) {
+          for (const key of ["a", "b"]) {
+            const { value } = await executor.execute({ op: "read", key });
+            if (value !== null) await caller.execute(replica, { op: "write", key, value }).catch(() => undefined);
+          }
+        }
+        return reply;
+      };
+    },
+  });
+}
+
 /** The last node is down while a client makes its changes. */
 function outage(client: ClientPlan = clientDoing("client", [write("a", "1"), write("b", "2")])): Plan {
   const on = { role: "replica", choice: 1 } as const;
@@ -73,7 +96,7 @@ describe("a design without a survey", () => {
     { tags: ["slow"] },
     async () => {
       const { report, story, text } = await told(outage(), "no-convergence", lazy({ repeats: false }));
-      const params = { host: "node-3", value: "nothing", key: "a", other: "node-1", otherValue: '"1"' };
+      const params = { host: "node-3", value: "nothing", key: "b", other: "node-1", otherValue: '"2"' };
       expect(report.findings).toMatchObject([{ message: { id: "finding-reads-differ", params } }]);
       expect(report.data.harms[0]).toMatchObject({ harm: "diverged-replicas", allowed: false });
       expect(story?.explained).toBe(true);
@@ -86,6 +109,20 @@ describe("a design without a survey", () => {
     const { findings, data } = await runOn(lazy({ repeats: false }), outage(client));
     expect(findings.map(({ kind }) => kind)).toEqual(["no-convergence"]);
     expect(data.harms.map(({ harm }) => harm)).not.toContain("lost-writes");
+  });
+
+  test("does not converge if only the next change wakes a replica", async () => {
+    const { findings } = await runOn(woken(), outage());
+    expect(findings).toMatchObject([{ message: { id: "finding-reads-differ", params: { host: "node-3", key: "b" } } }]);
+  });
+
+  test("may wait for the next change if its primary has acknowledged none since it took over, as in Raft", async () => {
+    const restart = { fault: { kind: "kill" }, on: { role: "node", choice: 0 }, at: SECOND / 2, lasts: MILLISECOND };
+    const plan = outage();
+    const healing = { after: SECOND, notBefore: SECOND, core: 0 };
+    const report = await runOn(woken({ takesOver: true }), { ...plan, healing, faults: [...plan.faults, restart] });
+    expect(outcomeOf(report)).toEqual(["holds", "judged"]);
+    expect(outcomeOf(await runOn(woken({ takesOver: true }), { ...plan, healing }))[0]).toBe("violated");
   });
 
   test("need not reach a node outside the healed core", async () => {
@@ -122,7 +159,7 @@ describe("a design without a survey", () => {
       },
     };
     const { findings } = await runOn(proxied, outage());
-    const params = { key: "a", host: "node-1", value: "nothing", otherValue: '"1"' };
+    const params = { key: "b", host: "node-1", value: "nothing", otherValue: '"2"' };
     expect(findings).toMatchObject([{ message: { id: "finding-proxied-reads-differ", params } }]);
   });
 
