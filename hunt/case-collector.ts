@@ -19,7 +19,6 @@ import { caseOfRun, shrinkFailure, toCase, type FailingRun, type ShrunkFailure }
 import { stopAtHang, summarizeRun } from "./plan-runner.ts";
 import { RunRepeater } from "./run-repeater.ts";
 import { compareRuns, type Attempt, type Search } from "./search.ts";
-import { startTimer } from "./timer.ts";
 
 /** The smallest and mildest run that shows what a hunt has found. */
 export interface SavedFinding extends ShrunkFailure {
@@ -208,12 +207,12 @@ export class CaseCollector {
     if (failing === undefined) return undefined;
     const kept = { ...first.identity, ...first.need };
     const run = this.search.known.avoidedBy(this.repeater.watch(this.request.run), first.run, kept);
-    const isTimeUp = startTimer(shrinking.seconds);
     const shrunk = await shrinkFailure(failing, {
       run,
       repeat: (plan) => this.repeater.repeat(plan),
       budget: shrinking.runs,
-      stopped: () => interrupted?.aborted === true || isTimeUp(),
+      seconds: shrinking.seconds,
+      stopped: () => interrupted?.aborted === true,
       ...(onTry && { onTry }),
     });
     if ("otherFingerprint" in shrunk) {

@@ -16,7 +16,7 @@ import { avoidNeeds } from "./avoid-needs.ts";
 import { reviseNeed } from "./examine-need.ts";
 import { FollowUps } from "./follow-ups.ts";
 import { CaseCollector, knownAs, type SavedFinding } from "./case-collector.ts";
-import { startReruns, tellFailure, type Shrinking } from "./make-case.ts";
+import { startReruns, tellBriefly, tellFailure, type Shrinking } from "./make-case.ts";
 import { addNeeds, type PlanRunner } from "./plan-runner.ts";
 import { startTimer } from "./timer.ts";
 import { saveReruns } from "./saved-reruns.ts";
@@ -37,11 +37,11 @@ export interface HuntRequest extends HuntPart {
   /** The name or path of the design, as it appears in commands and case files. */
   readonly word: string;
   readonly seed: number;
-  /** Limits of the search and of shrinking. Only a hunt whose `seconds` are Infinity never depends on a clock. */
+  /** Only a search whose `seconds` are Infinity never depends on a clock. */
   readonly search: { readonly runs: number; readonly seconds: number };
   /** Whether the user has not chosen the limit of the search. The hunt then passes only with its whole checklist. */
   readonly hasDefaultLimit?: boolean;
-  readonly shrinking: { readonly runs: number; readonly seconds: number };
+  readonly shrinking: { readonly runs: number } & Pick<Shrinking, "seconds">;
   readonly cases: string;
   /** If given, even if empty, the hunt goes on past each new finding, and past those of these cases that still fail. */
   readonly known?: readonly KnownCase[] | undefined;
@@ -66,7 +66,7 @@ export interface HuntRequest extends HuntPart {
 }
 
 export interface FoundCase extends SavedFinding {
-  /** Undefined if the hunt was interrupted. */
+  /** Undefined if the hunt was interrupted, and the run is too slow to be repeated then. */
   readonly story: Story | undefined;
 }
 
@@ -243,13 +243,10 @@ async function tellCase(saved: SavedFinding, { design, word, interrupted, onCase
     story = await tellFailure({ ...saved, known }, () => interrupted?.throwIfAborted(), keep);
   } catch (error) {
     if (interrupted?.aborted !== true) throw error;
+    story = await tellBriefly(saved, keep);
   }
   if (typeof saved.file === "string") saveReruns(saved.file, known);
-  const found = {
-    ...saved,
-    need: reviseNeed(saved.need, story?.ext4),
-    story: interrupted?.aborted === true ? undefined : story,
-  };
+  const found = { ...saved, need: reviseNeed(saved.need, story?.ext4), story };
   onCase?.(found, recorded);
   return found;
 }

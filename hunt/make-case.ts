@@ -32,6 +32,13 @@ import { nameFromAdapter } from "./case-folders.ts";
 import { fixStart } from "../runs/plans/prepared-start.ts";
 import { listIdleFaults, runQuickly, stopAtHang, thisThread, type PlanRunner } from "./plan-runner.ts";
 
+import { startTimer } from "./timer.ts";
+
+/** The time limit of a shrinking that has no shorter one. */
+export const SHRINKING_SECONDS = 300;
+/** The story of an interrupted command must leave it the time to write its reports before CI kills it. */
+const INTERRUPTED_STORY_SECONDS = 4;
+
 export interface FailingRun {
   readonly design: Topology;
   /** The name or path of the design, as it appears in commands and case files. */
@@ -48,6 +55,8 @@ export interface Shrinking extends Pick<ShrinkOptions, "stopped" | "onTry" | "gu
   readonly run: PlanRunner;
   /** The most plans to try. With 0, the plan stays as it is. */
   readonly budget: number;
+  /** The real time after which no further plan is tried. Default: {@link SHRINKING_SECONDS}. */
+  readonly seconds?: number | undefined;
   /** Runs the smallest plan again, for its report. Default: on this thread. */
   readonly repeat?: (plan: Plan) => Promise<RunReport>;
 }
@@ -81,14 +90,15 @@ export async function shrinkKeeping(
   plan: Plan,
   report: RunReport,
   kept: Finding | JudgedHarm,
-  { run, stopped, ...options }: Shrinking,
+  { run, stopped, seconds = SHRINKING_SECONDS, ...options }: Shrinking,
 ): Promise<Shrunk> {
+  const isTimeUp = startTimer(seconds);
   const guarded = stopAtHang(run);
   return shrinkViolation(plan, report, kept, {
     ...options,
     place: "harm" in kept || options.budget === 0 ? undefined : await locateCrash(plan, kept, run),
     run: async (...given) => ({ verdict: "unknown", identities: [], ...(await guarded.run(...given)) }),
-    stopped: () => guarded.hasHung() || stopped?.() === true,
+    stopped: () => guarded.hasHung() || isTimeUp() || stopped?.() === true,
   });
 }
 
@@ -169,12 +179,12 @@ function findAgain({ findings }: RunReport, finding: Finding): Finding | undefin
  * @param onRecorded gets all that a page shows of the run, which saves the page a run of its own
  */
 export async function tellFailure(
-  failing: Pick<FailingRun, "design" | "plan" | "finding"> & Pick<RerunOptions, "known">,
+  failing: Pick<FailingRun, "design" | "plan" | "finding"> & Pick<RerunOptions, "known" | "skipsReruns">,
   onEvent?: () => void,
   onRecorded?: (outcome: RunOutcome) => void,
 ): Promise<Story | undefined> {
-  const { design: topology, plan, known } = failing;
-  const options = { ...thisThread, known, ...(onEvent && { onEvent }) };
+  const { design: topology, plan, known, skipsReruns = false } = failing;
+  const options = { ...thisThread, known, skipsReruns, ...(onEvent && { onEvent }) };
   const begun = performance.now();
   const trace = new RunRecorder(topology, plan, onRecorded && callLocatorOf(plan.topology));
   const sampling = onRecorded ? { onStep: trace.onStep, unmeasured: false } : { onStep: trace.onStoryStep };
@@ -189,4 +199,18 @@ export async function tellFailure(
   const elapsed = performance.now() - begun;
   onRecorded?.(outcomeOf(report, { build, plan, elapsed, recording: { ...trace.recordingOf(report), story } }));
   return story;
+}
+
+/** Tells a story after Ctrl-C, from one run without experiments. Returns undefined if even that run takes too long. */
+export async function tellBriefly(
+  failing: Pick<FailingRun, "design" | "plan" | "finding">,
+  onRecorded?: (outcome: RunOutcome) => void,
+): Promise<Story | undefined> {
+  const timeout = AbortSignal.timeout(INTERRUPTED_STORY_SECONDS * 1000);
+  try {
+    return await tellFailure({ ...failing, skipsReruns: true }, () => timeout.throwIfAborted(), onRecorded);
+  } catch (error) {
+    if (timeout.aborted) return undefined;
+    throw error;
+  }
 }

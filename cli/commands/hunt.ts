@@ -29,6 +29,7 @@ import { tried } from "../run/run-and-report.ts";
 import { MAX_SEEDS } from "../run/run-options.ts";
 import { defineCommand, type CommandContext } from "../shell/command.ts";
 import { formatLimit, parseSeconds } from "../shell/duration.ts";
+import { SHRINKING_SECONDS } from "../../hunt/make-case.ts";
 import { ProgressLine } from "../shell/progress.ts";
 import { formatElapsed } from "../../terminal/roughly.ts";
 import { printHeading } from "../shell/rows.ts";
@@ -50,7 +51,11 @@ const FORMS = [
       runs: { value: "N", help: "help-hunt-runs" },
       seeds: { value: "N", hidden: true, aliasOf: ["runs"] },
       seed: { value: "S", help: "help-hunt-seed" },
-      tries: { value: "N", help: "help-hunt-tries", params: { ...SHRINKING, slow: SLOW_SHRINKING_SECONDS } },
+      tries: {
+        value: "N",
+        help: "help-hunt-tries",
+        params: { ...SHRINKING, slow: SLOW_SHRINKING_SECONDS, max: SHRINKING_SECONDS },
+      },
       cases: { value: "FOLDER", writes: "folder", help: "help-hunt-cases", params: { folder: CASES } },
       "keep-going": { help: "help-hunt-keep-going" },
       known: { value: "CASE|FOLDER...", multiple: true, help: "help-hunt-known" },
@@ -172,7 +177,7 @@ async function readSettings({ values, lists, words }: Arguments<typeof FORMS>, e
     search: { runs: runs === undefined ? Infinity : wholeNumber("runs", runs, 1, MAX_SEEDS), seconds },
     shrinking: {
       runs: tries === undefined ? SHRINKING.runs : wholeNumber("tries", tries, 0, MAX_SEEDS),
-      seconds: tries === undefined && seconds < Infinity ? shrinkingSeconds : Infinity,
+      seconds: tries === undefined && seconds < Infinity ? shrinkingSeconds : undefined,
     },
     cases: cases ?? CASES,
     known: goesOn ? readKnownCases(known, design.id, note) : undefined,

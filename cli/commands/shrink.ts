@@ -7,10 +7,20 @@ import type { JudgedHarm } from "../../runs/judge/data-outcome.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { planSize } from "../../runs/shrink/items.ts";
 import type { Shrunk } from "../../runs/shrink/shrink.ts";
-import { carryNeed, shrinkFailure, shrinkKeeping, toCase, type Shrinking } from "../../hunt/make-case.ts";
+import {
+  carryNeed,
+  shrinkFailure,
+  SHRINKING_SECONDS,
+  shrinkKeeping,
+  tellBriefly,
+  toCase,
+} from "../../hunt/make-case.ts";
+import type { FailingRun, Shrinking } from "../../hunt/make-case.ts";
+import { printStory } from "../../terminal/print-story.ts";
 import { runQuickly } from "../../hunt/plan-runner.ts";
 import { wholeNumber } from "../../terminal/arguments.ts";
 import { saveCase, type CaseDestination } from "../../hunt/case-file.ts";
+import { parseSeconds } from "../shell/duration.ts";
 import { ExitCode } from "../shell/exit-code.ts";
 import { NondeterminismError } from "../run/check-determinism.ts";
 import { saveReruns } from "../../hunt/saved-reruns.ts";
@@ -44,6 +54,7 @@ export const shrink = defineCommand({
         against: { value: "X", help: "help-shrink-against" },
         out: { value: "FILE", writes: "case", help: "help-shrink-out" },
         tries: { value: "N", help: "help-shrink-tries", params: { tries: DEFAULT_TRIES } },
+        time: { value: "10m", help: "help-shrink-time", params: { seconds: SHRINKING_SECONDS } },
       },
     },
     TRACE_RUN_FORM,
@@ -52,16 +63,17 @@ export const shrink = defineCommand({
   notes: [{ help: "help-shrink-stop" }],
 
   async run(parsed, context) {
-    const { finding, out: path, tries, against: other } = parsed.values;
+    const { finding, out: path, tries, time, against: other } = parsed.values;
     const [word] = parsed.words;
     const subject = await subjectOf("shrink", word, parsed.values, context);
     const against = other === undefined ? undefined : await chooseTwin(other, subject.plan.topology);
     const budget = tries === undefined ? DEFAULT_TRIES : wholeNumber("tries", tries, 1, MAX_TRIES);
+    const seconds = time === undefined ? undefined : parseSeconds("time", time);
     const { out } = context;
     const { plan } = subject;
     printHeading(out, plan.scenario, plan.topology, wordsOf(subject.name, out.language));
     const destination = path === undefined ? { folder: "." } : { file: path };
-    const small = await shrinkWatched({ subject, finding, destination }, budget, context);
+    const small = await shrinkWatched({ subject, finding, destination }, { budget, seconds }, context);
     if (small === undefined) return ExitCode.INTERRUPTED;
     const { file, saved } = small;
     const tried = { tries: counted("try", small.tries, out.language) };
@@ -70,12 +82,17 @@ export const shrink = defineCommand({
     const sizes = { before: planSize(plan), after: planSize(small.plan) };
     out.write(`  ${out.bold(out.say("shrink-result", { ...sizes, file }))}\n`);
     if (path === undefined && subject.isSaved === true && word !== undefined) noteOriginal(word, file, out);
-    if (context.interrupted.aborted) return ExitCode.INTERRUPTED;
     out.write("\n");
-    await replayPlan(saved, { against }, context);
-    saveReruns(file, saved.reruns);
+    const isInterrupted = context.interrupted.aborted;
+    if (isInterrupted) {
+      const story = small.failing && (await tellBriefly(small.failing));
+      if (story !== undefined) printStory(out, story);
+    } else {
+      await replayPlan(saved, { against }, context);
+      saveReruns(file, saved.reruns);
+    }
     out.write(`\n${out.say("console-replay")}\n  ${out.cyan(fileReplay(file))}\n`);
-    return ExitCode.AS_EXPECTED;
+    return isInterrupted ? ExitCode.INTERRUPTED : ExitCode.AS_EXPECTED;
   },
 });
 
@@ -106,12 +123,14 @@ interface ShrinkRequest {
 interface SavedPlan extends Shrunk {
   readonly file: string;
   readonly saved: Subject;
+  /** Only a violation has it. */
+  readonly failing?: FailingRun;
 }
 
 /** Returns undefined if the user has interrupted the first run. @throws UsageError if that run cannot be judged */
 function shrinkWatched(
   request: ShrinkRequest,
-  budget: number,
+  { budget, seconds }: Pick<Shrinking, "budget" | "seconds">,
   { out, err, interrupted }: CommandContext,
 ): Promise<SavedPlan | undefined> {
   const { plan, name } = request.subject;
@@ -123,7 +142,7 @@ function shrinkWatched(
     const first = await run(plan);
     if (first?.failure !== undefined)
       throw new UsageError(text("error-not-judged", { reason: first.failure.message }, { subject: name }));
-    return first && shrinkAndSave(request, { run, budget, onTry, stopped: () => interrupted.aborted }, out);
+    return first && shrinkAndSave(request, { run, budget, seconds, onTry, stopped: () => interrupted.aborted }, out);
   }).finally(() => progress.clear());
 }
 
@@ -147,5 +166,5 @@ async function shrinkAndSave(request: ShrinkRequest, shrinking: Shrinking, out: 
   if ("otherFingerprint" in small) throw new NondeterminismError(text("case-unrepeated"));
   const content = toCase(small, carryNeed(subject.shows, small));
   const file = saveCase(content, destination);
-  return { ...small, file, saved: caseSubject(file, content) };
+  return { ...small, file, saved: caseSubject(file, content), failing: small };
 }

@@ -15,7 +15,7 @@ import { withWatchedRunner } from "../workers/watched-runner.ts";
 /** A run of a real program takes about a hundred times as long as one of a model. */
 const MAX_TRIES = { ofModel: 300, ofProgram: 20 };
 /** This only bounds designs whose runs are unusually slow. */
-const MAX_MILLISECONDS = 20_000;
+const MAX_SECONDS = 20;
 
 export interface ShrunkSeed {
   readonly entry: SuiteReportEntry;
@@ -37,11 +37,10 @@ export async function shrinkSeed(
   const whole = await runQuickly(design, plan);
   const finding = selectFinding(whole.findings, expectation);
   if (finding === undefined) return undefined;
-  const deadline = performance.now() + MAX_MILLISECONDS;
   const budget = realProgramOf(design) === undefined ? MAX_TRIES.ofModel : MAX_TRIES.ofProgram;
-  const stopped = (): boolean => interrupted.aborted || performance.now() > deadline;
+  const limits = { budget, seconds: MAX_SECONDS, stopped: (): boolean => interrupted.aborted };
   const failing = { design, designWord: plan.topology, plan, report: whole, finding };
-  const shrunk = await withWatchedRunner(interrupted, (run) => shrinkFailure(failing, { run, budget, stopped }));
+  const shrunk = await withWatchedRunner(interrupted, (run) => shrinkFailure(failing, { ...limits, run }));
   if ("otherFingerprint" in shrunk || planSize(shrunk.plan) >= planSize(plan)) return undefined;
   const story = await tellFailure(shrunk);
   const shrunkFrom = { seed, before: planSize(plan), after: planSize(shrunk.plan) };

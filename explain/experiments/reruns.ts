@@ -13,6 +13,8 @@ export interface RerunOptions extends Pick<RunPlanOptions, "drain" | "databases"
   readonly onEvent?: () => void;
   /** Limits the search for the faults that matter. It counts events, so that a story is the same on every machine. */
   readonly searchEvents?: number;
+  /** Whether the story must do without further runs. Default false. */
+  readonly skipsReruns?: boolean;
   /** The results of earlier reruns, which are not repeated. Those of new reruns are added to it. */
   readonly known?: KnownReruns | undefined;
 }
@@ -65,7 +67,7 @@ export function createReruns(
   return {
     isScarce,
     async runChanged(changed) {
-      if (eventsLeft < events || rerunsLeft === 0 || runsLeft <= 0) return undefined;
+      if (options.skipsReruns === true || eventsLeft < events || rerunsLeft === 0 || runsLeft <= 0) return undefined;
       const maxEvents = eventsLeft;
       const again = await run(changed, maxEvents);
       eventsLeft -= again.events;
@@ -73,6 +75,7 @@ export function createReruns(
       return again.events >= maxEvents ? undefined : again;
     },
     async runExperiment(changed) {
+      if (options.skipsReruns === true) return undefined;
       const maxEvents = 2 * events + SEARCH_EVENTS;
       const again = await run(changed, maxEvents);
       return again.events >= maxEvents ? undefined : again;

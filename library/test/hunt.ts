@@ -42,7 +42,7 @@ export async function huntOnThisThread(
     known: known && readKnownCases(known, wordFor(id)),
     workers: 1,
     search: { runs, seconds: Infinity },
-    shrinking: { runs: tries, seconds: Infinity },
+    shrinking: { runs: tries },
     run: runOnThisThread(design),
     onCounted: (attempt) => recorder?.noteRun(attempt),
     onCase: recorder?.addFinding.bind(recorder),

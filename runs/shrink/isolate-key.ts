@@ -1,6 +1,5 @@
-import { keysOf } from "../../topologies/operations/operation.ts";
-import { toClientOperation } from "../plans/operation-table.ts";
-import type { ClientStep, Plan } from "../plans/plan.ts";
+import type { Plan } from "../plans/plan.ts";
+import { listKeys } from "./course.ts";
 
 /** Whether a plan looks like an item of the checklist that tries several requests of an application, one after another. */
 export function hasRounds({ clients, faults }: Plan): boolean {
@@ -16,7 +15,7 @@ export function hasRounds({ clients, faults }: Plan): boolean {
  */
 export function isolateKey(plan: Plan, key: string): Plan | undefined {
   const steps = plan.clients.flatMap((client) => client.steps);
-  const times = steps.filter((step) => usesKey(step, key)).map(({ at = 0 }) => at);
+  const times = steps.filter((step) => listKeys(step).includes(key)).map(({ at = 0 }) => at);
   const [from, to] = [Math.min(...times), Math.max(...times)];
   const isKept = ({ at = 0 }: { readonly at?: number }): boolean => at >= from && at <= to;
   if (times.length === 0 || plan.faults.every(isKept)) return undefined;
@@ -36,8 +35,4 @@ export function isolateKey(plan: Plan, key: string): Plan | undefined {
       healing: { ...healing, notBefore: Math.min(healing.notBefore, to - from) },
     }),
   };
-}
-
-function usesKey({ operation }: ClientStep, key: string): boolean {
-  return keysOf(toClientOperation(operation)).includes(key);
 }

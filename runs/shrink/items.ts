@@ -34,6 +34,14 @@ export function planSize(plan: Plan): number {
   return loaded + plan.clients.reduce((sum, client) => sum + client.steps.length, 0) + plan.faults.length;
 }
 
+/** Something of a plan of which ranges can be left out, such as its items or its time. */
+export interface Dimension {
+  readonly measure: (plan: Plan) => number;
+  readonly without: (plan: Plan, from: number, to: number) => Plan;
+  /** The smallest range is this part of the whole. Default: it has the length 1. */
+  readonly maxParts?: number;
+}
+
 /** A part of a plan that can be left out by itself. */
 export type PlanItem =
   | { readonly kind: "fault"; readonly fault: PlannedFault }
@@ -70,13 +78,17 @@ function remaining(steps: readonly ClientStep[], kept: ReadonlySet<unknown>, eac
   const left: ClientStep[] = [];
   let wait = 0;
   let bytes = 0;
-  for (const step of steps) {
-    const { operation } = step;
-    if (!kept.has(step)) {
-      wait += step.wait + each;
+  let at: Duration | undefined;
+  for (const planned of steps) {
+    const { operation } = planned;
+    if (planned.at !== undefined) [at, wait] = [planned.at, 0];
+    if (!kept.has(planned)) {
+      wait += planned.wait + each;
       if (isResizable(operation)) bytes += ENTRY_BYTES + operation.bytes;
       continue;
     }
+    const step = at === planned.at ? planned : { at: at as Duration, ...planned };
+    at = undefined;
     // A step with an aim takes its time from the cluster, and not from the steps before it.
     if (step.aim !== undefined) wait = 0;
     if (wait === 0 && (bytes === 0 || !isResizable(operation))) {

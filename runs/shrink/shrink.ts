@@ -1,5 +1,8 @@
-import type { Plan } from "../plans/plan.ts";
-import { itemsOf, planSize, withItems, type Pace, type PlanItem } from "./items.ts";
+import type { Duration } from "../../host/time.ts";
+import { isReadOnly } from "../../topologies/operations/operation.ts";
+import type { ClientStep, Plan } from "../plans/plan.ts";
+import { FAULTS, keepSteps, KEYS, listKeys, measureCourse, TIME, withoutStretch } from "./course.ts";
+import { itemsOf, planSize, withItems, type Dimension, type Pace } from "./items.ts";
 import { coarseSimplifications, fineSimplifications, usualSettings } from "./simplifications.ts";
 import type { Workload } from "../../topologies/definition/workload.ts";
 import { withSimplerArguments } from "../workloads/simplify-arguments.ts";
@@ -14,6 +17,8 @@ export interface ShrinkOptions {
    * makes one pass in which each candidate gets a single salt.
    */
   readonly guess?: Plan | undefined;
+  /** The key of the failure, if it has one, and its time, counted like the times of faults. */
+  readonly failure?: { readonly key: string | undefined; readonly at: Duration } | undefined;
   /**
    * Returns the last plan that failed with a fault of its own for each message that was struck at a rate; undefined if
    * it has no such rates.
@@ -44,21 +49,26 @@ const MAX_SALTS = 20;
 
 /**
  * Makes a failing plan smaller as long as it fails in the same way. Leaves out ranges of operations and faults, from
- * large to small (delta debugging, Zeller and Hildebrandt 2002), and simplifies the rest.
+ * large to small (delta debugging, Zeller and Hildebrandt 2002), and simplifies the rest. A plan that follows a clock first
+ * loses time and keys.
  *
  * Leaving out one operation shifts everything after it, so a race may be missed by chance. Each candidate is therefore
  * tried with several salts, and the salt with which it fails becomes part of the plan.
  */
 export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk> {
   const search = new Search(markSettings(plan, false), options);
-  if (options.guess !== undefined && planSize(options.guess) < planSize(plan))
-    await search.take(markSettings(options.guess, false), 1);
+  const { guess, failure } = options;
+  const [end, cut] = [measureCourse(plan), (failure?.at ?? Infinity) + 1];
+  const isCut = cut < end && (await search.take(withoutStretch(search.best, cut, end), 1));
+  if (!isCut && guess !== undefined && planSize(guess) < planSize(plan))
+    await search.take(markSettings(guess, false), 1);
+  if (end > 0) await search.cutCourse(failure?.key);
   // Most findings need no drawn setting, and a search may be cut short long before its end.
   const [usual] = usualSettings(search.best);
   if (usual !== undefined) await search.take(usual, 1);
-  if (options.guess !== undefined) await search.leaveOut(1);
+  if (guess !== undefined) await search.leaveOut(1);
   // Rates mostly keep their effect while other things are left out, so single messages come after a first pass.
-  if (options.guess === undefined && options.itemize?.() !== undefined) await search.leaveOut(1);
+  if (guess === undefined && options.itemize?.() !== undefined) await search.leaveOut(1);
   const itemized = options.itemize?.();
   if (itemized !== undefined && (await search.take(itemized, 1))) await search.leaveOut(1);
   let settled: Plan;
@@ -110,15 +120,33 @@ class Search {
     }
   }
 
-  /** Leaves out ranges of items: first halves, finally single items. */
-  async leaveOut(maxSalts = MAX_SALTS): Promise<void> {
-    let items = itemsOf(this.best);
-    for (let length = Math.ceil(items.length / 2); length >= 1; length = Math.floor(length / 2)) {
-      for (let start = 0; start < items.length && !this.over;) {
-        const rest: PlanItem[] = [...items.slice(0, start), ...items.slice(start + length)];
-        if (await this.take(withItems(this.best, rest, this.options.pace), maxSalts)) items = itemsOf(this.best);
-        else start += length;
-      }
+  /** Leaves out what costs most first, with one try for each candidate. Other keys may be needed only to fill a log. */
+  async cutCourse(key: string | undefined): Promise<void> {
+    const isOwn = (step: ClientStep): boolean => key !== undefined && listKeys(step).includes(key);
+    for (const isKept of key === undefined
+      ? []
+      : [isOwn, (step: ClientStep) => isOwn(step) || !isReadOnly(step.operation)]) {
+      const candidate = keepSteps(this.best, isKept);
+      if (planSize(candidate) < planSize(this.best)) await this.take(candidate, 1);
+    }
+    for (const dimension of [TIME, FAULTS, KEYS, TIME]) await this.leaveOutRanges(dimension, 1);
+  }
+
+  leaveOut(maxSalts = MAX_SALTS): Promise<void> {
+    const items: Dimension = {
+      measure: (plan) => itemsOf(plan).length,
+      without: (plan, from, to) => withItems(plan, itemsOf(plan).toSpliced(from, to - from), this.options.pace),
+    };
+    return this.leaveOutRanges(items, maxSalts);
+  }
+
+  /** Leaves out ranges: first halves, finally the smallest. */
+  private async leaveOutRanges({ measure, without, maxParts = Infinity }: Dimension, maxSalts: number): Promise<void> {
+    const whole = measure(this.best);
+    const shortest = Math.max(1, Math.floor(whole / maxParts));
+    for (let length = Math.ceil(whole / 2); length >= shortest; length = Math.floor(length / 2)) {
+      for (let start = 0; start < measure(this.best) && !this.over;)
+        if (!(await this.take(without(this.best, start, start + length), maxSalts))) start += length;
     }
   }
 

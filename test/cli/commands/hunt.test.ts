@@ -51,13 +51,14 @@ test("a hunt repeats its time limit as given, and announces no shrinking with --
   expect(err).not.toMatch(saying("hunt-shrinking"));
 });
 
-test("Ctrl-C after a finding still saves it", async () => {
+test("Ctrl-C after a finding still saves it, and tells its story", async () => {
   const interruption = new AbortController();
   const out = textTerminal();
   const err = { ...out, write: (text: string) => void (saying("hunt-shrinking").test(text) && interruption.abort()) };
   const words = `hunt ${VOLATILE} --seed 1 --runs 50 --workers 1 --cases ${home}/stopped`.split(" ");
   expect(await runCommand(words, { out, err, interrupted: interruption.signal })).toBe(130);
   expect(out.text).toMatch(saying("hunt-attempt"));
+  expect(out.text).toMatch(/^ +1 .*●/m);
   expect(casesIn("stopped")).toHaveLength(1);
 });
 
