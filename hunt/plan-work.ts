@@ -8,15 +8,17 @@ import type { TrafficSurvey } from "../scenarios/survey/traffic-survey.ts";
 
 /**
  * Loading a program takes no simulated time, so it causes hardly any event. It costs about as much as this many: 100
- * for a small server in C, 200 in Python, and 400 in Java.
+ * for a small server in C, 200 in Python, and 400 in Java. A script for Node stays compiled.
  */
-const EVENTS_OF_LOADING = 200;
+const EVENTS_OF_LOADING = { ofProgram: 200, ofScript: 10 };
 /** A large value costs about one further event for this many bytes. */
 const BYTES_PER_EVENT = 2048;
 
 /** Returns the work of a plan, in events of the simulation. */
-export function countWork(plan: Plan, nodes: number, traffic: TrafficSurvey): number {
-  const operations = plan.clients.flatMap(({ steps }) => steps.map(({ operation }) => operation));
+export function countWork(plan: Plan, nodes: number, traffic: TrafficSurvey, isScript = false): number {
+  // A step that only repeats a failed one is mostly left out.
+  const steps = plan.clients.flatMap((client) => client.steps).filter(({ untilSuccess }) => untilSuccess !== true);
+  const operations = steps.map(({ operation }) => operation);
   // The end of a run reads each key once more.
   const keys = new Set(operations.flatMap((operation) => ("key" in operation ? operation.key : [])));
   const bytes = total(operations, (operation) => ("bytes" in operation ? operation.bytes : 0));
@@ -24,7 +26,7 @@ export function countWork(plan: Plan, nodes: number, traffic: TrafficSurvey): nu
   const { after = plan.limit, notBefore = 0 } = plan.healing ?? {};
   const duration = Math.min(after, Math.max(notBefore, ...plan.clients.map(measureWaits)));
   return Math.ceil(
-    starts * (EVENTS_OF_LOADING + traffic.eventsOfStart / nodes) +
+    starts * (EVENTS_OF_LOADING[isScript ? "ofScript" : "ofProgram"] + traffic.eventsOfStart / nodes) +
       (operations.length + keys.size) * traffic.eventsPerOperation +
       bytes / BYTES_PER_EVENT +
       (duration / SECOND) * traffic.eventsPerIdleSecond,

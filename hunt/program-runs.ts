@@ -33,6 +33,8 @@ export interface ProgramBlend {
   readonly upgrade: Scenario | undefined;
   /** Whether replication is the subject of the hunt. Default false. */
   readonly isCluster?: boolean;
+  /** Takes turns with the items of the opening. */
+  readonly opener?: Scenario | undefined;
   readonly countWork: (run: ScheduledRun) => number;
   /** Returns the seed of a run that is no item, by its index. */
   readonly seedAt: (index: number) => number;
@@ -42,8 +44,10 @@ export interface ProgramBlend {
 const UPGRADE_EVERY = 3;
 /** The checklist gets this many times the work of the random runs. */
 const CHECKLIST_WEIGHT = 2;
-/** The items for a cluster's replication and its random runs each find mistakes that the others miss, so they take turns. */
-const WEIGHT_OF_REPLICATION = 1;
+/** In a cluster, random runs find more than the items after the opening, so they get most of a short hunt. */
+const WEIGHT_OF_FIRST_ROUND = 1 / 3;
+/** What an adapter has asked for comes within this many runs. */
+const DECLARED_RUNS = 5;
 /** The plans of these seeds show what the runs of a scenario usually cost. */
 const SAMPLE_SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
 
@@ -107,6 +111,9 @@ export class ProgramRuns {
       if (run === undefined) throw new RangeError("no scenario can test the program");
       return run;
     }
+    // The opening runs before the survey has measured any work, so its runs are only counted.
+    if (blend.opener !== undefined && item.stage === "opening" && runs.length >= DECLARED_RUNS && runs.length % 2 === 1)
+      return { scenario: blend.opener, seed };
     const isRandomDue = this.takenItems >= this.earlyItems && spent.random <= this.randomShare;
     // One costly run must not keep a short hunt from most of its checklist.
     const random = isRandomDue ? this.tryRandomRun(seed, spent.firstRound / CHECKLIST_WEIGHT) : undefined;
@@ -125,8 +132,8 @@ export class ProgramRuns {
   private takeItem(item: ChecklistItem): ScheduledRun {
     const work = this.blend.countWork(item);
     const isEarly = this.takenItems++ < this.earlyItems;
-    const takesTurns = this.blend.isCluster === true && item.stage !== "rest" && item.stage !== "costly";
-    const weight = takesTurns ? WEIGHT_OF_REPLICATION : CHECKLIST_WEIGHT;
+    const weight =
+      this.blend.isCluster === true && item.stage === "first-round" ? WEIGHT_OF_FIRST_ROUND : CHECKLIST_WEIGHT;
     this.spent[isEarly ? "firstRound" : "laterItems"] += work;
     if (!isEarly) this.randomShare += work / weight;
     return item;

@@ -157,7 +157,11 @@ const FIRST_RACE = "busy-clients";
 const RACE_WITH_DISK = "stalled-disk";
 
 /** The turns are the work that the chains get for each unit that all other random runs get together. */
-const CHAIN_TURNS: TurnTable = { "fault-chains": { failover: 2, fixedRoles: 1, oneNode: 0, isFor: isRealCluster } };
+const CHAIN_TURNS: TurnTable = {
+  "fault-chains": { failover: 6, fixedRoles: 2, oneNode: 0, isFor: (_design, survey) => !hasApplicationNodes(survey) },
+};
+/** A model gets a chain for every few other runs, but not at first, because the plan of a chain takes long to shrink. */
+const CHAINS_OF_MODEL = { after: 20, every: 4 };
 
 const CONTENTION_TURNS: TurnTable = { contention: { failover: 1, fixedRoles: 1, oneNode: 1, isFor: hasTransactions } };
 /**
@@ -306,10 +310,13 @@ export function huntSchedule(design: Topology, survey: DesignSurvey, options: Sc
 }
 
 /** The runs of a model are cheap and many, so its scenarios simply take turns, and a share counts turns. */
-function takeTurns({ usual, races, contention }: Blend, design: Topology, part: HuntPart): RunOrder {
+function takeTurns({ usual, races, chains, contention }: Blend, design: Topology, part: HuntPart): RunOrder {
   const usualTurns = total(usual, ({ turns }) => turns);
   const shared = contention ? [{ scenario: contention.scenario, turns: Math.ceil(contention.share * usualTurns) }] : [];
-  const cycle = [...spreadTurns([...shared, ...usual]), ...spreadTurns(races)];
+  const cycle = [...spreadTurns([...shared, ...usual]), ...spreadTurns(races)].flatMap((scenario, place) => {
+    const isChainDue = place >= CHAINS_OF_MODEL.after && place % CHAINS_OF_MODEL.every === 0;
+    return [...(isChainDue ? chains.map((each) => each.scenario) : []), scenario];
+  });
   return {
     runAt(index, firstSeed) {
       const place = placeRun(part, index);
@@ -334,8 +341,10 @@ function shareWork(
   const overlaps = traffic.requestsOverlap ?? realProgramOf(design)?.interleaves === true;
   const others = weighScenarios(usual, races, { shape: shapeOf(survey), overlaps });
   const weight = total(others, (each) => each.weight);
+  const isScript = realProgramOf(design)?.isScript === true;
   const countWorkOf = ({ scenario, seed, onOneNode }: ScheduledRun, rates = traffic): number =>
-    countWork(drawPlan(scenario, design.id, seed), nodes, rates) / (onOneNode === undefined ? 1 : LONE_SAVING * nodes);
+    countWork(drawPlan(scenario, design.id, seed), nodes, rates, isScript) /
+    (onOneNode === undefined ? 1 : LONE_SAVING * nodes);
   const blend = {
     scenarios: [
       ...chains.map(({ scenario, turns }) => ({ scenario, weight: turns * weight, comesFirst: true })),
@@ -344,6 +353,8 @@ function shareWork(
     contention,
     upgrade,
     isCluster: isRealCluster(design, survey),
+    // The many restarts of a chain cost any other program as much as several items.
+    opener: isScript ? chains[0]?.scenario : undefined,
     countWork: (run: ScheduledRun) => countWorkOf(run),
   };
   const orders = new Map<number, OrderOfSeed>();

@@ -1,70 +1,72 @@
-/** Draws the faults and actions of scenario `fault-chains`. */
+/** Draws the faults and actions of scenario `fault-chains`. Each run has only a few kinds, so that those meet in many orders. */
 
 import { ANY_MESSAGE, type Step, type Trigger } from "../../runs/faults/trigger.ts";
 import { toleratesKind } from "../../topologies/definition/fault-model.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import { drawAddedFault, listAddedKinds } from "../checklist/added-fault-items.ts";
-import type { Timing } from "../checklist/course.ts";
 import type { ClusterCourse } from "../checklist/replication/cluster-course.ts";
-import { KILL, measureRestart, POWER_LOSS, RESET, slowSyncs } from "../checklist/replication/failures.ts";
-import { findTakeover, type Member } from "../checklist/replication/members.ts";
+import * as failures from "../checklist/replication/failures.ts";
+import { KILL, measureRestart, POWER_LOSS, RESET, slowSyncs, type Failure } from "../checklist/replication/failures.ts";
+import { findTakeover } from "../checklist/replication/members.ts";
 import type { Duration, Fault, FaultSubject, RandomStream } from "../kit.ts";
 import { listSafeActions } from "../operator-actions/scenario.ts";
-import { ALWAYS, anyOf, BETWEEN, FROM_NODES, PRIMARY } from "../schedules/schedule.ts";
+import { ALWAYS, anyOf, FROM_NODES } from "../schedules/schedule.ts";
 
-/** A kill after which the node is back before the others can notice. */
-const RESTART: Fault = { kind: "kill" };
-const SENT: Step = { message: ANY_MESSAGE, edge: "sent" };
-/** A sync after a long pause shows an unusual step also in a protocol whose messages have no names. */
-const AWAITED_STEPS: readonly Step[] = [
-  SENT,
-  SENT,
-  SENT,
+/** The lengths of a round, in failovers. Without a leader, no operation has to wait for an election. */
+const LENGTHS = { withLeader: [1.25, 1.5, 2], withoutLeader: [0.25, 0.5, 1] } as const;
+const SYNCED: Step = { call: "fsync", edge: "ends" };
+const MESSAGE_STEPS: readonly Step[] = [
+  { message: ANY_MESSAGE, edge: "sent" },
   { message: ANY_MESSAGE, edge: "delivered" },
-  { call: "fsync", edge: "ends" },
 ];
-/** A kind of step is rare until the cluster has taken it this often in a run. */
-const RARE_COUNT = 8;
+
+/** Who is away for a round. */
+type Victim = "leader" | "follower" | "node" | "pair";
+const VICTIMS: readonly Victim[] = ["leader", "leader", "leader", "follower", "node", "pair", "pair"];
 
 export class ChainFaults {
   private readonly cluster: ClusterCourse;
   private readonly random: RandomStream;
   private readonly length: Duration;
-  /** Each run has only a few kinds, so that the same ones meet each other in many orders. */
-  private readonly faults: readonly Fault[];
+  private readonly victims: readonly Victim[];
+  private readonly absences: readonly Failure[];
+  /** The faults that wait for a step. */
+  private readonly interruptions: readonly Fault[];
+  /** The faults that strike another node for a part of a round. */
+  private readonly disturbances: readonly Fault[];
   private readonly actions: readonly string[];
-  /** The faults with which a chain may end. */
-  private readonly endings: readonly Fault[];
-  /** The node that the faults of the present chain prefer to strike, or to spare. */
-  private focus: Member;
+  /** Of four rounds, so many have each of these. */
+  private readonly inFour: Readonly<Record<"action" | "interruption" | "disturbance", number>>;
 
-  constructor(cluster: ClusterCourse, length: Duration) {
+  constructor(cluster: ClusterCourse) {
     const { random, design } = cluster.course;
+    const drawSome = <Kind>(all: readonly Kind[], min: number, max: number): Kind[] =>
+      random.shuffle(all).slice(0, random.between(min, max));
     this.cluster = cluster;
     this.random = random;
-    this.length = length;
-    this.focus = cluster.chooseReplica();
-    this.faults = random.shuffle(this.keepTolerated(this.listFaults())).slice(0, random.between(2, 5));
-    this.actions = random.chance(1, 2) ? listSafeActions(design) : [];
-    // What a follower lacks harms a client only once the leader has failed. Without a leader, any quorum may show it.
-    this.endings = cluster.leadership === "none" && random.chance(1, 2) ? [] : this.keepTolerated([KILL, FROM_NODES]);
+    this.length = cluster.failovers(
+      random.pick(LENGTHS[cluster.leadership === "none" ? "withoutLeader" : "withLeader"]),
+    );
+    this.victims = drawSome(VICTIMS, 1, 3);
+    this.absences = drawSome(failures.keepTolerated(cluster.subject, this.listAbsences()), 2, 3);
+    this.interruptions = drawSome(this.keepTolerated([KILL, KILL, POWER_LOSS, FROM_NODES, FROM_NODES]), 2, 2);
+    this.disturbances = drawSome(this.keepTolerated(this.listDisturbances()), 1, 2);
+    this.actions = drawSome(listSafeActions(design), 1, Math.max(1, design.actions?.length ?? 0));
+    this.inFour = {
+      action: this.actions.length === 0 ? 0 : random.pick([0, 1, 2, 2]),
+      interruption: this.interruptions.length === 0 ? 0 : random.pick([0, 2, 3, 4]),
+      disturbance:
+        this.disturbances.length === 0 ? 0 : random.pick(cluster.leadership === "none" ? [2, 4, 4] : [0, 0, 1, 2]),
+    };
   }
 
-  /** Begins now with some faults and actions. Further faults, and the leader's failure, wait for what those cause. */
-  addChain(): void {
-    const { cluster, random, length, faults, endings } = this;
-    const { now: from } = cluster.course;
-    const until = from + length;
-    this.focus = cluster.chooseReplica();
-    const drawSome = (min: number, max: number): Fault[] =>
-      faults.length === 0 ? [] : Array.from({ length: random.between(min, max) }, () => random.pick(faults));
-    for (const fault of drawSome(1, 3)) this.addFault(fault, from + (random.chance(1, 4) ? this.drawLength() : 0));
-    this.addActions(from);
-    for (const fault of drawSome(0, 2))
-      this.addFault(fault, from + random.pick([0, random.below(length)]), { trigger: this.drawTrigger(), until });
-    if (endings.length === 0) return;
-    const [at, lasts] = [from + random.below(Math.floor(length / 2)), Math.floor((2 * length) / 3)];
-    const timing = { trigger: this.drawTrigger(), until: until + lasts };
-    cluster.strike(at, lasts, cluster.chooseLeader(), random.pick(endings), timing);
+  /** Plans a round that begins at the present time of the course, and returns its length. */
+  addRound(): Duration {
+    const { random, inFour } = this;
+    const isInterrupted = random.chance(inFour.interruption, 4);
+    const length = random.chance(inFour.action, 4) ? this.addAction(isInterrupted) : this.addAbsence(isInterrupted);
+    if (random.chance(inFour.disturbance, 4)) this.disturb(length);
+    return length;
   }
 
   /** Slow links give each step of a protocol its own moment. A late message arrives in a later round than its own. */
@@ -78,28 +80,55 @@ export class ChainFaults {
       { late: ALWAYS / 25, maxDelay: cluster.failovers(1) },
     ]);
     // In a cluster with a leader, long delays mostly cause elections, which the other faults cause too.
-    const isCalm = cluster.leadership !== "none" && random.chance(2, 3);
+    const isCalm = cluster.leadership !== "none" && random.chance(5, 6);
     for (const fault of isCalm ? [] : this.keepTolerated([{ kind: "unreliable-messages", ...rates }]))
       cluster.strike(from, course.now - from, course.stores, fault);
   }
 
-  private listFaults(): Fault[] {
+  private listAbsences(): Failure[] {
+    const { KILLED, CUT_OFF, DISCONNECTED, PAUSED, POWER_LOST_BEFORE_SYNC, CUT_OFF_THEN_KILLED } = failures;
+    const { ANSWERED_LATE, UNHEARD, DEAF, RESTARTED, RESTARTED_BEFORE_SYNC, cutLinkTo } = failures;
+    // Without a leader, quorums change with every operation, but only while all nodes are there.
+    if (this.cluster.leadership === "none")
+      return [
+        RESTARTED,
+        RESTARTED,
+        RESTARTED_BEFORE_SYNC,
+        RESTARTED_BEFORE_SYNC,
+        KILLED,
+        CUT_OFF,
+        PAUSED,
+        cutLinkTo(this.drawNode()),
+      ];
+    // A restart costs a program that must be loaded as much as several rounds without one.
+    const program = realProgramOf(this.cluster.course.design);
+    const kills = program === undefined || program.isScript === true ? [KILLED, KILLED, KILLED] : [KILLED];
+    const usual = [...kills, CUT_OFF, CUT_OFF, DISCONNECTED, PAUSED, POWER_LOST_BEFORE_SYNC];
+    return [
+      ...usual,
+      CUT_OFF_THEN_KILLED,
+      ANSWERED_LATE,
+      this.random.pick([UNHEARD, DEAF, cutLinkTo(this.drawNode())]),
+    ];
+  }
+
+  private listDisturbances(): Fault[] {
     const { cluster, random, length } = this;
     const { messages, design } = cluster.subject;
     const ofKind = messages.length > 0 && random.chance(2, 3) && { message: random.pick(messages) };
-    const unreliable = { kind: "unreliable-messages", ...ofKind, maxDelay: this.drawLength() } as const;
+    const unreliable = {
+      kind: "unreliable-messages",
+      ...ofKind,
+      maxDelay: random.between(cluster.hop, length),
+    } as const;
     return [
       KILL,
-      RESTART,
-      POWER_LOSS,
       FROM_NODES,
-      BETWEEN,
       RESET,
-      { kind: "partition", shape: random.pick(["incoming", "outgoing"] as const) },
       { kind: "pause" },
       { kind: "disk-stall" },
       slowSyncs(cluster.approach),
-      { kind: "slow-link", latency: Math.floor(length / random.pick([2, 10, 10])), to: "servers" },
+      { kind: "slow-link", latency: Math.floor(length / random.pick([2, 10])), to: "servers" },
       { ...unreliable, late: ALWAYS / random.pick([1, 2]) },
       { ...unreliable, lost: ALWAYS / random.pick([1, 4]), repeated: ALWAYS / 2 },
       ...listAddedKinds(design).map((kind) => drawAddedFault(random, kind)),
@@ -110,66 +139,76 @@ export class ChainFaults {
     return faults.filter(({ kind }) => toleratesKind(this.cluster.course.design.faultModel, kind));
   }
 
-  private addFault(fault: Fault, at: Duration, { trigger, until }: Timing = {}): void {
-    const { cluster, random } = this;
-    const { approach } = cluster;
-    const on = fault === BETWEEN ? { ...cluster.chooseLeader(), and: this.drawNode() } : this.drawSubject();
-    const lasts = fault === RESTART || fault === POWER_LOSS ? measureRestart(cluster) : this.drawLength();
-    if (trigger !== undefined && until !== undefined) {
-      const there = fault !== BETWEEN && random.chance(1, 2);
-      return cluster.strike(at, lasts, on, fault, { trigger: { ...trigger, there }, until });
-    }
-    // A power loss differs from a kill only if the disk is still syncing.
-    for (const slow of fault === POWER_LOSS ? this.keepTolerated([slowSyncs(approach)]) : [])
-      cluster.strike(at - approach, approach + 1, on, slow);
-    cluster.strike(at, lasts, on, fault);
+  private addAbsence(isInterrupted: boolean): Duration {
+    const { cluster, random, absences } = this;
+    const { now } = cluster.course;
+    const victim = random.pick(this.victims);
+    // Nobody has to take over from a follower, so a short absence lets it lag just as well.
+    const length = Math.floor(this.length / (random.chance(victim === "follower" ? 3 : 1, 6) ? 3 : 1));
+    if (absences.length > 0) random.pick(absences).strike(cluster, this.address(victim), length);
+    if (isInterrupted) this.interrupt(now, now + length, this.drawStepOfRecovery());
+    return length;
   }
 
-  /** Several actions go to one node, because one action often undoes or needs another, as `add` needs `remove`. */
-  private addActions(from: Duration): void {
-    const { cluster, random, actions } = this;
-    if (actions.length === 0) return;
-    let at = from;
-    for (const action of random.shuffle(actions).slice(0, random.between(1, actions.length))) {
-      at += drawTime(random, cluster.hop, Math.floor(this.length / 5));
-      cluster.strike(at, 0, this.focus.subject, { kind: "operator", action });
-    }
+  /** The nodes of the previous round get a moment to return, because most actions need them. */
+  private addAction(isInterrupted: boolean): Duration {
+    const { cluster, random } = this;
+    const { now } = cluster.course;
+    const pause = cluster.failovers(0.25);
+    const length = pause + (isInterrupted ? Math.floor(this.length / 2) : cluster.approach);
+    const fault: Fault = { kind: "operator", action: random.pick(this.actions) };
+    cluster.strike(now + pause, 0, cluster.chooseReplica().subject, fault);
+    if (isInterrupted) this.interrupt(now + pause, now + length, this.drawUnusualMessage());
+    return length;
+  }
+
+  /** Strikes the leader, or the node that takes a step, for the rest of the round or for a restart. */
+  private interrupt(at: Duration, until: Duration, trigger: Trigger): void {
+    const { cluster, random } = this;
+    const isSync = "call" in trigger.step;
+    const crashes = this.interruptions.filter((each) => each !== FROM_NODES);
+    const fault = random.pick(isSync && crashes.length > 0 ? crashes : this.interruptions);
+    const isBrief = fault !== FROM_NODES && random.chance(cluster.leadership === "none" ? 3 : 1, 4);
+    const timing = { trigger: { ...trigger, there: random.chance(isSync ? 3 : 1, 4) }, until };
+    cluster.strike(at, isBrief ? measureRestart(cluster) : until - at, cluster.chooseLeader(), fault, timing);
+  }
+
+  /** The fault may outlast its round, so that two nodes lag by different amounts. */
+  private disturb(length: Duration): void {
+    const { cluster, random } = this;
+    const lasts = random.between(cluster.hop, Math.floor(this.length * random.pick([0.1, 0.5, 2])) + cluster.hop);
+    cluster.strike(
+      cluster.course.now + random.pick([0, random.below(length)]),
+      lasts,
+      this.drawNode(),
+      random.pick(this.disturbances),
+    );
+  }
+
+  /** Counts steps instead of time, so that each of the first steps after a takeover or a return has the same chance. */
+  private drawStepOfRecovery(): Trigger {
+    const { cluster, random } = this;
+    const takeover = findTakeover(cluster.subject);
+    const after = takeover !== undefined && random.chance(3, 4) && { after: takeover };
+    if (random.chance(1, 2)) return { ...this.drawUnusualMessage(), ...after };
+    return { step: SYNCED, nth: random.pick([1, 1, 1, 2, 2, 3, 5]), by: cluster.course.stores, ...after };
+  }
+
+  private drawUnusualMessage(): Trigger {
+    const { cluster, random } = this;
+    const unusual = { quiet: cluster.failovers(0.4) };
+    return { step: random.pick(MESSAGE_STEPS), unusual, nth: random.between(1, 8), by: cluster.course.stores };
+  }
+
+  private address(victim: Victim): FaultSubject {
+    const { cluster, random } = this;
+    if (victim === "leader") return cluster.chooseLeader();
+    if (victim === "follower" && cluster.leadership !== "none") return anyOf(random, "replica");
+    const [one, other] = random.shuffle(cluster.servers).map(({ subject }) => subject) as [FaultSubject, FaultSubject];
+    return victim === "pair" && cluster.servers.length > 3 ? { ...one, and: other } : one;
   }
 
   private drawNode(): FaultSubject {
     return this.random.pick(this.cluster.servers).subject;
   }
-
-  private drawSubject(): FaultSubject {
-    const { cluster, random } = this;
-    const { subject: focus } = this.focus;
-    const count = cluster.servers.length - 1;
-    const byPlace = [focus, focus, this.drawNode(), { ...focus, choice: focus.choice + 1, count }];
-    const byRole: FaultSubject[] = [PRIMARY, PRIMARY, anyOf(random, "replica"), { role: "replica", choice: 0, count }];
-    return random.pick(cluster.leadership === "none" ? [...byPlace, this.drawNode()] : [...byPlace, ...byRole]);
-  }
-
-  private drawLength(): Duration {
-    return drawTime(this.random, Math.ceil(this.length / 25), Math.floor((2 * this.length) / 3));
-  }
-
-  private drawTrigger(): Trigger {
-    const { cluster, random } = this;
-    const { course, hop, subject } = cluster;
-    const delay = random.pick([0, 1, 3, 6, 12]) * Math.floor(hop / 2);
-    const timing = { nth: 1, by: course.stores, ...(delay > 0 && { delay }) };
-    const takeover = findTakeover(subject);
-    if (takeover !== undefined && random.chance(1, 8)) return { step: takeover, ...timing };
-    const step = random.pick(AWAITED_STEPS);
-    const kinds = "message" in step && random.pick([{ maxCount: RARE_COUNT, oneIn: 2 }, { oneIn: 4 }]);
-    return { step, unusual: { quiet: Math.floor(this.length / 5), ...kinds, salt: random.below(1_000) }, ...timing };
-  }
-}
-
-/** Short and long times are equally likely. */
-function drawTime(random: RandomStream, least: Duration, most: Duration): Duration {
-  const starts = [least];
-  for (let start = 2 * least; start < most; start *= 2) starts.push(start);
-  const start = random.pick(starts);
-  return random.between(start, Math.max(start, Math.min(most, 2 * start)));
 }

@@ -1,26 +1,26 @@
 import { msg } from "../../host/text/translatable.ts";
 import { PlanError } from "../../runs/plans/plan-error.ts";
 import { Course } from "../checklist/course.ts";
-import { ClusterCourse } from "../checklist/replication/cluster-course.ts";
+import { ClusterCourse, SHORT_OUTAGE } from "../checklist/replication/cluster-course.ts";
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { defineScenario, type Scenario } from "../kit.ts";
 import { isReplicated } from "../survey/node-roles.ts";
 import { ChainClients } from "./clients.ts";
 import { ChainFaults } from "./faults.ts";
 
-/** One start of a cluster serves this many chains. */
-const CHAINS = 6;
-/** The lengths of a chain, in failovers. Without a leader, no operation has to wait for an election. */
-const LENGTHS = { withLeader: [1, 2, 3], withoutLeader: [0.5, 1, 2] } as const;
+/** One start of a cluster serves this many rounds. */
+const ROUNDS = 20;
 
 /**
- * Most mistakes of replication need one fault to open a short window, and a second one to strike within it. An item of the
- * checklist has one idea of where such a window is, whereas these faults wait for whatever the cluster seldom does.
+ * A whole cluster repairs the mistake of one node before any client can see it. So some node is nearly always away, and
+ * returns just when another one leaves. Most mistakes also need a second fault within a short window, so further faults
+ * count the steps of a takeover or a recovery.
  */
 export function faultChainsOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
   return defineScenario({
     name: "fault-chains",
-    summary: "a few kinds of faults and actions meet each other again and again, at the unusual steps of a cluster",
+    summary:
+      "a cluster goes from one bare quorum to the next, while faults interrupt its takeovers, recoveries and actions",
     expectations: [],
     createsSteps: true,
     tunesBuiltInDesigns: false,
@@ -32,21 +32,18 @@ export function faultChainsOf(design: SurveyedDesign, survey: DesignSurvey): Sce
       const course = new Course(design, survey, random);
       const cluster = new ClusterCourse(course, { ...survey, design });
       cluster.useWatchers();
-      if (random.chance(1, 2)) cluster.useSmallestSettings();
-      const length = cluster.failovers(
-        random.pick(LENGTHS[cluster.leadership === "none" ? "withoutLeader" : "withLeader"]),
-      );
-      const faults = new ChainFaults(cluster, length);
-      const clients = new ChainClients(cluster, length);
+      if (random.chance(1, 3)) cluster.useSmallestSettings();
+      const faults = new ChainFaults(cluster);
+      const clients = new ChainClients(cluster);
       cluster.beginRound();
       const start = course.now - cluster.approach;
-      for (let left = CHAINS; left > 0; left--) {
-        faults.addChain();
-        clients.watchChain();
+      for (let left = ROUNDS; left > 0; left--) {
+        const length = faults.addRound();
+        clients.watchRound(length);
         course.now += length;
       }
       faults.delayMessagesSince(start);
-      course.now += cluster.failovers(2);
+      course.now += cluster.failovers(SHORT_OUTAGE);
       clients.compareReplicas();
       return course.finish();
     },

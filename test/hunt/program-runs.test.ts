@@ -41,11 +41,19 @@ test("one item of every kind comes first, and then random runs get a third of th
   expect(after.every(isRandom)).toBe(true);
 });
 
-test("after its opening, the random runs of a cluster get half of the work", () => {
+test("an opener takes turns with the items of the opening, after the first five", () => {
+  const items = ITEMS.map((item, place): ChecklistItem => ({ ...item, stage: place < 8 ? "opening" : "rest" }));
+  const { during } = schedule({ cheap: 1 }, { isCluster: true, opener: named("costly") }, items);
+  expect(
+    during.flatMap(({ scenario }, place) => (scenario.name === "costly" && isRandom(during[place]) ? place : [])),
+  ).toEqual([5, 7, 9]);
+});
+
+test("after its opening, the random runs of a cluster get three quarters of the work", () => {
   const items = ITEMS.map((item, place): ChecklistItem => ({ ...item, stage: place < 10 ? "opening" : "first-round" }));
   const { during } = schedule({ cheap: 1, costly: 1 }, { isCluster: true }, items);
   expect(during.findIndex(isRandom)).toBe(10);
-  expect(shareOf(during.slice(10), isRandom)).toBeCloseTo(1 / 2, 1);
+  expect(shareOf(during.slice(10), isRandom)).toBeCloseTo(3 / 4, 1);
 });
 
 test("once only the items for its disks are left, the random runs of a cluster get a third of the work", () => {

@@ -27,7 +27,7 @@ test("a chain has no failover and no shared disk, and soon runs every scenario t
   expect(tried.map(({ name }) => name)).not.toContain("compaction-race");
   expect(untried).toContainEqual({ scenario: "bank", reason: "not-possible" });
   expect(untried).toContainEqual({ scenario: "stopped-clock", reason: "beyond-model" });
-  const runs = Array.from({ length: 160 }, (_, index) => runAt(index, 1));
+  const runs = Array.from({ length: 200 }, (_, index) => runAt(index, 1));
   expect(new Set(runs.map(({ scenario }) => scenario))).toEqual(new Set(tried));
   expect(runs.flatMap(({ scenario, seed }) => planProblems(drawPlan(scenario, "chain", seed)))).toEqual([]);
 });
@@ -72,10 +72,10 @@ test.each([
   expect(names.filter((name) => ["restored-backup", "absent-writer"].includes(name))).toEqual(expected);
 });
 
-test("operations compete in about half of the runs of a design without a leader, and in none with one", async () => {
+test("operations compete in about half of the runs besides the chains of a design without a leader, and in none with one", async () => {
   const shareOf = async (design: Topology) => {
     const { runAt } = await scheduleOf(design);
-    const names = Array.from({ length: 100 }, (_, index) => runAt(index, 1).scenario.name);
+    const names = Array.from({ length: 120 }, (_, index) => runAt(index, 1).scenario.name);
     return names.filter((name) => name === "competing-operations").length;
   };
   expect(await shareOf(completeTopology(quorum))).toBeGreaterThan(40);

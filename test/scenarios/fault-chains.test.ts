@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import quorum from "../../examples/quorum/quorum.ts";
 import { runQuickly, thisThread } from "../../hunt/plan-runner.ts";
+import { huntSchedule } from "../../hunt/schedule.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { planProblems } from "../../runs/plans/plan-schema.ts";
 import { scenarios, topologies } from "../../scenarios/catalogue.ts";
@@ -11,7 +12,6 @@ import { completeTopology } from "../../topologies/definition/design.ts";
 import { tolerates } from "../../topologies/definition/fault-model.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 
-/** The chains are for real programs, but a model reaches the same states much sooner, and has every operation. */
 const raft = topologies.get("raft:read-index") as Topology;
 
 async function drawPlans(design: Topology, count: number) {
@@ -26,7 +26,8 @@ test("a correct cluster passes, while faults strike at its unusual steps and cli
   for (const plan of await drawPlans(raft, 4)) reports.push(await runQuickly(raft, plan));
   expect(new Set(reports.map(({ verdict }) => verdict))).toEqual(new Set(["holds"]));
   const aimed = reports.flatMap(({ faults }) => faults.filter(({ planned }) => planned.trigger?.unusual !== undefined));
-  expect(aimed.filter(({ strike }) => strike !== undefined).length).toBeGreaterThan(aimed.length / 2);
+  // A fault may wait for the eighth unusual step after a takeover, in a round that has no takeover.
+  expect(aimed.filter(({ strike }) => strike !== undefined).length).toBeGreaterThan(aimed.length / 3);
   const answered = reports.flatMap(({ operations }) =>
     operations.filter(({ by, outcome }) => by === "client" && outcome === "ok"),
   );
@@ -36,15 +37,25 @@ test("a correct cluster passes, while faults strike at its unusual steps and cli
   expect(new Set(answered.flatMap(({ readOnly, node }) => (readOnly ? node : []))).size).toBe(3);
 });
 
-test("a chain gives several actions to one node, and has only the faults that the design tolerates", async () => {
-  const plans = await drawPlans({ ...raft, faultModel: tolerates("kill", "operator") }, 12);
-  const faults = plans.flatMap((plan) => plan.faults);
-  expect(new Set(faults.map(({ fault }) => fault.kind))).toEqual(new Set(["kill", "operator"]));
-  const isAction = (place: number) => faults[place]?.fault.kind === "operator";
-  const follows = faults.filter(
-    ({ on }, place) => isAction(place) && isAction(place - 1) && faults[place - 1].on.choice === on.choice,
+test("some node is away for most of a run, and a further fault may strike another node meanwhile", async () => {
+  const plans = await drawPlans({ ...raft, actions: [], faultModel: tolerates("kill") }, 12);
+  for (const { faults, healing } of plans) {
+    expect(new Set(faults.map(({ fault }) => fault.kind))).toEqual(new Set(["kill"]));
+    const away = faults.filter(({ trigger }) => trigger === undefined).reduce((sum, { lasts }) => sum + lasts, 0);
+    expect(away / healing.notBefore).toBeGreaterThan(0.8);
+  }
+  const overlaps = plans.flatMap(({ faults }) =>
+    faults.filter((one) =>
+      faults.some(({ at, lasts, on }) => at < one.at && one.at < at + lasts && on.choice !== one.on.choice),
+    ),
   );
-  expect(follows.length).toBeGreaterThan(0);
+  expect(overlaps.length).toBeGreaterThan(0);
+});
+
+test("the hunt of a replicated model has chains among its first runs", async () => {
+  const design = completeTopology(quorum);
+  const schedule = huntSchedule(design, await surveyDesign(design, thisThread));
+  expect(Array.from({ length: 25 }, (_, index) => schedule.runAt(index, 1).scenario.name)).toContain("fault-chains");
 });
 
 test("without a leader, no fault waits for one, and every run has late messages", async () => {

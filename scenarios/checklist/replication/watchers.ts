@@ -16,7 +16,7 @@ const CHANGES_IN_FLIGHT_PER_NODE = 3;
 /** Each client that competes for a key changes it this often. */
 const CHANGES_PER_RIVAL = 2;
 
-type Step = Omit<ClientStep, "wait">;
+type Step = Omit<ClientStep, "wait"> & Partial<Pick<ClientStep, "wait">>;
 
 export class Watchers {
   readonly changes: Changes;
@@ -122,21 +122,45 @@ export class Watchers {
    * each node is asked for the first changes that it acknowledges itself.
    */
   meetSuccessor(at: Duration, until: Duration, latest: readonly WatchedChange[]): void {
-    const createAim = (): StepAim => ({ node: "next-primary", choice: this.lines++, until });
-    for (const { workload, read } of latest) this.addSteps(workload, at, [{ aim: createAim(), operation: read }]);
+    for (const watched of latest) this.readAtSuccessor(at, until, watched);
     for (const member of this.chooseMembers()) {
       const { workload, change, read } = this.note(this.changes.createNext());
-      this.addSteps(workload, at, [{ aim: createAim(), operation: change }, readAt(member, read)]);
+      this.addSteps(workload, at, [{ aim: this.aimAtSuccessor(until), operation: change }, readAt(member, read)]);
     }
   }
 
   /** Gives each of the next nodes that take over one change in its first moment. */
   meetSuccessors(at: Duration, until: Duration, count: number): void {
-    const aim: StepAim = { node: "next-primary", choice: this.lines++, until };
+    const aim = this.aimAtSuccessor(until);
     for (let left = count; left > 0; left--) {
       const { workload, change, read } = this.note(this.changes.createNext());
       this.addSteps(workload, at, [{ aim, operation: change }, readAt(this.chooseOther(), read)]);
     }
+  }
+
+  readAtSuccessor(at: Duration, until: Duration, { workload, read }: KeyRead): void {
+    this.addSteps(workload, at, [{ aim: this.aimAtSuccessor(until), operation: read }]);
+  }
+
+  /**
+   * Changes a key at the next node that takes over, and then reads it at two nodes that act as the leader, of which one may
+   * be deposed. A new leader may refuse changes until its followers have caught up, so the change is tried twice more.
+   */
+  changeAtSuccessor(at: Duration, until: Duration, pause: Duration, createRival: () => WatchedChange): void {
+    const { workload, change, read } = this.note(createRival());
+    const aims = this.course.random.shuffle([0, 1]).map((choice): StepAim => ({ node: "primary", choice, until }));
+    this.addSteps(workload, at, [
+      { aim: this.aimAtSuccessor(until), operation: change },
+      ...aims.map((aim) => ({ aim, wait: pause, untilSuccess: true, operation: createRival().change })),
+      ...aims.map((aim) => ({ aim, operation: read })),
+    ]);
+  }
+
+  /** Makes a change and a read at a node that acts as the leader, even if it has just been cut off. */
+  askLeader(at: Duration, until: Duration, watched: WatchedChange, asked?: KeyRead): void {
+    const aim: StepAim = { node: "primary", until };
+    this.addSteps(watched.workload, at, [{ aim, operation: this.note(watched).change }]);
+    if (asked !== undefined) this.addSteps(asked.workload, at, [{ aim, operation: asked.read }]);
   }
 
   /** Reads each key at some nodes in their order, so that an outdated copy on the last one contradicts the others. */
@@ -155,6 +179,10 @@ export class Watchers {
   change(at: Duration, member: Member, watched = this.changes.createNext()): WatchedChange {
     this.addSteps(watched.workload, at, [changeAt(member, watched.change)]);
     return this.note(watched);
+  }
+
+  private aimAtSuccessor(until: Duration): StepAim {
+    return { node: "next-primary", choice: this.lines++, until };
   }
 
   private note(watched: WatchedChange): WatchedChange {

@@ -217,7 +217,7 @@ test("the hunt of a cluster begins with its replication, and needs no survey of 
   expect(listOpening({ ...survey, phases: undefined, traffic: undefined })).toEqual(opening);
 });
 
-test("what the adapter declares comes within five runs, and chains of faults take turns with the items after a short opening", async () => {
+test("what the adapter declares comes within five runs, and chains of faults take turns with the items of a short opening", async () => {
   const design = createPair(true, { gracefulStop: true, faultModel: tolerates(...COMMON_FAULTS, "bit-rot") });
   const schedule = huntSchedule(design, await surveyPair());
   const runs = Array.from({ length: 40 }, (_, index) => schedule.runAt(index, 1));
@@ -228,8 +228,8 @@ test("what the adapter declares comes within five runs, and chains of faults tak
     expect.arrayContaining(["bit-rot", "graceful-stop", "operator"]),
   );
   const opening = schedule.countOpeningRuns(1);
-  expect(opening).toBeLessThanOrEqual(15);
-  expect(runs[opening].scenario.name).toBe("fault-chains");
+  expect(runs.slice(0, opening).filter(({ kind }) => kind !== undefined).length).toBeLessThanOrEqual(15);
+  expect([5, 7, opening].map((index) => runs[index].scenario.name)).toEqual(Array(3).fill("fault-chains"));
   expect(new Set(runs.slice(opening).map(({ kind }) => kind === undefined))).toEqual(new Set([true, false]));
 });
 
