@@ -9,6 +9,8 @@ import type { RangeCoverage } from "./range-coverage.ts";
 
 /** Lower than every sequence number of a write: the position after all versions of a key. */
 const BEHIND_ALL_VERSIONS = 0;
+/** Passing this many versions of one key costs about as much as a seek. */
+const VERSIONS_PER_SEEK = 32;
 
 /** A key and its value, as an iterator returns them. */
 export type KeyValue = readonly [key: Uint8Array, value: Uint8Array];
@@ -45,6 +47,9 @@ export class DatabaseIterator {
   private savedValueLength = 0;
   private savedType: number = EntryType.DELETION;
   private skipping = false;
+  /** The entries that were passed, and the key of the last that {@link hasManyVersions} has looked at. */
+  private passed = 0;
+  private sampledKey: Uint8Array | undefined;
 
   /**
    * @param inner has all entries except range deletes; this iterator closes it
@@ -259,7 +264,7 @@ export class DatabaseIterator {
           this.skipping = true;
         }
       }
-      const pending = this.charge(range === undefined ? inner.next() : inner.skip(range, true));
+      const pending = this.charge(range === undefined ? this.passForwards() : inner.skip(range, true));
       if (pending !== undefined) return pending.then(this.settleForwards);
     }
     this.valid_ = false;
@@ -284,12 +289,35 @@ export class DatabaseIterator {
         this.saveKey();
         if (this.savedType === EntryType.VALUE) this.saveValue();
       }
-      const pending = this.charge(range === undefined ? inner.previous() : inner.skip(range, false));
+      const pending = this.charge(range === undefined ? this.passBackwards() : inner.skip(range, false));
       if (pending !== undefined) return pending.then(this.collectBackwards);
     }
     this.valid_ = this.savedType === EntryType.VALUE;
     return undefined;
   };
+
+  /** Leaves an entry that is hidden or too new, and perhaps all versions of its key that are so. */
+  private passForwards(): Pending {
+    const { inner, sequence } = this;
+    if (!this.hasManyVersions()) return inner.next();
+    return inner.seek(inner.entry.copyKey(), inner.entry.sequence > sequence ? sequence : BEHIND_ALL_VERSIONS);
+  }
+
+  /** Leaves an entry, and perhaps goes straight to the version of its key that counts, or past those that are too new. */
+  private passBackwards(): Pending {
+    const { inner, sequence } = this;
+    if (!this.hasManyVersions()) return inner.previous();
+    const key = inner.entry.copyKey();
+    return inner.entry.sequence > sequence ? inner.seekBefore(key, MAX_SEQUENCE) : inner.seek(key, sequence);
+  }
+
+  /** Whether a seek is the faster way to leave the current key. A design reads every version, as LevelDB does. */
+  private hasManyVersions(): boolean {
+    if (!this.context.standalone || ++this.passed % VERSIONS_PER_SEEK !== 0) return false;
+    const { sampledKey } = this;
+    this.sampledKey = this.inner.entry.copyKey();
+    return sampledKey !== undefined && compareBytes(sampledKey, this.sampledKey) === 0;
+  }
 
   /** Moves the inner iterator back to before all versions of the saved key. */
   private readonly passKeyBackwards = (): Pending => {

@@ -40,7 +40,8 @@ export class HeldReads {
     sequence: number,
     options: IteratorOptions,
   ): DatabaseIterator {
-    const merged = new MergingIterator([...memtables.map((memtable) => memtable.iterator()), ...version.iterators()]);
+    const inMemory = memtables.map((memtable) => memtable.iterator(this.context.standalone));
+    const merged = new MergingIterator([...inMemory, ...version.iterators()]);
     const coverage = new RangeCoverage(memtables, version, sequence);
     const iterator = new DatabaseIterator(this.context, merged, coverage, sequence, options, (closed) => {
       this.iterators.delete(closed);

@@ -1,19 +1,23 @@
 import { NO_BYTES } from "./base/bytes.ts";
-import { Entry } from "./base/internal-key.ts";
+import { Entry, MAX_SEQUENCE } from "./base/internal-key.ts";
+import type { Pending } from "./base/maybe-promise.ts";
 import type { Memtable } from "./memtable.ts";
 import { InternalIterator } from "./table/internal-iterator.ts";
+import type { RangeTombstone } from "./table/range-tombstones.ts";
 
 /** Walks over the entries of a memtable, including those added meanwhile. */
 export class MemtableIterator extends InternalIterator {
   private readonly table: Memtable;
+  private readonly skipsRanges: boolean;
   private readonly onClose: () => void;
   private node = 0;
   private closed = false;
 
-  constructor(table: Memtable, onClose: () => void) {
+  constructor(table: Memtable, skipsRanges: boolean, onClose: () => void) {
     super();
     this.entry = new Entry(NO_BYTES);
     this.table = table;
+    this.skipsRanges = skipsRanges;
     this.onClose = onClose;
   }
 
@@ -36,6 +40,12 @@ export class MemtableIterator extends InternalIterator {
   override previous(): undefined {
     const { keyData, keyStart, keyEnd, sequence } = this.entry;
     this.moveTo(this.table.findBefore(keyData, keyStart, keyEnd, sequence));
+  }
+
+  override skip(range: RangeTombstone, forwards: boolean): Pending {
+    if (!forwards || !this.skipsRanges || !this.table.hasOnlyOlderThan(range)) return super.skip(range, forwards);
+    this.seek(range.to, MAX_SEQUENCE);
+    return undefined;
   }
 
   override close(): void {

@@ -2,7 +2,7 @@ import { compareRanges, copyRange, NO_BYTES, ownBytes } from "./base/bytes.ts";
 import { TWO_32 } from "./base/coding.ts";
 import { bloomHash } from "./table/bloom-filter.ts";
 import type { InternalIterator } from "./table/internal-iterator.ts";
-import { EntryType } from "./base/internal-key.ts";
+import { EntryType, MAX_SEQUENCE } from "./base/internal-key.ts";
 import { MemtableIterator } from "./memtable-iterator.ts";
 import type { LookupResult } from "./base/internal-key.ts";
 import { addToFilter, createFilter, mayBeIn } from "./memtable-filter.ts";
@@ -66,6 +66,8 @@ export class Memtable implements BatchTarget {
   private shared = 0;
   private rangeDeletions: RangeTombstoneList | undefined;
   private rangeDeletionBytes = 0;
+  /** The node with the smallest key among those added since the last range delete; 0 if there is none. */
+  private smallestSinceRange = 0;
   private readonly fullBytes: number;
   private readonly memory: SpareMemory | undefined;
   private filter: Int32Array | undefined;
@@ -168,6 +170,9 @@ export class Memtable implements BatchTarget {
       if (following === 0) this.tails[level] = node;
     }
     this.count_++;
+    if (this.rangeDeletions !== undefined && this.precedesAllSinceRange(this.bytes, keyAt, keyAt + keyLength)) {
+      this.smallestSinceRange = node;
+    }
     if (this.filter !== undefined) addToFilter(this.filter, bloomHash(this.bytes, keyAt, keyAt + keyLength));
     else if (this.count_ >= FILTERED_COUNT) this.filter = this.makeFilter();
   }
@@ -180,6 +185,11 @@ export class Memtable implements BatchTarget {
   /** See {@link RangeTombstones.find}. */
   findTombstone(data: Uint8Array, start: number, end: number, limit: number): RangeTombstone | undefined {
     return this.rangeDeletions?.find(data, start, end, limit);
+  }
+
+  /** Whether a range delete is known to be newer than all entries before its end, as when a queue clears its head. */
+  hasOnlyOlderThan({ to, sequence }: RangeTombstone): boolean {
+    return sequence === this.tombstones.at(-1)?.sequence && this.precedesAllSinceRange(to, 0, to.length);
   }
 
   /** Looks `key` up as of `sequence`. The value is a copy. @param hash the key's {@link bloomHash} */
@@ -198,10 +208,14 @@ export class Memtable implements BatchTarget {
     return ownBytes(this.bytes, valueAt, valueAt + (this.nodes[node + VALUE_LENGTH] as number));
   }
 
-  /** Iterates over the entries, including those added while it is in use. */
-  iterator(): InternalIterator {
+  /**
+   * Iterates over the entries, including those added while it is in use.
+   *
+   * @param skipsRanges whether it may pass a deleted range with one seek
+   */
+  iterator(skipsRanges = false): InternalIterator {
     this.openIterators++;
-    return new MemtableIterator(this, () => this.openIterators--);
+    return new MemtableIterator(this, skipsRanges, () => this.openIterators--);
   }
 
   /** Releases the memory for reuse, unless an iterator is open. Only iterators may use the memtable afterwards. */
@@ -220,6 +234,15 @@ export class Memtable implements BatchTarget {
   findBefore(key: Uint8Array, keyStart: number, keyEnd: number, sequence: number): number {
     this.descend(key, keyStart, keyEnd, sequence, true);
     return this.before[0] as number;
+  }
+
+  /** Copies of the first and the last key, without range deletes; undefined if there are no keys. */
+  keyRange(): { readonly from: Uint8Array; readonly to: Uint8Array } | undefined {
+    const keyOf = (node: number): Uint8Array => {
+      const keyAt = this.nodes[node + KEY_AT] as number;
+      return this.bytes.slice(keyAt, keyAt + (this.nodes[node + KEY_LENGTH] as number));
+    };
+    return this.firstNode() === 0 ? undefined : { from: keyOf(this.firstNode()), to: keyOf(this.lastNode()) };
   }
 
   firstNode(): number {
@@ -273,7 +296,14 @@ export class Memtable implements BatchTarget {
     return filter;
   }
 
+  /** Whether no entry that was added since the last range delete has a smaller key. */
+  private precedesAllSinceRange(key: Uint8Array, start: number, end: number): boolean {
+    const node = this.smallestSinceRange;
+    return node === 0 || this.compareNode(node, key, start, end, MAX_SEQUENCE, 0) >= 0;
+  }
+
   private addRangeDeletion(tombstone: RangeTombstone): void {
+    this.smallestSinceRange = 0;
     (this.rangeDeletions ??= new RangeTombstoneList()).add(tombstone);
     this.rangeDeletionBytes += tombstone.from.length + tombstone.to.length + RANGE_DELETION_OVERHEAD;
     this.count_++;
