@@ -17,8 +17,8 @@ import { median, rate } from "./measure.ts";
 
 const USAGE = `usage: npm run bench:engine -- [--part NAME] [--keys SIZES] [--rounds N] [--only ROWS] [--engines NAMES] [--directory PATH]
 
-  --part       only "workloads" (those of db_bench) or "large" (latency, space and memory beyond the cache)
-  --keys       entries to load; several sizes, separated by commas (default: 100000, and 2000000 for "large")
+  --part       only "workloads" (those of db_bench) or "large" (processor time, latency, space and memory beyond the cache)
+  --keys       entries to load; several sizes, separated by commas (default: 100000, and 500000,2000000 for "large")
   --rounds     how often all is done anew; medians are printed (default: 3, above 200000 keys 1)
   --only       a regular expression: only workloads whose "name, mode" it matches are timed
   --engines    which of ${Object.keys(CONTENDERS).join(", ")}
@@ -101,7 +101,7 @@ async function compare(): Promise<void> {
       if (only.test("fillsync, awaited")) reportSyncs(engines, directory);
     }
     if (part !== "workloads") {
-      for (const keys of sizes ?? [2_000_000]) await compareLarge(keys, roundsAt(keys), engines, directory);
+      for (const keys of sizes ?? [500_000, 2_000_000]) await compareLarge(keys, roundsAt(keys), engines, directory);
     }
   } finally {
     rmSync(directory, { recursive: true, force: true });

@@ -44,7 +44,7 @@ export async function measureLarge(engine: string, peers: string, directory: str
   });
   // Compact first. Otherwise the time of the reads would include compactions, which reads can also trigger in LevelDB.
   const compactable = (engine === BASELINE ? level : level.database) as Pick<typeof level.database, "compactRange">;
-  await compactable.compactRange(keyOf(0), keyOf(keys));
+  const compaction = await measure(1, () => compactable.compactRange(keyOf(0), keyOf(keys)));
   await quiet();
   const space = diskUsage(directory);
 
@@ -67,6 +67,9 @@ export async function measureLarge(engine: string, peers: string, directory: str
     "random fill, s": fill.latencies.reduce((sum, each) => sum + each) / 1e3,
     "random fill, processor s": fill.microseconds / 1e6,
     "worst batch, ms": Math.max(...fill.latencies),
+    "full compaction after the fill, processor s": compaction.microseconds / 1e6,
+    // An engine may leave more or less of the fill's work to the compaction.
+    "fill and compaction, processor s": (fill.microseconds + compaction.microseconds) / 1e6,
     "random read, processor µs": reads.microseconds / READS,
     "scan, processor µs per key": scan.microseconds / fifth,
     "first key after clearing a fifth, ms": median(seeks.latencies),
