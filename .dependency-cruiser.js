@@ -79,6 +79,7 @@ const PRODUCT_PACKAGES = [
   "d3",
   "fast-check",
   "fflate",
+  "hysnappy",
   "json5",
   "memfs",
   "preact",

@@ -11,7 +11,7 @@ import { ENGINE_MARKS } from "./marks.ts";
 import type { Memtable } from "./memtable.ts";
 import type { ReservedRoom } from "./reserved-room.ts";
 import type { ObsoleteFiles } from "./version/obsolete-files.ts";
-import { joinNumbers, type TableProperties, totalSize } from "./table/table-file.ts";
+import { joinNumbers, type TableFile, type TableProperties, totalSize } from "./table/table-file.ts";
 import type { TableChanges } from "./version/version-edit.ts";
 
 /** A compaction requested through compactRange(). */
@@ -80,12 +80,23 @@ export class BackgroundWork {
   }
 
   /** Compacts a level's tables that overlap [from, to] into the next level. Resolves when that is done. */
-  compactRange(level: number, from: Uint8Array | undefined, to: Uint8Array | undefined): Promise<void> {
+  private compactRange(level: number, from: Uint8Array | undefined, to: Uint8Array | undefined): Promise<void> {
     return new Promise((resolve, reject) => {
       this.manual.push({ level, from, to, resolve, reject });
       this.state.stuck.get("compaction")?.wake();
       this.schedule();
     });
+  }
+
+  /**
+   * Compacts the tables that overlap [from, to], level by level, down to the deepest that has any. Await the promise of
+   * each level before taking the next.
+   */
+  *compactLevels(from?: Uint8Array, to?: Uint8Array): Generator<Promise<void>> {
+    // The deepest level is looked up each time, since other compactions may have moved tables down.
+    for (let level = 0; level < Math.max(1, this.state.versions.current.deepestLevel(from, to)); level++) {
+      yield this.compactRange(level, from, to);
+    }
   }
 
   /** How full each level is. */
@@ -134,7 +145,10 @@ export class BackgroundWork {
     const { versions, log } = state;
     const retired = versions.logNumber;
     const table = await this.writeTables("flush", (newNumber) =>
-      new context.parts.FlushJob(context, state.snapshots.oldest).run(memtable, newNumber()),
+      new context.parts.FlushJob(context, state.snapshots.oldest, this.isMergedSoon(memtable)).run(
+        memtable,
+        newNumber(),
+      ),
     );
     if (table === undefined) return;
     await log.rotated();
@@ -149,19 +163,28 @@ export class BackgroundWork {
     await this.obsolete.collect();
   }
 
+  /** Whether level 0 is due for a compaction, which must merge the table of this memtable instead of moving it. */
+  private isMergedSoon(memtable: Memtable): boolean {
+    const { standalone, reserve, options } = this.context;
+    const level0 = this.state.versions.current.level(0);
+    if (!standalone || reserve?.isShort === true || level0.length < options.level0CompactionTrigger) return false;
+    const range = memtable.keyRange();
+    return range !== undefined && (level0[0] as TableFile).overlaps(range.from, range.to);
+  }
+
   private async compactOnce(): Promise<void> {
     const { state } = this;
     const request = this.manual.shift();
     const version = state.versions.current;
-    // Table by table, a compaction needs little room. Level 0 goes as a whole, since flushes keep adding to it.
+    // Level 0 is compacted only once, since flushes keep adding to it.
     const stepwise = this.context.standalone && request?.level !== 0;
     let goesOn = false;
     try {
       const compaction =
         request === undefined
           ? this.picker.pick(version, (level) => state.versions.compactPointer(level))
-          : this.picker.pickRange(version, request.level, request.from, request.to, stepwise);
-      if (compaction !== undefined && this.context.standalone && compaction.upper.length > 1) {
+          : this.picker.pickRange(version, request.level, request.from, request.to);
+      if (compaction !== undefined && this.context.standalone) {
         await this.compactWholeOrInSteps(compaction, request === undefined);
       } else if (compaction !== undefined) {
         await this.compact(compaction, request === undefined);
@@ -177,27 +200,30 @@ export class BackgroundWork {
   }
 
   /**
-   * Merges several tables at once, which is the least work. If the disk has no room for that, it merges them one by
-   * one. The reserve therefore need not grow with the backlog of compactions.
+   * Merges several tables at once, which is the least work. If the disk has no room for that, it moves them one by
+   * one, and splits those that overlap too much. The reserve therefore need not grow with the backlog or the overlap.
    */
   private async compactWholeOrInSteps(whole: Compaction, patient: boolean): Promise<void> {
-    const { versions } = this.state;
+    if (await this.tryCompact(whole)) return;
+    for (let failures = 0; !this.stopping;) {
+      await this.obsolete.collect();
+      await this.room.adjust();
+      const [step, smaller] = this.picker.pickSteps(this.state.versions.current, whole).slice(failures);
+      if (step === undefined) return;
+      const isDone = await (smaller === undefined ? this.compact(step, patient) : this.tryCompact(step));
+      if (!isDone && smaller === undefined) return;
+      failures = isDone ? 0 : failures + 1;
+    }
+  }
+
+  /** @returns false if the disk has no room for the compaction */
+  private async tryCompact(compaction: Compaction): Promise<boolean> {
     try {
-      await this.compact(whole, false);
-      return;
+      return await this.compact(compaction, false);
     } catch (error) {
       if (!this.maySurvive(error)) throw error;
       this.context.trace({ kind: "disk-full", reason: reasonOf(error) });
-    }
-    // The oldest table of level 0 goes first, or its entries would end up above newer ones.
-    for (const file of whole.upper.toReversed()) {
-      for (let level = -1; level !== whole.level && !this.stopping;) {
-        await this.obsolete.collect();
-        await this.room.adjust();
-        const step = this.picker.pickStep(versions.current, whole.level, file, whole.reason);
-        if (!(await this.compact(step, patient))) return;
-        level = step.level;
-      }
+      return false;
     }
   }
 
@@ -250,6 +276,7 @@ export class BackgroundWork {
     return this.writeTables(
       "compaction",
       async (newNumber) => {
+        this.room.assertUsableFor(compaction);
         // Later snapshots see even newer writes, so an entry that is hidden now stays hidden.
         const oldestVisible = state.snapshots.oldest ?? state.versions.lastSequence;
         if (state.snapshots.count > 0) context.reached(ENGINE_MARKS.compactionUnderSnapshot);
@@ -361,10 +388,11 @@ export class BackgroundWork {
    * nevertheless, and a recovery may need them.
    */
   private async install(compaction: Compaction, outputs: readonly TableProperties[]): Promise<void> {
-    const { level, outputLevel, upper, lower, pointer } = compaction;
+    const { level, outputLevel, upper, between = [], lower, pointer } = compaction;
     const changes: TableChanges = {
       deleted: [
         ...upper.map(({ number }) => ({ level, number })),
+        ...between.flatMap((files, i) => files.map(({ number }) => ({ level: level + 1 + i, number }))),
         ...lower.map(({ number }) => ({ level: outputLevel, number })),
       ],
       added: outputs.map((table) => ({ level: outputLevel, table })),

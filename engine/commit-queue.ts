@@ -1,3 +1,5 @@
+import { isFileSystemError } from "../host/file-system-error.ts";
+import type { BackgroundWork } from "./background-work.ts";
 import type { EngineContext } from "./base/context.ts";
 import type { StallReason } from "./base/counters.ts";
 import { MAX_BUFFER_BYTES } from "./base/options.ts";
@@ -36,19 +38,18 @@ export class CommitQueue {
   private readonly context: EngineContext;
   private readonly state: EngineState;
   private readonly room: ReservedRoom;
-  private readonly onMemtableFull: () => void;
+  private readonly background: BackgroundWork;
   private queue: PendingCommit[] = [];
   private head = 0;
   private leading = false;
   private readonly whenIdle: (() => void)[] = [];
   private readonly merged = new WriteBatch();
 
-  /** @param onMemtableFull called when a memtable has become immutable */
-  constructor(context: EngineContext, state: EngineState, room: ReservedRoom, onMemtableFull: () => void) {
+  constructor(context: EngineContext, state: EngineState, room: ReservedRoom, background: BackgroundWork) {
     this.context = context;
     this.state = state;
     this.room = room;
-    this.onMemtableFull = onMemtableFull;
+    this.background = background;
   }
 
   /**
@@ -201,7 +202,7 @@ export class CommitQueue {
   private hasRoom(): boolean {
     const { state, context } = this;
     return (
-      state.memtable.size < context.options.writeBufferBytes &&
+      state.memtable.size < this.room.memtableBytes &&
       state.versions.current.level(0).length < context.options.level0SlowdownTrigger
     );
   }
@@ -215,7 +216,9 @@ export class CommitQueue {
   private async makeRoom(force: boolean, onlyDeletes = false): Promise<void> {
     const { state, context } = this;
     const { options } = context;
-    let mayDelay = !force;
+    let mayDelay = this.mayDelay(force, onlyDeletes);
+    const fullBytes = onlyDeletes ? this.room.memtableBytes : options.writeBufferBytes;
+    if (onlyDeletes && this.room.isRunningOut) await this.freeDeleted();
     let hasRetried = false;
     for (;;) {
       context.health.assertHealthy();
@@ -230,7 +233,7 @@ export class CommitQueue {
         await this.stall("level0-slowdown", () =>
           context.standalone ? this.keepPace(level0) : context.host.clock.sleep(options.slowdownDelay),
         );
-      } else if (!force && state.memtable.size < options.writeBufferBytes) {
+      } else if (!force && state.memtable.size < fullBytes) {
         return;
       } else if (state.memtable.count === 0) {
         return;
@@ -254,6 +257,21 @@ export class CommitQueue {
         await this.switchMemtable();
         force = false;
       }
+    }
+  }
+
+  /** Deletions are not slowed down for a compaction that waits for room, since that does not catch up meanwhile. */
+  private mayDelay(force: boolean, onlyDeletes: boolean): boolean {
+    return !force && !(onlyDeletes && this.state.stuck.has("compaction"));
+  }
+
+  /** Frees the space of the deleted keys, while the reserve still has room for the compactions that do it. */
+  private async freeDeleted(): Promise<void> {
+    try {
+      for (const compacted of this.background.compactLevels()) await compacted;
+    } catch (error) {
+      // The log may still have room for the deletion.
+      if (!isFileSystemError(error, "ENOSPC")) throw error;
     }
   }
 
@@ -294,7 +312,7 @@ export class CommitQueue {
     // No write comes before the next log has begun, so the flush can use the time in which that waits for the disk.
     state.immutable = state.memtable;
     state.memtable = new Memtable(context.options.writeBufferBytes, context.host.memory, state.memtable);
-    this.onMemtableFull();
+    this.background.schedule();
     try {
       await rotated;
     } catch (error) {

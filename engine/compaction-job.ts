@@ -43,6 +43,8 @@ export class CompactionJob {
   private keptTombstones = RangeTombstones.NONE;
   /** The key at which the current output begins; it takes the range deletes from there on. */
   private outputStart: Uint8Array | undefined;
+  /** The key of a split, until the outputs have reached it. */
+  private splitKey: Uint8Array | undefined;
 
   /**
    * @param oldestVisible the sequence number of the oldest snapshot, or of the last write when there is none
@@ -53,6 +55,7 @@ export class CompactionJob {
     this.compaction = compaction;
     this.oldestVisible = oldestVisible;
     this.newNumber = newNumber;
+    this.splitKey = compaction.splitKey;
   }
 
   /** The number of entries that were left out. */
@@ -76,6 +79,8 @@ export class CompactionJob {
         const pending = merged.next();
         if (pending !== undefined) await pending;
       }
+      // Range deletes may reach beyond the last entry.
+      if (this.splitKey !== undefined) await this.split();
       await this.endOutput(undefined);
     } catch (error) {
       await this.builder?.abandon();
@@ -125,7 +130,7 @@ export class CompactionJob {
   private inputIterators(): InternalIterator[] {
     const { compaction } = this;
     const runs = compaction.level === 0 ? compaction.upper.map((file) => [file]) : [compaction.upper];
-    return [...runs, compaction.lower]
+    return [...runs, ...(compaction.between ?? []), compaction.lower]
       .filter((files) => files.length > 0)
       .map((files) => compaction.version.sequentialIterator(files, this.context.options.transferBytes));
   }
@@ -137,6 +142,9 @@ export class CompactionJob {
     const isNewKey = this.keyLength < 0 || !this.isCurrentKey(entry);
     if (isNewKey) {
       this.enterKey(entry);
+      if (this.splitKey !== undefined && entry.compareUserKey(this.splitKey) >= 0) {
+        return this.split().then(() => this.put(entry));
+      }
       // An output only ends between two keys, so that all versions of a key are in one table and a level's tables stay
       // disjoint.
       if (this.builder !== undefined && this.shouldEndOutput()) {
@@ -144,6 +152,12 @@ export class CompactionJob {
       }
     }
     return this.put(entry);
+  }
+
+  private split(): Promise<void> {
+    const { splitKey } = this;
+    this.splitKey = undefined;
+    return this.endOutput(splitKey);
   }
 
   private put(entry: Entry): Promise<void> | undefined {
@@ -224,7 +238,10 @@ export class CompactionJob {
 
   private shouldEndOutput(): boolean {
     const { tableBytes } = this.context.options;
-    return (this.builder as TableBuilder).size >= tableBytes || this.grandparentBytes > GRANDPARENT_TABLES * tableBytes;
+    const { outputBytes = tableBytes } = this.compaction;
+    return (
+      (this.builder as TableBuilder).size >= outputBytes || this.grandparentBytes > GRANDPARENT_TABLES * tableBytes
+    );
   }
 
   private async beginOutput(): Promise<TableBuilder> {

@@ -30,12 +30,8 @@ import { SnapshotList } from "./snapshot.ts";
 import type { VerificationReport } from "./verification.ts";
 import type { Version } from "./version/version.ts";
 import { FullScans } from "./full-scans.ts";
-import { WriteBatch } from "./write-batch.ts";
-
-/** How many batches are kept for reuse. */
-const MAX_SPARE_BATCHES = 16;
-/** Larger batches are not kept. */
-const MAX_SPARE_BATCH_BYTES = 1 << 18;
+import { SpareBatches } from "./spare-batches.ts";
+import type { WriteBatch } from "./write-batch.ts";
 
 /** The options of a single write or batch. */
 export interface WriteOptions {
@@ -93,9 +89,7 @@ export class Database {
     };
     this.room = new ReservedRoom(context, this.state);
     this.background = new BackgroundWork(context, this.state, this.obsolete, this.room);
-    this.commits = new CommitQueue(context, this.state, this.room, () => {
-      this.background.schedule();
-    });
+    this.commits = new CommitQueue(context, this.state, this.room, this.background);
     this.reads = new HeldReads(context, () => this.background.collectSoon());
     this.scans = new FullScans(context, this.state, this.commits, this.obsolete, this.background);
     context.health.onFailure((error) => {
@@ -260,10 +254,8 @@ export class Database {
   async compactRange(from?: Uint8Array, to?: Uint8Array): Promise<void> {
     const [first, last] = [ownKey(from, "a key"), ownKey(to, "a key")];
     await this.flush();
-    // The deepest level is looked up each time, since other compactions may have moved tables down.
-    for (let level = 0; level < Math.max(1, this.version.deepestLevel(first, last)); level++) {
-      await this.background.compactRange(level, first, last);
-    }
+    for (const compacted of this.background.compactLevels(first, last)) await compacted;
+    if (this.context.reserve !== undefined) await this.room.trim();
   }
 
   /**
@@ -466,21 +458,5 @@ async function collect(errors: unknown[], action: () => Promise<unknown>): Promi
     await action();
   } catch (error) {
     errors.push(error);
-  }
-}
-
-/** Keeps the batches of single writes, so that most of these need no new one. */
-class SpareBatches {
-  private readonly batches: WriteBatch[] = [];
-
-  /** Returns an empty batch. */
-  take(): WriteBatch {
-    return this.batches.pop() ?? new WriteBatch();
-  }
-
-  /** Takes a batch back that nobody uses any more. */
-  giveBack(batch: WriteBatch): void {
-    if (batch.byteLength > MAX_SPARE_BATCH_BYTES || this.batches.length >= MAX_SPARE_BATCHES) return;
-    this.batches.push(batch.clear());
   }
 }

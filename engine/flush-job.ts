@@ -7,9 +7,14 @@ import type { TableProperties } from "./table/table-file.ts";
 export class FlushJob {
   private readonly context: DatabaseContext;
   private readonly oldestVisible: number;
+  private readonly isShortLived: boolean;
 
-  /** @param oldestVisible the sequence number of the oldest snapshot, if there is one */
-  constructor(context: DatabaseContext, oldestVisible = Infinity) {
+  /**
+   * @param oldestVisible the sequence number of the oldest snapshot, if there is one
+   * @param isShortLived whether a compaction is about to rewrite the table, so that compressing it would be in vain
+   */
+  constructor(context: DatabaseContext, oldestVisible = Infinity, isShortLived = false) {
+    this.isShortLived = isShortLived;
     this.oldestVisible = oldestVisible;
     this.context = context;
   }
@@ -38,6 +43,7 @@ export class FlushJob {
 
   private async writeTable(memtable: Memtable, number: number): Promise<TableProperties> {
     const builder = await this.context.parts.TableBuilder.create(this.context, number);
+    if (this.isShortLived) builder.compression = "none";
     // The name exists now, so its sync need not wait for the content.
     const named = this.syncDirectory();
     // If writing fails first, that is the error to report.

@@ -36,5 +36,6 @@ export type { ReadOnlyDatabase } from "./read-only-database.ts";
 export type { LostRange } from "./salvage/damaged-files.ts";
 export { salvageDatabase, type SalvageReport } from "./salvage/salvage-database.ts";
 export type { Snapshot } from "./snapshot.ts";
+export { SpareBatches } from "./spare-batches.ts";
 export type { VerificationReport } from "./verification.ts";
 export { WriteBatch, type BatchOperation } from "./write-batch.ts";

@@ -11,7 +11,7 @@ const SLICES = 16;
 /** Below this length, creating the view of words costs more than it saves. */
 const LONG_RANGE = 512;
 /** Below this length, copying the range to the folder costs more than folding saves. */
-const FOLDED_RANGE = 4_096;
+const FOLDED_RANGE = 1_536;
 
 /** Tables of 256 words, one after the other. Never changed. */
 const TABLE: Int32Array = (() => {

@@ -17,7 +17,7 @@ export interface CpuCosts {
 }
 
 /** See {@link EngineOptions.compression}. */
-export type CompressionMethod = "none" | "deflate";
+export type CompressionMethod = "none" | "snappy" | "deflate";
 
 /** See {@link EngineOptions.tableReads}. */
 export type TableReads = "buffered" | "direct" | "mapped";
@@ -27,7 +27,8 @@ export type FollowLog = "no" | "synced" | "all";
 
 /**
  * How a database behaves. The defaults are LevelDB's where it has the option, except `sync`, and the block cache, which is
- * RocksDB's: LevelDB maps tables into memory, so a block outside the cache costs it no call.
+ * RocksDB's: LevelDB maps tables into memory, so a block outside the cache costs it no call. On a standalone host,
+ * level 0 takes more tables.
  */
 export interface EngineOptions {
   /** Create the database if it does not exist. */
@@ -61,7 +62,10 @@ export interface EngineOptions {
   readonly blockBytes: number;
   /** Entries from one restart point of a block to the next. */
   readonly blockRestartInterval: number;
-  /** How blocks are stored. With "deflate", a block that shrinks by less than an eighth is stored as it is. */
+  /**
+   * How new blocks are compressed: fast ("snappy"), several times slower but smaller ("deflate"), or not at all ("none",
+   * the default in a design). A block that shrinks by less than an eighth is stored as it is.
+   */
   readonly compression: CompressionMethod;
   /** Bits of the Bloom filter per key; 0 for no filter. */
   readonly bloomBitsPerKey: number;
@@ -141,7 +145,15 @@ export const DEFAULT_OPTIONS: EngineOptions = {
 };
 
 /** The defaults where the engine is a library: see `LocalHost.standalone`. */
-export const STANDALONE_OPTIONS: EngineOptions = { ...DEFAULT_OPTIONS, followLog: "synced" };
+export const STANDALONE_OPTIONS: EngineOptions = {
+  ...DEFAULT_OPTIONS,
+  followLog: "synced",
+  compression: "snappy",
+  // Compressed tables are about half as large. Merging twice as many at once saves the time that compressing takes.
+  level0CompactionTrigger: 8,
+  level0SlowdownTrigger: 20,
+  level0StopTrigger: 36,
+};
 
 type NumericOption = { [K in keyof EngineOptions]: EngineOptions[K] extends number ? K : never }[keyof EngineOptions];
 
@@ -176,7 +188,7 @@ const MAX_LEVELS = 20;
 export const MAX_BUFFER_BYTES = 1 << 30;
 const TABLE_READS: readonly string[] = ["buffered", "direct", "mapped"] satisfies readonly TableReads[];
 const FOLLOW_LOG: readonly string[] = ["no", "synced", "all"] satisfies readonly FollowLog[];
-const COMPRESSION_METHODS: readonly string[] = ["none", "deflate"] satisfies readonly CompressionMethod[];
+const COMPRESSION_METHODS: readonly string[] = ["none", "snappy", "deflate"] satisfies readonly CompressionMethod[];
 
 /**
  * Completes the given options with the defaults, also where an option is undefined.
@@ -207,7 +219,7 @@ export function resolveOptions(given: Partial<EngineOptions> = {}, defaults = DE
     throw new InvalidOptionError("tableReads", options.tableReads, TABLE_READS.join(", "));
   }
   if (!COMPRESSION_METHODS.includes(options.compression)) {
-    throw new InvalidOptionError("compression", options.compression, COMPRESSION_METHODS.join(" or "));
+    throw new InvalidOptionError("compression", options.compression, COMPRESSION_METHODS.join(", "));
   }
   if (options.levelCount > MAX_LEVELS) {
     throw new InvalidOptionError("levelCount", options.levelCount, `at most ${MAX_LEVELS}`);

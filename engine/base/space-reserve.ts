@@ -26,15 +26,34 @@ export class SpaceReserve {
   private readonly mutex = new Mutex();
   private handle: FileHandle | undefined;
   private isOpen = false;
+  private hasMetFullDisk = false;
   private size = 0;
   private forTables = 0;
   private forValues = 0;
 
   /** @param onFull called when the disk is full, also if no caller notices */
   constructor(fs: FileSystem, path: string, onFull: (error: FileSystemError) => void) {
-    this.onFull = onFull;
+    this.onFull = (error) => {
+      this.hasMetFullDisk = true;
+      onFull(error);
+    };
     this.fs = fs;
     this.path = path;
+  }
+
+  /** Whether a full disk keeps the reserve smaller than it should be. */
+  get isShort(): boolean {
+    return this.hasMetFullDisk && this.size < this.wanted;
+  }
+
+  /** What flushes and compactions may use. */
+  get roomForTables(): number {
+    return this.size - this.floor;
+  }
+
+  /** Lowers the size at which a log or manifest is replaced, if two logs and a manifest must fit into the reserve. */
+  limitLog(bytes: number): number {
+    return this.isShort ? Math.min(bytes, this.floor / 3) : bytes;
   }
 
   /** Takes over what an earlier instance has reserved. The caller holds the database's lock. */
@@ -65,7 +84,9 @@ export class SpaceReserve {
     return this.mutex.run(async () => {
       const { wanted } = this;
       try {
-        if (this.size < wanted) await this.growTo(wanted + this.slack);
+        if (this.size >= wanted) return;
+        await this.growTo(wanted + this.slack);
+        this.hasMetFullDisk = false;
       } catch (error) {
         if (!isFileSystemError(error, "ENOSPC")) throw error;
         this.onFull(error);
@@ -77,16 +98,16 @@ export class SpaceReserve {
     });
   }
 
-  /** Gives up what is clearly more than is wanted. */
-  trim(): Promise<void> {
+  /** Gives up what is clearly more than is wanted. @param soonWanted more bytes that need not be given up */
+  trim(soonWanted = 0): Promise<void> {
     return this.mutex.run(async () => {
-      if (this.size > this.wanted + 2 * this.slack) await this.shrinkTo(this.wanted);
+      if (this.size > this.wanted + soonWanted + 2 * this.slack) await this.shrinkTo(this.wanted);
     });
   }
 
-  /** Comes as close to what is wanted as the disk allows. */
-  async adjust(): Promise<void> {
-    await this.trim();
+  /** Comes as close to what is wanted as the disk allows. @param soonWanted see {@link trim} */
+  async adjust(soonWanted: number): Promise<void> {
+    await this.trim(soonWanted);
     try {
       await this.fill();
     } catch (error) {

@@ -2,7 +2,7 @@ import { getFixed32 } from "../base/coding.ts";
 import { crc32c } from "../base/crc32c.ts";
 import { TRAILER_BYTES } from "../base/internal-key.ts";
 import { Block } from "../table/block.ts";
-import { Compression, inflateBlock } from "../table/compression.ts";
+import { codecOfType, decompressBlock, UNCOMPRESSED } from "../table/compression.ts";
 import { BLOCK_TRAILER_BYTES, blockChecksum, type BlockHandle, type Footer } from "../table/table-format.ts";
 import { TableIndex } from "../table/table-index.ts";
 import { ignoreDamage } from "./damaged-files.ts";
@@ -87,7 +87,7 @@ export class IntactBlocks {
   /** A block that is not compressed ends with its restart points, of which the first is 0, and with their count. */
   private mayEnd(at: number): boolean {
     const { bytes } = this;
-    if (bytes[at] !== Compression.NONE) return bytes[at] === Compression.DEFLATE;
+    if (bytes[at] !== UNCOMPRESSED) return codecOfType(bytes[at]) !== undefined;
     const count = getFixed32(bytes, at - 4);
     return count > 0 && 4 * count + 4 <= at && getFixed32(bytes, at - 4 - 4 * count) === 0;
   }
@@ -105,9 +105,10 @@ export class IntactBlocks {
     const { bytes } = this;
     const { offset } = handle;
     const end = offset + handle.size;
-    const stored = bytes.subarray(offset, end);
+    const codec = codecOfType(bytes[end]);
     try {
-      return new Block(bytes[end] === Compression.DEFLATE ? inflateBlock(stored) : stored, this.name, offset);
+      const content = codec === undefined ? bytes.subarray(offset, end) : decompressBlock(codec, bytes, offset, end);
+      return new Block(content, this.name, offset);
     } catch (error) {
       // A search also finds a compressed filter.
       return ignoreDamage(error);

@@ -17,10 +17,10 @@ export class BlockBuilder {
   private restarts: number[] = [];
   private sinceRestart = 0;
   private count_ = 0;
-  /** The last key, and room for the next: the two buffers swap. */
+  /** The last key, in stored form. The next key overwrites only the bytes in which it differs. */
   private last: Uint8Array = NO_BYTES;
   private lastLength = 0;
-  private scratch: Uint8Array = NO_BYTES;
+  private readonly trailer = new Uint8Array(TRAILER_BYTES);
 
   /** @param restartInterval entries from one restart point to the next, at least 1 */
   constructor(restartInterval: number) {
@@ -34,6 +34,11 @@ export class BlockBuilder {
   /** Size of the block if it were finished now. */
   get size(): number {
     return this.used + (this.restarts.length + 1) * 4;
+  }
+
+  /** The user key of the last entry, also after {@link reset}: a view that is good until the next entry is added. */
+  get lastKey(): Uint8Array {
+    return this.last.subarray(0, this.lastLength - TRAILER_BYTES);
   }
 
   /** Size of the entries, which begin the block. */
@@ -58,19 +63,24 @@ export class BlockBuilder {
   ): void {
     const userLength = keyEnd - keyStart;
     const keyLength = userLength + TRAILER_BYTES;
-    const key = withCapacity(this.scratch, 0, keyLength);
-    copyRange(keyData, keyStart, keyEnd, key, 0);
-    putTrailer(key, userLength, sequence, type);
+    const { trailer } = this;
+    const key = (this.last = withCapacity(this.last, this.lastLength, keyLength));
 
     let shared = 0;
     if (this.restarts.length === 0 || this.sinceRestart === this.restartInterval) {
       this.restarts.push(this.used);
       this.sinceRestart = 0;
     } else {
-      const limit = Math.min(keyLength, this.lastLength);
-      const last = this.last;
-      while (shared < limit && key[shared] === last[shared]) shared++;
+      const limit = Math.min(userLength, this.lastLength);
+      while (shared < limit && key[shared] === keyData[keyStart + shared]) shared++;
+      if (shared === userLength) {
+        putTrailer(trailer, 0, sequence, type);
+        const end = Math.min(keyLength, this.lastLength);
+        while (shared < end && key[shared] === trailer[shared - userLength]) shared++;
+      }
     }
+    if (shared < userLength) copyRange(keyData, keyStart + shared, keyEnd, key, shared);
+    putTrailer(key, userLength, sequence, type);
 
     const valueLength = valueEnd - valueStart;
     const copied = valueData === undefined ? 0 : valueLength;
@@ -85,8 +95,6 @@ export class BlockBuilder {
     if (valueData !== undefined) copyRange(valueData, valueStart, valueEnd, buffer, at);
     this.used = at + copied;
 
-    this.scratch = this.last;
-    this.last = key;
     this.lastLength = keyLength;
     this.sinceRestart++;
     this.count_++;
@@ -111,7 +119,6 @@ export class BlockBuilder {
     this.used = 0;
     this.restarts = [];
     this.sinceRestart = 0;
-    this.lastLength = 0;
     this.count_ = 0;
   }
 }

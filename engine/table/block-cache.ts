@@ -14,7 +14,7 @@ export type BlockSlots = (CachedBlock | undefined)[];
 
 /** A full cache takes one of this many blocks that gets have missed. A block that is read often soon gets in. */
 const MISSES_PER_ADMISSION = 32;
-/** The size of the buffer of {@link BlockCache.lend}. */
+/** The size of {@link BlockCache.lent}. */
 export const LENT_BYTES = 1 << 16;
 
 /** Keeps blocks in memory up to a number of bytes, and drops the least recently used ones. */
@@ -22,7 +22,7 @@ export class BlockCache {
   private readonly capacity: number;
   private bytes_ = 0;
   private misses = 0;
-  private lent: Uint8Array | undefined;
+  private lent_: Uint8Array | undefined;
   private newest: CachedBlock | undefined;
   private oldest: CachedBlock | undefined;
 
@@ -47,14 +47,17 @@ export class BlockCache {
     return cached.block;
   }
 
+  /** A buffer that all tables share for reads which do not wait. */
+  get lent(): Uint8Array {
+    return (this.lent_ ??= new Uint8Array(LENT_BYTES));
+  }
+
   /**
-   * Returns a shared buffer for a block that shall not be cached, or undefined for one that shall. Allocating a block
-   * and collecting the one that it replaces costs more than reading it.
+   * Whether a block that a get has missed shall be cached. Keeping a block and collecting the one that it replaces costs
+   * more than reading it.
    */
-  lend(length: number): Uint8Array | undefined {
-    const hasRoom = this.bytes_ + length <= this.capacity;
-    if (hasRoom || ++this.misses % MISSES_PER_ADMISSION === 0) return undefined;
-    return (this.lent ??= new Uint8Array(LENT_BYTES));
+  admits(block: Block): boolean {
+    return this.bytes_ + block.bytes.length <= this.capacity || ++this.misses % MISSES_PER_ADMISSION === 0;
   }
 
   put(owner: BlockSlots, index: number, block: Block): void {

@@ -57,12 +57,12 @@ export class BloomFilterBuilder {
     filter[bytes] = probes;
     const bits = bytes * 8;
     for (let i = 0; i < this.count; i++) {
-      let hash = this.hashes[i] as number;
-      const step = ((hash >>> 17) | (hash << 15)) >>> 0;
+      let hash = (this.hashes[i] as number) | 0;
+      const step = (hash >>> 17) | (hash << 15);
       for (let probe = 0; probe < probes; probe++) {
-        const bit = hash % bits;
+        const bit = bitOf(hash, bits);
         filter[bit >>> 3] = (filter[bit >>> 3] as number) | (1 << (bit & 7));
-        hash = (hash + step) >>> 0;
+        hash = (hash + step) | 0;
       }
     }
     return filter;
@@ -81,12 +81,17 @@ export function bloomMayContain(filter: Uint8Array, key: Uint8Array, keyHash = b
   // More probes are reserved for other kinds of filters, which this reader must not interpret.
   if (probes > 30) return true;
   const bits = bytes * 8;
-  let hash = keyHash;
-  const step = ((hash >>> 17) | (hash << 15)) >>> 0;
+  let hash = keyHash | 0;
+  const step = (hash >>> 17) | (hash << 15);
   for (let probe = 0; probe < probes; probe++) {
-    const bit = hash % bits;
+    const bit = bitOf(hash, bits);
     if (((filter[bit >>> 3] as number) & (1 << (bit & 7))) === 0) return false;
-    hash = (hash + step) >>> 0;
+    hash = (hash + step) | 0;
   }
   return true;
+}
+
+/** Divides as unsigned integers. Without all three conversions, V8 divides floating-point numbers, which is far slower. */
+function bitOf(hash: number, bits: number): number {
+  return ((hash >>> 0) % (bits >>> 0)) >>> 0;
 }

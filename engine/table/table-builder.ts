@@ -3,7 +3,7 @@ import { BlockBuilder } from "./block-builder.ts";
 import { BloomFilterBuilder } from "./bloom-filter.ts";
 import { copyRange, NO_BYTES, withCapacity } from "../base/bytes.ts";
 import { getFixed32, putFixed32, putVarint } from "../base/coding.ts";
-import { Compression, COMPRESSION_EFFORT, deflateBlock } from "./compression.ts";
+import { CODECS, compressBlock, LENGTH_BYTES, UNCOMPRESSED } from "./compression.ts";
 import type { EngineContext } from "../base/context.ts";
 import { crc32c } from "../base/crc32c.ts";
 import { writeFully } from "../base/file-io.ts";
@@ -11,12 +11,13 @@ import { tableName } from "../base/file-names.ts";
 import type { Entry, InternalKey } from "../base/internal-key.ts";
 import { boundBefore, compareInternalKeys, EntryType, MAX_SEQUENCE } from "../base/internal-key.ts";
 import type { Pending } from "../base/maybe-promise.ts";
+import type { CompressionMethod } from "../base/options.ts";
 import type { RangeTombstone } from "./range-tombstones.ts";
 import type { TableProperties } from "./table-file.ts";
 import type { BlockHandle } from "./table-format.ts";
 import { BLOCK_TRAILER_BYTES, blockChecksum, encodeFooter } from "./table-format.ts";
 
-/** From this size on, a value is not copied into its block. */
+/** From this size on, a value is not copied into its block, and only "deflate" compresses it. */
 const LARGE_VALUE_BYTES = 1 << 22;
 
 const NO_BLOCK: BlockHandle = { offset: 0, size: 0 };
@@ -24,6 +25,7 @@ const NO_BLOCK: BlockHandle = { offset: 0, size: 0 };
 /** Writes a table. Takes entries in the order of their internal keys, and leaves a durable file. */
 export class TableBuilder {
   readonly number: number;
+  compression: CompressionMethod;
   private readonly context: EngineContext;
   private readonly handle: FileHandle;
   private readonly dataBlock: BlockBuilder;
@@ -38,8 +40,6 @@ export class TableBuilder {
   /** A finished block that is indexed once the next block's first key is known, which allows a short separator. */
   private unindexed: BlockHandle | undefined;
   private unindexedChecksum = 0;
-  private lastKey: Uint8Array = NO_BYTES;
-  private lastKeyLength = 0;
   private lastSequence = 0;
   private lastType: number = EntryType.VALUE;
 
@@ -54,6 +54,7 @@ export class TableBuilder {
   constructor(context: EngineContext, number: number, handle: FileHandle) {
     this.context = context;
     this.number = number;
+    this.compression = context.options.compression;
     this.handle = handle;
     this.dataBlock = new BlockBuilder(context.options.blockRestartInterval);
     this.filter = new BloomFilterBuilder(context.options.bloomBitsPerKey);
@@ -81,7 +82,7 @@ export class TableBuilder {
     this.context.show?.({ kind: "table-entry", table: this.number, entry });
     this.smallest ??= entry.copyInternalKey();
     const { valueData, valueStart, valueEnd } = entry;
-    const isLarge = valueEnd - valueStart >= LARGE_VALUE_BYTES && this.context.options.compression === "none";
+    const isLarge = valueEnd - valueStart >= LARGE_VALUE_BYTES && this.compression !== "deflate";
     this.dataBlock.add(
       keyData,
       keyStart,
@@ -97,9 +98,6 @@ export class TableBuilder {
     if (type === EntryType.DELETION) this.deletions++;
     if (sequence < this.smallestSequence) this.smallestSequence = sequence;
     if (sequence > this.largestSequence) this.largestSequence = sequence;
-    this.lastKeyLength = keyEnd - keyStart;
-    this.lastKey = withCapacity(this.lastKey, 0, this.lastKeyLength);
-    copyRange(keyData, keyStart, keyEnd, this.lastKey, 0);
     this.lastSequence = sequence;
     this.lastType = type;
     this.context.cpu.charge(this.context.options.cpuCosts.tableEntry);
@@ -125,7 +123,7 @@ export class TableBuilder {
   async finish(): Promise<TableProperties> {
     const { smallest, largest } = this.bounds();
     if (!this.dataBlock.empty) this.endDataBlock();
-    if (this.unindexed !== undefined) this.index(this.lastKey, this.lastKeyLength, this.lastSequence, this.lastType);
+    if (this.unindexed !== undefined) this.index(this.dataBlock.lastKey, this.lastSequence, this.lastType);
     const specialStart = this.outputUsed;
     const rangeDeletions = this.tombstones.length === 0 ? NO_BLOCK : this.appendBlock(this.rangeDeletionBlock());
     const filter = this.filter.finish();
@@ -182,7 +180,7 @@ export class TableBuilder {
     let { smallest } = this;
     let largest: InternalKey | undefined;
     if (smallest !== undefined) {
-      const userKey = this.lastKey.slice(0, this.lastKeyLength);
+      const userKey = this.dataBlock.lastKey.slice();
       largest = { userKey, sequence: this.lastSequence, type: this.lastType as EntryType };
     }
     for (const { from, to, sequence } of this.tombstones) {
@@ -225,7 +223,7 @@ export class TableBuilder {
     this.append(block.subarray(entryBytes), BLOCK_TRAILER_BYTES);
     const end = this.outputUsed;
     const before = crc32c(value, 0, value.length, crc32c(block, 0, entryBytes));
-    this.output[end] = Compression.NONE;
+    this.output[end] = UNCOMPRESSED;
     putFixed32(this.output, end + 1, blockChecksum(this.output, 0, end, this.number, offset, before));
     this.outputUsed = end + BLOCK_TRAILER_BYTES;
     this.awaitIndex({ offset, size: block.length + value.length });
@@ -233,20 +231,20 @@ export class TableBuilder {
 
   /** Indexes the finished block by the shortest key between its last key and the next block's first. */
   private indexBefore(keyData: Uint8Array, keyStart: number, keyEnd: number): void {
-    const last = this.lastKey;
-    const limit = Math.min(this.lastKeyLength, keyEnd - keyStart);
+    const last = this.dataBlock.lastKey;
+    const limit = Math.min(last.length, keyEnd - keyStart);
     let shared = 0;
     while (shared < limit && last[shared] === keyData[keyStart + shared]) shared++;
     if (shared < limit && (last[shared] as number) + 1 < (keyData[keyStart + shared] as number)) {
       const separator = last.slice(0, shared + 1);
       separator[shared] = (separator[shared] as number) + 1;
-      this.index(separator, separator.length, MAX_SEQUENCE, EntryType.VALUE);
+      this.index(separator, MAX_SEQUENCE, EntryType.VALUE);
       return;
     }
-    this.index(last, this.lastKeyLength, this.lastSequence, this.lastType);
+    this.index(last, this.lastSequence, this.lastType);
   }
 
-  private index(separator: Uint8Array, length: number, sequence: number, type: number): void {
+  private index(separator: Uint8Array, sequence: number, type: number): void {
     const handle = this.unindexed as BlockHandle;
     const value = new Uint8Array(20);
     let end = putVarint(value, putVarint(value, 0, handle.offset), handle.size);
@@ -254,27 +252,33 @@ export class TableBuilder {
       putFixed32(value, end, this.unindexedChecksum);
       end += 4;
     }
-    this.indexBlock.add(separator, 0, length, sequence, type, value, 0, end);
+    this.indexBlock.add(separator, 0, separator.length, sequence, type, value, 0, end);
     this.unindexed = undefined;
   }
 
   /** Appends a block and its trailer, compressed if that is wanted and saves enough. */
   private appendBlock(block: Uint8Array): BlockHandle {
-    const deflated = this.context.options.compression === "deflate" ? this.deflate(block) : undefined;
-    if (deflated !== undefined) return this.store(deflated, Compression.DEFLATE);
-    return this.store(block, Compression.NONE);
+    const { cpu, options } = this.context;
+    const codec = CODECS[this.compression];
+    if (codec === undefined) return this.store(block, UNCOMPRESSED);
+    cpu.charge(block.length * options.cpuCosts.byte * codec.effort);
+    const compressed = compressBlock(codec, block);
+    return compressed === undefined
+      ? this.store(block, UNCOMPRESSED)
+      : this.store(compressed, codec.type, block.length);
   }
 
-  private deflate(block: Uint8Array): Uint8Array | undefined {
-    this.context.cpu.charge(block.length * this.context.options.cpuCosts.byte * COMPRESSION_EFFORT);
-    return deflateBlock(block);
-  }
-
-  private store(block: Uint8Array, compression: number): BlockHandle {
-    const handle: BlockHandle = { offset: this.written + this.outputUsed, size: block.length };
+  /** @param originalLength only for a compressed block */
+  private store(block: Uint8Array, compression: number, originalLength?: number): BlockHandle {
     const start = this.outputUsed;
+    if (originalLength !== undefined) {
+      this.append(NO_BYTES, LENGTH_BYTES);
+      putFixed32(this.output, start, originalLength);
+      this.outputUsed += LENGTH_BYTES;
+    }
     this.append(block, BLOCK_TRAILER_BYTES);
-    const end = start + block.length;
+    const end = this.outputUsed;
+    const handle: BlockHandle = { offset: this.written + start, size: end - start };
     this.output[end] = compression;
     putFixed32(this.output, end + 1, blockChecksum(this.output, start, end, this.number, handle.offset));
     this.outputUsed = end + BLOCK_TRAILER_BYTES;

@@ -6,9 +6,9 @@ import { CorruptionError, UnsupportedFormatError } from "../base/errors.ts";
  * The format of tables (SSTables): data blocks, then a block of range deletes and a filter if there are any, then the
  * index block and the footer. A range delete is an entry with its first key as key and its end as value.
  *
- * A trailer follows every block: a byte for the compression, and a masked CRC-32C over the block, that byte, the
- * table's number and the block's offset. So a block of another table, or one written to the wrong place, does not
- * match.
+ * A trailer follows every block: a byte for the compression (see compression.ts), and a masked CRC-32C over the stored
+ * block, that byte, the table's number and the block's offset. So a block of another table, or one written to the wrong
+ * place, does not match.
  *
  * Another database has tables of the same numbers. So on a standalone host, the index repeats the checksum of each data
  * block, and the manifest has a checksum over the range deletes, the filter and the index. Every block that is read is

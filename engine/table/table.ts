@@ -5,7 +5,7 @@ import { BlockCursor } from "./block-cursor.ts";
 import { bloomHash, bloomMayContain } from "./bloom-filter.ts";
 import { NO_BYTES, ownBytes } from "../base/bytes.ts";
 import { getFixed32, MalformedBytesError } from "../base/coding.ts";
-import { Compression, COMPRESSION_EFFORT, inflateBlock } from "./compression.ts";
+import { codecOfType, decompressBlock, UNCOMPRESSED } from "./compression.ts";
 import type { EngineContext } from "../base/context.ts";
 import { crc32c } from "../base/crc32c.ts";
 import { CorruptionError, UnsupportedFormatError } from "../base/errors.ts";
@@ -152,11 +152,13 @@ export class Table {
   private tryReadBlock(index: number): Block | undefined {
     const length = this.index.size(index) + BLOCK_TRAILER_BYTES;
     if (this.handle.tryRead === undefined || length > LENT_BYTES) return undefined;
-    const lent = this.cache.lend(length);
-    const bytes = lent ?? new Uint8Array(length);
-    if (!this.handle.tryRead(bytes, length, this.index.offset(index))) return undefined;
-    const block = this.checkedBlock(bytes, index, 0);
-    if (lent === undefined) this.cache.put(this.slots, index, block);
+    const { lent } = this.cache;
+    if (!this.handle.tryRead(lent, length, this.index.offset(index))) return undefined;
+    const block = this.checkedBlock(lent, index, 0);
+    if (this.cache.admits(block)) {
+      const isLent = lent[length - BLOCK_TRAILER_BYTES] === UNCOMPRESSED;
+      this.cache.put(this.slots, index, isLent ? new Block(block.bytes.slice(), block.file, block.offset) : block);
+    }
     this.countMiss(length);
     return block;
   }
@@ -266,21 +268,18 @@ export class Table {
     if (!this.acceptsChecksum(getFixed32(bytes, end + 1), computed)) {
       throw new CorruptionError(name, offset, "a block's checksum does not match");
     }
-    const stored = bytes.subarray(start, end);
-    switch (bytes[end]) {
-      case Compression.NONE:
-        return stored;
-      case Compression.DEFLATE:
-        try {
-          const content = inflateBlock(stored);
-          this.context.cpu.charge(content.length * this.context.options.cpuCosts.byte * COMPRESSION_EFFORT);
-          return content;
-        } catch (error) {
-          if (!(error instanceof MalformedBytesError)) throw error;
-          throw new CorruptionError(name, offset, error.message, { cause: error });
-        }
-      default:
-        throw new UnsupportedFormatError(name, `compression ${bytes[end]}`, "none and deflate");
+    if (bytes[end] === UNCOMPRESSED) return bytes.subarray(start, end);
+    const codec = codecOfType(bytes[end]);
+    if (codec === undefined) {
+      throw new UnsupportedFormatError(name, `compression ${bytes[end]}`, "none, snappy and deflate");
+    }
+    try {
+      const content = decompressBlock(codec, bytes, start, end);
+      this.context.cpu.charge(content.length * this.context.options.cpuCosts.byte * codec.effort);
+      return content;
+    } catch (error) {
+      if (!(error instanceof MalformedBytesError)) throw error;
+      throw new CorruptionError(name, offset, error.message, { cause: error });
     }
   }
 }

@@ -1,5 +1,5 @@
 import { compareBytes } from "../base/bytes.ts";
-import type { Compaction, CompactionReason } from "./compaction.ts";
+import { type Compaction, compactionInputs, type CompactionReason } from "./compaction.ts";
 import type { EngineContext } from "../base/context.ts";
 import type { InternalKey } from "../base/internal-key.ts";
 import { compareInternalKeys } from "../base/internal-key.ts";
@@ -7,11 +7,10 @@ import type { TableFile } from "../table/table-file.ts";
 import { totalSize } from "../table/table-file.ts";
 import type { Version } from "./version.ts";
 
-/**
- * A compaction takes more tables of its upper level if that adds none of the lower one and keeps the total below this
- * many tables' size.
- */
+/** A compaction may take more tables than it must, if the total stays below this many tables' size. */
 const EXPANSION_TABLES = 25;
+/** The smallest step of a compaction on a full disk writes tables of up to this many times the usual size. */
+export const MAX_STEP_OUTPUT_TABLES = 1.25;
 
 /** Decides what to compact next. Changes nothing. */
 export class CompactionPicker {
@@ -43,37 +42,87 @@ export class CompactionPicker {
 
   /**
    * Picks the compaction of a level's tables that overlap [from, to]; undefined when there are none. An undefined end
-   * is open.
-   *
-   * @param onlyFirst whether to take just one of them, which needs the least room
+   * is open. On a standalone host it may take only the first of them, which bounds the room that it needs.
    */
   pickRange(
     version: Version,
     level: number,
     from: Uint8Array | undefined,
     to: Uint8Array | undefined,
-    onlyFirst = false,
   ): Compaction | undefined {
     const files = version.overlapping(level, from, to);
     if (files.length === 0) return undefined;
-    return this.around(version, level, onlyFirst ? files.slice(0, 1) : files, "manual", !onlyFirst || level === 0);
+    if (!this.context.standalone) return this.around(version, level, files, "manual");
+    const picked = level === 0 ? this.around(version, level, files, "manual") : this.firstPart(version, level, files);
+    return this.deepened(picked, version.deepestLevel(from, to));
   }
 
   /**
-   * Picks a compaction of a single table, for which the reserve has room, as a step towards moving `file` down. On
-   * level 0, no older table may overlap `file`.
+   * Lists the ways to take the next step of a compaction for which the disk has no room; none when its tables have moved
+   * down. Each needs less room than the one before, and the reserve has room for the last.
    */
-  pickStep(version: Version, level: number, file: TableFile, reason: CompactionReason): Compaction {
-    const { levelCount, level1Bytes } = this.context.options;
-    const step = this.around(version, level, [file], reason, false);
-    if (level > 0 || levelCount === 2 || totalSize(step.lower) <= level1Bytes) return step;
-    return this.around(version, 1, step.lower.slice(0, 1), "size", false);
+  pickSteps(version: Version, { level, upper, reason }: Compaction): Compaction[] {
+    const { from, to } = rangeOf(upper);
+    // The oldest table of level 0 goes first, or its entries would end up above newer ones.
+    const file =
+      level === 0 ? version.level(0).findLast((each) => upper.includes(each)) : version.overlapping(level, from, to)[0];
+    return file === undefined ? [] : this.stepsFor(version, level, file, reason);
   }
 
   /** How full each level is. The last level counts as empty, since nothing can move further down. */
   scores(version: Version): number[] {
     const { levelCount } = this.context.options;
     return Array.from({ length: levelCount }, (_, level) => (level < levelCount - 1 ? this.score(version, level) : 0));
+  }
+
+  /** Takes neighbours together, since a table of the next level that two of them overlap is then written only once. */
+  private firstPart(version: Version, level: number, files: readonly TableFile[]): Compaction {
+    let picked = this.around(version, level, files.slice(0, 1), "manual", false);
+    for (let count = 2; count <= files.length && picked.lower.length > 0; count++) {
+      const wider = this.around(version, level, files.slice(0, count), "manual", false);
+      if (!this.mayExpandTo(compactionInputs(wider))) break;
+      picked = wider;
+    }
+    return picked;
+  }
+
+  /** Adds further levels to a compaction whose outputs would be merged again on their way to the `deepest`. */
+  private deepened(compaction: Compaction, deepest: number): Compaction {
+    const { version, between = [] } = compaction;
+    const inputs = compactionInputs(compaction);
+    const outputLevel = compaction.outputLevel + 1;
+    const { from, to } = rangeOf(inputs);
+    const lower = version.overlapping(outputLevel, from, to);
+    // A large compaction may double, since the one after it would otherwise be as large.
+    const isBounded = totalSize(lower) <= totalSize(inputs) || this.mayExpandTo([...inputs, ...lower]);
+    if (outputLevel > deepest || lower.length === 0 || !isBounded) return compaction;
+    const all = rangeOf([...inputs, ...lower]);
+    const grandparents = version.overlapping(outputLevel + 1, all.from, all.to);
+    const deeper = { ...compaction, outputLevel, between: [...between, compaction.lower], lower, grandparents };
+    return this.deepened(deeper, deepest);
+  }
+
+  private mayExpandTo(inputs: readonly TableFile[]): boolean {
+    return totalSize(inputs) < EXPANSION_TABLES * this.context.options.tableBytes;
+  }
+
+  private stepsFor(version: Version, level: number, file: TableFile, reason: CompactionReason): Compaction[] {
+    const { levelCount, tableBytes } = this.context.options;
+    const picked = this.around(version, level, [file], reason, false);
+    // A range delete that ends where a table begins does not overlap that table.
+    const lower = picked.lower.filter(({ smallest }) => !file.endsBefore(smallest.userKey));
+    const merge = { ...picked, lower };
+    if (lower.length <= 1) {
+      // With outputs of the usual size, each of these steps would leave a full table and a tiny one.
+      const bytes = file.size + totalSize(lower);
+      return [{ ...merge, outputBytes: bytes / Math.ceil(bytes / (MAX_STEP_OUTPUT_TABLES * tableBytes)) }];
+    }
+    if (level > 0) {
+      const splitKey = (lower[lower.length >>> 1] as TableFile).smallest.userKey;
+      return [merge, { ...merge, outputLevel: level, lower: [], grandparents: [], splitKey }];
+    }
+    // A table of level 0 cannot be split, because its number tells its age. Level 1 makes way for it instead.
+    return levelCount === 2 ? [merge] : [merge, ...this.stepsFor(version, 1, lower[0] as TableFile, reason)];
   }
 
   /** How full a level is; from 1 on it needs a compaction. */
@@ -122,8 +171,7 @@ export class CompactionPicker {
       const wider = version.overlapping(level, whole.from, whole.to);
       const widerRange = rangeOf(wider);
       const same = version.overlapping(outputLevel, widerRange.from, widerRange.to).length === lower.length;
-      const limit = EXPANSION_TABLES * this.context.options.tableBytes;
-      if (wider.length > upper.length && same && totalSize(wider) + totalSize(lower) < limit) {
+      if (wider.length > upper.length && same && this.mayExpandTo([...wider, ...lower])) {
         upper = wider;
         range = widerRange;
       }

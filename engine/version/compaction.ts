@@ -8,7 +8,7 @@ export type CompactionReason = "level0" | "size" | "manual";
 
 /**
  * A compaction that was picked. New tables on the next level replace tables of one level and those of the next that
- * overlap them.
+ * overlap them. A split only replaces one table by two on the same level.
  */
 export interface Compaction {
   readonly reason: CompactionReason;
@@ -18,6 +18,8 @@ export interface Compaction {
   readonly version: Version;
   /** The tables of `level`. */
   readonly upper: readonly TableFile[];
+  /** If `outputLevel` is not the next level: the tables of each level between the two. */
+  readonly between?: readonly (readonly TableFile[])[];
   /** The tables of `outputLevel`. */
   readonly lower: readonly TableFile[];
   /**
@@ -25,13 +27,17 @@ export interface Compaction {
    * its own compaction becomes expensive.
    */
   readonly grandparents: readonly TableFile[];
+  /** The size at which an output ends, if that is not the option `tableBytes`. */
+  readonly outputBytes?: number;
+  /** Only in a split: the key at which a new output must begin. */
+  readonly splitKey?: Uint8Array;
   /** Where the next compaction of `level` continues. */
   readonly pointer: InternalKey;
 }
 
 /** All tables that a compaction reads. */
 export function compactionInputs(compaction: Compaction): readonly TableFile[] {
-  return [...compaction.upper, ...compaction.lower];
+  return [...compaction.upper, ...(compaction.between ?? []).flat(), ...compaction.lower];
 }
 
 /**
@@ -40,6 +46,7 @@ export function compactionInputs(compaction: Compaction): readonly TableFile[] {
  */
 export function isTrivialMove(compaction: Compaction, grandparentLimit: number): boolean {
   return (
+    compaction.outputLevel === compaction.level + 1 &&
     compaction.upper.length === 1 &&
     compaction.lower.length === 0 &&
     compaction.upper[0]?.rangeDeletions === 0 &&

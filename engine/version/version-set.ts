@@ -140,11 +140,11 @@ export class VersionSet {
     this.context.health.assertHealthyInBackground();
     const edit = this.complete(changes);
     const after = applyEdit(this.state, edit);
-    const { standalone, held, options } = this.context;
+    const { standalone, held, options, reserve } = this.context;
     try {
       if (
         this.manifest === undefined ||
-        this.manifest.offset >= options.manifestBytes ||
+        this.manifest.offset >= (reserve?.limitLog(options.manifestBytes) ?? options.manifestBytes) ||
         edit.closedLogs !== undefined
       ) {
         await this.switchManifest(after);

@@ -23,7 +23,7 @@ import {
   meantBy,
   openDatabase,
   type ReadOptions,
-  WriteBatch,
+  SpareBatches,
   type WriteOptions,
 } from "../../engine/index.ts";
 import { onDisk, type DatabasePlace } from "../engine/on-disk.ts";
@@ -64,6 +64,7 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
   private opened: Database | undefined;
   /** The calls of getMany() that close() must wait for. */
   private readonly reading = new Set<Promise<unknown>>();
+  private readonly spare = new SpareBatches();
 
   /**
    * @param location a directory of this machine, created if necessary; or the place of a database, for example on a
@@ -180,12 +181,13 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
   }
 
   async _batch(operations: readonly EncodedOperation[], options: WriteOptions): Promise<void> {
-    const batch = new WriteBatch();
+    const batch = this.spare.take();
     for (const operation of operations) {
       if (operation.type === "put") batch.put(operation.key, operation.value);
       else batch.delete(operation.key);
     }
     await this.database.write(batch, writeOptions(options));
+    this.spare.giveBack(batch);
   }
 
   async _clear(options: EncodedRange & WriteOptions): Promise<void> {

@@ -82,7 +82,7 @@ class Subject {
   }
 }
 
-describe.each(["none", "deflate"] as const)("a salvage of a table with compression %s", (compression) => {
+describe.each(["none", "snappy", "deflate"] as const)("a salvage of a table with compression %s", (compression) => {
   const filled = async (): Promise<[Subject, string]> => {
     const subject = await new Subject().fill("table", { compression });
     return [subject, subject.file(/sst/)];
@@ -152,7 +152,7 @@ describe("a salvage", () => {
   });
 
   it("reads around a sector that the disk cannot read", async () => {
-    const subject = await new Subject().fill("table");
+    const subject = await new Subject().fill("table", { compression: "none" });
     const from = subject.at("/db");
     const open = async (path: string, flags: number): Promise<unknown> => {
       const handle = await from.fs.open(path, flags);
@@ -197,7 +197,7 @@ describe("a salvage", () => {
 
   it("gives every key outside of the named ranges its right value", async () => {
     const writes = fc.array(write, { maxLength: 400, size: "max" });
-    const compressions = fc.constantFrom("none", "deflate");
+    const compressions = fc.constantFrom("none", "snappy", "deflate");
     await fc.assert(
       fc.asyncProperty(writes, fc.array(damage, { maxLength: 3 }), compressions, async (all, damages, compression) => {
         const subject = new Subject();

@@ -136,7 +136,7 @@ function drawChangeable(random: RandomStream): Partial<EngineOptions> {
     blockBytes: random.pick([64, 128, 512]),
     bloomBitsPerKey: random.pick([10, 10, 2, 0]),
     blockCacheBytes: random.pick([1_024, 1_024, 0]),
-    compression: random.pick(["none", "none", "deflate"] as const),
+    compression: random.pick(["none", "snappy", "deflate"] as const),
   };
 }
 

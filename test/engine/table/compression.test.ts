@@ -1,14 +1,35 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MalformedBytesError } from "../../../engine/base/coding.ts";
-import { deflateBlock, inflateBlock } from "../../../engine/table/compression.ts";
+import { MalformedBytesError, putFixed32 } from "../../../engine/base/coding.ts";
+import { type Codec, CODECS, compressBlock, decompressBlock } from "../../../engine/table/compression.ts";
 import { type Database, type EngineOptions, InvalidOptionError, openDatabase } from "../../../engine/index.ts";
 import { bytes } from "../support/bytes.ts";
 import { contentOf } from "../support/ledger.ts";
 import { MemoryDisk } from "../support/memory-disk.ts";
 import { MemoryHost } from "../support/memory-host.ts";
 
-describe("compression of blocks", () => {
+function withLength(length: number, compressed: ArrayLike<number>): Uint8Array {
+  const stored = new Uint8Array(4 + compressed.length);
+  putFixed32(stored, 0, length);
+  stored.set(compressed, 4);
+  return stored;
+}
+
+const restore = (codec: Codec, stored: Uint8Array): Uint8Array => decompressBlock(codec, stored, 0, stored.length);
+
+const SAMPLE = bytes("the same bytes, the same bytes, the same bytes on every machine. ".repeat(3));
+const COMPRESSED_SAMPLE = {
+  deflate: "wwAAACvJSFUoTsxNVUiqLEkt1lHAz1fIz1NILUstqlTITUzOyMxL1SOgAZ1PCwMA",
+  snappy: "wwAAAMMBPHRoZSBzYW1lIGJ5dGVzLCB2EABEIG9uIGV2ZXJ5IG1hY2hpbmUuejEAPlEA/kEATkEA",
+};
+
+describe.each(["snappy", "deflate"] as const)("compression of blocks with %s", (method) => {
+  const codec = CODECS[method];
+  const store = (block: Uint8Array): Uint8Array | undefined => {
+    const compressed = compressBlock(codec, block);
+    return compressed && withLength(block.length, compressed);
+  };
+
   it("restores the original, and is skipped if it saves less than an eighth", () => {
     const repetitive = fc
       .tuple(fc.uint8Array({ minLength: 1, maxLength: 20 }), fc.integer({ min: 1, max: 300 }))
@@ -16,30 +37,50 @@ describe("compression of blocks", () => {
     let compressed = 0;
     fc.assert(
       fc.property(fc.oneof(repetitive, fc.uint8Array({ maxLength: 2_000 })), (block) => {
-        const stored = deflateBlock(block);
+        const stored = store(block);
         if (stored === undefined) return;
         compressed++;
         expect(stored.length).toBeLessThanOrEqual(block.length - block.length / 8);
-        expect(inflateBlock(stored)).toEqual(block);
+        expect(restore(codec, stored)).toEqual(block);
         const wrong = stored.slice();
         wrong[0] = (wrong[0] as number) ^ 1;
-        expect(() => inflateBlock(wrong)).toThrow(MalformedBytesError);
-        expect(() => inflateBlock(stored.subarray(0, 3))).toThrow(MalformedBytesError);
+        expect(() => restore(codec, wrong)).toThrow(MalformedBytesError);
+        expect(() => restore(codec, stored.subarray(0, 3))).toThrow(MalformedBytesError);
       }),
     );
     expect(compressed).toBeGreaterThan(20);
-    expect(deflateBlock(new Uint8Array(0))).toBeUndefined();
-    expect(deflateBlock(new Uint8Array(500).map((_, i) => (i * i * 131) >> 3))).toBeUndefined();
+    expect(store(new Uint8Array(0))).toBeUndefined();
+    expect(store(new Uint8Array(500).map((_, i) => (i * i * 131) >> 3))).toBeUndefined();
   });
 
   it("is skipped for blocks so large that they would count as damaged", () => {
-    expect(deflateBlock(new Uint8Array(2 ** 30 + 1))).toBeUndefined();
+    expect(store(new Uint8Array(codec.maxBytes + 1))).toBeUndefined();
   });
 
-  it("gives the same bytes on every machine", () => {
-    const block = bytes("the same bytes, the same bytes, the same bytes on every machine. ".repeat(3));
-    expect(Buffer.from(deflateBlock(block) as Uint8Array).toString("base64")).toBe(
-      "wwAAACvJSFUoTsxNVUiqLEkt1lHAz1fIz1NILUstqlTITUzOyMxL1SOgAZ1PCwMA",
+  it("gives the same bytes on every machine, whatever was compressed before", () => {
+    fc.assert(
+      fc.property(fc.nat(SAMPLE.length), (start) => {
+        store(SAMPLE.subarray(start));
+        expect(Buffer.from(store(SAMPLE) as Uint8Array).toString("base64")).toBe(COMPRESSED_SAMPLE[method]);
+      }),
+    );
+  });
+
+  it("throws only its own error for any bytes, and reads sound blocks afterwards", () => {
+    const sound = store(SAMPLE) as Uint8Array;
+    fc.assert(
+      fc.property(fc.integer({ min: 4, max: sound.length - 1 }), fc.uint8Array({ maxLength: 6 }), (at, noise) => {
+        const damaged = Uint8Array.of(...sound.subarray(0, at), ...noise, ...sound.subarray(at + 1));
+        let outcome: unknown;
+        try {
+          outcome = restore(codec, damaged).length;
+        } catch (error) {
+          outcome = (error as Error).constructor;
+        }
+        expect([SAMPLE.length, MalformedBytesError]).toContain(outcome);
+        expect(restore(codec, sound)).toEqual(SAMPLE);
+      }),
+      { numRuns: 200 },
     );
   });
 
@@ -50,7 +91,7 @@ describe("compression of blocks", () => {
       return openDatabase({ host: new MemoryHost(fs, 1), fs, directory: "/db", options: { compression } });
     };
     const sizes: number[] = [];
-    for (const compression of ["none", "deflate", "none"] as const) {
+    for (const compression of ["none", method, "none"] as const) {
       const database = await open(compression);
       for (let i = 0; i < 500; i++) await database.put(bytes(`key${i}`), bytes(`a value that repeats itself ${i % 7}`));
       await database.flush();
@@ -63,4 +104,16 @@ describe("compression of blocks", () => {
     expect(sizes[2]).toBe(sizes[0]);
     await expect(open("zip" as "none")).rejects.toThrow(InvalidOptionError);
   });
+});
+
+it.each([
+  ["ends within a literal", [8, 7 << 2, 1, 2, 3]],
+  ["ends too early", [8, 3 << 2, 1, 2, 3, 4]],
+  ["goes on too long", [8, 3 << 2, 1, 2, 3, 4, 0b1_1101, 4]],
+  ["copies from before its beginning", [8, 3 << 2, 1, 2, 3, 4, 1, 5]],
+  ["copies from no distance", [8, 3 << 2, 1, 2, 3, 4, 1, 0]],
+  ["states another length", [4, 3 << 2, 1, 2, 3, 4]],
+])("a block of Snappy that %s is malformed", (_, compressed) => {
+  expect([...restore(CODECS.snappy, withLength(8, [8, 3 << 2, 1, 2, 3, 4, 1, 4]))]).toEqual([1, 2, 3, 4, 1, 2, 3, 4]);
+  expect(() => restore(CODECS.snappy, withLength(8, compressed))).toThrow(MalformedBytesError);
 });
