@@ -4,7 +4,7 @@ import { keysOf } from "../../topologies/operations/operation.ts";
 import type { PlannedFault } from "../faults/fault.ts";
 import { toClientOperation } from "../plans/operation-table.ts";
 import type { ClientStep, Plan } from "../plans/plan.ts";
-import type { Dimension } from "./items.ts";
+import type { Dimension, PlanItem } from "./items.ts";
 
 /** Returns the time from when the cluster is ready until the healing; 0 if the plan follows no clock. */
 export function measureCourse({ healing, clients, faults }: Plan): Duration {
@@ -50,6 +50,12 @@ export function keepSteps(plan: Plan, isKept: (step: ClientStep, at: Duration) =
   });
   const busy = clients.filter(({ steps }) => steps.length > 0);
   return { ...plan, clients: busy.length > 0 ? busy : clients.slice(0, 1) };
+}
+
+/** Reduces a plan to these items, each at its time. */
+export function keepItems(plan: Plan, items: readonly PlanItem[]): Plan {
+  const kept = new Set(items.map((item) => (item.kind === "fault" ? item.fault : item.step)));
+  return { ...keepSteps(plan, (step) => kept.has(step)), faults: plan.faults.filter((fault) => kept.has(fault)) };
 }
 
 export function listKeys({ operation }: ClientStep): readonly string[] {

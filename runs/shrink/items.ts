@@ -78,17 +78,13 @@ function remaining(steps: readonly ClientStep[], kept: ReadonlySet<unknown>, eac
   const left: ClientStep[] = [];
   let wait = 0;
   let bytes = 0;
-  let at: Duration | undefined;
-  for (const planned of steps) {
-    const { operation } = planned;
-    if (planned.at !== undefined) [at, wait] = [planned.at, 0];
-    if (!kept.has(planned)) {
-      wait += planned.wait + each;
+  for (const step of steps) {
+    const { operation } = step;
+    if (!kept.has(step)) {
+      wait += step.wait + each;
       if (isResizable(operation)) bytes += ENTRY_BYTES + operation.bytes;
       continue;
     }
-    const step = at === planned.at ? planned : { at: at as Duration, ...planned };
-    at = undefined;
     // A step with an aim takes its time from the cluster, and not from the steps before it.
     if (step.aim !== undefined) wait = 0;
     if (wait === 0 && (bytes === 0 || !isResizable(operation))) {

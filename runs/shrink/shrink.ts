@@ -1,7 +1,7 @@
 import type { Duration } from "../../host/time.ts";
 import { isReadOnly } from "../../topologies/operations/operation.ts";
 import type { ClientStep, Plan } from "../plans/plan.ts";
-import { FAULTS, keepSteps, KEYS, listKeys, measureCourse, TIME, withoutStretch } from "./course.ts";
+import { FAULTS, keepItems, keepSteps, KEYS, listKeys, measureCourse, TIME, withoutStretch } from "./course.ts";
 import { itemsOf, planSize, withItems, type Dimension, type Pace } from "./items.ts";
 import { coarseSimplifications, fineSimplifications, usualSettings } from "./simplifications.ts";
 import type { Workload } from "../../topologies/definition/workload.ts";
@@ -135,7 +135,10 @@ class Search {
   leaveOut(maxSalts = MAX_SALTS): Promise<void> {
     const items: Dimension = {
       measure: (plan) => itemsOf(plan).length,
-      without: (plan, from, to) => withItems(plan, itemsOf(plan).toSpliced(from, to - from), this.options.pace),
+      without: (plan, from, to) => {
+        const rest = itemsOf(plan).toSpliced(from, to - from);
+        return measureCourse(plan) > 0 ? keepItems(plan, rest) : withItems(plan, rest, this.options.pace);
+      },
     };
     return this.leaveOutRanges(items, maxSalts);
   }

@@ -57,7 +57,7 @@ function woken({ takesOver = false } = {}): Topology {
         const reply = await executor.execute(operation);
         for (const replica of isReadOnly(operation) ? [] : replicas) {
           for (const key of ["a", "b"]) {
-            const { value } = await executor.execute({ op: "read", key });
+            const { value } = (await executor.execute({ op: "read", key })) as { value: string | null };
             if (value !== null) await caller.execute(replica, { op: "write", key, value }).catch(() => undefined);
           }
         }

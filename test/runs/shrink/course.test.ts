@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Plan } from "../../../runs/plans/plan.ts";
-import { keepSteps, measureCourse, withoutStretch } from "../../../runs/shrink/course.ts";
-import { itemsOf, planSize, withItems } from "../../../runs/shrink/items.ts";
+import { keepItems, keepSteps, measureCourse, withoutStretch } from "../../../runs/shrink/course.ts";
+import { itemsOf, planSize } from "../../../runs/shrink/items.ts";
 import { shrink } from "../../../runs/shrink/shrink.ts";
 import { planOf } from "../support/scripted.ts";
 
@@ -38,8 +38,7 @@ test("a step keeps its time when the step that had its `at` is left out", () => 
     read("c", 40),
     read("d", 80),
   ]);
-  const withoutFirst = withItems(plan, itemsOf(plan).slice(2), new Map([["watcher-0", 5]]));
-  expect(withoutFirst.clients[0].steps).toEqual([{ ...read("c", 40), wait: 5 }, read("d", 80)]);
+  expect(keepItems(plan, itemsOf(plan).slice(2)).clients[0].steps).toEqual([read("c", 40), read("d", 80)]);
 });
 
 test("a few tries take the other keys and most of the time from a long course", async () => {
