@@ -16,6 +16,7 @@ const MISTAKES = "bench/mistakes";
 /** The folders of each set of servers. */
 const SETS: ReadonlyMap<string, readonly string[]> = new Map([
   ["replication", ["zab", "chain", "paxos", "backups"]],
+  ["unseen", ["fresh"]],
   ["storage", ["c", "java", "python"]],
 ]);
 /** A hunt switches a mistake off after this many findings. */

@@ -78,7 +78,7 @@ async function readRecords(name) {
 
 async function writeAndSync(file, text) {
   const bytes = Buffer.from(text);
-  for (let done = 0; done < bytes.length; ) done += (await file.write(bytes, done, bytes.length - done)).bytesWritten;
+  for (let done = 0; done < bytes.length;) done += (await file.write(bytes, done, bytes.length - done)).bytesWritten;
   await file.sync();
 }
 
