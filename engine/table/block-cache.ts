@@ -14,7 +14,7 @@ export type BlockSlots = (CachedBlock | undefined)[];
 
 /** A full cache takes one of this many blocks that gets have missed. A block that is read often soon gets in. */
 const MISSES_PER_ADMISSION = 32;
-/** The size of {@link BlockCache.lent}. */
+/** The size of {@link BlockCache.lent} and {@link BlockCache.lentContent}. */
 export const LENT_BYTES = 1 << 16;
 
 /** Keeps blocks in memory up to a number of bytes, and drops the least recently used ones. */
@@ -23,6 +23,7 @@ export class BlockCache {
   private bytes_ = 0;
   private misses = 0;
   private lent_: Uint8Array | undefined;
+  private lentContent_: Uint8Array | undefined;
   private newest: CachedBlock | undefined;
   private oldest: CachedBlock | undefined;
 
@@ -50,6 +51,11 @@ export class BlockCache {
   /** A buffer that all tables share for reads which do not wait. */
   get lent(): Uint8Array {
     return (this.lent_ ??= new Uint8Array(LENT_BYTES));
+  }
+
+  /** The buffer into which such a read decompresses its block. */
+  get lentContent(): Uint8Array {
+    return (this.lentContent_ ??= new Uint8Array(LENT_BYTES));
   }
 
   /**

@@ -1,7 +1,9 @@
 import { deflateSync, inflateSync } from "fflate/browser";
-import { snappyCompressor, snappyUncompressor } from "hysnappy";
+import { snappyCompressor } from "hysnappy";
+import { NO_BYTES } from "../base/bytes.ts";
 import { getFixed32, MalformedBytesError } from "../base/coding.ts";
 import type { CompressionMethod } from "../base/options.ts";
+import { decodeSnappy } from "./snappy-decoder.ts";
 
 /**
  * The byte after a block says how the block is stored. It has this value if the block is not compressed, and otherwise
@@ -18,16 +20,16 @@ export interface Codec {
   /** Larger blocks are not compressed, so a larger length is damage. */
   readonly maxBytes: number;
   /** Undefined where the platform has no WebAssembly, or does not allow it. Blocks are then stored as they are. */
-  readonly functions: CodecFunctions | undefined;
+  readonly compress: ((block: Uint8Array) => Uint8Array) | undefined;
+  /** May throw, or return another length, if the bytes are malformed. @param room see {@link decompressBlock} */
+  readonly decompress: (compressed: Uint8Array, length: number, room: Uint8Array) => Uint8Array;
 }
 
-interface CodecFunctions {
-  readonly compress: (block: Uint8Array) => Uint8Array;
-  /** May throw, or return another length, if the bytes are malformed. */
-  readonly decompress: (compressed: Uint8Array, length: number) => Uint8Array;
-}
-
-const DEFLATE_FUNCTIONS: CodecFunctions = {
+/** Raw deflate (RFC 1951). */
+const DEFLATE: Codec = {
+  type: 1,
+  effort: 10,
+  maxBytes: 1 << 30,
   // Fast rather than small. `mem` is set because the library would otherwise derive it from a logarithm, which may
   // differ between machines.
   compress: (block) => deflateSync(block, { level: 3, mem: 2 }),
@@ -35,10 +37,21 @@ const DEFLATE_FUNCTIONS: CodecFunctions = {
   decompress: (compressed, length) => inflateSync(compressed, { out: new Uint8Array(length + 1) }),
 };
 
+/** Raw Snappy, without frames. */
+const SNAPPY: Codec = {
+  type: 2,
+  effort: 2,
+  // The limit is low because the memory of WebAssembly never shrinks.
+  maxBytes: 1 << 23,
+  compress: createSnappyCompressor(),
+  decompress: (compressed, length, room) =>
+    decodeSnappy(compressed, length <= room.length ? room.subarray(0, length) : new Uint8Array(length)),
+};
+
 /** Instantiates the WebAssembly of Snappy, whose results do not depend on earlier calls. */
-function createSnappy(): CodecFunctions | undefined {
+function createSnappyCompressor(): Codec["compress"] {
   try {
-    return { compress: snappyCompressor(), decompress: snappyUncompressor() };
+    return snappyCompressor();
   } catch {
     return undefined;
   }
@@ -47,10 +60,8 @@ function createSnappy(): CodecFunctions | undefined {
 /** The codec of each value of the option `compression`. */
 export const CODECS = {
   none: undefined,
-  /** Raw deflate (RFC 1951). */
-  deflate: { type: 1, effort: 10, maxBytes: 1 << 30, functions: DEFLATE_FUNCTIONS },
-  /** Raw Snappy, without frames. The limit is low because the memory of WebAssembly never shrinks. */
-  snappy: { type: 2, effort: 2, maxBytes: 1 << 23, functions: createSnappy() },
+  deflate: DEFLATE,
+  snappy: SNAPPY,
 } as const satisfies Record<CompressionMethod, Codec | undefined>;
 
 /** Finds the codec for the byte after a block. */
@@ -61,25 +72,30 @@ export function codecOfType(type: number | undefined): Codec | undefined {
 /** Compresses a block, without its length; undefined when that saves less than an eighth. */
 export function compressBlock(codec: Codec, block: Uint8Array): Uint8Array | undefined {
   if (block.length > codec.maxBytes) return undefined;
-  const compressed = codec.functions?.compress(block);
+  const compressed = codec.compress?.(block);
   const limit = block.length - block.length / 8 - LENGTH_BYTES;
   return compressed !== undefined && compressed.length <= limit ? compressed : undefined;
 }
 
 /**
- * Decompresses the block at `[start, end)` of `bytes`, which begins with its length, into a new array.
+ * Decompresses the block at `[start, end)` of `bytes`, which begins with its length.
  *
+ * @param room a buffer that the result may be a view of; a new one costs about as much as decompressing into it
  * @throws MalformedBytesError
  */
-export function decompressBlock(codec: Codec, bytes: Uint8Array, start: number, end: number): Uint8Array {
-  const { functions } = codec;
-  if (functions === undefined) throw new TypeError("a table with Snappy needs WebAssembly, which is turned off");
+export function decompressBlock(
+  codec: Codec,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  room = NO_BYTES,
+): Uint8Array {
   if (end - start < LENGTH_BYTES) throw new MalformedBytesError("a compressed block has no length");
   const length = getFixed32(bytes, start);
   if (length > codec.maxBytes) throw new MalformedBytesError("a compressed block's length makes no sense");
   let block: Uint8Array;
   try {
-    block = functions.decompress(bytes.subarray(start + LENGTH_BYTES, end), length);
+    block = codec.decompress(bytes.subarray(start + LENGTH_BYTES, end), length, room);
   } catch (error) {
     throw new MalformedBytesError("a compressed block cannot be read", { cause: error });
   }

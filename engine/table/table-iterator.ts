@@ -104,6 +104,8 @@ export class SequentialTableIterator extends TableIterator {
   private readonly readAhead: number;
   private span: Uint8Array | undefined;
   private buffer: Uint8Array = NO_BYTES;
+  /** Holds the current block if that is compressed in the span. */
+  private content: Uint8Array = NO_BYTES;
   private spanFirst = 0;
   private spanLast = -1;
 
@@ -122,7 +124,9 @@ export class SequentialTableIterator extends TableIterator {
 
   private blockOf(span: Uint8Array, index: number): Block {
     const start = this.table.index.offset(index) - this.table.index.offset(this.spanFirst);
-    return this.table.checkedBlock(span, index, start);
+    const block = this.table.checkedBlock(span, index, start, this.content);
+    if (block.bytes.length > this.content.length && block.bytes.buffer !== span.buffer) this.content = block.bytes;
+    return block;
   }
 
   private async readSpan(first: number): Promise<Block> {

@@ -152,12 +152,11 @@ export class Table {
   private tryReadBlock(index: number): Block | undefined {
     const length = this.index.size(index) + BLOCK_TRAILER_BYTES;
     if (this.handle.tryRead === undefined || length > LENT_BYTES) return undefined;
-    const { lent } = this.cache;
+    const { lent, lentContent } = this.cache;
     if (!this.handle.tryRead(lent, length, this.index.offset(index))) return undefined;
-    const block = this.checkedBlock(lent, index, 0);
+    const block = this.checkedBlock(lent, index, 0, lentContent);
     if (this.cache.admits(block)) {
-      const isLent = lent[length - BLOCK_TRAILER_BYTES] === UNCOMPRESSED;
-      this.cache.put(this.slots, index, isLent ? new Block(block.bytes.slice(), block.file, block.offset) : block);
+      this.cache.put(this.slots, index, new Block(block.bytes.slice(), block.file, block.offset));
     }
     this.countMiss(length);
     return block;
@@ -183,11 +182,16 @@ export class Table {
     }
   }
 
-  /** Checks the block at `start` of `bytes` against its checksum and returns it. @throws CorruptionError */
-  checkedBlock(bytes: Uint8Array, index: number, start: number): Block {
+  /**
+   * Checks the block at `start` of `bytes` against its checksum and returns it.
+   *
+   * @param room a buffer into which the block may be decompressed
+   * @throws CorruptionError
+   */
+  checkedBlock(bytes: Uint8Array, index: number, start: number, room?: Uint8Array): Block {
     const offset = this.index.offset(index);
     const end = start + this.index.size(index);
-    const content = this.content(bytes, start, end, offset);
+    const content = this.content(bytes, start, end, offset, room);
     const indexed = this.index.checksum(index);
     if (indexed !== undefined && !this.acceptsChecksum(getFixed32(bytes, end + 1), indexed)) {
       throw new CorruptionError(this.name, offset, FOREIGN);
@@ -262,7 +266,7 @@ export class Table {
    *
    * @throws CorruptionError
    */
-  private content(bytes: Uint8Array, start: number, end: number, offset: number): Uint8Array {
+  private content(bytes: Uint8Array, start: number, end: number, offset: number, room?: Uint8Array): Uint8Array {
     const { name } = this;
     const computed = blockChecksum(bytes, start, end, this.tableNumber, offset);
     if (!this.acceptsChecksum(getFixed32(bytes, end + 1), computed)) {
@@ -274,7 +278,7 @@ export class Table {
       throw new UnsupportedFormatError(name, `compression ${bytes[end]}`, "none, snappy and deflate");
     }
     try {
-      const content = decompressBlock(codec, bytes, start, end);
+      const content = decompressBlock(codec, bytes, start, end, room);
       this.context.cpu.charge(content.length * this.context.options.cpuCosts.byte * codec.effort);
       return content;
     } catch (error) {

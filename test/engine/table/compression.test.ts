@@ -1,8 +1,10 @@
 import fc from "fast-check";
+import { snappyCompress, snappyUncompress } from "hysnappy";
 import { describe, expect, it } from "vitest";
 import { MalformedBytesError, putFixed32 } from "../../../engine/base/coding.ts";
 import { type Codec, CODECS, compressBlock, decompressBlock } from "../../../engine/table/compression.ts";
 import { type Database, type EngineOptions, InvalidOptionError, openDatabase } from "../../../engine/index.ts";
+import { NamedStream } from "../../../sim/random.ts";
 import { bytes } from "../support/bytes.ts";
 import { contentOf } from "../support/ledger.ts";
 import { MemoryDisk } from "../support/memory-disk.ts";
@@ -104,6 +106,33 @@ describe.each(["snappy", "deflate"] as const)("compression of blocks with %s", (
     expect(sizes[2]).toBe(sizes[0]);
     await expect(open("zip" as "none")).rejects.toThrow(InvalidOptionError);
   });
+});
+
+it("Snappy restores blocks of every size as hysnappy does, also into a used buffer", { tags: ["slow"] }, () => {
+  const room = new Uint8Array(1 << 16);
+  const sizes = fc.oneof(fc.integer({ min: 1, max: 5_000 }), fc.integer({ min: 20_000, max: 300_000 }));
+  fc.assert(
+    fc.property(sizes, fc.constantFrom(3, 70, 400, 70_000), fc.nat(), (size, longest, seed) => {
+      const random = new NamedStream(`block/${seed}`);
+      const block = new Uint8Array(size);
+      for (let at = 0; at < size;) {
+        const distance = random.below(2) * Math.min(at, 1 + random.below(longest));
+        const end = Math.min(size, at + 1 + random.below(longest));
+        for (; at < end; at++) block[at] = distance === 0 ? random.below(256) : (block[at - distance] as number);
+      }
+      const compressed = CODECS.snappy.compress?.(block) as Uint8Array;
+      // This function takes a new instance, which has no earlier blocks in its memory.
+      expect(Buffer.compare(compressed, snappyCompress(block))).toBe(0);
+      const stored = withLength(size, compressed);
+      expect(Buffer.compare(decompressBlock(CODECS.snappy, stored, 0, stored.length, room), block)).toBe(0);
+      expect(Buffer.compare(snappyUncompress(compressed, size), block)).toBe(0);
+    }),
+  );
+});
+
+it("Snappy reads a copy whose distance has four bytes", () => {
+  const stored = withLength(5, [5, 1 << 2, 1, 2, (2 << 2) | 3, 2, 0, 0, 0]);
+  expect([...restore(CODECS.snappy, stored)]).toEqual([1, 2, 1, 2, 1]);
 });
 
 it.each([
