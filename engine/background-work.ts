@@ -23,6 +23,11 @@ interface ManualCompaction {
   readonly reject: (error: unknown) => void;
 }
 
+/** Ends a compaction whose work a requested one is about to repeat. */
+class SupersededError extends Error {
+  override readonly name = "SupersededError";
+}
+
 /**
  * Flushes and compacts while reads and writes continue. At most one flush and one compaction run at the same time; the
  * options may allow only one of them.
@@ -204,7 +209,7 @@ export class BackgroundWork {
    * one, and splits those that overlap too much. The reserve therefore need not grow with the backlog or the overlap.
    */
   private async compactWholeOrInSteps(whole: Compaction, patient: boolean): Promise<void> {
-    if (await this.tryCompact(whole)) return;
+    if ((await this.tryCompact(whole)) || this.isSuperseded(whole)) return;
     for (let failures = 0; !this.stopping;) {
       await this.obsolete.collect();
       await this.room.adjust();
@@ -216,7 +221,22 @@ export class BackgroundWork {
     }
   }
 
-  /** @returns false if the disk has no room for the compaction */
+  /**
+   * Whether the next requested compaction takes all inputs of this one and more, as after a bulk load. Finishing this one
+   * would then write the same entries twice. On a full disk it goes on, since the larger one may not fit.
+   */
+  private isSuperseded(compaction: Compaction): boolean {
+    const [request] = this.manual;
+    const { standalone, reserve } = this.context;
+    if (!standalone || request === undefined || compaction.reason === "manual" || reserve?.isShort === true)
+      return false;
+    const requested = this.picker.pickRange(this.state.versions.current, request.level, request.from, request.to);
+    const taken = new Set(requested && compactionInputs(requested));
+    const inputs = compactionInputs(compaction);
+    return taken.size > inputs.length && inputs.every((file) => taken.has(file));
+  }
+
+  /** @returns false if the disk has no room for the compaction, or if it was superseded */
   private async tryCompact(compaction: Compaction): Promise<boolean> {
     try {
       return await this.compact(compaction, false);
@@ -280,7 +300,10 @@ export class BackgroundWork {
         // Later snapshots see even newer writes, so an entry that is hidden now stays hidden.
         const oldestVisible = state.snapshots.oldest ?? state.versions.lastSequence;
         if (state.snapshots.count > 0) context.reached(ENGINE_MARKS.compactionUnderSnapshot);
-        const job = new context.parts.CompactionJob(context, compaction, oldestVisible, newNumber);
+        const job = new context.parts.CompactionJob(context, compaction, oldestVisible, () => {
+          if (this.isSuperseded(compaction)) throw new SupersededError();
+          return newNumber();
+        });
         return { outputs: await job.run(), dropped: job.dropped };
       },
       patient,
@@ -312,9 +335,10 @@ export class BackgroundWork {
         state.fullDisk = undefined;
         return result;
       } catch (error) {
-        if (!this.maySurvive(error)) throw error;
+        if (!(error instanceof SupersededError) && !this.maySurvive(error)) throw error;
         for (const number of numbers) this.obsolete.tableAbandoned(number);
         await this.obsolete.collect();
+        if (error instanceof SupersededError) return undefined;
         if (!patient) throw error;
         // A compaction may have had the room, so the flush tries alone before anybody is told.
         if (context.standalone && name === "flush" && attempt === 1) {

@@ -29,6 +29,25 @@ it("compresses by default, and compacts several levels in one pass", async () =>
   expect((await database.verify()).entries).toBe(3_100);
 });
 
+it("gives up a compaction that compactRange() would repeat, and deletes its tables", async () => {
+  const place = new SimulatedMachine().onDisk("/db");
+  const options = { tableBytes: 2_000, level0CompactionTrigger: 2, compression: "none" as const };
+  const database = await openDatabase({ ...place, options });
+  for (let round = 0; round < 3; round++) {
+    const batch = new WriteBatch();
+    for (let i = round; i < 3_000; i += 3) batch.put(bytes(String(i)), new Uint8Array(100));
+    await database.write(batch);
+    await database.flush();
+  }
+  await database.compactRange();
+  const { levels } = database.metrics();
+  expect(levels[1]?.compactionBytesWritten).toBe(levels[1]?.bytes);
+  expect((await database.verify()).entries).toBe(3_000);
+  await database.close();
+  const tables = (await place.fs.readdir("/db")).filter((name) => name.endsWith(".sst"));
+  expect(tables).toHaveLength(levels[1]?.files as number);
+});
+
 it("loses nothing in a crash at any point of such compactions", async () => {
   const writes = (keys: string) => keys.split("").map((key) => later(put(key, 250)));
   const workload = {
