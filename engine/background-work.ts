@@ -296,7 +296,7 @@ export class BackgroundWork {
     return this.writeTables(
       "compaction",
       async (newNumber) => {
-        this.room.assertUsableFor(compaction);
+        this.room.assertUsableFor(compaction, "picked");
         // Later snapshots see even newer writes, so an entry that is hidden now stays hidden.
         const oldestVisible = state.snapshots.oldest ?? state.versions.lastSequence;
         if (state.snapshots.count > 0) context.reached(ENGINE_MARKS.compactionUnderSnapshot);
@@ -304,7 +304,9 @@ export class BackgroundWork {
           if (this.isSuperseded(compaction)) throw new SupersededError();
           return newNumber();
         });
-        return { outputs: await job.run(), dropped: job.dropped };
+        const outputs = await job.run();
+        this.room.assertUsableFor(compaction, "written");
+        return { outputs, dropped: job.dropped };
       },
       patient,
     );

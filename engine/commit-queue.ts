@@ -218,7 +218,7 @@ export class CommitQueue {
     const { options } = context;
     let mayDelay = this.mayDelay(force, onlyDeletes);
     const fullBytes = onlyDeletes ? this.room.memtableBytes : options.writeBufferBytes;
-    if (onlyDeletes && this.room.isRunningOut) await this.freeDeleted();
+    if (onlyDeletes && this.room.shouldFreeDeleted) await this.freeDeleted();
     let hasRetried = false;
     for (;;) {
       context.health.assertHealthy();

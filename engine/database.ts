@@ -87,10 +87,10 @@ export class Database {
       snapshots: new SnapshotList(),
       changed: new Condition(),
     };
-    this.room = new ReservedRoom(context, this.state);
+    this.reads = new HeldReads(context, () => this.background.collectSoon());
+    this.room = new ReservedRoom(context, this.state, this.reads);
     this.background = new BackgroundWork(context, this.state, this.obsolete, this.room);
     this.commits = new CommitQueue(context, this.state, this.room, this.background);
-    this.reads = new HeldReads(context, () => this.background.collectSoon());
     this.scans = new FullScans(context, this.state, this.commits, this.obsolete, this.background);
     context.health.onFailure((error) => {
       context.trace({ kind: "database-failed", reason: reasonOf(error) });

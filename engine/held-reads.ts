@@ -21,6 +21,10 @@ export class HeldReads {
     this.onRelease = onRelease;
   }
 
+  get hasIterators(): boolean {
+    return this.iterators.size > 0;
+  }
+
   /** Waits for the answer of a version to a get. */
   async value(version: Version, result: Promise<LookupResult>): Promise<Uint8Array | undefined> {
     version.acquire();

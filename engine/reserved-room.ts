@@ -2,6 +2,7 @@ import { FileSystemError } from "../host/file-system-error.ts";
 import type { EngineContext } from "./base/context.ts";
 import { TRAILER_BYTES } from "./base/internal-key.ts";
 import type { EngineState } from "./engine-state.ts";
+import type { HeldReads } from "./held-reads.ts";
 import { type TableFile, totalSize } from "./table/table-file.ts";
 import { type Compaction, compactionInputs } from "./version/compaction.ts";
 import { MAX_STEP_OUTPUT_TABLES } from "./version/compaction-picker.ts";
@@ -40,12 +41,14 @@ interface TableSizes {
 export class ReservedRoom {
   private readonly context: EngineContext;
   private readonly state: EngineState;
+  private readonly reads: HeldReads;
   private counted: TableSizes | undefined;
   private isClosed = false;
 
-  constructor(context: EngineContext, state: EngineState) {
+  constructor(context: EngineContext, state: EngineState, reads: HeldReads) {
     this.context = context;
     this.state = state;
+    this.reads = reads;
   }
 
   /**
@@ -57,11 +60,14 @@ export class ReservedRoom {
     return reserve?.limitLog(options.writeBufferBytes) ?? options.writeBufferBytes;
   }
 
-  /** Whether the memtable is full of deletions, and further ones would take the room that a compaction needs. */
-  get isRunningOut(): boolean {
+  /**
+   * Whether the memtable is full of deletions, and further ones would take the room that a compaction needs. While an
+   * iterator is open, that compaction would free nothing, and only take the room of the deletions.
+   */
+  get shouldFreeDeleted(): boolean {
     const { reserve } = this.context;
     if (reserve?.isShort !== true || this.state.memtable.size < this.memtableBytes) return false;
-    return reserve.roomForTables < this.stepBytes(0);
+    return reserve.roomForTables < this.stepBytes(0) && !this.reads.hasIterators;
   }
 
   /**
@@ -83,13 +89,17 @@ export class ReservedRoom {
 
   /**
    * Keeps a compaction that nobody has asked for from using up the reserve, if readers would keep its inputs on the disk.
+   * It is checked again when it has written its outputs, since it may itself be the first to meet the full disk.
    *
    * @throws FileSystemError ENOSPC
    */
-  assertUsableFor(compaction: Compaction): void {
+  assertUsableFor(compaction: Compaction, stage: "picked" | "written"): void {
     const { reserve, directory } = this.context;
     if (reserve?.isShort !== true || compaction.reason === "manual") return;
-    if (compactionInputs(compaction).every(({ references }) => references <= 1)) return;
+    // After a flush, the compaction's own version is an older one that refers to the inputs.
+    const isInOlderVersion =
+      stage === "picked" && compactionInputs(compaction).some(({ references }) => references > 1);
+    if (!isInOlderVersion && !this.reads.hasIterators) return;
     const full = new FileSystemError("ENOSPC", "pwrite", directory);
     full.message += ": the disk is full, and open iterators keep the old tables; close them";
     throw full;

@@ -181,6 +181,25 @@ describe("a full disk with many small entries", { tags: ["slow"] }, () => {
     expect(await disk.used()).toBeLessThan(disk.limit / 3);
   });
 
+  it("takes deletions during an iteration that has begun together with an overdue compaction", async () => {
+    const disk = new SmallDisk();
+    disk.limit = Infinity;
+    const first = await disk.open({ ...options, level0CompactionTrigger: 99, level0StopTrigger: 99 });
+    const compacted = KEYS / 3;
+    await writeEach(first, compacted, (batch, i) => batch.put(keyAt(shuffled(i)), valueOf(i, 100)));
+    await first.compactRange();
+    await writeEach(first, KEYS - compacted, (batch, i) => batch.put(keyAt(shuffled(compacted + i)), valueOf(i, 100)));
+    await first.close();
+    await disk.fillUp();
+
+    const database = await disk.open(options);
+    const iterator = database.iterator();
+    await writeEach(database, KEYS, (batch, i) => batch.delete(keyAt(shuffled(i))));
+    iterator.close();
+    await database.compactRange();
+    expect(await countOf(database)).toBe(0);
+  });
+
   it("takes more deletions than the reserve holds, even if they free nothing", async () => {
     const [, database] = await filled("compactRange");
     await writeEach(database, 2 * KEYS, (batch, i) =>
