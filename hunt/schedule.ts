@@ -5,7 +5,7 @@ import { canRun, isBeyondModel } from "../runs/plans/scenario-fit.ts";
 import { supportedWorkloads } from "../runs/plans/supported-operations.ts";
 import { hasTransactions, promisesIsolation } from "../runs/workloads/fit-transactions.ts";
 import type { Scenario } from "../runs/scenario.ts";
-import { realProgramOf } from "../topologies/definition/real-program.ts";
+import { realProgramOf, restartsCheaply } from "../topologies/definition/real-program.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import { listChecklist, type ChecklistItem } from "../scenarios/checklist/checklist.ts";
 import { careful } from "../scenarios/suites/careful-suite.ts";
@@ -341,7 +341,7 @@ function shareWork(
   const overlaps = traffic.requestsOverlap ?? realProgramOf(design)?.interleaves === true;
   const others = weighScenarios(usual, races, { shape: shapeOf(survey), overlaps });
   const weight = total(others, (each) => each.weight);
-  const isScript = realProgramOf(design)?.isScript === true;
+  const isScript = restartsCheaply(design);
   const countWorkOf = ({ scenario, seed, onOneNode }: ScheduledRun, rates = traffic): number =>
     countWork(drawPlan(scenario, design.id, seed), nodes, rates, isScript) /
     (onOneNode === undefined ? 1 : LONE_SAVING * nodes);

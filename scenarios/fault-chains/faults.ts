@@ -2,7 +2,7 @@
 
 import { ANY_MESSAGE, type Step, type Trigger } from "../../runs/faults/trigger.ts";
 import { toleratesKind } from "../../topologies/definition/fault-model.ts";
-import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import { restartsCheaply } from "../../topologies/definition/real-program.ts";
 import { drawAddedFault, listAddedKinds } from "../checklist/added-fault-items.ts";
 import type { ClusterCourse } from "../checklist/replication/cluster-course.ts";
 import * as failures from "../checklist/replication/failures.ts";
@@ -100,9 +100,7 @@ export class ChainFaults {
         PAUSED,
         cutLinkTo(this.drawNode()),
       ];
-    // A restart costs a program that must be loaded as much as several rounds without one.
-    const program = realProgramOf(this.cluster.course.design);
-    const kills = program === undefined || program.isScript === true ? [KILLED, KILLED, KILLED] : [KILLED];
+    const kills = restartsCheaply(this.cluster.course.design) ? [KILLED, KILLED, KILLED] : [KILLED];
     const usual = [...kills, CUT_OFF, CUT_OFF, DISCONNECTED, PAUSED, POWER_LOST_BEFORE_SYNC];
     return [
       ...usual,

@@ -1,5 +1,6 @@
 import { msg } from "../../host/text/translatable.ts";
 import { PlanError } from "../../runs/plans/plan-error.ts";
+import { restartsCheaply } from "../../topologies/definition/real-program.ts";
 import { Course } from "../checklist/course.ts";
 import { ClusterCourse, SHORT_OUTAGE } from "../checklist/replication/cluster-course.ts";
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
@@ -8,8 +9,8 @@ import { isReplicated } from "../survey/node-roles.ts";
 import { ChainClients } from "./clients.ts";
 import { ChainFaults } from "./faults.ts";
 
-/** One start of a cluster serves this many rounds. */
-const ROUNDS = 20;
+/** One start of a cluster serves this many rounds. A short hunt of a slow server must have time for more than one run. */
+const ROUNDS = { cheap: 20, costly: 8 };
 
 /**
  * A whole cluster repairs the mistake of one node before any client can see it. So some node is nearly always away, and
@@ -37,7 +38,7 @@ export function faultChainsOf(design: SurveyedDesign, survey: DesignSurvey): Sce
       const clients = new ChainClients(cluster);
       cluster.beginRound();
       const start = course.now - cluster.approach;
-      for (let left = ROUNDS; left > 0; left--) {
+      for (let left = ROUNDS[restartsCheaply(design) ? "cheap" : "costly"]; left > 0; left--) {
         const length = faults.addRound();
         clients.watchRound(length);
         course.now += length;

@@ -17,3 +17,9 @@ export function realProgramOf(design: WithRealProgram): CompiledProgram | undefi
  * them, so that few scans meet them. Other names would change the fingerprints of saved cases.
  */
 export const ADAPTER_CHECK_KEYS = ["~trial-0", "~trial-2", "~trial-3", "~trial-4"] as const;
+
+/** A model and a script for Node stay compiled. Any other program is loaded again, which costs as much as many requests. */
+export function restartsCheaply(design: WithRealProgram): boolean {
+  const program = realProgramOf(design);
+  return program === undefined || program.isScript === true;
+}
