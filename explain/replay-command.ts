@@ -1,3 +1,17 @@
+/** Builds the commands that pages and outputs offer. */
+
+const PROGRAM = "npx faultline";
+
+/** Returns a command of Faultline, with each word quoted as a shell needs it. */
+export function formatCommand(...words: readonly string[]): string {
+  return [PROGRAM, ...words.map(shellWord)].join(" ");
+}
+
+/** Whether a line of advice is a command, and not a path or a line of code. */
+export function isCommand(line: string): boolean {
+  return line.startsWith(`${PROGRAM} `);
+}
+
 /**
  * Returns the command that replays a seed.
  *
@@ -5,17 +19,14 @@
  * @param build warns the reader if their build differs; without it, no build is named
  */
 export function seedReplay(word: string, topology: string, seed: number, build?: string): string {
-  const subject = word
-    .split(/ (?=--[a-z-]+=)/)
-    .map(shellWord)
-    .join(" ");
-  const command = `npx faultline replay ${subject} --design ${shellWord(topology)} --seed ${seed}`;
-  return build === undefined ? command : `${command} --build ${build}`;
+  const subject = word.split(/ (?=--[a-z-]+=)/);
+  const ofBuild = build === undefined ? [] : ["--build", build];
+  return formatCommand("replay", ...subject, "--design", topology, "--seed", String(seed), ...ofBuild);
 }
 
 /** Returns the command that replays a saved case or plan. */
 export function fileReplay(file: string): string {
-  return `npx faultline replay ${shellWord(file)}`;
+  return formatCommand("replay", file);
 }
 
 /** Quotes a word for a shell if necessary. */

@@ -119,10 +119,20 @@ export function evidenceCommand(observation: JudgedObservation): string | undefi
   const { scenario, topology, figure } = observation;
   if (figure === null) return undefined;
   if (isCompared(observation)) return hasTable(scenario) ? `compare --system ${scenario}` : undefined;
-  // No single run shows that something never happens.
-  if (figure.value === 0) return `run ${scenario} --design ${topology} --seeds ${observation.seeds}`;
-  const shown = evidenceShows(observation);
-  return `replay ${scenario} --design ${topology} --seed ${figure.seed}${shown === undefined ? "" : ` --finding ${shown}`}`;
+  const topic = evidenceTopic(observation);
+  if (topic === undefined) return `run ${scenario} --design ${topology} --seeds ${observation.seeds}`;
+  return `replay ${scenario} --design ${topology} --seed ${figure.seed} --finding ${topic}`;
+}
+
+/**
+ * Returns the finding, the harm or the metric whose story is the evidence for a figure. Returns undefined if no single
+ * run shows the figure, as when something never happened. A ratio of 0 is an outage, which every run shows.
+ */
+export function evidenceTopic(observation: JudgedObservation): string | undefined {
+  const { measure, figure } = observation;
+  if (figure === null) return undefined;
+  const ofMetric = measure.of === "metric" && figure.value !== 0 ? measure.metric : undefined;
+  return evidenceShows(observation) ?? (measure.of === "ratio" ? measure.ratio : ofMetric);
 }
 
 /** The metrics and ratios that are above 0 only in a run with a harm. */
@@ -138,10 +148,7 @@ const HARM_OF_FIGURE: ReadonlyMap<string, Harm> = new Map([
   ["stale-replica-read-share", "stale-reads"],
 ]);
 
-/**
- * Returns the finding or harm whose story is the evidence for a figure. Returns undefined for a figure that has no
- * story, such as a latency.
- */
+/** Returns the finding or harm that a figure counts. Returns undefined for any other figure, such as a latency. */
 export function evidenceShows({ measure, figure, threshold }: JudgedObservation): FindingKind | Harm | undefined {
   if (figure === null || figure.value === 0 || measure.of === "comparison") return undefined;
   if (measure.of === "finding") return measure.finding;
@@ -159,10 +166,10 @@ function harmCountedBy(measure: JudgedObservation["measure"]): Harm | undefined 
   return HARM_OF_FIGURE.get(name);
 }
 
-/** Names what the run behind a figure shows; undefined if its story may be about something else. */
+/** Names what the run behind a figure shows; undefined if no single run shows it. */
 export function evidenceTitle(observation: JudgedObservation, language: Language): string | undefined {
   const { measure } = observation;
-  if (evidenceShows(observation) === undefined) return undefined;
+  if (evidenceShows(observation) === undefined) return evidenceTopic(observation) && measureTitle(measure, language);
   if (measure.of === "finding") return say(language, `title-${measure.finding}`);
   const harm = harmCountedBy(measure);
   // The figures for stale reads include the reads of the final check. If only those reads missed a write, the story is

@@ -25,11 +25,13 @@ export function severityOfData(data: CountedData): Severity {
 
 /**
  * Returns the severity of the harm that a story explains, although its run may have worse harms. Returns undefined if
- * the story shows neither a harm, a finding nor a safe run.
+ * the story shows neither a harm, a finding, an outage nor a safe run.
  */
 export function severityOfStory(story: Story | undefined): Severity | undefined {
   if (story?.harm !== undefined) return severityOfFinding(story.name, story.harm);
   if (story?.finding !== undefined) return withSeverity("broken").severity;
+  if (story?.measure !== undefined)
+    return story.steps.some(({ wrong }) => wrong) ? withSeverity("offline").severity : undefined;
   if (story?.isBesideLag === true) return withSeverity("no-added-harm").severity;
   return story?.safe === true ? "none" : undefined;
 }

@@ -1,6 +1,6 @@
 import { SIMULATED_MODEL } from "../../checkers/catalogue.ts";
 import { isChange, leftBy } from "../../checkers/registers.ts";
-import { shellWord } from "../../explain/replay-command.ts";
+import { formatCommand } from "../../explain/replay-command.ts";
 import { historyOf, type RecordedOperation } from "../../runs/clients/operation-log.ts";
 import { isJudgedByLevel } from "../../runs/judge/consistency/isolation.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
@@ -64,8 +64,8 @@ export function exportHistory(
 ): void {
   writeOutput(path, historyText(operations));
   if (topology.workload !== undefined) return out.write(`${out.say("replay-history-custom", { path })}\n`);
-  const file = shellWord(path.startsWith("-") ? `./${path}` : path);
-  out.write(`${out.say("replay-history", { command: `npx faultline check ${file} --model ${SIMULATED_MODEL}` })}\n`);
+  const file = path.startsWith("-") ? `./${path}` : path;
+  out.write(`${out.say("replay-history", { command: formatCommand("check", file, "--model", SIMULATED_MODEL) })}\n`);
   const covered = topology.promises.some(
     (promise) =>
       promise.property === "linearizable" &&

@@ -1,4 +1,4 @@
-import { findAddedHarm, HAZARD_TOPIC, hazardOf, findingNamed } from "../../explain/story/topic.ts";
+import { findAddedHarm, HAZARD_TOPIC, hazardOf, findingNamed, measureNamed } from "../../explain/story/topic.ts";
 import type { StoryTopic } from "../../explain/story/story-of-run.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { selectFinding, type Finding } from "../../runs/scenario.ts";
@@ -38,7 +38,8 @@ export function mainFinding(
 }
 
 /**
- * Returns what the story of a replay is about, and the finding that it shows. A hazard that added no harm has none.
+ * Returns what the story of a replay is about, and the finding that it shows. A metric has none, and neither has a
+ * hazard that added no harm.
  *
  * @throws UsageError as {@link mainFinding} does
  */
@@ -47,7 +48,11 @@ export function chooseTopic(
   subject: Subject,
   kind: string | undefined,
 ): { readonly topic: StoryTopic; readonly finding: Finding | undefined } {
-  const hazard = (kind ?? subject.named) === HAZARD_TOPIC ? hazardOf(subject.plan) : undefined;
+  const name = kind ?? subject.named;
+  // A user's rule or invariant may have the name of a metric.
+  const measure = report.findings.some((found) => nameOfFinding(found) === name) ? undefined : measureNamed(name);
+  if (measure !== undefined) return { topic: measure, finding: undefined };
+  const hazard = name === HAZARD_TOPIC ? hazardOf(subject.plan) : undefined;
   if (hazard !== undefined) return { topic: HAZARD_TOPIC, finding: findAddedHarm(report, hazard) };
   const finding = mainFinding(report, subject, kind);
   return { topic: finding, finding };

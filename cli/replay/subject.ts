@@ -1,5 +1,6 @@
 import { MomentCodeError, parseMomentCode, type MomentCode } from "../../explain/timeline/moment-code.ts";
 import { unpackPlan } from "../../explain/timeline/plan-code.ts";
+import { designNamed } from "../../loading/subjects.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
@@ -43,7 +44,12 @@ export async function subjectOf(
   }
   const coded = word === undefined ? undefined : codedRun(word);
   if (coded !== undefined) {
-    if ("clients" in coded) return planSubject(text("replay-seed", { seed: coded.seed }), coded);
+    if ("plan" in coded) {
+      const { plan, finding } = coded;
+      // This loads a user's design, which the plan names by its path.
+      await designNamed(plan.topology);
+      return { ...planSubject(text("replay-seed", { seed: plan.seed }), plan), named: finding };
+    }
     if (!/^0+$/.test(coded.build)) noteOtherBuild(coded.build, "replay-seed-build", context);
     const { scenario, topology: of, seed: number } = coded;
     if (!scenarios.has(scenario) && scenario !== SWEEP) {
@@ -96,13 +102,14 @@ export function violationOf(subject: Subject, report: RunReport, kind: string | 
  *
  * @throws UsageError for a damaged code
  */
-export function codedRun(word: string): MomentCode | Plan | undefined {
+export function codedRun(word: string): MomentCode | { readonly plan: Plan; readonly finding?: string } | undefined {
   const code = word.slice(word.indexOf("#") + 1);
   const [, settings] = /^run\/[a-z]+\?(.*)$/.exec(code) ?? [];
   if (settings === undefined && !/^m\d+\//.test(code)) return undefined;
   try {
     if (settings === undefined) return parseMomentCode(code);
-    return unpackPlan(new URLSearchParams(settings).get("plan") ?? "");
+    const { plan = "", finding } = Object.fromEntries(new URLSearchParams(settings));
+    return { plan: unpackPlan(plan), ...(finding !== undefined && { finding }) };
   } catch (error) {
     if (!(error instanceof MomentCodeError)) throw error;
     throw new UsageError(text(`moment-${error.reason}`, { part: error.part }));

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { formatCommand } from "../../explain/replay-command.ts";
 import { GENERATED_PAGES } from "../../report/document/pages.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { RecordedClaims } from "../../scenarios/claims/expected-outcomes.ts";
@@ -48,7 +49,7 @@ export async function renewClaims(request: SuiteRequest, context: CommandContext
   writePages(records, out);
   if (changed.length === 0) return conclude(errors, ExitCode.AS_EXPECTED, context);
   out.write(`\n${[out.say("claims-differences"), ...changesOf(changed, out.language)].join("\n  ")}\n`);
-  const command = `npx faultline claims --report ${REPORT_FILE} ${changed.map(({ id }) => id).join(" ")} --record`;
+  const command = formatCommand("claims", "--report", REPORT_FILE, ...changed.map(({ id }) => id), "--record");
   out.write(`\n${out.say("claims-examine")}\n  ${out.cyan(command)}\n`);
   return conclude(errors, ExitCode.VIOLATION, context);
 }

@@ -1,8 +1,9 @@
 /** The story of a seed's whole plan mostly repeats the symptom, so `run` tells its first failure from a smaller plan. */
 import type { Story } from "../../explain/story/story.ts";
-import { shrinkFailure, tellFailure } from "../../hunt/make-case.ts";
+import { shrinkFailure, tellFailure, toCase } from "../../hunt/make-case.ts";
 import { runQuickly } from "../../hunt/plan-runner.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
+import type { Case } from "../../runs/plans/case.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { selectFinding } from "../../runs/scenario.ts";
 import { planSize } from "../../runs/shrink/items.ts";
@@ -21,6 +22,8 @@ export interface ShrunkSeed {
   readonly entry: SuiteReportEntry;
   readonly seed: number;
   readonly plan: Plan;
+  /** The plan with its finding, as a file would hold it. */
+  readonly case: Case;
   /** Its `shrunkFrom` says that the seed's own replay shows a longer run. */
   readonly story: Story;
 }
@@ -44,5 +47,5 @@ export async function shrinkSeed(
   if ("otherFingerprint" in shrunk || planSize(shrunk.plan) >= planSize(plan)) return undefined;
   const story = await tellFailure(shrunk);
   const shrunkFrom = { seed, before: planSize(plan), after: planSize(shrunk.plan) };
-  return story && { entry, seed, plan: shrunk.plan, story: { ...story, shrunkFrom } };
+  return story && { entry, seed, plan: shrunk.plan, case: toCase(shrunk), story: { ...story, shrunkFrom } };
 }

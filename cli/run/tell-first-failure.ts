@@ -1,4 +1,9 @@
+import { join } from "node:path";
 import { fileReplay } from "../../explain/replay-command.ts";
+import { OutputError } from "../../files/output-file.ts";
+import { saveCase } from "../../hunt/case-file.ts";
+import type { Case } from "../../runs/plans/case.ts";
+import { REPORT_FOLDER } from "../inputs/saved-report.ts";
 import type { Story } from "../../explain/story/story.ts";
 import { entryName } from "../../report/describe-entry.ts";
 import { caseReplay } from "../../report/describe-retest.ts";
@@ -9,7 +14,6 @@ import { readSubject } from "../inputs/read-case.ts";
 import { subjectOfEntry } from "../replay/entry-subject.ts";
 import { replayPlan } from "../replay/replay-plan.ts";
 import type { ExplainedSeed } from "../reporters/reporter.ts";
-import { replayOf } from "../reporters/wording.ts";
 import type { CommandContext } from "../shell/command.ts";
 import { listViolations } from "./report-extras.ts";
 import type { SavedFailure } from "./save-failures.ts";
@@ -20,12 +24,12 @@ const MAX_LINES = 25;
 /**
  * Prints the story of the first violation of a run that this command has made.
  *
- * @param explained the stories that this command has told already
+ * @param explained the stories that this command has told already; a shrunk one comes with its case
  * @param saved the cases that this command has saved
  */
 export async function tellFirstFailure(
   report: SuiteReport,
-  explained: readonly Pick<ExplainedSeed, "entry" | "story">[],
+  explained: readonly (Pick<ExplainedSeed, "entry" | "story"> & { readonly case?: Case })[],
   saved: readonly SavedFailure[],
   context: CommandContext,
 ): Promise<void> {
@@ -42,14 +46,27 @@ export async function tellFirstFailure(
     printWrapped(out, out.say("run-first-failure-of-other-run", { file: passedCase }));
     out.write(`  ${out.cyan(newCase === undefined ? caseReplay(passedCase, [entry]) : fileReplay(newCase))}\n`);
   }
-  let story: Story | undefined =
-    newCase === undefined ? explained.find((each) => each.entry === entry)?.story : undefined;
+  const known = newCase === undefined ? explained.find((each) => each.entry === entry) : undefined;
+  let story: Story | undefined = known?.story;
   if (story === undefined) {
     const subject = await (newCase === undefined ? subjectOfEntry(report, entry, seed) : readSubject(newCase));
     const silent = { ...context, out: textTerminal(out.language) };
     await replayPlan(subject, { hasEndedBefore: true }, silent, (told) => void (story = told));
   }
   if (story !== undefined) printStory(out, story, { maxLines: MAX_LINES });
-  if (story?.shrunkFrom !== undefined)
-    out.write(`  ${out.say("console-replay")} ${out.cyan(replayOf(report, entry, seed))}\n`);
+  const path = known?.case && saveShrunk(known.case);
+  if (path !== undefined) out.write(`  ${out.say("console-replay")} ${out.cyan(fileReplay(path))}\n`);
+}
+
+/**
+ * The seed would replay the long run, so the shrunk one needs a file. Nobody has asked for that file, so a folder that
+ * cannot be written only costs the command.
+ */
+function saveShrunk(shrunk: Case): string | undefined {
+  try {
+    return saveCase(shrunk, { folder: join(REPORT_FOLDER, "shrunk") });
+  } catch (error) {
+    if (error instanceof OutputError) return undefined;
+    throw error;
+  }
 }

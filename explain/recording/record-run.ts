@@ -13,7 +13,7 @@ import { gapMessage, titleMessage } from "../describe-problem.ts";
 import type { RunFacts } from "../facts/run-facts.ts";
 import type { Story } from "../story/story.ts";
 import { storyOfRun } from "../story/story-of-run.ts";
-import { HAZARD_TOPIC, findingNamed } from "../story/topic.ts";
+import { HAZARD_TOPIC, findingNamed, measureNamed } from "../story/topic.ts";
 import type { RerunOptions } from "../experiments/reruns.ts";
 import type { OutcomeFinding, RunOutcome, RunPhase } from "./run-outcome.ts";
 import { RunRecorder } from "../facts/run-recorder.ts";
@@ -40,8 +40,8 @@ export interface Surroundings {
 }
 
 /**
- * Returns the story of `topic`, which is a kind of finding, a harm or "hazard". If the topic is undefined or did not occur, it
- * returns the run's most important story.
+ * Returns the story of `topic`, which is a kind of finding, a harm, a metric or "hazard". If the topic is undefined or
+ * did not occur, it returns the run's most important story.
  */
 type Teller = (topic: string | undefined) => Promise<Story | undefined>;
 
@@ -152,7 +152,7 @@ async function run(plan: Plan, recorded: boolean, around: Surroundings): Promise
   const tell: Teller = (topic) => {
     const finding = chosenFinding(plan, report, topic);
     const traced = { topology, plan, report, trace, thrownAt: placeOfCrash?.(crashes, finding) };
-    return storyOfRun(traced, topic === HAZARD_TOPIC ? topic : finding, {
+    return storyOfRun(traced, topic === HAZARD_TOPIC ? topic : (measureNamed(topic) ?? finding), {
       ...around.reruns,
       drain,
       onEvent: () => {

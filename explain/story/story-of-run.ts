@@ -24,7 +24,9 @@ import {
   findFirstDamage,
   harmShownBy,
   withEvidence,
+  type MeasureTopic,
 } from "./topic.ts";
+import { tellMeasure } from "./tell-measure.ts";
 import { recurrenceIn } from "./reruns/needed-faults.ts";
 import { listDrawnSettings } from "./setting-notes.ts";
 import { decisiveStep, type Story } from "./story.ts";
@@ -48,8 +50,11 @@ export interface TracedRun {
   readonly thrownAt?: string | undefined;
 }
 
-/** One of a run's findings, the evidence of one of its harms, or its hazard. Undefined leaves the choice to the story. */
-export type StoryTopic = Finding | typeof HAZARD_TOPIC | undefined;
+/**
+ * One of a run's findings, the evidence of one of its harms, its hazard, or one of its metrics. Undefined leaves the
+ * choice to the story.
+ */
+export type StoryTopic = Finding | typeof HAZARD_TOPIC | MeasureTopic | undefined;
 
 /**
  * Tells the story of a run. This runs the plan again: without faults, with files spared, with the remedy, and for what was not sampled.
@@ -64,6 +69,10 @@ export async function storyOfRun(
   runner: RerunOptions,
 ): Promise<Story | undefined> {
   const run = toldRunOf(traced, runner);
+  if (typeof chosen === "object" && "measure" in chosen) {
+    const measured = tellMeasure(run, traced.report.metrics, chosen.measure);
+    return { ...measured, names: plainNamesOf(measured, run) };
+  }
   const story = await (chosen === HAZARD_TOPIC ? tellHazard(run, traced, runner) : tell(run, traced, chosen, runner));
   if (story === undefined) return undefined;
   const hazard = hazardOf(traced.plan)?.id;

@@ -113,6 +113,8 @@ export interface Story {
   readonly isBesideLag?: true;
   /** Present if it was asked for as the story of the run's hazard. */
   readonly isOfHazard?: true;
+  /** Present if it was asked for as the story of a metric or a ratio: the name of that. */
+  readonly measure?: string;
   /** The evaluated document's claim that it concerns. */
   readonly claim: string | undefined;
   readonly title: Message;

@@ -1,4 +1,5 @@
-import type { FoundHarm } from "../../runs/judge/data-outcome.ts";
+import { HARMS, type FoundHarm } from "../../runs/judge/data-outcome.ts";
+import { metricOf, ratios } from "../../runs/metrics/catalogue.ts";
 import { isNamedAnomaly } from "../../runs/judge/naming/anomaly-name.ts";
 import { harmOf } from "../../runs/judge/harms.ts";
 import type { RunReport } from "../../runs/run.ts";
@@ -66,6 +67,20 @@ function isSame(one: Finding, other: Finding): boolean {
 
 /** In a link or after `--finding`, this word asks for what the hazard of the run's scenario did. */
 export const HAZARD_TOPIC = "hazard";
+
+/** The metric from which an RTO is calculated. */
+export const RETURN_OF_WRITES = "write-return-time";
+
+/** Asks for the story of a metric or a ratio, such as an outage or a latency. */
+export interface MeasureTopic {
+  readonly measure: string;
+}
+
+/** Returns the metric or the ratio that a link or `--finding` names. The name of a harm stands for that harm. */
+export function measureNamed(name: string | undefined): MeasureTopic | undefined {
+  if (name === undefined || HARMS.some((harm) => harm === name)) return undefined;
+  return metricOf(name) !== undefined || ratios.has(name) ? { measure: name } : undefined;
+}
 
 /** Returns the hazard in whose column of the table a run stands. */
 export function hazardOf({ scenario, topology }: Pick<Plan, "scenario" | "topology">): Hazard | undefined {

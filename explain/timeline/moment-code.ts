@@ -17,7 +17,7 @@ export interface MomentCode {
   readonly time?: number | undefined;
   /** The index of the selected trace record. */
   readonly selected?: number | undefined;
-  /** The kind of finding that the story is about; undefined for the one that matters most. */
+  /** The kind of finding, the harm or the metric that the story is about; undefined for what matters most. */
   readonly finding?: string | undefined;
 }
 
@@ -71,7 +71,7 @@ export function parseMomentCode(text: string): MomentCode {
   }
   const screen = runScreenNamed(name);
   if (screen === undefined) throw new MomentCodeError("code-part", shortened(name));
-  if (finding !== undefined && !/^[a-z][a-z0-9-]{0,60}$/.test(finding))
+  if (finding !== undefined && !/^[a-z][a-z0-9/-]{0,60}$/.test(finding))
     throw new MomentCodeError("code-part", shortened(finding));
   return {
     build,

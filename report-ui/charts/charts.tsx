@@ -3,6 +3,7 @@ import { MAIN_MODES } from "../../report/charts/charted-designs.ts";
 import type { MeasuredSystem } from "../../report/charts/latency.ts";
 import type { HazardEntry } from "../../report/hazard-table.ts";
 import type { Systems } from "../decision/question.ts";
+import { findMarkedDesign } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 import { ChartSwitch } from "./chart-parts.tsx";
 import { FatesChart } from "./fates-chart.tsx";
@@ -26,7 +27,9 @@ export function Charts({
 }) {
   const page = usePage();
   const shown = page.settings["modes"] === "all" ? "all" : "main";
-  const main = useMemo(() => [...MAIN_MODES, ...picked], [picked.join()]);
+  // A link may name a mode that the charts show only on request.
+  const added = picked.concat(findMarkedDesign(page.settings) ?? []);
+  const main = useMemo(() => [...MAIN_MODES, ...added], [added.join()]);
   const modes = shown === "all" ? shown : main;
   const options = (["main", "all"] as const).map((value) => ({ value, text: page.say(`chart-modes-${value}`) }));
   const zones = systems.all.get("three-zones");
@@ -56,7 +59,7 @@ export function Charts({
         <OutageChart source={source} modes={modes} picked={picked} />
         <LatencyChart systems={systems} source={source} modes={modes} picked={picked} />
         <ThroughputChart source={source} modes={modes} picked={picked} />
-        {zones && <GrowthChart measurements={zones} />}
+        {zones && <GrowthChart measurements={zones} chosen={source} />}
       </div>
     </>
   );

@@ -1,4 +1,5 @@
 import { scaleLinear, scalePoint, sort, symbolCircle, symbolSquare, symbolTimes } from "d3";
+import { HAZARD_TOPIC } from "../../explain/story/topic.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { fullName } from "../../messages/design-names.ts";
 import {
@@ -117,7 +118,7 @@ function FatesOfDesign({ row, picked }: { readonly row: FateRow; readonly picked
   const address = seedAddress(
     { scenario, topology: design, seed },
     page.build,
-    hasLoss(row) ? "lost-writes" : undefined,
+    hasLoss(row) ? "lost-writes" : HAZARD_TOPIC,
   );
   const aside = (
     <>

@@ -2,17 +2,17 @@ import { pairs, scaleLinear, symbolCircle, symbolSquare, symbolTriangle } from "
 import { useMemo } from "preact/hooks";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
-import { MILLISECOND } from "../../host/time.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import { formatCount } from "../../messages/format.ts";
 import { formatRange, MAIN_MODES } from "../../report/charts/charted-designs.ts";
-import { growthAdvice, growthLines, growthTitle, type GrowthLine } from "../../report/charts/growth.ts";
+import type { MeasuredSystem } from "../../report/charts/latency.ts";
+import { findShardingLoad, growthLines, growthTitle, type GrowthLine } from "../../report/charts/growth.ts";
 import { familyOf } from "../../topologies/definition/family.ts";
 import type { ChartMark } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 import { At, Chart, ChartAxis, percent, ROW_HEIGHT, Shape } from "./chart-parts.tsx";
-import { MarkLink, MarkRuns, type MarkSource } from "./mark-runs.tsx";
+import { MarkLink, MarkRuns } from "./mark-runs.tsx";
 
 /** As high as the rows of the chart beside it, with their borders. */
 const HEIGHT = MAIN_MODES.length * (ROW_HEIGHT + 1);
@@ -32,10 +32,21 @@ function kindOf(design: string): keyof typeof STYLES {
 }
 
 /** @param measurements those in three zones */
-export function GrowthChart({ measurements }: { readonly measurements: Measurements }) {
+export function GrowthChart({
+  measurements,
+  chosen,
+}: {
+  readonly measurements: Measurements;
+  /** The reader's system. The advice is about it, so that it agrees with the form of needs. */
+  readonly chosen: MeasuredSystem;
+}) {
   const page = usePage();
   const language = page.language.value;
   const lines = useMemo(() => growthLines(measurements), [measurements]);
+  const load = useMemo(() => findShardingLoad(chosen.measurements), [chosen.measurements]);
+  const system = page.say(`needs-system-${chosen.system}`);
+  const advice =
+    load === undefined ? load : page.say("chart-growth-advice", { system, rate: roundValue(load, "per-second") });
   const points = lines.flatMap((line) => line.points);
   const counts = [...new Set(points.map(({ machines }) => machines))];
   const rates = points.flatMap(({ figure }) => figure.seeds.map(({ value }) => value));
@@ -46,7 +57,7 @@ export function GrowthChart({ measurements }: { readonly measurements: Measureme
     <Chart
       name="growth"
       title={growthTitle(lines, language)}
-      about={[page.say("chart-growth-about"), growthAdvice(lines, language)]}
+      about={[page.say("chart-growth-about"), advice]}
       legend={lines.map(({ design }) => ({ mark: <LineShape design={design} />, text: fullName(design, language) }))}
       notes={[page.say("chart-growth-note", { runs: formatRange(runs, "count", language) })]}
     >
@@ -79,11 +90,9 @@ export function GrowthChart({ measurements }: { readonly measurements: Measureme
 }
 
 /** The larger clusters are no standard systems, so a reader needs their system files to repeat the runs. */
-function sourceOf(measurements: Measurements): MarkSource {
-  const { machines, roundTrip } = measurements.system;
-  if (machines.count === STANDARD_SYSTEMS["three-zones"].machines.count) return { system: "three-zones", measurements };
-  const file = { machines, roundTrip: { "node-node": `${roundTrip["node-node"] / MILLISECOND}ms` } };
-  return { system: "report", measurements, systemFile: JSON.stringify(file, undefined, 1) };
+function sourceOf(measurements: Measurements): MeasuredSystem {
+  const isStandard = measurements.system.machines.count === STANDARD_SYSTEMS["three-zones"].machines.count;
+  return { system: isStandard ? "three-zones" : "report", measurements };
 }
 
 function markOf({ design }: GrowthLine, machines: number): ChartMark {

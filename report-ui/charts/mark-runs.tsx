@@ -2,12 +2,8 @@ import type { ComponentChildren } from "preact";
 import type { MeasuredSystem } from "../../report/charts/latency.ts";
 import { designRows } from "../../report/designs/design-rows.ts";
 import { FigureRuns } from "../comparison/figure-runs.tsx";
-import { markAddress, markSetting, type ChartMark } from "../shell/links.ts";
+import { figureAddress, markSetting, type ChartMark } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
-
-export interface MarkSource extends MeasuredSystem {
-  readonly systemFile?: string;
-}
 
 /** Makes a mark open its {@link MarkRuns}. @param title what the mark's own text leaves to the legend */
 export function MarkLink({
@@ -19,8 +15,9 @@ export function MarkLink({
   readonly title: string;
   readonly children: ComponentChildren;
 }) {
+  const { settings } = usePage();
   return (
-    <a href={markAddress(mark, usePage().settings)}>
+    <a href={figureAddress(mark, settings)} aria-current={settings["mark"] === markSetting(mark)}>
       <title>{title}</title>
       {children}
     </a>
@@ -28,7 +25,7 @@ export function MarkLink({
 }
 
 /** Lists the runs behind a mark while the page's address names that mark. */
-export function MarkRuns({ mark, source }: { readonly mark: ChartMark; readonly source: MarkSource }) {
+export function MarkRuns({ mark, source }: { readonly mark: ChartMark; readonly source: MeasuredSystem }) {
   if (usePage().settings["mark"] !== markSetting(mark)) return null;
   const topology = designRows(source.measurements, []).find(({ design }) => design === mark.design)?.topology;
   return topology && <FigureRuns id={mark.id} topology={topology} {...source} />;

@@ -1,16 +1,19 @@
 import { useEffect, useRef } from "preact/hooks";
 import { DEFINITIONS, type FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { formatCommand } from "../../explain/replay-command.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
+import { systemFileOf } from "../../report/choice/system-template.ts";
 import { playablePlan, runsBehind } from "../../report/designs/figure-runs.ts";
 import { systemText } from "../../report/designs/notes.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import { isMessageId } from "../../messages/english.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import type { SystemName } from "../decision/question.ts";
+import { SaveButton, SYSTEM_FILE } from "../decision/how-to-measure.tsx";
+import { isInDollars, type SystemName } from "../decision/question.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
-import { planAddress } from "../shell/links.ts";
+import { measuredRunAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 
 /**
@@ -21,14 +24,11 @@ export function FigureRuns({
   topology,
   system,
   measurements,
-  systemFile,
 }: {
   readonly id: FigureId;
   readonly topology: Topology;
   readonly system: SystemName;
   readonly measurements: Measurements;
-  /** The content of the file that describes the system, if the reader does not have that file. */
-  readonly systemFile?: string | undefined;
 }) {
   const page = usePage();
   const panel = useRef<HTMLDivElement>(null);
@@ -48,23 +48,30 @@ export function FigureRuns({
   const valueText = (value: number | undefined): string => {
     if (value === undefined) return page.say("measured-untested");
     if (value === Infinity) return page.say("measured-everything");
-    return roundValue(value, DEFINITIONS[id].unit, page.language.value);
+    const { unit } = DEFINITIONS[id];
+    const text = roundValue(value, unit, page.language.value);
+    return unit === "money" && isInDollars(measurements.system) ? `US$ ${text}` : text;
   };
   const groups = runsBehind(id, topology, measurements).map(({ experiment, runs }) => ({
     experiment,
     runs: runs.map((run) => ({ ...run, plan: playablePlan(topology, { experiment, seed: run.seed }, measurements) })),
   }));
   const isPlayable = groups.some(({ runs }) => runs.some(({ plan }) => plan !== undefined));
-  const command = [
-    `npx faultline compare --measure ${topology.id} --system ${system === "report" ? "FILE" : system}`,
-    ...(measurements.size === "full" ? ["--long"] : []),
-  ].join(" ");
+  const options = ["--measure", topology.id, "--system", system === "report" ? SYSTEM_FILE : system];
+  const command = formatCommand("compare", ...options, ...(measurements.size === "full" ? ["--long"] : []));
   const title = page.say("runs-title", {
     design: fullName(topology.id, page.language.value),
     figure: page.say(`measured-${id}`),
   });
   return (
-    <div class="figure-runs" ref={panel} tabIndex={-1} role="group" aria-label={title}>
+    <div
+      class="figure-runs"
+      ref={panel}
+      tabIndex={-1}
+      role="group"
+      aria-label={title}
+      data-of={`${id} ${topology.id} ${system}`}
+    >
       <header>
         <h4>{title}</h4>
         <button type="button" class="link" onClick={close}>
@@ -82,7 +89,7 @@ export function FigureRuns({
               return plan === undefined ? (
                 <span key={seed}>{text}</span>
               ) : (
-                <a key={seed} href={planAddress(plan)}>
+                <a key={seed} href={measuredRunAddress(plan, { id, value })}>
                   <span aria-hidden="true">▶</span> {text}
                 </a>
               );
@@ -96,9 +103,10 @@ export function FigureRuns({
       <p class="figure-command">
         <code class="mono">{command}</code> <CopyButton label={page.say("run-copy-command")} text={() => command} />
       </p>
-      {systemFile !== undefined && (
+      {system === "report" && (
         <p class="hint">
-          {page.say("chart-system-file")} <code class="mono">{systemFile}</code>
+          {page.say("chart-system-file", { file: SYSTEM_FILE })}{" "}
+          <SaveButton file={() => systemFileOf(measurements.system)} />
         </p>
       )}
     </div>

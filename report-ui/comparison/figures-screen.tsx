@@ -2,6 +2,8 @@ import { Fragment, type ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import type { System } from "../../evaluation/system.ts";
+import { formatCommand } from "../../explain/replay-command.ts";
+import type { MessageId } from "../../messages/english.ts";
 import type { MeasuredSystem } from "../../report/charts/latency.ts";
 import { figuresCsv, figuresMarkdown } from "../../report/designs/copy-figures.ts";
 import { FACT_GROUPS, factText, type FactId } from "../../report/designs/design-facts.ts";
@@ -10,6 +12,8 @@ import { cellText } from "../../report/designs/figure-text.ts";
 import { BEST, methodOf, notesOf, systemText } from "../../report/designs/notes.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { Charts } from "../charts/charts.tsx";
+import { SYSTEM_FILE } from "../decision/how-to-measure.tsx";
+import { isInDollars } from "../decision/question.ts";
 import { useChoice, usePicks } from "../decision/use-choice.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { Fold } from "../shell/fold.tsx";
@@ -17,7 +21,7 @@ import { usePage } from "../shell/page.ts";
 import { DesignWords } from "../shell/topology-name.tsx";
 import { FigureRuns } from "./figure-runs.tsx";
 
-const OWN_SYSTEM = ["--template", "--system"].map((flag) => `npx faultline compare ${flag} my-system.json5`).join("\n");
+const OWN_SYSTEM = ["--template", "--system"].map((flag) => formatCommand("compare", flag, SYSTEM_FILE)).join("\n");
 
 /** Shows the charts and, folded away below them, the tables of `faultline compare`. */
 export function FiguresScreen({ report }: { readonly report: SuiteReport | undefined }) {
@@ -113,6 +117,8 @@ function FigureTable({
   const page = usePage();
   const columns = useMemo(() => ids.map((id) => ({ id, best: bestIn(id, rows) })), [rows]);
   const heads = [...facts.ids, ...ids];
+  const headOf = (id: FactId | FigureId): MessageId =>
+    id === "monthly-cost" && isInDollars(facts.system) ? "needs-cost-dollars" : `head-measured-${id}`;
   const { figure, design } = page.settings;
   const asked = ids.find((id) => id === figure);
   return (
@@ -125,7 +131,7 @@ function FigureTable({
               <th scope="col">{page.say("column-mode")}</th>
               {heads.map((id) => (
                 <th key={id} scope="col" title={page.say(`measured-${id}`)}>
-                  {page.say(`head-measured-${id}`).replace("|", "\n")}
+                  {page.say(headOf(id)).replace("|", "\n")}
                 </th>
               ))}
             </tr>

@@ -1,3 +1,4 @@
+import { formatCommand } from "../../explain/replay-command.ts";
 import { isMessageId } from "../../messages/english.ts";
 import { worstCell, type HazardTable } from "../../report/hazard-table.ts";
 import { hazardName, hazardSummary, legendOf, recordedNote } from "../../report/hazard-text.ts";
@@ -28,7 +29,7 @@ export function HazardNotes({ table, reported, system }: Props) {
         {table.recorded && <span class="hazards-recorded">{recordedNote(reported, language)}</span>}{" "}
         {example && (
           <>
-            {page.say("overview-replay")} <code>npx faultline replay {example.address}</code>
+            {page.say("overview-replay")} <code>{formatCommand("replay", example.address)}</code>
           </>
         )}
       </p>

@@ -89,6 +89,8 @@ interface RowProps {
 function Row({ row, columns, namesVersion, isDefault }: RowProps) {
   const page = usePage();
   const { topology, base, version, cells, figures } = row;
+  // On narrow screens, this title stands in for the head of the column.
+  const purpose = page.say(version === "sketched" ? "short-table-purpose-later" : "short-table-purpose");
   return (
     <tr data-topology={topology} data-base={base}>
       <th scope="row">
@@ -111,7 +113,7 @@ function Row({ row, columns, namesVersion, isDefault }: RowProps) {
           </FigureLink>
         ))
       )}
-      <td class="hazards-purpose" data-title={page.say("short-table-purpose")}>
+      <td class="hazards-purpose" data-title={purpose}>
         {isDefault && (
           <span class="hazards-pick" data-default="true">
             {page.say("pick-default")}

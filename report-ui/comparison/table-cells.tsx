@@ -8,7 +8,7 @@ import type { CellResult, HazardCell, HazardFigure, HazardRow } from "../../repo
 import { brokenText, cellNote, cellRuns, cellWords, elsewhereText, hazardName } from "../../report/hazard-text.ts";
 import { keptCases } from "../../scenarios/suites/kept-cases.ts";
 import { parseVariant } from "../../topologies/definition/variant-name.ts";
-import { linkTo, markAddress, planAddress, seedAddress } from "../shell/links.ts";
+import { figureAddress, linkTo, planAddress, seedAddress } from "../shell/links.ts";
 import { usePage, type Page } from "../shell/page.ts";
 
 /** These results are drawn without words, so that the harms stand out. */
@@ -118,7 +118,7 @@ export function FigureLink({
   const figure = figureIn(figures, id);
   const { value, below } = cellText(figures, id, page.language.value);
   const cause = figure && settingText(figure, page.language.value);
-  const address = figure && markAddress({ id, design: figures.design }, {});
+  const address = figure && figureAddress({ id, design: figures.design }, {});
   // On narrow screens, this title stands in for the head of the column, and two columns have the same first line.
   const title = [
     page.say(`overview-${id}`),

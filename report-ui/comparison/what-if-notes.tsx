@@ -1,5 +1,5 @@
 import { useEffect, useRef } from "preact/hooks";
-import { shellWord } from "../../explain/replay-command.ts";
+import { formatCommand } from "../../explain/replay-command.ts";
 import type { HazardRow } from "../../report/hazard-table.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { usePage } from "../shell/page.ts";
@@ -14,7 +14,7 @@ export function SimulationNote({ row, remove }: { readonly row: HazardRow; reado
   const { topology, cells } = row;
   const done = cells.filter(({ runs }) => runs > 0).length;
   const reason = page.simulated.refusals.value.get(topology);
-  const command = `npx faultline start ${shellWord(topology)}`;
+  const command = formatCommand("start", topology);
   const status = page.say(done < cells.length ? "what-if-running" : "what-if-done", { done, all: cells.length });
   return (
     <p class="what-if-actions" ref={note}>

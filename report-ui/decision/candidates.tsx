@@ -1,3 +1,4 @@
+import { useMemo } from "preact/hooks";
 import type { Choice } from "../../evaluation/choice/choose.ts";
 import { NEEDS, type Candidate, type Need, type NeedJudgement } from "../../evaluation/choice/judgements.ts";
 import { findRunsOf } from "../../evaluation/choice/other-copies.ts";
@@ -6,12 +7,15 @@ import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { shippedCopiesOf } from "../../evaluation/saved/shipped.ts";
 import { achievedText, reasonText } from "../../report/choice/reason.ts";
 import { machinesText } from "../../report/designs/conditions.ts";
+import { designRows, figureIn } from "../../report/designs/design-rows.ts";
 import { playablePlan } from "../../report/designs/figure-runs.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { roundValue } from "../../messages/format-figure.ts";
-import { planAddress } from "../shell/links.ts";
+import { measuredRunAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 import { isInDollars } from "./question.ts";
+
+const RAFT = { sketched: "raft:local-reads", repaired: "raft:read-index" };
 
 const HEADS = {
   lost: "measured-lost-writes",
@@ -49,7 +53,7 @@ export function Candidates({
     <section class="candidates">
       <h2>{page.say("decide-all")}</h2>
       <p class="compare-note">{page.say("decide-fits")}</p>
-      <div class="candidates-scroll" tabIndex={0} role="region" aria-label={page.say("decide-all")}>
+      <div class="table-frame" tabIndex={0} role="region" aria-label={page.say("decide-all")}>
         <table class="compare-table">
           <thead>
             <tr>
@@ -92,7 +96,9 @@ export function Candidates({
         </table>
       </div>
       <p class="compare-note">
-        {page.say("decide-prices", { price: system.prices.machineMonth })}{" "}
+        {page.say(isInDollars(system) ? "decide-prices-dollars" : "decide-prices", {
+          price: system.prices.machineMonth,
+        })}{" "}
         {measurements.size !== "burst" && page.say("decide-runs-about")}
       </p>
     </section>
@@ -136,11 +142,12 @@ function NeedCell({
       <td>
         ✔ {value}
         {origin}
+        {need === "rate" && candidate.topology.id === RAFT.repaired && <SketchedPeak measurements={measurements} />}
       </td>
     );
   const run = runAddress(candidate, judgement, measurements);
   return (
-    <td>
+    <td data-need={need}>
       <details class="reasons">
         {judgement.is === "unsure" ? (
           <summary class="warn">? {value}</summary>
@@ -154,9 +161,21 @@ function NeedCell({
   );
 }
 
+/** The first screen shows a higher peak for Raft, so this says which one that is. */
+function SketchedPeak({ measurements }: { readonly measurements: Measurements }) {
+  const page = usePage();
+  const row = useMemo(
+    () => designRows(measurements, []).find(({ design }) => design === RAFT.sketched),
+    [measurements],
+  );
+  const peak = row && figureIn(row, "highest-rate");
+  return peak && <small>{page.say("cell-sketched-peak", { rate: roundValue(peak.value, "per-second") })}</small>;
+}
+
 /** Returns the address of the run that shows a judgement, if the page can repeat it. */
-function runAddress(candidate: Candidate, { witness }: NeedJudgement, measurements: Measurements): string | undefined {
+function runAddress(candidate: Candidate, judgement: NeedJudgement, measurements: Measurements): string | undefined {
+  if (!("figure" in judgement) || judgement.witness === undefined) return undefined;
   const runs = findRunsOf(candidate, { ...measurements, otherCopies: shippedCopiesOf(measurements.system) });
-  const plan = witness && playablePlan(candidate.topology, witness, runs);
-  return plan && planAddress(plan);
+  const plan = playablePlan(candidate.topology, judgement.witness, runs);
+  return plan && measuredRunAddress(plan, judgement.figure);
 }

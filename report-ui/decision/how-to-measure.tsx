@@ -1,9 +1,10 @@
+import { formatCommand } from "../../explain/replay-command.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { download } from "../shell/download.ts";
 import { Fold } from "../shell/fold.tsx";
 import { usePage } from "../shell/page.ts";
 
-const FILE = "my-system.json5";
+export const SYSTEM_FILE = "my-system.json5";
 
 interface Props {
   /** Returns the text of the system file. */
@@ -17,8 +18,10 @@ export function HowToMeasure({ file }: Props) {
     <Fold name="measure" title={page.say("needs-measure")}>
       {() => (
         <>
-          <p>{page.say("needs-measure-how", { file: FILE })}</p>
-          <pre class="command" tabIndex={0}>{`npx faultline compare --system ${FILE}`}</pre>
+          <p>{page.say("needs-measure-how", { file: SYSTEM_FILE })}</p>
+          <pre class="command" tabIndex={0}>
+            {formatCommand("compare", "--system", SYSTEM_FILE)}
+          </pre>
           <pre class="command" tabIndex={0}>
             {file()}
           </pre>
@@ -32,7 +35,7 @@ export function HowToMeasure({ file }: Props) {
 export function SaveButton({ file }: Props) {
   const page = usePage();
   return (
-    <button type="button" onClick={() => download(FILE, file())}>
+    <button type="button" onClick={() => download(SYSTEM_FILE, file())}>
       {page.say("needs-save-file")}
     </button>
   );

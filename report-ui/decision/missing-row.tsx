@@ -1,3 +1,4 @@
+import { HAZARD_TOPIC } from "../../explain/story/topic.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { hasRow } from "../../report/hazard-table.ts";
 import { hazardName } from "../../report/hazard-text.ts";
@@ -15,7 +16,7 @@ export function MissingRow({ design }: { readonly design: string | undefined }) 
       {HAZARDS.map(({ id, column }, at) => (
         <span key={id}>
           {at === 0 ? " " : page.say("list-comma")}
-          <a href={seedAddress({ scenario: column.name, topology: design, seed: 1 }, page.build)}>
+          <a href={seedAddress({ scenario: column.name, topology: design, seed: 1 }, page.build, HAZARD_TOPIC)}>
             {hazardName(id, page.language.value)}
           </a>
         </span>

@@ -1,19 +1,18 @@
-import type { FigureId } from "../../evaluation/figures/definitions.ts";
+import type { RenderableProps } from "preact";
 import {
   ASIDE_MARK,
   claimStatement,
   describeNeed,
   describeObservation,
-  evidenceShows,
   evidenceTitle,
+  evidenceTopic,
   labelledSentence,
-  measureTitle,
   OUTCOME_MARKS,
 } from "../../report/describe-claim.ts";
 import { fullName } from "../../messages/design-names.ts";
-import { proofOf, sentencesOf } from "../../report/document/claim-lead.ts";
+import { comparedFigureOf, findQuotedFigure, proofOf, sentencesOf } from "../../report/document/claim-lead.ts";
 import { outcomeOf, type DocumentClaim } from "../../report/document/document-claims.ts";
-import { hasTable } from "../../scenarios/claims/compared.ts";
+import type { QuotedFigure } from "../../report/document/quoted-figures.ts";
 import type { JudgedObservation } from "../../scenarios/claims/judge-claim.ts";
 import { Fold } from "../shell/fold.tsx";
 import { claimAddress, figureAddress } from "../shell/links.ts";
@@ -43,7 +42,6 @@ export function ClaimItem({
   const language = page.language.value;
   const { claim, verdict, judged } = item;
   const { lead, others } = sentencesOf(item, language);
-  const proof = proofOf(item);
   const source = judged ? "claim-judged-here" : "claim-recorded";
   return (
     <li class={asked ? "claim asked" : "claim"} data-claim={claim.id}>
@@ -65,7 +63,7 @@ export function ClaimItem({
         {claim.repeats !== undefined && (
           <a href={claimAddress(claim.repeats)}>{page.say("claim-same-as", { claim: claim.repeats })}</a>
         )}{" "}
-        {proof !== undefined && <Proof claim={claim.id} observation={proof} />}
+        <Proof item={item} />
       </p>
       <Fold name="tests" title={page.say("claim-tests")} opensFor={asked ? claim.id : undefined}>
         {() => (
@@ -89,39 +87,47 @@ export function ClaimItem({
   );
 }
 
-/** Leads to the run or the figure that decided a verdict. */
-function Proof({ claim, observation }: { readonly claim: string; readonly observation: JudgedObservation }) {
+/** Leads to the run or the figure that decided a verdict, or else to the figure that the facts quote. */
+function Proof({ item }: { readonly item: DocumentClaim }) {
   const page = usePage();
-  const { figure, measure, scenario, topology } = observation;
-  if (measure.of === "comparison") {
-    if (!hasTable(scenario)) return null;
-    const address = figureAddress(measure.figure as FigureId, topology, { system: scenario });
+  const language = page.language.value;
+  const claim = item.claim.id;
+  const proof = proofOf(item);
+  const what = proof && evidenceTitle(proof, language);
+  if (proof !== undefined && what !== undefined) {
     return (
-      <a href={address}>
-        {page.say("claim-proof-figure", {
-          claim,
-          figure: measureTitle(measure, page.language.value),
-          topology: fullName(topology, page.language.value),
-        })}
-      </a>
+      <RunLink observation={proof}>
+        <span aria-hidden="true">▶</span> {page.say("claim-proof-run", { claim, what })}
+      </RunLink>
     );
   }
-  const what = evidenceTitle(observation, page.language.value);
-  // No single run shows that something never happens, and a measuring run has no story to tell.
-  if (figure === null || figure.value === 0 || what === undefined) return null;
+  const figure = (proof && comparedFigureOf(proof)) ?? findQuotedFigure(item.claim);
+  if (figure === undefined) return null;
+  const params = { claim, figure: page.say(`measured-${figure.id}`), topology: fullName(figure.design, language) };
+  return <FigureLink figure={figure}>{page.say("claim-proof-figure", params)}</FigureLink>;
+}
+
+function RunLink({ observation, children }: RenderableProps<{ readonly observation: JudgedObservation }>) {
+  const { scenario, topology, figure } = observation;
+  const topic = evidenceTopic(observation);
+  if (figure === null || topic === undefined) return null;
   return (
-    <SeedLink of={{ scenario, topology, seed: figure.seed }} finding={evidenceShows(observation)}>
-      <span aria-hidden="true">▶</span> {page.say("claim-proof-run", { claim, what })}
+    <SeedLink of={{ scenario, topology, seed: figure.seed }} finding={topic}>
+      {children}
     </SeedLink>
   );
+}
+
+function FigureLink({ figure, children }: RenderableProps<{ readonly figure: QuotedFigure }>) {
+  return <a href={figureAddress(figure, { system: figure.system })}>{children}</a>;
 }
 
 function Test({ observation }: { readonly observation: JudgedObservation }) {
   const page = usePage();
   const language = page.language.value;
-  const { figure, measure, scenario, topology, awaits } = observation;
+  const { figure } = observation;
   const outcome = observation.aside === true ? "aside" : outcomeOf(observation);
-  const seed = figure?.seed ?? 1;
+  const compared = figure === null ? undefined : comparedFigureOf(observation);
   return (
     <li>
       <span class={`outcome-${outcome}`}>
@@ -130,11 +136,8 @@ function Test({ observation }: { readonly observation: JudgedObservation }) {
       </span>
       <p>
         {figure === null ? describeNeed(observation, language) : describeObservation(observation, language)}{" "}
-        {awaits === undefined && measure.of !== "comparison" && (
-          <SeedLink of={{ scenario, topology, seed }} finding={evidenceShows(observation)}>
-            {figure === null ? page.say("claim-run-seed") : page.say("claim-see-seed", { seed })}
-          </SeedLink>
-        )}
+        {figure && <RunLink observation={observation}>{page.say("claim-see-seed", { seed: figure.seed })}</RunLink>}
+        {compared && <FigureLink figure={compared}>{page.say("claim-see-figure")}</FigureLink>}
       </p>
     </li>
   );

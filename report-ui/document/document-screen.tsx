@@ -3,6 +3,7 @@ import { comparedBy } from "../../evaluation/saved/shipped.ts";
 import { documentAnswers } from "../../report/document/answers.ts";
 import { documentClaims, type DocumentClaim, type JudgedSection } from "../../report/document/document-claims.ts";
 import { CONCLUSIONS } from "../../report/document/conclusions.ts";
+import { judgePart } from "../../report/document/part-verdict.ts";
 import { RECORDED_REPAIRS } from "../../report/document/recorded-variants.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { STANDINGS } from "../../scenarios/claims/judge-claim.ts";
@@ -69,9 +70,10 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport | unde
   );
 }
 
-/** Names a part of the document, and counts the verdicts of its claims. */
+/** Names a part of the document, counts the verdicts of its claims, and sums them up. */
 function PartTitle({ id, items }: Pick<JudgedSection, "id" | "items">) {
   const page = usePage();
+  const sentence = judgePart({ id, items });
   return (
     <>
       <b>{page.say(`section-${id}`)}</b>
@@ -87,6 +89,7 @@ function PartTitle({ id, items }: Pick<JudgedSection, "id" | "items">) {
           );
         })}
       </span>
+      {sentence && <span class="part-verdict">{page.words(sentence)}</span>}
     </>
   );
 }

@@ -19,7 +19,6 @@ import {
   type CellRequest,
   type FromEngineRoom,
   type MeasureRequest,
-  type RunSubject,
   type ShrinkProgress,
   type StretchRequest,
   type ToEngineRoom,
@@ -64,8 +63,8 @@ export class EngineRoom implements Engine, LiveEngine, Referee, CellEngine, Meas
     );
   }
 
-  shrink(subject: RunSubject, onProgress: (progress: ShrinkProgress) => void): Promise<ShrinkAnswer> {
-    return this.ask({ subject, wanted: "shrunk" }, (message) => {
+  shrink(request: Omit<ToEngineRoom, "wanted">, onProgress: (progress: ShrinkProgress) => void): Promise<ShrinkAnswer> {
+    return this.ask({ ...request, wanted: "shrunk" }, (message) => {
       if (message.type === "smaller") onProgress(message);
       return message.type === "shrunk" ? message : undefined;
     });

@@ -3,15 +3,7 @@ import type { SuiteReportEntry } from "../../report/suite-report.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { Attempt, Ruling } from "../challenges/attempt.ts";
 import type { RunOutcome, RunPhase } from "../../explain/recording/run-outcome.ts";
-import type {
-  CellRequest,
-  MeasureRequest,
-  RunSubject,
-  ShrinkProgress,
-  Stretch,
-  StretchRequest,
-  ToEngineRoom,
-} from "./messages.ts";
+import type { CellRequest, MeasureRequest, ShrinkProgress, Stretch, StretchRequest, ToEngineRoom } from "./messages.ts";
 
 /** Why a request has no result. */
 export type NoAnswer = { readonly type: "refused"; readonly reason: string } | { readonly type: "cancelled" };
@@ -37,8 +29,8 @@ export interface Engine {
   run(request: ToEngineRoom, onProgress: OnProgress): Promise<EngineAnswer>;
   /** Starts the worker and has its code compiled, so that the next request need not wait for that. */
   warmUp?(): void;
-  /** Searches for the smallest plan that violates the same promise as this run. */
-  shrink(subject: RunSubject, onProgress: (progress: ShrinkProgress) => void): Promise<ShrinkAnswer>;
+  /** Searches for the smallest plan that has the same finding as this run. */
+  shrink(request: Omit<ToEngineRoom, "wanted">, onProgress: (progress: ShrinkProgress) => void): Promise<ShrinkAnswer>;
   /** Cancels the current request. */
   cancel(): void;
 }

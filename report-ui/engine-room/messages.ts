@@ -40,7 +40,7 @@ export interface ToEngineRoom {
    */
   readonly wanted: "verdict" | "recording" | "shrunk";
   /**
-   * The kind of finding whose story to record. If it is undefined or did not occur, the most important finding is used.
+   * The kind of finding whose story to record, or that is to be shrunk. If it is undefined or did not occur, the most important finding is used.
    */
   readonly finding?: string | undefined;
 }

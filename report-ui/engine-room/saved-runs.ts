@@ -18,7 +18,7 @@ export function withSavedRuns(engine: Engine, runs: readonly PackedRun[]): Engin
       if (found === undefined) return { type: "refused", reason: "" };
       return { type: "done", outcome: outcomeAbout(parseSavedRun(await unpackText(found.packed)), finding) };
     },
-    shrink: (subject, onProgress) => engine.shrink(subject, onProgress),
+    shrink: (request, onProgress) => engine.shrink(request, onProgress),
     warmUp: () => engine.warmUp?.(),
     cancel: () => engine.cancel(),
   };

@@ -26,12 +26,21 @@ export class NoViolationError extends Error {
   override readonly name = "NoViolationError";
 }
 
-/** Returns the smallest plan found that violates the same promise. @throws NoViolationError */
-export async function shrinkRun(plan: Plan, { drain, now, onProgress }: ShrinkSurroundings): Promise<Plan> {
+/**
+ * Returns the smallest plan found that violates the same promise.
+ *
+ * @param kind of the finding to keep; by default, the most important one
+ * @throws NoViolationError
+ */
+export async function shrinkRun(
+  plan: Plan,
+  { drain, now, onProgress }: ShrinkSurroundings,
+  kind?: string,
+): Promise<Plan> {
   const databases = new PreparedDatabases();
   const first = await runPlan(plan, { drain, databases });
   const expectation = scenarios.get(plan.scenario)?.expectations.get(plan.topology) ?? { kind: "holds" };
-  const finding = selectFinding(first.findings, expectation);
+  const finding = first.findings.find((each) => each.kind === kind) ?? selectFinding(first.findings, expectation);
   if (first.verdict !== "violated" || finding === undefined) throw new NoViolationError("this run has no violation");
   let smallest = plan;
   const begun = now();

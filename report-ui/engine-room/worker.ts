@@ -30,7 +30,8 @@ async function serve(request: WorkerRequest, drain: Drain, live: LiveSession): P
   }
   if (request.wanted === "shrunk") {
     const onProgress = (progress: ShrinkProgress): void => answer({ type: "smaller", ...progress });
-    return { type: "shrunk", plan: await shrinkRun(await planOf(request.subject, drain), { drain, now, onProgress }) };
+    const plan = await planOf(request.subject, drain);
+    return { type: "shrunk", plan: await shrinkRun(plan, { drain, now, onProgress }, request.finding) };
   }
   const onProgress = (events: number, phase: RunPhase): void => answer({ type: "progress", events, phase });
   return { type: "done", outcome: await carryOut(request, { drain, build, now, onProgress }) };

@@ -1,4 +1,5 @@
 import { useMemo } from "preact/hooks";
+import { isCommand } from "../../explain/replay-command.ts";
 import { compareFindingNeeds } from "../../report/describe-known.ts";
 import { summarizeHunt } from "../../report/hunt/hunt-summary.ts";
 import type { ShownRun } from "../../report/hunt/shown-run.ts";
@@ -76,9 +77,15 @@ function NextSteps({ advice }: { readonly advice: readonly HuntAdvice[] }) {
         <div key={message.id}>
           <p>{page.words(message)}</p>
           <div>
-            {lines.map((line) => (
-              <Command key={line} line={line} />
-            ))}
+            {lines.map((line) =>
+              isCommand(line) ? (
+                <Command key={line} line={line} />
+              ) : (
+                <p key={line} class="mono">
+                  {line}
+                </p>
+              ),
+            )}
           </div>
         </div>
       ))}

@@ -1,11 +1,11 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { counted, titleOfFinding } from "../../explain/describe-problem.ts";
-import { fileReplay, seedReplay } from "../../explain/replay-command.ts";
 import { decisiveStep } from "../../explain/story/story.ts";
 import { overviewOf, type ShownRun } from "../../report/hunt/shown-run.ts";
 import { severityOfStory } from "../../report/severity.ts";
 import type { HuntFinding } from "../../report/hunt/hunt-schema.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
+import { replayLine } from "../run/replay-line.ts";
 import { RunProgress } from "../run/run-screen-frame.tsx";
 import type { OpenedRun } from "../run/run-session.ts";
 import { usePage, type Page } from "../shell/page.ts";
@@ -34,6 +34,8 @@ export function RunPanel({ design, run, origin: { scenario, seed }, finding }: P
   const opened = useMemo(() => run && findOpenable(page, run, finding), [run]);
   const { overview, story } = useContents(run, opened);
   const file = finding?.case ?? undefined;
+  // The run of a finding has been shrunk, so its seed would replay another run.
+  const subject = finding && run ? { plan: run.plan } : { scenario, topology: design, seed };
   const hasLog = overview !== undefined && overview.log.length > 0;
   const showsLog = hasLog && page.settings["view"] === "log";
   const facts = overview && [
@@ -68,7 +70,7 @@ export function RunPanel({ design, run, origin: { scenario, seed }, finding }: P
       {story && <StorySteps story={story} overview={overview} onPoint={setPointedStep} />}
       {story?.interleaving?.isDecisive === false && <Transactions story={story} interleaving={story.interleaving} />}
       {!story && finding?.message && <p>{page.words(finding.message)}</p>}
-      <Command line={file === undefined ? seedReplay(scenario, design, seed) : fileReplay(file)} />
+      <Command line={replayLine({ subject, file }, page)} />
       {finding?.case === null && <p class="warn">{page.say("hunt-page-unsaved")}</p>}
       {!opened && <p class="hint">{page.say(overview ? "hunt-page-no-timeline" : "results-no-picture")}</p>}
     </section>

@@ -1,7 +1,7 @@
 import type { Language } from "../../messages/render.ts";
 import { fileReplay, seedReplay, shellWord } from "../../explain/replay-command.ts";
 import { scenarioWord, type SuiteReport } from "../../report/suite-report.ts";
-import { formatRoute } from "../shell/route.ts";
+import { codeOf } from "../shell/plan-address.ts";
 import { nameOf, type OpenedRun } from "./run-session.ts";
 import { caseReplay } from "../../report/describe-retest.ts";
 
@@ -21,9 +21,8 @@ export function replayLine(
     (finding === undefined ? "" : ` --finding ${shellWord(finding)}`) +
     (language === "en" ? "" : ` --lang ${language}`);
   if (file !== undefined) return caseReplay(file, report?.entries) + options;
-  // Without a file, the command contains the plan itself.
-  if ("plan" in subject)
-    return fileReplay(formatRoute({ at: "open-run", screen: "timeline", run: subject }).slice(1)) + options;
+  // Without a file, the command contains the plan itself, even one that is too long for a browser's address.
+  if ("plan" in subject) return fileReplay(`run/timeline?plan=${encodeURIComponent(codeOf(subject.plan))}`) + options;
   const { scenario, topology, seed } = nameOf(subject);
   // A user's own scenario is replayed by its file, since the command line does not know its name.
   const own =

@@ -20,7 +20,7 @@ import { fileStem, savedFile } from "../playground/saved-file.ts";
 import { CopyButton } from "../shell/copy-button.tsx";
 import { download } from "../shell/download.ts";
 import type { RunScreen } from "../../explain/timeline/moment-code.ts";
-import { nameOf, type OpenedRun } from "./run-session.ts";
+import { nameOf, topicOf, type OpenedRun } from "./run-session.ts";
 
 /** Shows the result of a run, whether that matches the known result, and links to share it. */
 export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonly screen: RunScreen }) {
@@ -29,6 +29,10 @@ export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonl
   const { scenario, topology, seed } = nameOf(opened.subject);
   const outcome = state.is === "done" ? state.outcome : undefined;
   const { view } = page.run;
+  // A link may ask for a finding that the run lacks, which a command would refuse.
+  const told = outcome === undefined ? opened : { ...opened, finding: topicOf(outcome) };
+  const story = outcome?.recording?.story;
+  const isShrinkable = outcome?.verdict === "violated" && (story === undefined || story.finding !== undefined);
   return (
     <div class="run-bar">
       {outcome !== undefined && (
@@ -48,7 +52,7 @@ export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonl
       )}
       <div class="run-actions">
         <CopyButton label={page.say("run-copy-code")} text={() => page.momentCode(screen)} />
-        <CopyButton label={page.say("run-copy-command")} text={() => replayLine(opened, page)} />
+        <CopyButton label={page.say("run-copy-command")} text={() => replayLine(told, page)} />
         {outcome !== undefined && (
           <button
             type="button"
@@ -74,9 +78,9 @@ export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonl
             {page.say("run-perfetto")}
           </button>
         )}
-        {outcome?.verdict === "violated" && !isOwnDesign(topology) && <Shrink opened={opened} outcome={outcome} />}
+        {isShrinkable && !isOwnDesign(topology) && <Shrink opened={opened} outcome={outcome} />}
       </div>
-      {outcome !== undefined && isOwnDesign(topology) && <RecordedNote opened={opened} />}
+      {outcome !== undefined && isOwnDesign(topology) && <RecordedNote opened={told} />}
     </div>
   );
 }
@@ -197,11 +201,13 @@ function Strike({ fault: { strike } }: { readonly fault: FaultReport }) {
 }
 
 /**
- * Searches for the smallest plan that shows the same violation, and opens it. The reader can stop the search at any
+ * Searches for the smallest plan that shows the finding of the story, and opens it. The reader can stop the search at any
  * time.
  */
-function Shrink({ opened, outcome: { plan } }: { readonly opened: OpenedRun; readonly outcome: RunOutcome }) {
+function Shrink({ opened, outcome }: { readonly opened: OpenedRun; readonly outcome: RunOutcome }) {
   const page = usePage();
+  const { plan } = outcome;
+  const finding = outcome.recording?.story?.finding;
   const state = useSignal<"idle" | "running" | "stopping" | "none">("idle");
   const progress = useSignal<ShrinkProgress | undefined>(undefined);
   const refusal = useSignal<string | undefined>(undefined);
@@ -209,7 +215,7 @@ function Shrink({ opened, outcome: { plan } }: { readonly opened: OpenedRun; rea
   const search = async (): Promise<void> => {
     state.value = "running";
     progress.value = undefined;
-    const answer = await page.engine.shrink({ plan }, (now) => (progress.value = now));
+    const answer = await page.engine.shrink({ subject: { plan }, finding }, (now) => (progress.value = now));
     // If the search was cancelled without the user stopping it, another run has taken over the worker, so discard the
     // partial result.
     const found =
@@ -217,7 +223,7 @@ function Shrink({ opened, outcome: { plan } }: { readonly opened: OpenedRun; rea
     refusal.value = answer.type === "refused" ? answer.reason : undefined;
     const smaller = found !== undefined && planSize(found) < before;
     state.value = smaller || answer.type === "cancelled" ? "idle" : "none";
-    if (smaller) page.show({ subject: { plan: found } });
+    if (smaller) page.show({ subject: { plan: found }, finding });
   };
   useEffect(
     () => () => {

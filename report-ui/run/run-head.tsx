@@ -15,7 +15,7 @@ import { capitalise, DataSentence, DataSign } from "../shell/data-words.tsx";
 import { claimAddress } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 import { RunBar, RunWarnings } from "./run-bar.tsx";
-import { nameOf, type OpenedRun } from "./run-session.ts";
+import { nameOf, topicOf, type OpenedRun } from "./run-session.ts";
 
 /** Says what happened to the data of a run, names the run, and leads to its screens and details. */
 export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readonly screen: RunScreen }) {
@@ -30,6 +30,7 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
   const outcome = state.is === "done" ? state.outcome : undefined;
   const story = outcome?.recording?.story;
   const told = severityOfStory(story);
+  const hasTitle = told !== undefined || story?.measure !== undefined;
   const harms = outcome?.data.harms ?? [];
   const findings = (outcome?.findings ?? []).filter(
     ({ kind, title: { id } }, place, all) =>
@@ -45,16 +46,16 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
       .map(({ harm }) => ({ name: harm, title: page.say(`harm-${harm}`) })),
   ];
   return (
-    <header class="run-head">
+    <header class="run-head" data-topic={outcome && topicOf(outcome)}>
       <div class="run-title">
         <h1>
           {outcome === undefined ? (
             scenario
-          ) : story === undefined || told === undefined ? (
+          ) : story === undefined || !hasTitle ? (
             <DataSentence data={outcome.data} />
           ) : (
             <>
-              <DataSign severity={told} /> {capitalise(page.words(story.title))}
+              {told && <DataSign severity={told} />} {capitalise(page.words(story.title))}
             </>
           )}
         </h1>
@@ -71,7 +72,7 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
       {screen === "story" && (
         <p class="run-summary">
           <OnlyLag opened={opened} />
-          {outcome !== undefined && told !== undefined && <Summary data={outcome.data} harm={story?.harm?.harm} />}
+          {outcome !== undefined && hasTitle && <Summary data={outcome.data} harm={story?.harm?.harm} />}
         </p>
       )}
       {screen === "story" && <ClaimsShown opened={opened} />}
@@ -80,7 +81,7 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
           <b title={topology}>{fullName(topology, page.language.value)}</b> · {scenario} ·{" "}
           {opened.file ?? <span class="run-seed">{origin}</span>}
         </span>
-        {screen === "timeline" && outcome !== undefined && told !== undefined && (
+        {screen === "timeline" && outcome !== undefined && hasTitle && (
           <span class="run-whole">
             {page.say("told-whole-run")} <DataSentence data={outcome.data} />
           </span>

@@ -22,7 +22,7 @@ export interface OpenedRun {
   /** Another run to show next to its story. */
   readonly again?: RunSubject | undefined;
   /**
-   * The kind of finding, or the harm, to tell the story of, if the run has it. By default, the one that matters most.
+   * The kind of finding, the harm or the metric to tell the story of, if the run has it. By default, the one that matters most.
    */
   readonly finding?: string | undefined;
 }
@@ -109,10 +109,10 @@ export class RunSession {
   }
 }
 
-/** Returns the hazard, the kind of finding or else the harm by which an address names the story of a run. */
+/** Returns the hazard, the metric, the kind of finding or else the harm by which an address names the story of a run. */
 export function topicOf({ recording }: RunOutcome): string | undefined {
   const story = recording?.story;
-  return story?.isOfHazard === true ? HAZARD_TOPIC : (story?.finding ?? story?.harm?.harm);
+  return story?.isOfHazard === true ? HAZARD_TOPIC : (story?.measure ?? story?.finding ?? story?.harm?.harm);
 }
 
 function sameSubject(one: RunSubject, other: RunSubject): boolean {

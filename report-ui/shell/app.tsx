@@ -1,4 +1,5 @@
 import { useLayoutEffect } from "preact/hooks";
+import { formatCommand } from "../../explain/replay-command.ts";
 import { isHunt } from "../../report/hunt/hunt-summary.ts";
 import { ComparisonScreen } from "../comparison/comparison-screen.tsx";
 import { FiguresScreen } from "../comparison/figures-screen.tsx";
@@ -95,7 +96,7 @@ function NoReport() {
     <section class="notice">
       <h1>{page.say("no-report-title")}</h1>
       <p>{page.say("no-report-text")}</p>
-      <pre class="command">npx faultline start</pre>
+      <pre class="command">{formatCommand("start")}</pre>
     </section>
   );
 }

@@ -1,4 +1,8 @@
+/** The addresses of links. Each carries what its link is about, so that the target can show that first. */
+
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
+import { topicOfFigure } from "../../report/designs/figure-runs.ts";
+import { HAZARD_FIGURES } from "../../report/hazard-table.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { formatRoute, type ScreenSettings } from "./route.ts";
 
@@ -7,13 +11,7 @@ export function claimAddress(claim: string): string {
   return formatRoute({ at: "document", settings: { claim } });
 }
 
-/** Returns the address of a figure, with its runs. @param settings the system */
-export function figureAddress(figure: FigureId, design: string, settings: ScreenSettings): string {
-  const { mark: _, ...kept } = settings;
-  return formatRoute({ at: "figures", settings: { ...kept, figure, design } });
-}
-
-/** A mark of a chart that stands for a figure of a design. */
+/** A figure of a design, which a chart may draw as a mark. */
 export interface ChartMark {
   readonly id: FigureId;
   readonly design: string;
@@ -25,15 +23,36 @@ export function markSetting({ id, design, variant }: ChartMark): string {
   return [id, design].concat(variant ?? []).join(" ");
 }
 
-/** Like {@link figureAddress}, but opens the runs in the figure's chart instead of its table. */
-export function markAddress(mark: ChartMark, settings: ScreenSettings): string {
-  const { figure: _figure, design: _design, ...kept } = settings;
-  return formatRoute({ at: "figures", settings: { ...kept, mark: markSetting(mark) } });
+/** Returns the design whose mark the settings name. */
+export function findMarkedDesign(settings: ScreenSettings): string | undefined {
+  const mark = settings["mark"];
+  return mark?.slice(mark.indexOf(" ") + 1).replace(/ [\w-]+$/, "");
 }
 
-/** Returns the address at which a plan runs. @param finding the kind of finding, or the harm, whose story to tell */
+/**
+ * Returns the address of a figure with its runs: in its chart if it has one, and otherwise in its table.
+ *
+ * @param settings the system, and other choices of the screen
+ */
+export function figureAddress(mark: ChartMark, settings: ScreenSettings): string {
+  const { figure: _figure, design: _design, mark: _mark, ...kept } = settings;
+  const isCharted = HAZARD_FIGURES.some((id) => id === mark.id);
+  const named = isCharted ? { mark: markSetting(mark) } : { figure: mark.id, design: mark.design };
+  return formatRoute({ at: "figures", settings: { ...kept, ...named } });
+}
+
+/**
+ * Returns the address at which a plan runs.
+ *
+ * @param finding the kind of finding, the harm, the hazard or the metric whose story to tell
+ */
 export function planAddress(plan: Plan, file?: string, finding?: string): string {
   return formatRoute({ at: "open-run", screen: "story", run: { plan, file, finding } });
+}
+
+/** Returns the address of a run that has measured a figure. Its story is about the loss or the outage. */
+export function measuredRunAddress(plan: Plan, figure: Parameters<typeof topicOfFigure>[0]): string {
+  return planAddress(plan, undefined, topicOfFigure(figure));
 }
 
 /** The name of a run that can be reproduced from its seed. */
@@ -44,7 +63,7 @@ export interface SeedOf {
 }
 
 /** Like {@link planAddress}, but for a seed. @param build the page's build hash */
-export function seedAddress({ scenario, topology, seed }: SeedOf, build: string, finding?: string): string {
+export function seedAddress({ scenario, topology, seed }: SeedOf, build: string, finding: string | undefined): string {
   return formatRoute({ at: "moment-code", code: { build, scenario, topology, seed, screen: "story", finding } });
 }
 

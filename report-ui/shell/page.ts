@@ -95,7 +95,7 @@ export class Page {
       const route = this.current.value;
       if (route.at === "moment-code") untracked(() => this.follow(route.code));
       if (route.at === "open-run" && route.run !== undefined) this.followPlan(route.run);
-      if ("settings" in route) this.kept.set(route.at, route.settings ?? {});
+      if ("settings" in route) this.keep(route.at, route.settings ?? {});
     });
     effect(() => this.goToMoment());
     // Without these, the browser would leave the page and show the file instead.
@@ -191,6 +191,19 @@ export class Page {
     const isPublic = protocol.startsWith("http") && !["127.0.0.1", "localhost"].includes(hostname);
     // A code is pasted into a shell, which would interpret the "?" and "&" of the timeline's settings.
     return isPublic ? this.momentLink(screen) : fragment.slice(1).replace(/^(m\d+\/.*)\?.*/, "$1");
+  }
+
+  /**
+   * The charts and the needs are about one system, so a choice on either screen holds for both. A figure of the first
+   * screen opens the charts of the usual system, which must not undo the reader's question.
+   */
+  private keep(screen: ScreenName, settings: ScreenSettings): void {
+    this.kept.set(screen, settings);
+    const { system } = settings;
+    if (screen !== "needs" && (screen !== "figures" || system === undefined)) return;
+    const other = screen === "needs" ? "figures" : "needs";
+    const { system: former, ...rest } = this.kept.get(other) ?? {};
+    if (system !== former) this.kept.set(other, system === undefined ? rest : { ...rest, system });
   }
 
   private drop(event: DragEvent): void {

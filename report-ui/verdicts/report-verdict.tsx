@@ -6,10 +6,10 @@ import { ownDesignsOf } from "../../topologies/definition/family.ts";
 import type { EntryResult } from "../../report/entry-result.ts";
 import { claimAgreement } from "../../report/judge-suite.ts";
 import { say, type Language } from "../../messages/render.ts";
-import { shellWord } from "../../explain/replay-command.ts";
+import { formatCommand } from "../../explain/replay-command.ts";
 import { listLimits } from "../../report/limits.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { Tally } from "../../runs/results/tally.ts";
+import { sumCounts } from "../../report/sum-counts.ts";
 import { total } from "../../runs/results/tested.ts";
 import { Fold } from "../shell/fold.tsx";
 import { isAboutRuns } from "../shell/header.tsx";
@@ -36,11 +36,7 @@ export function ReportVerdict({
     document.title = `${word} · Faultline`;
     return () => void (document.title = "Faultline");
   }, [word]);
-  const counts = useMemo(() => {
-    const tally = new Tally();
-    for (const entry of entries) tally.merge(entry.counts);
-    return tally.counts;
-  }, [entries]);
+  const counts = useMemo(() => sumCounts(entries), [entries]);
   const count = results.filter((result) => result.agreement === agreement).length;
   const [toHunt] = agreement === "met" ? ownDesignsOf(report) : [];
   const facts = [
@@ -74,7 +70,7 @@ export function ReportVerdict({
       {toHunt !== undefined && (
         <>
           <p>{page.say("results-hunt")}</p>
-          <Command line={`npx faultline hunt ${shellWord(toHunt)}`} />
+          <Command line={formatCommand("hunt", toHunt)} />
         </>
       )}
       <Fold
@@ -148,7 +144,7 @@ export function SuiteProblems({ report }: { readonly report: SuiteReport }) {
             <a href={claimAddress(claim.id)}>
               {claim.id} · {claimText(claim, language)}
             </a>
-            <Command line={`npx faultline claims ${shellWord(claim.id)}`} />
+            <Command line={formatCommand("claims", claim.id)} />
           </li>
         ))}
     </ul>

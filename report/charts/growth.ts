@@ -1,17 +1,24 @@
 /** The chart of throughput by the number of machines. */
 
-import { machinesOf } from "../../evaluation/deployment.ts";
-import { FACTOR_THAT_MATTERS } from "../../evaluation/figures/figures.ts";
+import { chooseDesign } from "../../evaluation/choice/choose.ts";
+import { judgementOf } from "../../evaluation/choice/judgements.ts";
+import { withLoad } from "../../evaluation/choice/other-load.ts";
+import { isSharded, machinesOf } from "../../evaluation/deployment.ts";
 import { growthOf, type GrowthPoint } from "../../evaluation/figures/growth.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { roundValue } from "../../messages/format-figure.ts";
+import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
+import { MINUTES_A_YEAR } from "../../evaluation/system.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
+import { withNeeds } from "../choice/picks.ts";
 import { designRows, figureIn } from "../designs/design-rows.ts";
 import { selectRows } from "./charted-designs.ts";
 
 const SHARDED = "sharded:read-index";
 const RAFT = "raft:read-index";
+
+/** Loads are shown with two digits, so a smaller step would change nothing. */
+const LOAD_STEP = 1.005;
 
 export interface GrowthLine {
   readonly design: string;
@@ -42,12 +49,24 @@ export function growthTitle(lines: readonly GrowthLine[], language: Language): s
   });
 }
 
-/** Says above which load sharding is worth its work; undefined unless it carries more than any one group. */
-export function growthAdvice(lines: readonly GrowthLine[], language: Language): string | undefined {
-  const sharded = peakOf(lines, SHARDED)?.figure.value;
-  const group = peakOf(lines, RAFT)?.figure.value;
-  if (sharded === undefined || group === undefined || sharded < FACTOR_THAT_MATTERS * group) return undefined;
-  return say(language, "chart-growth-advice", { rate: roundValue(group, "per-second") });
+/**
+ * Returns the load from which the advice chooses shards, or undefined if it never does, or does at the system's own
+ * load. It raises the load beyond what the chosen design can take, until that design has shards.
+ */
+export function findShardingLoad(measurements: Measurements): number | undefined {
+  // As in the form of needs, the default limit on the downtime of a year rules nothing out.
+  const usual = withNeeds(measurements, { minutesAYear: MINUTES_A_YEAR });
+  let { rate } = usual.system.load;
+  let designs = MAIN_DESIGNS;
+  for (;;) {
+    const { fitting } = chooseDesign(designs, withLoad(usual, { ...usual.system.load, rate }));
+    const [chosen] = fitting;
+    const throughput = chosen && judgementOf(chosen, "rate");
+    if (chosen === undefined || throughput === undefined) return undefined;
+    if (isSharded(chosen.topology)) return rate > usual.system.load.rate ? rate : undefined;
+    rate = Math.floor(rate * Math.max(1, throughput.figure.value / throughput.limit) * LOAD_STEP) + 1;
+    designs = fitting.map(({ topology }) => topology);
+  }
 }
 
 function pointsOf(lines: readonly GrowthLine[], design: string): readonly GrowthPoint[] {

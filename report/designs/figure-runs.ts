@@ -5,6 +5,7 @@ import { DEFINITIONS, type Definition, type FigureId } from "../../evaluation/fi
 import { seedsOf, type Measurements } from "../../evaluation/saved/measurements.ts";
 import { systemOfRuns } from "../../evaluation/saved/shipped.ts";
 import { FAILURE_KINDS } from "../../evaluation/system.ts";
+import { RETURN_OF_WRITES } from "../../explain/story/topic.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
@@ -42,7 +43,18 @@ export function planOfRun(topology: Topology, { experiment, seed }: Run, measure
   return EXPERIMENTS[experiment].plan({ system, topology, size, seed });
 }
 
+/** Returns what the story of a run with a failure must be about to explain a figure: the loss or the outage. */
+export function topicOfFigure({ id, value }: { readonly id: FigureId; readonly value: number | undefined }): string {
+  const isLoss = (id === "lost-time" || id === "lost-writes") && value !== undefined && value > 0;
+  return isLoss ? "lost-writes" : RETURN_OF_WRITES;
+}
+
+/** Whether a run has measured a failure, and not a load. */
+export function isFailureRun({ experiment }: Run): boolean {
+  return FAILURE_KINDS.some((kind) => kind === experiment);
+}
+
 /** Returns the plan of a run if a browser can show it. Runs under load have too many events. */
 export function playablePlan(topology: Topology, run: Run, measurements: Measurements): Plan | undefined {
-  return FAILURE_KINDS.some((kind) => kind === run.experiment) ? planOfRun(topology, run, measurements) : undefined;
+  return isFailureRun(run) ? planOfRun(topology, run, measurements) : undefined;
 }

@@ -1,9 +1,14 @@
 /** What a reader should take away from a claim, and where to check it. */
 
+import type { FigureId } from "../../evaluation/figures/definitions.ts";
+import { isMessageId } from "../../messages/english.ts";
+import type { Claim } from "../../scenarios/claims/claim.ts";
+import { hasTable } from "../../scenarios/claims/compared.ts";
 import type { JudgedObservation } from "../../scenarios/claims/judge-claim.ts";
-import { claimSentences, evidenceShows, type ClaimSentence } from "../describe-claim.ts";
+import { claimSentences, evidenceTopic, type ClaimSentence } from "../describe-claim.ts";
 import type { Language } from "../../messages/render.ts";
 import { outcomeOf, type DocumentClaim } from "./document-claims.ts";
+import { listQuotedFigures, type QuotedFigure } from "./quoted-figures.ts";
 
 function isAmiss({ verdict }: DocumentClaim): boolean {
   return verdict === "refuted" || verdict === "qualified";
@@ -25,16 +30,29 @@ export function sentencesOf(
 
 /**
  * Returns the observation that decided the verdict. If several did, it prefers an observation that a single run can
- * show.
+ * show, and among those a complete outage.
  */
 export function proofOf(item: DocumentClaim): JudgedObservation | undefined {
   if (item.verdict !== "confirmed" && !isAmiss(item)) return undefined;
   const counted = item.claim.observations.filter(({ aside, figure }) => aside !== true && figure !== null);
   const deciding = counted.filter((each) => outcomeOf(each) === (isAmiss(item) ? "contradicts" : "supports"));
-  return deciding.find(({ figure }) => figure?.value !== 0) ?? deciding[0];
+  const outage = deciding.find(({ measure, figure }) => measure.of === "ratio" && figure?.value === 0);
+  return outage ?? deciding.find(({ figure }) => figure?.value !== 0) ?? deciding[0];
 }
 
-/** Returns the claims whose proof is the story of a finding or a harm in one run. */
+/** Returns the figure that an observation takes from the shipped measurements, if the page shows its system. */
+export function comparedFigureOf({ measure, scenario, topology }: JudgedObservation): QuotedFigure | undefined {
+  if (measure.of !== "comparison" || !hasTable(scenario)) return undefined;
+  return { id: measure.figure as FigureId, design: topology, system: scenario };
+}
+
+/** Returns the first figure that the facts about a claim quote, among those whose system the page shows. */
+export function findQuotedFigure({ id, repeats = id }: Claim): QuotedFigure | undefined {
+  const facts = `facts-${repeats}`;
+  return isMessageId(facts) ? listQuotedFigures(facts).find(({ system }) => hasTable(system)) : undefined;
+}
+
+/** Returns the claims whose proof is the story of a finding, a harm or a metric in one run. */
 export function claimsShownBy(
   items: readonly DocumentClaim[],
   { scenario, topology, seed }: { readonly scenario: string; readonly topology: string; readonly seed: number },
@@ -43,6 +61,6 @@ export function claimsShownBy(
   return items.filter((item) => {
     const proof = proofOf(item);
     const isRun = proof?.scenario === scenario && proof.topology === topology && proof.figure?.seed === seed;
-    return isRun && evidenceShows(proof) === finding;
+    return isRun && evidenceTopic(proof) === finding;
   });
 }

@@ -1,3 +1,4 @@
+import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import { MECHANISMS, type DesignFamily, type Mechanism } from "../../scenarios/bugs/mechanisms.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import type { SystemName } from "../../scenarios/claims/compared.ts";
@@ -6,7 +7,7 @@ import { promiseText } from "../designs/design-facts.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import type { MessageId } from "../../messages/english.ts";
 import { say, type Language } from "../../messages/render.ts";
-import { shippedFigure } from "./shipped-figures.ts";
+import { QUOTED, shippedFigure } from "./shipped-figures.ts";
 
 /** The short names by which messages refer to designs and systems. */
 const DESIGNS: Readonly<Record<string, string>> = {
@@ -41,11 +42,30 @@ const SYSTEMS: Readonly<Record<string, SystemName>> = {
  * - `{raft_mechanisms}`, `{raft_library}`, `{raft_steps}`: what a design consists of.
  */
 export function quoting(id: MessageId, language: Language): string {
-  // Without parameters, a message keeps their names in braces.
-  const names = say(language, id).match(/(?<=\{)\w+(?=\})/g) ?? [];
   const missing = say(language, "figure-unmeasured");
-  const params = Object.fromEntries(names.map((name) => [name, quote(name, language) ?? missing]));
+  const params = Object.fromEntries(listNames(id, language).map((name) => [name, quote(name, language) ?? missing]));
   return say(language, id, params);
+}
+
+/** A figure of the shipped measurements. */
+export interface QuotedFigure {
+  readonly id: FigureId;
+  readonly design: string;
+  readonly system: string;
+}
+
+/** Returns the figures that a message quotes, in the order of its English text. */
+export function listQuotedFigures(id: MessageId): QuotedFigure[] {
+  return listNames(id, "en").flatMap((name) => {
+    const [short = "", what = "", where = ""] = name.split("_");
+    const [design, figure, system] = [DESIGNS[short], QUOTED.get(what), SYSTEMS[where]];
+    return design === undefined || figure === undefined || system === undefined ? [] : { id: figure, design, system };
+  });
+}
+
+/** Without parameters, a message keeps their names in braces. */
+function listNames(id: MessageId, language: Language): string[] {
+  return say(language, id).match(/(?<=\{)\w+(?=\})/g) ?? [];
 }
 
 function quote(name: string, language: Language): string | undefined {

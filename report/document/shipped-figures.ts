@@ -28,7 +28,7 @@ const [HIGH_AVAILABILITY, LOW_AVAILABILITY] = [52.6, 526];
 const GIGABYTE = 1_000_000_000;
 
 /** The figures that sentences can quote, by their short names. */
-const QUOTED: ReadonlyMap<string, FigureId> = new Map([
+export const QUOTED: ReadonlyMap<string, FigureId> = new Map([
   ...Object.entries(FIGURES),
   ["rpo", "lost-time"],
   ["downtime", "minutes-a-year"],
@@ -167,7 +167,9 @@ export function shippedFigure(
   const { value, unit } = figure;
   // Tables name these units in the column heading. In a sentence, the figure needs its own unit.
   const needsUnit = unit === "per-second" || unit === "minutes";
-  const text = needsUnit ? roundFigure(value, unit) : figureText(figure, language).value;
+  const bare = needsUnit ? roundFigure(value, unit) : figureText(figure, language).value;
+  // The shipped measurements have the default prices.
+  const text = unit === "money" ? `US$ ${bare}` : bare;
   return { value, text: besideSetting(text, figure.setting, language) };
 }
 

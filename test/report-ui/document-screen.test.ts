@@ -2,7 +2,7 @@ import { h } from "preact";
 import { expect, test } from "vitest";
 import { FiguresScreen } from "../../report-ui/comparison/figures-screen.tsx";
 import { DocumentScreen } from "../../report-ui/document/document-screen.tsx";
-import { claimAddress } from "../../report-ui/shell/links.ts";
+import { claimAddress, findMarkedDesign } from "../../report-ui/shell/links.ts";
 import { parseRoute } from "../../report-ui/shell/route.ts";
 import { RECORDED_REPAIRS } from "../../report/document/recorded-variants.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";
@@ -12,6 +12,7 @@ import { claimsShownBy } from "../../report/document/claim-lead.ts";
 import { documentClaims } from "../../report/document/document-claims.ts";
 import { CONCLUSIONS } from "../../report/document/conclusions.ts";
 import { english } from "../../messages/english.ts";
+import { measureNamed } from "../../explain/story/topic.ts";
 import { parseMomentCode } from "../../explain/timeline/moment-code.ts";
 import { draw } from "./support/drawn.ts";
 
@@ -86,6 +87,16 @@ test("the parts of the document follow in its order, each with its claims and th
   }
 });
 
+test("each of the six problems and three plans has a verdict outside its fold", () => {
+  expect(page.all(".document-part").flatMap((part) => part.all("summary")[0].all(".part-verdict"))).toHaveLength(9);
+});
+
+test.each(["SD-13", "SD-14", "SD-15", "SD-17", "SD-19"])("%s leads to a figure, or to the story of a metric", (id) => {
+  const claim = page.all(".claim").find(({ attributes }) => attributes.get("data-claim") === id);
+  const route = parseRoute(claim.all(".claim-proof")[0].all("a")[0].attributes.get("href"));
+  expect(route.at === "figures" ? route.settings.system : measureNamed(route.code.finding)).toBeDefined();
+});
+
 test("an address marks the part that it names, or the claims with its verdict", { tags: ["slow"] }, () => {
   expect(open("#document?section=table").all(".asked-part")[0].text).toContain(english["claim-T-raft-use"]);
   const refuted = claims.filter((claim) => claim.all("b")[0].text === "refuted");
@@ -134,6 +145,7 @@ test("evidence that is a figure opens the runs of that figure", { tags: ["slow"]
   const links = claims.flatMap((claim) => claim.all("a")).map((link) => link.attributes.get("href") ?? "");
   const address = links.find((link) => link.startsWith("#figures?")) ?? "";
   const [runs] = draw(h(FiguresScreen, { report: undefined }), address).all(".figure-runs");
-  expect(runs?.text).toContain(`--measure ${new URLSearchParams(address).get("design")}`);
+  const { settings } = parseRoute(address);
+  expect(runs?.text).toContain(`--measure ${settings.design ?? findMarkedDesign(settings)}`);
   expect(runs?.text).toContain("seed 1: ");
 });

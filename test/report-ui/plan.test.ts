@@ -26,8 +26,8 @@ test("a plan has an address, in which an older page may have named the run befor
 
 test("faultline replay understands the codes and links that the page shows", { tags: ["slow"] }, () => {
   const code = formatRoute({ at: "open-run", screen: "timeline", run: { plan } });
-  expect(codedRun(code.slice(1))).toEqual(plan);
-  expect(codedRun(`file:///a/report.html${code}`)).toEqual(plan);
+  expect(codedRun(code.slice(1))).toMatchObject({ plan });
+  expect(codedRun(`file:///a/report.html${code}&finding=lost-write`)).toEqual({ plan, finding: "lost-write" });
   expect(codedRun("m1/abc/failover/raft:read-index/7/moment/5/3")).toMatchObject({ scenario: "failover", seed: 7 });
   expect(codedRun("failover")).toBeUndefined();
   expect(() => codedRun("run/timeline?plan=AAAA")).toThrow("AAAA");

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { say } from "../../../messages/render.ts";
-import { evidenceCommand, evidenceShows, evidenceTitle } from "../../../report/describe-claim.ts";
+import { evidenceCommand, evidenceShows, evidenceTitle, evidenceTopic } from "../../../report/describe-claim.ts";
 import { documentClaims } from "../../../report/document/document-claims.ts";
 import { findingNamed } from "../../../explain/story/topic.ts";
 import type { JudgedObservation } from "../../../scenarios/claims/judge-claim.ts";
@@ -34,8 +34,8 @@ describe("the evidence of a claim", () => {
     const observation = claims
       .find(({ id }) => id === "WS-9")
       ?.observations.find(({ measure, figure }) => measure.of === "ratio" && figure.value > 0) as JudgedObservation;
-    expect(evidenceCommand(observation)).not.toContain("--finding");
-    expect(evidenceTitle(observation, "en")).toBeUndefined();
+    expect(evidenceShows(observation)).toBeUndefined();
+    expect(evidenceTopic(observation)).toBe(observation.measure.ratio);
   });
 
   test.each([...new Map(named.map((each) => [evidenceCommand(each), each]))])(

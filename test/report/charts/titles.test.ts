@@ -14,7 +14,9 @@ import {
   totalLossText,
   type FateRow,
 } from "../../../report/charts/fates.ts";
-import { growthAdvice, growthLines, growthTitle, type GrowthLine } from "../../../report/charts/growth.ts";
+import { isSharded } from "../../../evaluation/deployment.ts";
+import { chooseForForm } from "../../../report-ui/decision/choose-for-form.ts";
+import { findShardingLoad, growthLines, growthTitle, type GrowthLine } from "../../../report/charts/growth.ts";
 import { ignoresDistance, latencyReason, latencyRows, latencyTitle } from "../../../report/charts/latency.ts";
 import { formatLosses, outageRows, outageTitle } from "../../../report/charts/outage.ts";
 import { throughputReason, throughputRows, throughputTitle } from "../../../report/charts/throughput.ts";
@@ -195,8 +197,18 @@ describe("the chart of growth", () => {
     expect(growthTitle([], "en")).toBe(say("en", "chart-growth-plain"));
   });
 
-  test("advises sharding only if the shards carry more than the best single group", () => {
-    expect(growthAdvice(linesOf([10, 20, 36], [5, 7, 3]), "en")).toMatch(saying("chart-growth-advice", { rate: 7 }));
-    expect(growthAdvice(linesOf([10, 20, 36], [40, 7, 3]), "en")).toBeUndefined();
+  test.each(["one-rack", "three-zones"])(
+    "names the load from which the form chooses shards: %s",
+    { tags: ["slow"] },
+    (name) => {
+      const load = findShardingLoad(SHIPPED[name]);
+      const choose = (share: number) =>
+        chooseForForm(SHIPPED[name], { load: String(Math.round(load * share)) }).choice.fitting[0].topology;
+      expect([0.98, 1].map((share) => isSharded(choose(share)))).toEqual([false, true]);
+    },
+  );
+
+  test.each(["one-machine", "twelve-machines"])("names no such load for %s", { tags: ["slow"] }, (name) => {
+    expect(findShardingLoad(SHIPPED[name])).toBeUndefined();
   });
 });

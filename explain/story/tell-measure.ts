@@ -1,0 +1,188 @@
+/** Tells what a metric was in one run, and shows the outage or the wait behind it. */
+
+import { longestOutageOf } from "../../checkers/availability.ts";
+import type { Message } from "../../host/text/message.ts";
+import { SECOND } from "../../host/time.ts";
+import { formatFigure } from "../../messages/format-figure.ts";
+import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
+import { traceOfCall } from "../../runs/judge/operation-trace.ts";
+import { isAnswered } from "../../runs/metrics/answers.ts";
+import { metricOf, ratios } from "../../runs/metrics/catalogue.ts";
+import { Distribution } from "../../runs/metrics/distribution.ts";
+import type { RunMetrics } from "../../runs/metrics/measure-run.ts";
+import { is, recordsIn } from "../facts/events.ts";
+import { isTakeover } from "../facts/leaders.ts";
+import { clueAt, faultClues, storyMessage, Weight, type Clue } from "./clues.ts";
+import { compose } from "./compose.ts";
+import { operationClue } from "./steps/value-clues.ts";
+import { MAX_STEPS, type Story } from "./story.ts";
+import type { ToldRun } from "./told-run.ts";
+import { RETURN_OF_WRITES } from "./topic.ts";
+
+type Filter = (operation: RecordedOperation) => boolean;
+
+const isRead: Filter = ({ readOnly }) => readOnly;
+const isWrite: Filter = ({ readOnly }) => !readOnly;
+
+/** The metrics that are about an outage, with the operations that it stops. A family ends in "/". */
+const OUTAGES: ReadonlyMap<string, Filter> = new Map([
+  [RETURN_OF_WRITES, isWrite],
+  ["write-outage", isWrite],
+  ["write-availability-in-faults", isWrite],
+  ["writes-refused/", isWrite],
+  ["failovers-missed", isWrite],
+  ["operator-steps", isWrite],
+  ["read-outage", isRead],
+  ["read-availability-in-faults", isRead],
+  ["reads-refused/", isRead],
+  ["reads-failed", isRead],
+]);
+
+/** The metrics that are about how long some operations take. */
+const LATENCIES: ReadonlyMap<string, Filter> = new Map([
+  ["write-latency", isWrite],
+  ["read-latency", isRead],
+  ["primary-read-latency", (each) => isRead(each) && each.role === "primary"],
+  ["replica-read-latency", (each) => isRead(each) && each.role === "replica"],
+]);
+
+/** True times in nanoseconds. */
+interface Period {
+  readonly from: number;
+  readonly to: number;
+}
+
+interface Account {
+  readonly clues: readonly Clue[];
+  readonly seen: Message;
+}
+
+/** @param name that of a metric or a ratio */
+export function tellMeasure(run: ToldRun, metrics: RunMetrics, name: string): Story {
+  const family = metricOf(name)?.name ?? name;
+  const [stopped, timed] = [OUTAGES.get(family), LATENCIES.get(family)];
+  const ofClients = run.operations.filter(({ by }) => by === "client");
+  const affected = ofClients.filter(stopped ?? timed ?? (() => true));
+  const { clues, seen } =
+    (stopped && followOutage(run, affected, findPeriod(run, affected, metrics, name))) ??
+    (timed && followSlowest(run, affected, ofClients)) ??
+    followCourse(run, affected);
+  const body = compose({ ...run, fields: [], reported: undefined }, { clues, why: undefined }, MAX_STEPS);
+  return { ...body, measure: name, title: describeValue(metrics, name), why: seen };
+}
+
+function valuesOf(metrics: RunMetrics, name: string): Distribution | undefined {
+  const found = metrics.find((each) => each.name === name);
+  return found && Distribution.of(found.values);
+}
+
+function describeValue(metrics: RunMetrics, name: string): Message {
+  const [metric, ratio] = [metricOf(name), ratios.get(name)];
+  const family = metric?.name ?? name;
+  const what = { id: `metric-${family}`, params: { label: name.slice(family.length) } };
+  const values = valuesOf(metrics, ratio?.to ?? name);
+  if (values === undefined || (ratio !== undefined && values.sum === 0))
+    return storyMessage(name === RETURN_OF_WRITES ? "title-writes-stay-down" : "title-unmeasured", {}, { what });
+  if (ratio !== undefined) {
+    const share = (valuesOf(metrics, ratio.of)?.sum ?? 0) / values.sum;
+    const value = formatFigure(ratio.unit === "per-second" ? share * SECOND : share, ratio.unit);
+    return storyMessage("title-measure", { value }, { what });
+  }
+  const format = (value: number): string => formatFigure(value, metric?.unit ?? "count");
+  return values.count === 1
+    ? storyMessage("title-measure", { value: format(values.sum) }, { what })
+    : storyMessage("title-measure-range", { mean: format(values.mean), most: format(values.max) }, { what });
+}
+
+/** Returns the outage that a metric has measured. A metric that only counts is about the time of the faults. */
+function findPeriod(run: ToldRun, affected: readonly RecordedOperation[], metrics: RunMetrics, name: string): Period {
+  const longest = name === "write-outage" || name === "read-outage" ? longestOutageOf(affected) : undefined;
+  if (longest !== undefined) return longest;
+  const strikes = run.faults.flatMap(({ strike }) => strike ?? []);
+  if (strikes.length === 0) return { from: 0, to: Infinity };
+  const from = Math.min(...strikes.map((strike) => strike.from));
+  if (name === RETURN_OF_WRITES) return { from, to: from + (valuesOf(metrics, name)?.sum ?? Infinity) };
+  return { from, to: Math.max(...strikes.map(({ to }) => to)) };
+}
+
+/** Shows the faults, an operation that they stopped, who took over, and the success that ended the outage. */
+function followOutage(run: ToldRun, affected: readonly RecordedOperation[], period: Period): Account | undefined {
+  const { from, to } = period;
+  const within = affected.filter(({ invoked, returned }) => invoked < to && (returned?.time ?? Infinity) > from);
+  const unanswered = within.filter((each) => !isAnswered(each));
+  const shown = unanswered.find(({ invoked }) => invoked >= from) ?? unanswered[0] ?? findSlowest(within);
+  if (shown === undefined) return undefined;
+  const later = affected.filter(({ outcome, completed }) => outcome === "ok" && completed >= to);
+  const [resumed] = later.sort((a, b) => a.completed - b.completed);
+  return {
+    clues: [
+      ...listSteps(run, shown, !isAnswered(shown)),
+      ...listChanges(run, { from, to: resumed?.completed ?? to }),
+      ...(resumed === undefined ? [] : operationClue(run, resumed, Weight.FIRST)),
+    ],
+    seen: storyMessage(shown.readOnly ? "note-read-outage" : "note-write-outage", {
+      all: within.length,
+      unanswered: unanswered.length,
+    }),
+  };
+}
+
+/** Shows the slowest operation, and says what else the cluster had to do meanwhile. */
+function followSlowest(
+  run: ToldRun,
+  timed: readonly RecordedOperation[],
+  all: readonly RecordedOperation[],
+): Account | undefined {
+  const slowest = findSlowest(timed);
+  if (slowest === undefined) return undefined;
+  const { invoked: from, completed: to } = slowest;
+  const others = all.filter(
+    (each) => each !== slowest && each.invoked < to && (each.returned?.time ?? Infinity) > from,
+  );
+  const ofReplicas = others.filter(({ readOnly, role }) => readOnly && role === "replica");
+  const examples = (ofReplicas.length > 0 ? ofReplicas : others).filter(({ completed }) => completed < to).slice(0, 2);
+  return {
+    clues: [
+      ...listSteps(run, slowest, false),
+      ...listChanges(run, { from, to }),
+      ...examples.flatMap((each) => operationClue(run, each, Weight.HELPFUL)),
+    ],
+    seen: storyMessage("note-slowest", { lasted: to - from, others: others.length, reads: ofReplicas.length }),
+  };
+}
+
+/** No single operation shows any other metric, so this only outlines the run. */
+function followCourse(run: ToldRun, all: readonly RecordedOperation[]): Account {
+  const ends = [...all.slice(0, 1), ...all.slice(-1)];
+  return {
+    clues: [
+      ...ends.flatMap((each) => operationClue(run, each, Weight.FIRST)),
+      ...listChanges(run, { from: all[0]?.invoked ?? 0, to: all.at(-1)?.invoked ?? 0 }),
+    ],
+    seen: storyMessage("note-whole-run", { all: all.length }),
+  };
+}
+
+function findSlowest(operations: readonly RecordedOperation[]): RecordedOperation | undefined {
+  const lengthOf = ({ invoked, completed }: RecordedOperation): number => completed - invoked;
+  return operations.filter(({ outcome }) => outcome === "ok").sort((a, b) => lengthOf(b) - lengthOf(a))[0];
+}
+
+/** Returns the call of an operation and its end. */
+function listSteps(run: ToldRun, operation: RecordedOperation, wrong: boolean): Clue[] {
+  const call = traceOfCall(operation, recordsIn(run, operation.invoked, operation.invoked));
+  const ends = operationClue(run, operation, Weight.FIRST).map((clue) => ({ ...clue, wrong }));
+  return [...(ends.some(({ record }) => record === call) ? [] : clueAt(call, Weight.FIRST)), ...ends];
+}
+
+/** Returns the faults of a period, and what the nodes and the operator did about them. */
+function listChanges(run: ToldRun, { from, to }: Period): Clue[] {
+  const records = recordsIn(run, from, to);
+  const repairs = records.filter((each) => is(each, "operator-done") || is(each, "host-started"));
+  return [
+    ...faultClues(run, [...run.machines.nodes, ...run.machines.disks], from, to, Weight.ESSENTIAL),
+    ...[...records.filter(isTakeover).slice(0, 2), ...repairs.slice(0, 2)].flatMap((each) =>
+      clueAt(each, Weight.IMPORTANT),
+    ),
+  ];
+}
