@@ -208,6 +208,12 @@ export const SECOND_TIER = [
     waits: true,
   },
   {
+    name: "page-links",
+    covers: "every link of the comparison, the document and the advice, and the commands that pages offer",
+    commands: ["node test/browser/links/run.js"],
+    waits: true,
+  },
+  {
     name: "determinism-full",
     covers: "the fingerprints of all scenarios, also on the versions of Node between the oldest and the newest",
     commands: ["npm run test:determinism"],
