@@ -94,10 +94,15 @@ function describeValue(metrics: RunMetrics, name: string): Message {
     : storyMessage("title-measure-range", { mean: format(values.mean), most: format(values.max) }, { what });
 }
 
-/** Returns the outage that a metric has measured. A metric that only counts is about the time of the faults. */
+/** Returns the outage that a metric has measured. If the metric names no period, it is about the time of the faults. */
 function findPeriod(run: ToldRun, affected: readonly RecordedOperation[], metrics: RunMetrics, name: string): Period {
   const longest = name === "write-outage" || name === "read-outage" ? longestOutageOf(affected) : undefined;
   if (longest !== undefined) return longest;
+  // Operations can also fail long after a fault, or without one.
+  const countsFailures = name === "reads-failed" || name.includes("-refused/");
+  const failed = countsFailures ? affected.filter((each) => !isAnswered(each)) : [];
+  const [first, last] = [failed[0], failed.at(-1)];
+  if (first !== undefined && last !== undefined) return { from: first.invoked, to: last.invoked + 1 };
   const strikes = run.faults.flatMap(({ strike }) => strike ?? []);
   if (strikes.length === 0) return { from: 0, to: Infinity };
   const from = Math.min(...strikes.map((strike) => strike.from));

@@ -21,3 +21,9 @@ test("the story of a latency shows the slowest operation, although the run also 
   expect(story.why).toMatch(saying("story-note-slowest"));
   expect(story.steps.some(({ wrong }) => wrong)).toBe(false);
 });
+
+test("the story of failed reads shows one, also if it failed after the fault", async () => {
+  const design = "shared-disk:as-written+deferred-deletion+leases";
+  const story = await tell(`paused-replica --design ${design} --seed 5 --finding reads-failed`);
+  expect(story.steps.some(({ wrong }) => wrong)).toBe(true);
+});
