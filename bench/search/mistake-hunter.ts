@@ -2,7 +2,7 @@
  * The process that makes one hunt for the benchmark `mistakes`, in the folder of a server. It is bundled with the sources of
  * any checkout, so it may use only what version 1.6.0 has too.
  */
-import { copyFileSync, readFileSync } from "node:fs";
+import { copyFileSync, existsSync, readFileSync } from "node:fs";
 import { huntDesign } from "../../hunt/hunt-design.ts";
 import { runOnThisThread, type PlanRunner, type SearchedRun } from "../../hunt/plan-runner.ts";
 import { findTopology } from "../../loading/find-topology.ts";
@@ -49,7 +49,6 @@ class MistakeCounter {
   readonly sightings: Sighting[] = [];
   readonly ended = new AbortController();
   private readonly job: HuntJob;
-  private readonly designs = new Map<string, Topology>();
   /** The hunt repeats some plans, and must get the same run again. */
   private readonly failedPlans = new WeakSet<Plan>();
   private uncounted = countSeconds();
@@ -62,15 +61,12 @@ class MistakeCounter {
     return countSeconds() - this.uncounted;
   }
 
-  /** An adapter reads the variable `MISTAKE` when it is loaded, so each choice of mistakes needs a copy of it. */
+  /** An adapter may read the variable `MISTAKE` at each start, or once, so each choice of mistakes needs a copy of it. */
   async load(mistakes: readonly number[]): Promise<Topology> {
     const word = `./with-${mistakes.join("-")}-${this.job.design}`;
-    if (!this.designs.has(word)) {
-      copyFileSync(this.job.design, word);
-      process.env["MISTAKE"] = mistakes.join(",");
-      await loadTopology(word);
-      this.designs.set(word, findTopology(word));
-    }
+    if (!existsSync(word)) copyFileSync(this.job.design, word);
+    process.env["MISTAKE"] = mistakes.join(",");
+    await loadTopology(word);
     return findTopology(word);
   }
 
